@@ -57,8 +57,11 @@ func (t *Tortoise) Knows(id wire.BallotID) bool { return t.ballots[id] != nil }
 
 // Reference returns the values that a known ballot declares or inherits; ok is false for an unknown
 // ballot.
-func (t *Tortoise) Reference(id wire.BallotID) (Reference, bool) {
-	b := t.ballots[id]
+func (t *Tortoise) Reference(id wire.BallotID) (Reference, bool) { return (&Trial{t: t}).Reference(id) }
+
+// Reference is Tortoise.Reference with the added ballots.
+func (r *Trial) Reference(id wire.BallotID) (Reference, bool) {
+	b := r.ballot(id)
 	if b == nil {
 		return Reference{}, false
 	}
@@ -84,21 +87,25 @@ func (d *Decoded) Known() bool { return d.known }
 
 // Decode decodes the votes of a ballot and compares them with the signed opinion (spec
 // 06 §9.5). It does not change the state. All errors are a *RuleError.
-func (t *Tortoise) Decode(b *Ballot) (*Decoded, error) {
+func (t *Tortoise) Decode(b *Ballot) (*Decoded, error) { return (&Trial{t: t}).Decode(b) }
+
+// Decode is Tortoise.Decode with the added ballots.
+func (r *Trial) Decode(b *Ballot) (*Decoded, error) {
+	t := r.t
 	if b.Layer <= t.evicted {
 		return nil, refuse(RuleCannotDecode, "layer %d is evicted", b.Layer)
 	}
-	if known := t.ballots[b.ID]; known != nil {
+	if known := r.ballot(b.ID); known != nil {
 		if known.opinion.hash != b.Opinion {
 			return nil, refuse(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
 		}
 		return &Decoded{ballot: known, known: true}, nil
 	}
-	base, baseErr := t.base(b)
+	base, baseErr := t.base(b, r.ballot(b.Votes.Base))
 	if baseErr != nil && base == nil {
 		return nil, baseErr
 	}
-	ref, err := t.reference(b)
+	ref, err := t.reference(b, r.ballot(b.Ref))
 	if err != nil {
 		return nil, err
 	}
@@ -109,10 +116,8 @@ func (t *Tortoise) Decode(b *Ballot) (*Decoded, error) {
 	if baseErr != nil && !t.recovering {
 		return nil, baseErr
 	}
-	if l := t.layers.get(b.Layer); l != nil {
-		if fresh.opinion = l.knownOpinion(b.Opinion); fresh.opinion != nil {
-			return &Decoded{ballot: fresh}, nil
-		}
+	if fresh.opinion = r.opinion(b.Layer, b.Opinion); fresh.opinion != nil {
+		return &Decoded{ballot: fresh}, nil
 	}
 	votes, err := t.decodeChecked(b, base)
 	if err != nil {
@@ -147,10 +152,10 @@ func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
 
 // base returns the opinion of the base ballot. For an unknown base it returns an error
 // and an empty opinion, with which a recovery continues.
-func (t *Tortoise) base(b *Ballot) (*opinion, error) {
+func (t *Tortoise) base(b *Ballot, known *ballot) (*opinion, error) {
 	var missing error
 	var base *opinion
-	switch known := t.ballots[b.Votes.Base]; {
+	switch {
 	case b.Votes.Base == wire.BallotID{}:
 		base = emptyOpinion(t.params.EffectiveGenesis)
 	case known != nil:
@@ -169,9 +174,8 @@ func emptyOpinion(end wire.LayerID) *opinion {
 	return &opinion{chain: chain{end: end}, abstainLow: 1}
 }
 
-func (t *Tortoise) reference(b *Ballot) (*reference, error) {
+func (t *Tortoise) reference(b *Ballot, known *ballot) (*reference, error) {
 	if b.EpochData == nil {
-		known := t.ballots[b.Ref]
 		if known == nil {
 			return nil, refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
 		}

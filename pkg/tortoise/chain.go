@@ -185,6 +185,11 @@ func build(base *opinion, start wire.LayerID, votes []*layerVote, before wire.Ha
 	if b.tail == nil || aligned(b.tail.first) != aligned(start) || trusted {
 		b.open(before, hasBefore, votes)
 	}
+	return b.finish(votes, marks)
+}
+
+// finish appends votes and returns the chain.
+func (b *builder) finish(votes []*layerVote, marks []wire.Hash32) chain {
 	for i, vote := range votes {
 		if i > 0 && b.next%segmentSize == 0 {
 			b.open(marks[0], true, votes[i:])

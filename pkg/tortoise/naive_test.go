@@ -134,9 +134,16 @@ func plainMargin(ballots []*plainBallot, layer wire.LayerID, id *wire.Vote, know
 // wild is a network whose ballots vote at random.
 type wild struct {
 	*sim
-	plain []*plainBallot
-	known map[wire.BallotID]*plainBallot
-	seen  []wire.Vote
+	plain   []*plainBallot
+	known   map[wire.BallotID]*plainBallot
+	seen    []wire.Vote
+	offered []offered
+}
+
+// offered is a ballot with the result of decoding it.
+type offered struct {
+	ballot *Ballot
+	err    error
 }
 
 func newWild(p Params, seed int64) *wild {
@@ -211,6 +218,7 @@ func (w *wild) vote(t *rapid.T, layer wire.LayerID) {
 		known = l.knownOpinion(b.Opinion) != nil
 	}
 	d, err := w.t.Decode(b)
+	w.offered = append(w.offered, offered{b, err})
 	low := base.layer
 	for _, v := range append(slices.Clone(votes.Support), votes.Against...) {
 		low = min(low, v.LayerID)
