@@ -38,6 +38,8 @@ func Verify(key wire.NodeID, message []byte, proof wire.VrfSignature) bool {
 type Key struct {
 	id  wire.NodeID
 	neg curve.EdwardsPoint
+	// multiples of neg; nil unless Expect was worth it.
+	multiples *curve.EdwardsBasepointTable
 }
 
 // NewKey decodes a public key. ok is false if no proof can be valid for it: not
@@ -53,6 +55,14 @@ func NewKey(id wire.NodeID) (key *Key, ok bool) {
 	}
 	k.neg.Neg(&k.neg)
 	return k, true
+}
+
+// Expect prepares the key for a number of verifications. It must not run concurrently with them.
+func (k *Key) Expect(proofs int) {
+	// The table takes as long as one verification, and shortens each by a tenth.
+	if proofs >= 16 {
+		k.multiples = curve.NewEdwardsBasepointTable(&k.neg)
+	}
 }
 
 // proofParts are a proof's fields, decoded: Gamma (negated), c and s.
@@ -93,7 +103,11 @@ func (k *Key) Verify(message []byte, proof wire.VrfSignature) bool {
 		return false // only if the DST is too long, which this one is not
 	}
 	var u, v curve.EdwardsPoint
-	u.DoubleScalarMulBasepointVartime(&p.c, &k.neg, &p.s)
+	if k.multiples == nil {
+		u.DoubleScalarMulBasepointVartime(&p.c, &k.neg, &p.s)
+	} else {
+		u.Add(u.MulBasepoint(k.multiples, &p.c), v.MulBasepoint(curve.ED25519_BASEPOINT_TABLE, &p.s))
+	}
 	v.MultiscalarMulVartime([]*scalar.Scalar{&p.s, &p.c}, []*curve.EdwardsPoint{h, &p.negGamma})
 
 	want := challenge(&k.id, h, &p.gamma, &u, &v)

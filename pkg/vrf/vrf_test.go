@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/oasisprotocol/curve25519-voi/curve"
+	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/ecvrf"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
@@ -31,7 +33,7 @@ func TestECVRF_Vectors(t *testing.T) {
 			return
 		}
 		proof := wire.VrfSignature(c.Proof)
-		require.Equal(t, c.Valid, Verify(wire.NodeID(c.PublicKey), c.Message, proof))
+		require.Equal(t, c.Valid, verifyBothWays(t, wire.NodeID(c.PublicKey), c.Message, proof))
 		if c.Seed != nil {
 			require.Equal(t, proof, Prove(c.Seed.Array32(), c.Message))
 		}
@@ -133,7 +135,7 @@ func FuzzVerify(f *testing.F) {
 		copy(p[:], proof)
 		id := wire.NodeID(wire.LeftAligned32(key))
 		want, _ := ecvrf.Verify(id[:], p[:], message)
-		require.Equal(t, want, Verify(id, message, p))
+		require.Equal(t, want, verifyBothWays(t, id, message, p))
 	})
 }
 
@@ -180,4 +182,34 @@ func BenchmarkProve(b *testing.B) {
 	for b.Loop() {
 		Prove([32]byte{1}, message)
 	}
+}
+
+// verifyBothWays requires the same result with and without a table of the key's multiples.
+func verifyBothWays(t *testing.T, id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
+	valid := Verify(id, message, proof)
+	if key, ok := NewKey(id); ok {
+		key.Expect(1000)
+		require.Equal(t, valid, key.Verify(message, proof))
+	}
+	return valid
+}
+
+// A key need not be in the group of prime order, so the table must not reduce the challenge.
+func TestKey_MultiplesOfAnyPoint(t *testing.T) {
+	mixed := 0
+	for i := range byte(100) {
+		seed := wire.Sum([]byte{i})
+		key, ok := NewKey(wire.NodeID(seed))
+		if !ok || key.neg.IsTorsionFree() {
+			continue
+		}
+		mixed++
+		key.Expect(1000)
+		var p proofParts
+		require.True(t, p.decode(new(Prove(seed, nil))))
+		var plain, table curve.EdwardsPoint
+		plain.DoubleScalarMulBasepointVartime(&p.c, &key.neg, scalar.New())
+		require.Equal(t, 1, table.MulBasepoint(key.multiples, &p.c).Equal(&plain))
+	}
+	require.Positive(t, mixed)
 }
