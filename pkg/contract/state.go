@@ -11,18 +11,26 @@ type ExecuteRequest struct {
 	Layer wire.LayerID
 	// Block is zero for a layer without one.
 	Block wire.BlockID
+	// Next has the blocks of the following layers, at most MaxNextLayers. State applies as many as
+	// fit the same transaction, possibly none. A release without this field replies BadRequest.
+	Next []wire.BlockID
 }
 
-// ExecuteReply has the state root after the layer.
+// MaxNextLayers limits ExecuteRequest.Next.
+const MaxNextLayers = 255
+
+// ExecuteReply has the state root after the last applied layer.
 type ExecuteReply struct {
 	StateRoot wire.Hash32
 	// Executed and Ineffective count the block's transactions.
 	Executed, Ineffective uint32
+	// Next is how many of the following layers were applied.
+	Next uint8
 }
 
-// Execute applies one layer, in one transaction. Layers must be applied in order; any but
-// the next is Conflict. A repeat with the same block returns the same reply. With another
-// block it is Conflict: call Revert first.
+// Execute applies layers in one transaction. Layers must be applied in order; any but
+// the next is Conflict. A repeat with the same block returns the reply for the first layer. With
+// another block it is Conflict: call Revert first.
 func Execute() Endpoint[ExecuteRequest, ExecuteReply] {
 	return Endpoint[ExecuteRequest, ExecuteReply]{
 		subject: "state.execute", owner: StateService,
@@ -172,6 +180,9 @@ func (r *ProjectedReply) Serialize(c *codec.Coder) { codec.List(c, &r.Projection
 func (r *ExecuteRequest) Serialize(c *codec.Coder) {
 	layer(c, &r.Layer)
 	c.Fixed(r.Block[:])
+	if appended(c, len(r.Next) > 0) {
+		codec.FixedList(c, &r.Next, MaxNextLayers)
+	}
 }
 
 // Serialize implements codec.Serializer.
@@ -179,6 +190,9 @@ func (r *ExecuteReply) Serialize(c *codec.Coder) {
 	c.Fixed(r.StateRoot[:])
 	c.U32(&r.Executed)
 	c.U32(&r.Ineffective)
+	if appended(c, r.Next > 0) {
+		c.U8(&r.Next)
+	}
 }
 
 // Serialize implements codec.Serializer.
@@ -218,4 +232,13 @@ func layer(c *codec.Coder, l *wire.LayerID) {
 	v := uint32(*l)
 	c.U32(&v)
 	*l = wire.LayerID(v)
+}
+
+// appended reports whether a message has a last field that is omitted unless it is set, so that the
+// release before the field still reads most messages.
+func appended(c *codec.Coder, set bool) bool {
+	if c.Reading() {
+		return c.Remaining() > 0
+	}
+	return set
 }

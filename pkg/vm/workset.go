@@ -59,7 +59,7 @@ func (w *workset) versions(layer wire.LayerID) ([]wire.Account, wire.Hash32, err
 	const flushAt = 64 << 10
 	out := make([]wire.Account, len(w.order))
 	hasher := blake3.New()
-	buf := make([]byte, 0, flushAt+4096)
+	buf := make([]byte, 0, min(128*len(w.order), flushAt+4096))
 	for n, i := range w.order {
 		out[n] = w.accounts[i]
 		out[n].Layer = layer

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/lease"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
 
@@ -26,7 +27,7 @@ var (
 	gossipQueue  = bus.Queue{Length: 16_384, Full: actor.Reject, Batch: 512}
 	fetchQueue   = bus.Queue{Length: 16_384, Full: actor.Reject, Batch: 512}
 	submitQueue  = bus.Queue{Length: 16_384, Full: actor.Reject, Bytes: 64 << 20, Batch: 512}
-	blockQueue   = bus.Queue{Length: 256, Full: actor.Reject, Bytes: 256 << 20, Workers: 2}
+	blockQueue   = bus.Queue{Length: 256, Full: actor.Reject, Bytes: 256 << 20, Batch: 32}
 	executeQueue = bus.Queue{Length: 16, Full: actor.Reject}
 	linkQueue    = bus.Queue{Length: 4096, Full: actor.Reject, Workers: 2}
 	selectQueue  = bus.Queue{Length: 4096, Full: actor.Reject, Workers: 2}
@@ -123,8 +124,8 @@ func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err 
 	add(bus.ServeBatch(ctx, c, contract.GossipIn(contract.TopicTransaction), gossip, s.gossiped))
 	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintTX), fetch, s.fetched))
 	add(bus.ServeBatch(ctx, c, contract.SubmitTransaction(), submit, s.submitted))
-	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBlock), blockQueue, s.fetchedBlock))
-	add(bus.Serve(ctx, c, contract.StoreBlock(), blockQueue, s.storeBlock))
+	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintBlock), blockQueue, s.fetchedBlocks))
+	add(bus.ServeBatch(ctx, c, contract.StoreBlock(), blockQueue, s.localBlocks))
 	add(bus.Serve(ctx, c, contract.Execute(), executeQueue, s.execute))
 	add(bus.Serve(ctx, c, contract.ExecuteOptimistic(), executeQueue, s.executeOptimistic))
 	add(bus.Serve(ctx, c, contract.LinkProposal(), linkQueue, s.link))
@@ -168,44 +169,52 @@ func validateAll[Req any](ctx context.Context, s *Service, origin intake.Origin,
 	}
 }
 
-// fetchedBlock validates and stores a block of a peer. A repeat is accepted.
-func (s *Service) fetchedBlock(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
-	return s.block(ctx, wire.BlockID(o.Hash[:len(wire.BlockID{})]), o.Body)
+// fetchedBlocks validates and stores blocks of peers. A repeat is accepted.
+func (s *Service) fetchedBlocks(ctx context.Context, calls []*bus.Call[contract.FetchedObject, validation.Result]) {
+	validateBlocks(ctx, s, calls, func(o *contract.FetchedObject) db.Block {
+		return db.Block{ID: wire.BlockID(o.Hash.Truncate()), Blob: o.Body}
+	})
 }
 
-// storeBlock validates and stores a block of consensus. A repeat is accepted.
-func (s *Service) storeBlock(ctx context.Context, b wire.Block) (validation.Result, error) {
-	return s.block(ctx, b.ID(), codec.MustEncode(&b))
+// localBlocks validates and stores blocks of consensus. A repeat is accepted.
+func (s *Service) localBlocks(ctx context.Context, calls []*bus.Call[wire.Block, validation.Result]) {
+	validateBlocks(ctx, s, calls, db.BlockOf)
 }
 
-func (s *Service) block(ctx context.Context, id wire.BlockID, body []byte) (validation.Result, error) {
-	r, err := s.blocks.Validate(ctx, id, body)
-	if err == nil {
-		s.metrics.countValidation(wire.HintBlock, r)
+func validateBlocks[Req any](ctx context.Context, s *Service, calls []*bus.Call[Req, validation.Result], of func(*Req) db.Block) {
+	blocks := make([]db.Block, len(calls))
+	for i, call := range calls {
+		blocks[i] = of(&call.Request)
 	}
-	return r, err
+	results, err := s.blocks.Validate(ctx, blocks)
+	for i, call := range calls {
+		if err != nil {
+			call.Fail(err)
+			continue
+		}
+		s.metrics.countValidation(wire.HintBlock, results[i])
+		call.Reply(results[i])
+	}
 }
 
-// execute applies a layer. A repeat returns the stored result.
+// execute applies layers. A repeat returns the stored result of the first.
 func (s *Service) execute(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {
-	before := s.ledger.Tip().ID
-	done, err := s.ledger.Execute(ctx, r.Layer, r.Block)
+	done, err := s.ledger.Execute(ctx, r.Layer, r.Block, r.Next...)
 	if err != nil {
 		return contract.ExecuteReply{}, reply(err)
 	}
-	s.applied(before, &done)
-	return contract.ExecuteReply{StateRoot: done.StateRoot(), Executed: done.Executed, Ineffective: done.Ineffective}, nil
+	return contract.ExecuteReply{
+		StateRoot: done.StateRoot(), Executed: done.Executed, Ineffective: done.Ineffective, Next: uint8(done.ID - r.Layer),
+	}, nil
 }
 
 // executeOptimistic applies a layer and makes its block. A repeat returns the stored
 // block.
 func (s *Service) executeOptimistic(ctx context.Context, r contract.OptimisticRequest) (contract.OptimisticReply, error) {
-	before := s.ledger.Tip().ID
 	done, block, err := s.ledger.ExecuteOptimistic(ctx, r.Block)
 	if err != nil {
 		return contract.OptimisticReply{}, reply(err)
 	}
-	s.applied(before, &done)
 	s.notifyBlocks()
 	return contract.OptimisticReply{ID: block.ID(), Body: codec.MustEncode(block), StateRoot: done.StateRoot()}, nil
 }
@@ -224,12 +233,10 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 	return contract.SelectReply{Transactions: missing}, nil
 }
 
-// applied counts the transactions of a layer, unless it was applied before.
-func (s *Service) applied(before wire.LayerID, done *db.Layer) {
-	if done.ID > before {
-		s.metrics.txs.WithLabelValues("executed").Add(float64(done.Executed))
-		s.metrics.txs.WithLabelValues("ineffective").Add(float64(done.Ineffective))
-	}
+// applied counts the transactions of layers that were written, and has them published and listed.
+func (s *Service) applied(e *vm.Effects) {
+	s.metrics.txs.WithLabelValues("executed").Add(float64(len(e.Executed)))
+	s.metrics.txs.WithLabelValues("ineffective").Add(float64(len(e.Ineffective)))
 	s.relay.Notify()
 	notify(s.applications)
 }

@@ -88,7 +88,7 @@ func (s *Service) build() (err error) {
 		Accounts:       s.cfg.CacheAccounts, Cores: s.cfg.Cores,
 	}, ledger.Deps{
 		DB: s.deps.DB, Log: s.log, Hooks: s.pool, Fence: s.fence, Events: s.event,
-		Observe: func(phase string, took time.Duration) { s.metrics.observe(phase, took) },
+		Written: s.applied, Observe: func(phase string, took time.Duration) { s.metrics.observe(phase, took) },
 	})
 	if s.metrics, err = newMetrics(s, s.deps.Registry); err != nil {
 		return err

@@ -398,7 +398,8 @@ func TestExecute_IsAtomicWhenCancelled(t *testing.T) {
 	}
 }
 
-// Blocks that are stored concurrently become visible to a follower in the order of seq.
+// Blocks that are stored concurrently become visible to a follower in the order of seq, and each is
+// followed by a notification.
 func TestBlockFeed_HasNoLateRows(t *testing.T) {
 	t.Parallel()
 	net, _ := testNet(t, 1)
@@ -424,6 +425,11 @@ func TestBlockFeed_HasNoLateRows(t *testing.T) {
 	var last int64
 	seen := 0
 	for seen < writers*each {
+		select {
+		case <-hints:
+		case <-time.After(time.Minute):
+			t.Fatalf("no notification after %d blocks", seen)
+		}
 		rows, err := read.BlocksAfter(t.Context(), s.db, last, 1000)
 		require.NoError(t, err)
 		for _, b := range rows {
@@ -433,7 +439,6 @@ func TestBlockFeed_HasNoLateRows(t *testing.T) {
 		}
 	}
 	all.Wait()
-	require.Eventually(t, func() bool { return len(hints) == writers*each }, 10*time.Second, time.Millisecond)
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {

@@ -17,50 +17,102 @@ import (
 var (
 	//go:embed sql/lock_blocks.sql
 	lockBlocksSQL string
-	//go:embed sql/store_block.sql
-	storeBlockSQL string
-	//go:embed sql/read_block.sql
-	readBlockSQL string
+	//go:embed sql/store_blocks.sql
+	storeBlocksSQL string
+	//go:embed sql/read_blocks.sql
+	readBlocksSQL string
 )
 
 const copyLinksSQL = "COPY block_transactions (id, layer, block) FROM STDIN BINARY"
 
-// StoreBlockTx stores a block under the next number of the feed and reports whether it is
+// Block is a block with its id and its bytes.
+type Block struct {
+	ID   wire.BlockID
+	Body *wire.Block
+	Blob []byte
+}
+
+// BlockOf returns the row of a block that this node made.
+func BlockOf(b *wire.Block) Block { return Block{b.ID(), b, codec.MustEncode(b)} }
+
+// StoreBlocksTx stores blocks under the next numbers of the feed and returns those that are
 // new. The lock is held until the transaction ends, so that a reader never sees a number
 // before all lower ones.
-func StoreBlockTx(ctx context.Context, tx pgx.Tx, id wire.BlockID, block *wire.Block, blob []byte) (bool, error) {
+func StoreBlocksTx(ctx context.Context, tx pgx.Tx, blocks ...Block) ([]Block, error) {
 	if _, err := tx.Exec(ctx, lockBlocksSQL); err != nil {
-		return false, fmt.Errorf("store block %v: %w", id, err)
+		return nil, fmt.Errorf("lock blocks: %w", err)
 	}
-	tag, err := tx.Exec(ctx, storeBlockSQL, id[:], int64(block.LayerIndex), int64(block.TickHeight), blob)
+	rows, _ := tx.Query(ctx, storeBlocksSQL, // rows has the error
+		store.Column(blocks, func(b *Block) []byte { return b.ID[:] }),
+		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.LayerIndex) }),
+		store.Column(blocks, func(b *Block) int64 { return int64(b.Body.TickHeight) }),
+		store.Column(blocks, func(b *Block) []byte { return b.Blob }))
+	var fresh []Block
+	var id []byte
+	_, err := pgx.ForEachRow(rows, []any{&id}, func() error {
+		fresh = append(fresh, blocks[slices.IndexFunc(blocks, func(b Block) bool { return b.ID == wire.BlockID(id) })])
+		return nil
+	})
 	if err != nil {
-		return false, fmt.Errorf("store block %v: %w", id, err)
+		return nil, fmt.Errorf("store blocks: %w", err)
 	}
-	if tag.RowsAffected() == 0 || len(block.TxIDs) == 0 {
-		return tag.RowsAffected() == 1, nil
+	return fresh, linkTx(ctx, tx, fresh)
+}
+
+// linkTx stores which transactions the blocks include.
+func linkTx(ctx context.Context, tx pgx.Tx, blocks []Block) error {
+	if !slices.ContainsFunc(blocks, func(b Block) bool { return len(b.Body.TxIDs) > 0 }) {
+		return nil
 	}
-	return true, copyTx(ctx, tx, copyLinksSQL, slices.Values(block.TxIDs), func(r *rowBuffer, t wire.TransactionID) error {
-		r.row(3)
-		r.bytes(t[:])
-		r.bigint(uint64(block.LayerIndex))
-		r.bytes(id[:])
+	return copyTx(ctx, tx, copyLinksSQL, slices.Values(blocks), func(r *rowBuffer, b Block) error {
+		for i := range b.Body.TxIDs {
+			r.row(3)
+			r.bytes(b.Body.TxIDs[i][:])
+			r.bigint(uint64(b.Body.LayerIndex))
+			r.bytes(b.ID[:])
+		}
 		return nil
 	})
 }
 
 // ReadBlock returns nil if the block is not stored.
 func ReadBlock(ctx context.Context, q store.Querier, id wire.BlockID) (*wire.Block, error) {
-	var blob []byte
-	err := q.QueryRow(ctx, readBlockSQL, id[:]).Scan(&blob)
-	if store.NotFound(err) {
-		return nil, nil
-	}
+	blocks, err := ReadBlocks(ctx, q, []wire.BlockID{id}, 0)
 	if err != nil {
-		return nil, fmt.Errorf("read block %v: %w", id, err)
+		return nil, err
 	}
-	var b wire.Block
-	if err := codec.Decode(blob, &b); err != nil {
-		return nil, fmt.Errorf("stored block %v: %w", id, err)
+	return blocks[0], nil
+}
+
+// ReadBlocks returns the first block, and the following ones while all have at most limit bytes.
+// Those that are not stored are nil.
+func ReadBlocks(ctx context.Context, q store.Querier, ids []wire.BlockID, limit int) ([]*wire.Block, error) {
+	rows, err := q.Query(ctx, readBlocksSQL, store.Column(ids, func(id *wire.BlockID) []byte { return id[:] }), limit)
+	if err != nil {
+		return nil, fmt.Errorf("read blocks: %w", err)
 	}
-	return &b, nil
+	blocks, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*wire.Block, error) {
+		var blob []byte
+		if err := row.Scan(&blob); err != nil || blob == nil {
+			return nil, err
+		}
+		b := new(wire.Block)
+		return b, codec.Decode(blob, b)
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read blocks: %w", err)
+	}
+	return blocks, nil
+}
+
+// References returns the rewarded ATXs of blocks, each once, and their transactions in order.
+func References(blocks []*wire.Block) (atxs []wire.ATXID, txs []wire.TransactionID) {
+	for _, b := range blocks {
+		for i := range b.Rewards {
+			atxs = append(atxs, b.Rewards[i].AtxID)
+		}
+		txs = append(txs, b.TxIDs...)
+	}
+	slices.SortFunc(atxs, wire.Compare[wire.ATXID])
+	return slices.Compact(atxs), txs
 }

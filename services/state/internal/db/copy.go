@@ -114,7 +114,7 @@ func copyTx[T any](ctx context.Context, tx pgx.Tx, sql string, rows iter.Seq[T],
 	next, stop := iter.Pull(rows)
 	defer stop()
 	src := &copySource[T]{next: next, put: put}
-	src.b = append(make([]byte, 0, copyChunk+4096), copyHeader...)
+	src.b = []byte(copyHeader)
 	if _, err := tx.Conn().PgConn().CopyFrom(ctx, src, sql); err != nil {
 		return fmt.Errorf("%s: %w", sql, err)
 	}

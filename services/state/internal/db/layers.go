@@ -18,8 +18,8 @@ var (
 	readGenesisSQL string
 	//go:embed sql/write_genesis.sql
 	writeGenesisSQL string
-	//go:embed sql/write_layer.sql
-	writeLayerSQL string
+	//go:embed sql/write_layers.sql
+	writeLayersSQL string
 	//go:embed sql/layer_at.sql
 	layerAtSQL string
 	//go:embed sql/tip.sql
@@ -82,15 +82,26 @@ func (l *Layer) StateRoot() wire.Hash32 {
 	return *l.Root
 }
 
-// WriteLayerTx writes the marker of a layer and sets its Seq.
-func WriteLayerTx(ctx context.Context, tx pgx.Tx, l *Layer) error {
-	var root []byte
-	if l.Root != nil {
-		root = l.Root[:]
-	}
-	err := tx.QueryRow(ctx, writeLayerSQL, int64(l.ID), l.Block[:], root, int64(l.Executed), int64(l.Ineffective)).Scan(&l.Seq)
+// WriteLayersTx writes the markers of consecutive layers and sets their Seq.
+func WriteLayersTx(ctx context.Context, tx pgx.Tx, layers []Layer) error {
+	rows, _ := tx.Query(ctx, writeLayersSQL, // rows has the error
+		store.Column(layers, func(l *Layer) int64 { return int64(l.ID) }),
+		store.Column(layers, func(l *Layer) []byte { return l.Block[:] }),
+		store.Column(layers, func(l *Layer) []byte {
+			if l.Root == nil {
+				return nil
+			}
+			return l.Root[:]
+		}),
+		store.Column(layers, func(l *Layer) int64 { return int64(l.Executed) }),
+		store.Column(layers, func(l *Layer) int64 { return int64(l.Ineffective) }))
+	var layer, seq int64
+	_, err := pgx.ForEachRow(rows, []any{&layer, &seq}, func() error {
+		layers[wire.LayerID(layer)-layers[0].ID].Seq = seq
+		return nil
+	})
 	if err != nil {
-		return fmt.Errorf("write layer %v: %w", l.ID, err)
+		return fmt.Errorf("write layer %v: %w", layers[0].ID, err)
 	}
 	return nil
 }

@@ -85,7 +85,7 @@ func (h *history) apply() {
 	h.tx(func(tx pgx.Tx) error {
 		require.NoError(h.t, db.StoreTransactionsTx(context.Background(), tx, stored))
 		require.NoError(h.t, db.WriteEffectsTx(context.Background(), tx, &e))
-		return db.WriteLayerTx(context.Background(), tx, &db.Layer{ID: layer, Root: &wire.Hash32{}})
+		return db.WriteLayersTx(context.Background(), tx, []db.Layer{{ID: layer, Root: &wire.Hash32{}}})
 	})
 	h.layers = append(h.layers, e)
 }

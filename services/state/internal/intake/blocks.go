@@ -26,89 +26,114 @@ type Blocks struct {
 	Pool Pool
 	// Genesis is the last layer without blocks.
 	Genesis wire.LayerID
-	// Stored is called after a block has been stored.
+	// Stored is called after blocks have been stored.
 	Stored func()
 }
 
-// Validate validates a block that was requested by its id (spec 06 §10.7). An accepted
-// block is stored when it returns.
-func (b *Blocks) Validate(ctx context.Context, id wire.BlockID, blob []byte) (validation.Result, error) {
-	read, err := block.Read(blob, id, b.Genesis)
-	var rule *block.RuleError
-	if errors.As(err, &rule) {
-		action := validation.Reject
-		if rule.Rule == block.RuleDuplicateTx {
-			action = validation.Ignore
+// Validate validates blocks that were requested by their ids (spec 06 §10.7), and sets their bodies.
+// Accepted blocks are stored when it returns.
+func (b *Blocks) Validate(ctx context.Context, blocks []db.Block) (results []validation.Result, err error) {
+	results = make([]validation.Result, len(blocks))
+	var bodies []*wire.Block
+	for i := range blocks {
+		if results[i], err = b.read(&blocks[i]); err != nil {
+			return nil, err
 		}
-		return validation.Of(action, rule)
+		if results[i].Action == validation.Accept {
+			bodies = append(bodies, blocks[i].Body)
+		}
 	}
+	stored, err := b.storedReferences(ctx, bodies)
 	if err != nil {
-		return validation.Result{}, err
+		return nil, err
 	}
-	known, err := db.ReadBlock(ctx, b.DB, id)
-	if err != nil {
-		return validation.Result{}, err
+	var accepted []db.Block
+	for i := range blocks {
+		if results[i].Action == validation.Accept {
+			results[i] = stored.check(blocks[i].Body)
+		}
+		if results[i].Action == validation.Accept {
+			accepted = append(accepted, blocks[i])
+		}
 	}
-	if known != nil {
-		return validation.Result{Action: validation.Accept}, nil
-	}
-	missing, err := b.missing(ctx, read)
-	if err != nil {
-		return validation.Result{}, err
-	}
-	if len(missing) > 0 {
-		return validation.Result{
-			Action: validation.Ignore, Rule: ReasonMissing, Missing: missing,
-			Detail: fmt.Sprintf("%d ATXs and transactions", len(missing)),
-		}, nil
-	}
-	if err := b.store(ctx, id, read, blob); err != nil {
-		return validation.Result{}, err
-	}
-	return validation.Result{Action: validation.Accept}, nil
+	return results, b.store(ctx, accepted)
 }
 
-func (b *Blocks) store(ctx context.Context, id wire.BlockID, read *wire.Block, blob []byte) error {
-	err := store.RetryTx(ctx, b.DB, func(tx pgx.Tx) error {
-		_, err := db.StoreBlockTx(ctx, tx, id, read, blob)
+// read applies the rules that need no other objects.
+func (b *Blocks) read(row *db.Block) (_ validation.Result, err error) {
+	row.Body, err = block.Read(row.Blob, row.ID, b.Genesis)
+	var rule *block.RuleError
+	switch {
+	case err == nil:
+		return validation.Result{Action: validation.Accept}, nil
+	case !errors.As(err, &rule):
+		return validation.Result{}, err
+	case rule.Rule == block.RuleDuplicateTx:
+		return validation.Of(validation.Ignore, rule)
+	}
+	return validation.Of(validation.Reject, rule)
+}
+
+func (b *Blocks) store(ctx context.Context, blocks []db.Block) error {
+	if len(blocks) == 0 {
+		return nil
+	}
+	var fresh []db.Block
+	err := store.RetryTx(ctx, b.DB, func(tx pgx.Tx) (err error) {
+		fresh, err = db.StoreBlocksTx(ctx, tx, blocks...)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	b.Pool.Link(read.LayerIndex, id, read.TxIDs)
+	for _, row := range fresh {
+		b.Pool.Link(row.Body.LayerIndex, row.ID, row.Body.TxIDs)
+	}
 	b.Stored()
 	return nil
 }
 
-// missing returns the objects of a block that must be stored before it.
-func (b *Blocks) missing(ctx context.Context, read *wire.Block) ([]validation.Missing, error) {
-	atxs := make([]wire.ATXID, len(read.Rewards))
-	for i := range read.Rewards {
-		atxs[i] = read.Rewards[i].AtxID
-	}
+// references has the stored objects among those that blocks refer to.
+type references map[validation.Missing]bool
+
+func (b *Blocks) storedReferences(ctx context.Context, blocks []*wire.Block) (references, error) {
+	atxs, txs := db.References(blocks)
 	found, err := activation.ATXsByID(ctx, b.DB, atxs)
 	if err != nil {
 		return nil, err
 	}
-	stored := make(map[wire.ATXID]bool, len(found))
-	for i := range found {
-		stored[found[i].ID] = true
-	}
-	var out []validation.Missing
-	for _, id := range atxs {
-		if !stored[id] {
-			out = append(out, validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(id)})
-		}
-	}
-	known, err := db.KnownTransactions(ctx, b.DB, read.TxIDs)
+	known, err := db.KnownTransactions(ctx, b.DB, txs)
 	if err != nil {
 		return nil, err
 	}
-	for _, id := range read.TxIDs {
-		if _, ok := known[id]; !ok {
-			out = append(out, validation.Missing{Hint: wire.HintTX, Hash: wire.Hash32(id)})
+	stored := make(references, len(found)+len(known))
+	for i := range found {
+		stored[validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(found[i].ID)}] = true
+	}
+	for id := range known {
+		stored[validation.Missing{Hint: wire.HintTX, Hash: wire.Hash32(id)}] = true
+	}
+	return stored, nil
+}
+
+// check accepts a block if all objects that it refers to are stored.
+func (stored references) check(b *wire.Block) validation.Result {
+	var missing []validation.Missing
+	require := func(hint wire.Hint, hash wire.Hash32) {
+		if m := (validation.Missing{Hint: hint, Hash: hash}); !stored[m] {
+			missing = append(missing, m)
 		}
 	}
-	return out, nil
+	for i := range b.Rewards {
+		require(wire.HintATX, wire.Hash32(b.Rewards[i].AtxID))
+	}
+	for _, id := range b.TxIDs {
+		require(wire.HintTX, wire.Hash32(id))
+	}
+	if len(missing) == 0 {
+		return validation.Result{Action: validation.Accept}
+	}
+	return validation.Result{
+		Action: validation.Ignore, Rule: ReasonMissing, Missing: missing, Detail: fmt.Sprintf("%d ATXs and transactions", len(missing)),
+	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/events"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -117,7 +116,7 @@ func newLedger(d *store.DB, observe func(string, time.Duration)) *ledger.Ledger 
 // when all rows but the event are written.
 func newLedgerWith(d *store.DB, machine *vm.Machine, observe func(string, time.Duration), fail func(int) error) *ledger.Ledger {
 	return ledger.New(ledger.Config{Machine: machine, LayersPerEpoch: 5, Accounts: 400_000}, ledger.Deps{
-		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, machine.Params().BlockGasLimit), Observe: observe,
+		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, machine.Params().BlockGasLimit), Written: func(*vm.Effects) {}, Observe: observe,
 		Fence: func(context.Context, pgx.Tx) error { return fail(1) },
 		Events: func(id string, body events.Body) (contract.Outgoing, error) {
 			return contract.Outgoing{Subject: "events.state." + body.Kind(), Body: []byte(id)}, fail(2)
@@ -140,7 +139,7 @@ func storeBlock(b *testing.B, d *store.DB, layer wire.LayerID, raws [][]byte, ve
 		if err := db.StoreTransactionsTx(b.Context(), tx, rows); err != nil {
 			return err
 		}
-		_, err := db.StoreBlockTx(b.Context(), tx, block.ID(), &block, codec.MustEncode(&block))
+		_, err := db.StoreBlocksTx(b.Context(), tx, db.BlockOf(&block))
 		return err
 	}))
 	return block.ID()

@@ -1,5 +1,6 @@
 // Package ledger executes layers: it applies and reverts them with the state machine
-// (pkg/vm), one at a time, and reads accounts through a cache.
+// (pkg/vm), in order, and reads accounts through a cache. A run of consecutive layers
+// is loaded and written together.
 //
 //	load (all cores): transactions ─► accounts ─► signatures
 //	apply (pure):     vm.Machine.Apply

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/events"
 	"github.com/smeshery/smeshery/pkg/store/outbox"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -16,9 +17,10 @@ import (
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
-// Execute applies a layer with a block, zero for none, and returns its marker. If the
-// layer is already applied with that block, it returns the stored marker.
-func (l *Ledger) Execute(ctx context.Context, layer wire.LayerID, block wire.BlockID) (db.Layer, error) {
+// Execute applies a layer with a block, zero for none, and as many of the next layers as fit the same
+// transaction. It returns the marker of the last. If the first is already applied with that block,
+// it only returns its marker.
+func (l *Ledger) Execute(ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID) (db.Layer, error) {
 	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		if layer <= tip.ID {
 			return l.repeated(ctx, layer, block)
@@ -26,11 +28,11 @@ func (l *Ledger) Execute(ctx context.Context, layer wire.LayerID, block wire.Blo
 		if layer != tip.ID+1 {
 			return db.Layer{}, fmt.Errorf("%w: layer %v, expected the one after %v", ErrGap, layer, tip.ID)
 		}
-		effects, txs, err := l.compute(ctx, layer, block)
+		r, err := l.compute(ctx, layer, append([]wire.BlockID{block}, next...))
 		if err != nil {
 			return db.Layer{}, err
 		}
-		return l.persist(ctx, tip, block, effects, txs, nil)
+		return l.persist(ctx, tip, r, nil)
 	})
 }
 
@@ -47,69 +49,16 @@ func (l *Ledger) repeated(ctx context.Context, layer wire.LayerID, block wire.Bl
 	return have, nil
 }
 
-// compute returns the effects of a layer. It writes nothing.
-func (l *Ledger) compute(ctx context.Context, layer wire.LayerID, id wire.BlockID) (*vm.Effects, []BlockTx, error) {
-	if id == (wire.BlockID{}) {
-		effects, err := l.machine.Apply(vm.Input{Layer: layer}, nil)
-		return &effects, nil, err
-	}
-	block, err := db.ReadBlock(ctx, l.db, id)
-	switch {
-	case err != nil:
-		return nil, nil, err
-	case block == nil:
-		return nil, nil, fmt.Errorf("%w: %v", ErrBlockNotFound, id)
-	case block.LayerIndex != layer:
-		return nil, nil, fmt.Errorf("%w: %v is of layer %v", ErrWrongLayer, id, block.LayerIndex)
-	}
-	effects, txs, err := l.apply(ctx, &block.InnerBlock)
-	if err != nil {
-		return nil, nil, err
-	}
-	effects.SetBlock(id)
-	return effects, txs, nil
-}
-
-// apply executes the transactions of a block.
-func (l *Ledger) apply(ctx context.Context, block *wire.InnerBlock) (*vm.Effects, []BlockTx, error) {
-	started := time.Now()
-	in, err := l.load(ctx, block)
-	if err != nil {
-		return nil, nil, err
-	}
-	loaded := time.Now()
-	prepared, err := l.executor.Prepare(block.LayerIndex, block.Rewards, block.TxIDs, in)
-	if err != nil {
-		return nil, nil, err
-	}
-	effects, err := l.machine.Apply(prepared, in)
-	if err != nil {
-		return nil, nil, err
-	}
-	l.observe("load", loaded.Sub(started))
-	l.observe("apply", time.Since(loaded))
-	txs := make([]BlockTx, len(in.ids))
-	for i := range txs {
-		txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
-	}
-	return &effects, txs, nil
-}
-
-// persist writes a layer with its effects. If also is not nil, it runs in the same
+// persist writes a run and returns its last layer. If also is not nil, it runs in the same
 // transaction.
-func (l *Ledger) persist(
-	ctx context.Context, tip db.Layer, block wire.BlockID, effects *vm.Effects, txs []BlockTx, also func(pgx.Tx) error,
-) (db.Layer, error) {
+func (l *Ledger) persist(ctx context.Context, tip db.Layer, r *run, also func(pgx.Tx) error) (db.Layer, error) {
 	started := time.Now()
+	effects, done := &r.effects, &r.layers[len(r.layers)-1]
 	headers, settle, err := l.hooks.Applying(ctx, Application{
-		Last: tip.ID, Empty: block == wire.BlockID{}, Effects: effects, Txs: txs, After: l.after(effects),
+		Last: done.ID - 1, Empty: wire.IsZero(done.Block), Effects: effects, Txs: r.txs, After: l.after(effects),
 	})
 	if err != nil {
 		return db.Layer{}, err
-	}
-	done := db.Layer{
-		ID: effects.Layer, Block: block, Root: &effects.StateRoot,
-		Executed: uint32(len(effects.Executed)), Ineffective: uint32(len(effects.Ineffective)),
 	}
 	settled := time.Now()
 	err = l.write(ctx, tip, func(tx pgx.Tx) error {
@@ -124,22 +73,34 @@ func (l *Ledger) persist(
 		if err := db.SetHeadersTx(ctx, tx, headers); err != nil {
 			return err
 		}
-		if err := db.WriteLayerTx(ctx, tx, &done); err != nil {
-			return err
-		}
-		return l.addEvent(ctx, tx, done.Seq, &events.LayerExecuted{Layer: done.ID, Block: done.Block})
+		return l.markTx(ctx, tx, r.layers)
 	})
 	if err != nil {
 		settle(false)
 		return db.Layer{}, err
 	}
 	l.cache.commit(effects.Accounts)
-	l.tip.Store(&done)
+	l.tip.Store(done)
 	written := time.Now()
 	settle(true)
 	l.observe("settle", settled.Sub(started)+time.Since(written))
 	l.observe("write", written.Sub(settled))
-	return done, nil
+	l.written(effects)
+	return *done, nil
+}
+
+// markTx writes the markers of layers, and their events.
+func (l *Ledger) markTx(ctx context.Context, tx pgx.Tx, layers []db.Layer) (err error) {
+	if err := db.WriteLayersTx(ctx, tx, layers); err != nil {
+		return err
+	}
+	messages := make([]contract.Outgoing, len(layers))
+	for i, done := range layers {
+		if messages[i], err = l.event(done.Seq, &events.LayerExecuted{Layer: done.ID, Block: done.Block}); err != nil {
+			return err
+		}
+	}
+	return outbox.AddTx(ctx, tx, messages...)
 }
 
 // after returns a reader of accounts as they are once the effects are written.
@@ -156,7 +117,7 @@ func (l *Ledger) after(effects *vm.Effects) func(context.Context, []wire.Address
 			}
 		}
 		for _, a := range addresses {
-			if known[a].Layer != effects.Layer {
+			if known[a].Layer == 0 { // not changed
 				missing = append(missing, a)
 				delete(known, a)
 			}
@@ -172,12 +133,8 @@ func (l *Ledger) after(effects *vm.Effects) func(context.Context, []wire.Address
 	}
 }
 
-// addEvent adds an event to the outbox. Its id is the layer's seq, which differs between
+// event returns the message of an event. Its id is the layer's seq, which differs between
 // two applications of a layer.
-func (l *Ledger) addEvent(ctx context.Context, tx pgx.Tx, seq int64, body events.Body) error {
-	m, err := l.events(strconv.FormatInt(seq, 10), body)
-	if err != nil {
-		return err
-	}
-	return outbox.AddTx(ctx, tx, m)
+func (l *Ledger) event(seq int64, body events.Body) (contract.Outgoing, error) {
+	return l.events(strconv.FormatInt(seq, 10), body)
 }

@@ -55,7 +55,8 @@ type Hooks interface {
 	Changed(ctx context.Context, tip wire.LayerID) error
 }
 
-// Application is a layer that is about to be written.
+// Application is a layer that is about to be written. Several layers with blocks are one Application:
+// the last of them, with the transactions of all.
 type Application struct {
 	// Last is the previous layer.
 	Last wire.LayerID
@@ -91,6 +92,7 @@ type Ledger struct {
 	fence          Fence
 	events         func(id string, body events.Body) (contract.Outgoing, error)
 	observe        func(phase string, took time.Duration)
+	written        func(*vm.Effects)
 
 	lock chan struct{} // of capacity 1; the holder may change the state
 	tip  atomic.Pointer[db.Layer]
@@ -105,6 +107,8 @@ type Deps struct {
 	Events func(id string, body events.Body) (contract.Outgoing, error)
 	// Observe receives the duration of each phase of a layer.
 	Observe func(phase string, took time.Duration)
+	// Written receives the effects of layers after their commit.
+	Written func(*vm.Effects)
 }
 
 // New returns a ledger. Call Open before anything else.
@@ -115,7 +119,7 @@ func New(cfg Config, deps Deps) *Ledger {
 		layersPerEpoch: cfg.LayersPerEpoch,
 		cores:          cfg.Cores,
 		cache:          newCache(cfg.Accounts),
-		hooks:          deps.Hooks, fence: deps.Fence, events: deps.Events, observe: deps.Observe,
+		hooks:          deps.Hooks, fence: deps.Fence, events: deps.Events, observe: deps.Observe, written: deps.Written,
 		lock: make(chan struct{}, 1),
 	}
 	if l.cores <= 0 {

@@ -18,53 +18,61 @@ import (
 // chunk is how many transactions are loaded and verified together.
 const chunk = 4096
 
-// input is an executor.Reader of everything that a block refers to.
+// input is an executor.Reader of everything that some blocks refer to, for one block after another.
 type input struct {
 	Accounts
 	ids       []wire.TransactionID
 	txs       []executor.StoredTx // parallel to ids
 	hadHeader []bool              // parallel to ids: stored with a header
-	epoch     wire.EpochID
-	atxs      map[wire.ATXID]executor.Beneficiary
+	first     int                 // in ids, of the current block
+	atxs      map[wire.ATXID]*activation.ATX
+}
+
+// advance continues with the block after an executed one.
+func (in *input) advance(b *wire.Block, effects *vm.Effects) {
+	in.first += len(b.TxIDs)
+	for _, a := range effects.Accounts {
+		in.known[a.Address] = a
+	}
 }
 
 // Transactions implements executor.Reader.
-func (in *input) Transactions([]wire.TransactionID) ([]executor.StoredTx, error) { return in.txs, nil }
+func (in *input) Transactions(ids []wire.TransactionID) ([]executor.StoredTx, error) {
+	return in.txs[in.first:][:len(ids)], nil
+}
 
 // Beneficiaries implements executor.Reader.
-func (in *input) Beneficiaries(_ wire.EpochID, ids []wire.ATXID) ([]executor.Beneficiary, error) {
+func (in *input) Beneficiaries(epoch wire.EpochID, ids []wire.ATXID) ([]executor.Beneficiary, error) {
 	out := make([]executor.Beneficiary, len(ids))
 	for i, id := range ids {
-		out[i] = in.atxs[id]
+		if a := in.atxs[id]; a != nil && a.TargetEpoch() == epoch {
+			out[i] = executor.Beneficiary{Known: true, Smesher: a.Node, Coinbase: a.Coinbase}
+		}
 	}
 	return out, nil
 }
 
-// load reads everything that a block refers to, and verifies the signatures that were not
+// load reads everything that blocks refer to, and verifies the signatures that were not
 // verified at reception, on all cores.
-func (l *Ledger) load(ctx context.Context, block *wire.InnerBlock) (*input, error) {
-	in := &input{
-		ids:       block.TxIDs,
-		txs:       make([]executor.StoredTx, len(block.TxIDs)),
-		hadHeader: make([]bool, len(block.TxIDs)),
-		epoch:     block.LayerIndex.Epoch(l.layersPerEpoch),
-	}
-	in.known = make(map[wire.Address]wire.Account, 2*len(block.TxIDs)+16)
+func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error) {
+	atxs, ids := db.References(blocks)
+	in := &input{ids: ids, txs: make([]executor.StoredTx, len(ids)), hadHeader: make([]bool, len(ids))}
+	in.known = make(map[wire.Address]wire.Account, 2*len(ids)+16)
 	in.read = func(address wire.Address) (wire.Account, error) {
 		one := make(map[wire.Address]wire.Account, 1)
 		err := l.readAccounts(ctx, []wire.Address{address}, one)
 		return one[address], err
 	}
-	if err := l.loadBeneficiaries(ctx, in, block.Rewards); err != nil {
+	if err := l.loadBeneficiaries(ctx, in, atxs); err != nil {
 		return nil, err
 	}
-	var mu sync.Mutex // of in.known
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(2 * l.cores) // half of them wait for the database
+	var mu sync.Mutex                           // of in.known
+	group, loading := errgroup.WithContext(ctx) // in.read uses ctx after the group has ended
+	group.SetLimit(2 * l.cores)                 // half of them wait for the database
 	for start := 0; start < len(in.ids); start += chunk {
 		end := min(start+chunk, len(in.ids))
 		group.Go(func() error {
-			accounts, err := l.loadChunk(ctx, in, start, end)
+			accounts, err := l.loadChunk(loading, in, start, end)
 			if err != nil {
 				return err
 			}
@@ -112,24 +120,17 @@ func (l *Ledger) loadChunk(ctx context.Context, in *input, start, end int) (*Acc
 	return accounts, nil
 }
 
-// loadBeneficiaries reads the identities and coinbases that a block rewards, and their
+// loadBeneficiaries reads the identities and coinbases that blocks reward, and their
 // accounts.
-func (l *Ledger) loadBeneficiaries(ctx context.Context, in *input, shares []wire.AnyReward) error {
-	ids := make([]wire.ATXID, len(shares))
-	for i := range shares {
-		ids[i] = shares[i].AtxID
-	}
+func (l *Ledger) loadBeneficiaries(ctx context.Context, in *input, ids []wire.ATXID) error {
 	found, err := activation.ATXsByID(ctx, l.db, ids)
 	if err != nil {
 		return fmt.Errorf("rewards: %w", err)
 	}
-	in.atxs = make(map[wire.ATXID]executor.Beneficiary, len(found))
+	in.atxs = make(map[wire.ATXID]*activation.ATX, len(found))
 	coinbases := make([]wire.Address, 0, len(found))
 	for i := range found {
-		if found[i].TargetEpoch() != in.epoch {
-			continue
-		}
-		in.atxs[found[i].ID] = executor.Beneficiary{Known: true, Smesher: found[i].Node, Coinbase: found[i].Coinbase}
+		in.atxs[found[i].ID] = &found[i]
 		coinbases = append(coinbases, found[i].Coinbase)
 	}
 	return l.readAccounts(ctx, coinbases, in.known)

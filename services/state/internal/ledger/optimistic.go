@@ -6,7 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
 
@@ -33,15 +32,15 @@ func (l *Ledger) ExecuteOptimistic(ctx context.Context, proposed wire.InnerBlock
 		if layer != tip.ID+1 {
 			return db.Layer{}, fmt.Errorf("%w: layer %v, expected the one after %v", ErrGap, layer, tip.ID)
 		}
-		effects, txs, err := l.apply(ctx, &proposed)
+		effects, txs, err := l.apply(ctx, &wire.Block{InnerBlock: proposed})
 		if err != nil {
 			return db.Layer{}, err
 		}
-		made := executor.BlockOf(proposed, effects)
-		id, blob := made.ID(), codec.MustEncode(&made)
-		block = &made
-		return l.persist(ctx, tip, id, effects, txs, func(tx pgx.Tx) error {
-			_, err := db.StoreBlockTx(ctx, tx, id, block, blob)
+		block = new(executor.BlockOf(proposed, &effects[0]))
+		row, r := db.BlockOf(block), &run{txs: txs}
+		r.add(row.ID, &effects[0])
+		return l.persist(ctx, tip, r, func(tx pgx.Tx) error {
+			_, err := db.StoreBlocksTx(ctx, tx, row)
 			return err
 		})
 	})

@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
@@ -148,7 +147,7 @@ func newFixture(t testing.TB) *fixture {
 	activation := storetest.Open(t, f.url, "activation")
 	var ids, coinbases [][]byte
 	var epochs []int64
-	for i := range 80 { // four per epoch, which is the last byte
+	for i := range 400 { // four per epoch, which is the last byte
 		id := wire.ATXID{byte(i%4 + 1)}
 		coinbase := coinbaseOf(id)
 		id[31] = byte(i / 4)
@@ -222,7 +221,7 @@ func (f *fixture) store(t require.TestingT, block *wire.Block, rows []db.Transac
 		if err := db.StoreTransactionsTx(ctx, tx, rows); err != nil {
 			return err
 		}
-		_, err := db.StoreBlockTx(ctx, tx, block.ID(), block, codec.MustEncode(block))
+		_, err := db.StoreBlocksTx(ctx, tx, db.BlockOf(block))
 		return err
 	}))
 }
@@ -289,6 +288,7 @@ func TestLedger_MatchesModel(t *testing.T) {
 				require.NoError(t, err)
 				require.Equal(t, done, again)
 			},
+			"execute many": func(t *rapid.T) { f.executeMany(t, l, &crash) },
 			"revert": func(t *rapid.T) {
 				to := rapid.Uint32Range(uint32(genesisLayer), uint32(f.model.tip())).Draw(t, "to")
 				kept := slices.Clone(f.model.layers)
@@ -333,6 +333,34 @@ func TestLedger_MatchesModel(t *testing.T) {
 			},
 		})
 	})
+}
+
+// executeMany requests several layers at once, some of them empty, until all are applied.
+func (f *fixture) executeMany(t *rapid.T, l *ledger.Ledger, crash *int) {
+	blocks := make([]*wire.Block, rapid.IntRange(2, 6).Draw(t, "layers"))
+	ids := make([]wire.BlockID, len(blocks))
+	for i := range blocks {
+		if rapid.IntRange(0, 9).Draw(t, "empty") < 9 {
+			blocks[i] = f.drawBlock(t, f.model.tip()+1+wire.LayerID(i))
+			ids[i] = blocks[i].ID()
+		}
+	}
+	if *crash = rapid.IntRange(0, 2).Draw(t, "crash"); *crash > 0 {
+		_, err := l.Execute(t.Context(), f.model.tip()+1, ids[0], ids[1:]...)
+		require.ErrorIs(t, err, errCrash)
+		f.check(t)
+	}
+	for len(ids) > 0 {
+		done, err := l.Execute(t.Context(), f.model.tip()+1, ids[0], ids[1:]...)
+		require.NoError(t, err)
+		if len(ids) > 1 && blocks[0] != nil && blocks[1] != nil && len(blocks[1].TxIDs) == 0 {
+			require.Greater(t, done.ID, f.model.tip()+1, "both layers fit one transaction")
+		}
+		for ; f.model.tip() < done.ID; ids, blocks = ids[1:], blocks[1:] {
+			_, err := f.model.apply(testMachine(), blocks[0], f.raws)
+			require.NoError(t, err)
+		}
+	}
 }
 
 // crashingLedger fails one writing transaction: at 1 when it starts, at 2 when all rows

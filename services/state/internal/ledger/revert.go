@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/pkg/events"
+	"github.com/smeshery/smeshery/pkg/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
 
 	"github.com/smeshery/smeshery/services/state/internal/db"
@@ -31,7 +32,11 @@ func (l *Ledger) Revert(ctx context.Context, to wire.LayerID) (db.Layer, error) 
 				return err
 			}
 			// The id is the seq of the old tip, which can be reverted only once.
-			return l.addEvent(ctx, tx, tip.Seq, &events.LayersReverted{To: target.ID})
+			m, err := l.event(tip.Seq, &events.LayersReverted{To: target.ID})
+			if err != nil {
+				return err
+			}
+			return outbox.AddTx(ctx, tx, m)
 		})
 		if err != nil {
 			return db.Layer{}, err

@@ -85,7 +85,7 @@ func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account
 	if err := db.WriteAccountsTx(ctx, tx, accounts); err != nil {
 		return err
 	}
-	return db.WriteLayerTx(ctx, tx, &db.Layer{ID: o.Effective})
+	return db.WriteLayersTx(ctx, tx, []db.Layer{{ID: o.Effective}})
 }
 
 func compare(stored, expected db.Genesis) error {

@@ -1,1 +1,0 @@
-SELECT blob FROM blocks WHERE id = $1

@@ -1,0 +1,111 @@
+package ledger
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/vm"
+	"github.com/smeshery/smeshery/pkg/wire"
+
+	"github.com/smeshery/smeshery/services/state/internal/db"
+)
+
+// runBytes limits the blocks of a run of several layers, to some 16,000 transactions.
+const runBytes = 512 << 10
+
+// run has consecutive layers that are executed, and are written in one transaction.
+type run struct {
+	layers []db.Layer
+	// effects are those of all layers in their order, with the number of the last.
+	effects vm.Effects
+	txs     []BlockTx
+}
+
+func (r *run) add(block wire.BlockID, e *vm.Effects) {
+	r.layers = append(r.layers, db.Layer{
+		ID: e.Layer, Block: block, Root: new(e.StateRoot), Executed: uint32(len(e.Executed)), Ineffective: uint32(len(e.Ineffective)),
+	})
+	if len(r.layers) == 1 {
+		r.effects = *e
+		return
+	}
+	r.effects = vm.Effects{
+		Layer: e.Layer, Accounts: append(r.effects.Accounts, e.Accounts...), Rewards: append(r.effects.Rewards, e.Rewards...),
+		Executed: append(r.effects.Executed, e.Executed...), Ineffective: append(r.effects.Ineffective, e.Ineffective...),
+	}
+}
+
+// compute executes the first layer, and as many of the following ones as fit a run. An empty layer
+// is a run of its own, because the mempool treats it differently. It writes nothing.
+func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
+	r := new(run)
+	if wire.IsZero(ids[0]) {
+		effects, err := l.machine.Apply(vm.Input{Layer: first}, nil)
+		r.add(ids[0], &effects)
+		return r, err
+	}
+	blocks, err := db.ReadBlocks(ctx, l.db, ids, runBytes)
+	switch {
+	case err != nil:
+		return nil, err
+	case blocks[0] == nil:
+		return nil, fmt.Errorf("%w: %v", ErrBlockNotFound, ids[0])
+	case blocks[0].LayerIndex != first:
+		return nil, fmt.Errorf("%w: %v is of layer %v", ErrWrongLayer, ids[0], blocks[0].LayerIndex)
+	}
+	effects, txs, err := l.apply(ctx, blocks[:runLength(blocks)]...)
+	for i := range effects {
+		effects[i].SetBlock(ids[i])
+		r.add(ids[i], &effects[i])
+	}
+	r.txs = txs
+	return r, err
+}
+
+// runLength returns how many of the first blocks are of consecutive layers and share no transaction.
+// Executing a transaction changes its row, which a later layer has to read again.
+func runLength(blocks []*wire.Block) int {
+	seen := make(map[wire.TransactionID]bool)
+	for i := 1; i < len(blocks); i++ {
+		before, b := blocks[i-1], blocks[i]
+		for _, id := range before.TxIDs {
+			seen[id] = true
+		}
+		if b == nil || b.LayerIndex != before.LayerIndex+1 || slices.ContainsFunc(b.TxIDs, func(id wire.TransactionID) bool { return seen[id] }) {
+			return i
+		}
+	}
+	return len(blocks)
+}
+
+// apply executes blocks one after another, and returns the effects of each.
+func (l *Ledger) apply(ctx context.Context, blocks ...*wire.Block) ([]vm.Effects, []BlockTx, error) {
+	started := time.Now()
+	in, err := l.load(ctx, blocks)
+	if err != nil {
+		return nil, nil, err
+	}
+	loaded := time.Now()
+	effects := make([]vm.Effects, len(blocks))
+	for i, b := range blocks {
+		if i > 0 {
+			in.advance(blocks[i-1], &effects[i-1])
+		}
+		prepared, err := l.executor.Prepare(b.LayerIndex, b.Rewards, b.TxIDs, in)
+		if err != nil {
+			return nil, nil, err
+		}
+		if effects[i], err = l.machine.Apply(prepared, in); err != nil {
+			return nil, nil, err
+		}
+	}
+	l.observe("load", loaded.Sub(started))
+	l.observe("apply", time.Since(loaded))
+	txs := make([]BlockTx, len(in.ids))
+	for i := range txs {
+		txs[i] = BlockTx{in.ids[i], in.hadHeader[i]}
+	}
+	return effects, txs, nil
+}
