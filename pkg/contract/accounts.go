@@ -57,7 +57,7 @@ func contracts() map[string]contract {
 			publishes: append(outgoing(StateService), NewRows(StateService, "*"), Events(StateService, "*")),
 		},
 		GossipService: {
-			calls:     slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{ConsensusStatus(), ImportLayer(), ProcessLayer(), ServeFullList()}),
+			calls:     slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList()}),
 			publishes: []subject{Events(GossipService, "*")},
 			consumes:  each(GossipTopics(), GossipOut),
 			measures:  []subject{AllEvents()},

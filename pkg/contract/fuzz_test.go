@@ -20,7 +20,7 @@ func forms() []codec.Serializer {
 		new(contract.AcquireRequest), new(contract.AcquireReply), new(contract.HeartbeatRequest), new(contract.HeartbeatReply), new(contract.FinishRequest),
 		new(contract.AnnounceRequest), new(contract.AnnounceReply), new(contract.SubmitRequest), new(contract.TaskReply),
 		new(contract.PostInitInput), new(contract.PostProveInput), new(contract.PostProveResult), new(contract.K2PowInput), new(contract.K2PowResult),
-		new(contract.PostVerifyInput), new(contract.PostVerifyResult),
+		new(contract.PostVerifyInput), new(contract.PostVerifyResult), new(contract.BallotChain), new(contract.StoredBallots),
 	}
 }
 
@@ -30,6 +30,7 @@ func FuzzForms(f *testing.F) {
 		b, err := codec.Encode(form)
 		require.NoError(f, err)
 		f.Add(uint8(i), b)
+		f.Add(uint8(i), append(b, 0))
 	}
 	f.Fuzz(func(t *testing.T, kind uint8, b []byte) {
 		all := forms()
@@ -42,4 +43,10 @@ func FuzzForms(f *testing.F) {
 		require.NoError(t, codec.Decode(encoded, again))
 		require.Equal(t, form, again)
 	})
+}
+
+// Releases that apply one layer at a time reject longer messages.
+func TestExecute_OlderReleases(t *testing.T) {
+	require.Len(t, codec.MustEncode(&contract.ExecuteRequest{Layer: 9}), 4+20)
+	require.Len(t, codec.MustEncode(&contract.ExecuteReply{Executed: 1}), 32+4+4)
 }

@@ -149,7 +149,12 @@ func (z *fuzzed) fuzzBallot(t *testing.T, named bool, name, body []byte) {
 		actual = wire.Pad32(b.ID())
 	}
 	hash := nameOf(named, name, actual)
+	var imported []wire.BallotID
+	if named {
+		imported = z.importBallots(t, fetched(hash, body))
+	}
 	if !z.offerAny(t, wire.HintBallot, hash, body) {
+		require.Empty(t, imported)
 		return
 	}
 	require.Equal(t, actual, hash)

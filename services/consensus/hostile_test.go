@@ -164,6 +164,7 @@ func TestBallot_InvalidOnes(t *testing.T) {
 			b.EligibilityProofs = append([]wire.VotingEligibility{}, b.EligibilityProofs...)
 			c.change(b)
 		})
+		require.Empty(t, v.w.importBallots(t, fetched(hash, blob)), rule)
 		j := v.w.offer(wire.HintBallot, hash, blob)
 		require.Equal(t, rule, j.Rule, j.Detail)
 		require.Equal(t, c.action, j.Action, rule)

@@ -35,6 +35,7 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	c := s.deps.Bus
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballot(e)))
 	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, activeSets(e)))
+	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Full: actor.Reject, Workers: 1}, e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
 	add(bus.Serve(ctx, c, contract.ProcessLayer(), single, func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
 		return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)

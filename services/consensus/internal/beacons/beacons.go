@@ -81,9 +81,23 @@ func (s *Service) Beacon(epoch wire.EpochID) (wire.Beacon, bool) {
 	return v, ok
 }
 
-// Report counts the beacon of a valid ballot (spec 05 §18.2).
-func (s *Service) Report(ctx context.Context, epoch wire.EpochID, r beacon.BallotReport) error {
-	_, err := s.step(ctx, func(p *beacon.Protocol) (beacon.Effects, error) { return p.ReportBallot(epoch, r) })
+// Report is the beacon in a valid ballot of an epoch.
+type Report struct {
+	Epoch wire.EpochID
+	beacon.BallotReport
+}
+
+// Report counts the beacons of ballots (spec 05 §18.2). Those that they decide are stored together.
+func (s *Service) Report(ctx context.Context, reports ...Report) error {
+	_, err := s.step(ctx, func(p *beacon.Protocol) (all beacon.Effects, failures error) {
+		all.WakeAt = s.wakeAt
+		for _, r := range reports {
+			effects, err := p.ReportBallot(r.Epoch, r.BallotReport)
+			all.Persist, all.WakeAt = append(all.Persist, effects.Persist...), effects.WakeAt
+			failures = errors.Join(failures, err)
+		}
+		return all, failures
+	})
 	return err
 }
 

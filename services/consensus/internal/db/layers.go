@@ -57,9 +57,11 @@ func SetProcessed(ctx context.Context, q store.Execer, first, last wire.LayerID)
 	return exec(ctx, q, "mark layers processed", setProcessedSQL, int64(first), int64(last))
 }
 
-// SetHash stores the aggregated hash with which the state applied a layer.
-func SetHash(ctx context.Context, q store.Execer, layer wire.LayerID, hash wire.Hash32) error {
-	return exec(ctx, q, "store aggregated hash", setHashSQL, int64(layer), hash[:])
+// SetHashes stores the aggregated hashes with which the state applied layers.
+func SetHashes(ctx context.Context, q store.Execer, steps ...mesh.Step) error {
+	return exec(ctx, q, "store aggregated hashes", setHashesSQL,
+		store.Column(steps, func(s *mesh.Step) int64 { return int64(s.Layer) }),
+		store.Column(steps, func(s *mesh.Step) []byte { return s.Opinion[:] }))
 }
 
 // LastFollowed is the highest layer that the state applied; 0 if there is none.
@@ -86,15 +88,28 @@ type Validity struct {
 	Valid bool
 }
 
-// SetValidity stores the tortoise's decisions in a layer.
-func SetValidity(ctx context.Context, q store.Execer, layer wire.LayerID, decisions []mesh.BlockValidity) error {
+// SetValidity stores the tortoise's decisions in layers.
+func SetValidity(ctx context.Context, q store.Execer, steps []mesh.Step) error {
+	var decisions []Validity
+	// Ballots can name a block with several layers or heights, and a statement changes a row only once.
+	index := make(map[wire.BlockID]int)
+	for i := range steps {
+		for _, v := range steps[i].Validity {
+			if at, again := index[v.ID]; again {
+				decisions[at].Valid = v.Valid
+				continue
+			}
+			index[v.ID] = len(decisions)
+			decisions = append(decisions, Validity{v.ID, steps[i].Layer, v.Valid})
+		}
+	}
 	if len(decisions) == 0 {
 		return nil
 	}
 	return exec(ctx, q, "store block validity", setValiditySQL,
-		store.Column(decisions, func(v *mesh.BlockValidity) []byte { return v.ID[:] }),
-		store.Column(decisions, func(*mesh.BlockValidity) int64 { return int64(layer) }),
-		store.Column(decisions, func(v *mesh.BlockValidity) bool { return v.Valid }))
+		store.Column(decisions, func(v *Validity) []byte { return v.Block[:] }),
+		store.Column(decisions, func(v *Validity) int64 { return int64(v.Layer) }),
+		store.Column(decisions, func(v *Validity) bool { return v.Valid }))
 }
 
 // ValidityFrom reads decisions of layers from one on.

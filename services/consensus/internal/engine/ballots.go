@@ -78,11 +78,21 @@ func (c *ballotCase) BallotKnown(id wire.BallotID) bool {
 
 // Reference implements proposal.World.
 func (c *ballotCase) Reference(id wire.BallotID) (proposal.Reference, bool) {
-	c.engine.mu.RLock()
-	defer c.engine.mu.RUnlock()
-	ref, ok := c.engine.tortoise.Reference(id)
+	return c.engine.reference(c.engine.tortoise, id)
+}
+
+// knownBallots is the tortoise or a trial of it.
+type knownBallots interface {
+	Reference(wire.BallotID) (tortoise.Reference, bool)
+	Decode(*tortoise.Ballot) (*tortoise.Decoded, error)
+}
+
+func (e *Engine) reference(known knownBallots, id wire.BallotID) (proposal.Reference, bool) {
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	ref, ok := known.Reference(id)
 	return proposal.Reference{
-		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: c.engine.params.Epoch(ref.Layer), Beacon: ref.Beacon, Slots: ref.Slots,
+		Smesher: ref.Smesher, Atx: ref.ATX, Epoch: e.params.Epoch(ref.Layer), Beacon: ref.Beacon, Slots: ref.Slots,
 	}, ok
 }
 
@@ -218,12 +228,14 @@ func (e *Engine) weigh(set *wire.EpochActiveSet) (uint64, []wire.ATXID) {
 }
 
 // DecodeVotes implements proposal.World.
-func (c *ballotCase) DecodeVotes(b *wire.Ballot) error {
+func (c *ballotCase) DecodeVotes(b *wire.Ballot) error { return c.decodeVotes(c.engine.tortoise, b) }
+
+func (c *ballotCase) decodeVotes(known knownBallots, b *wire.Ballot) error {
 	counted := tortoise.BallotOf(b)
 	// Decoding writes only to scratch space, but all callers share it.
 	c.engine.mu.Lock()
 	defer c.engine.mu.Unlock()
-	decoded, err := c.engine.tortoise.Decode(&counted)
+	decoded, err := known.Decode(&counted)
 	if err != nil {
 		return fmt.Errorf("decode votes: %w", err)
 	}
@@ -239,11 +251,16 @@ func (c *ballotCase) VerifyVRF(node wire.NodeID, message []byte, proof *wire.Vrf
 
 // StoreBallot implements proposal.World: the ballot is counted after it is stored.
 func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
-	stored, err := c.engine.writer.put(c.ctx, c.entry(v))
+	en := c.entry(v)
+	err := c.engine.writer.put(c.ctx, en)
+	if err == nil {
+		err = en.err
+	}
 	if err != nil {
 		c.failure = fmt.Errorf("store ballot %s: %w", v.ID, err)
+		return proposal.Stored{}, err
 	}
-	return stored, err
+	return proposal.Stored{Known: en.known, Malicious: en.proof != nil}, nil
 }
 
 func (c *ballotCase) entry(v *proposal.Valid) *entry {
@@ -258,5 +275,5 @@ func (c *ballotCase) entry(v *proposal.Valid) *entry {
 		slots := int64(v.Ballot.EpochData.EligibilityCount)
 		row.Slots = &slots
 	}
-	return &entry{row: row, valid: v, decoded: c.decoded, done: make(chan outcome, 1)}
+	return &entry{row: row, valid: v, decoded: c.decoded}
 }

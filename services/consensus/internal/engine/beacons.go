@@ -31,15 +31,14 @@ func (e *Engine) openBeacons(stored map[wire.EpochID]wire.Beacon) (err error) {
 // stays, unless the new one overwrites it.
 func (e *Engine) adoptBeacons(ctx context.Context, records []beacon.Record) error {
 	err := e.write(ctx, func(tx pgx.Tx) error {
+		var adopted []events.Body
 		for _, r := range records {
 			if err := db.InsertBeacon(ctx, tx, r.Epoch, r.Beacon, r.Overwrite); err != nil {
 				return err
 			}
-			if err := e.emitTx(ctx, tx, &events.Beacon{Epoch: r.Epoch, Beacon: r.Beacon}); err != nil {
-				return err
-			}
+			adopted = append(adopted, &events.Beacon{Epoch: r.Epoch, Beacon: r.Beacon})
 		}
-		return nil
+		return e.emitTx(ctx, tx, adopted...)
 	})
 	if err != nil {
 		return err

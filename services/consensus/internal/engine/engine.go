@@ -141,7 +141,7 @@ func (e *Engine) storeGenesis(ctx context.Context) error {
 	if err := db.SetProcessed(ctx, e.deps.DB, e.genesis, e.genesis); err != nil {
 		return err
 	}
-	return db.SetHash(ctx, e.deps.DB, e.genesis, wire.HashATXList(nil))
+	return db.SetHashes(ctx, e.deps.DB, mesh.Step{Layer: e.genesis, Opinion: wire.HashATXList(nil)})
 }
 
 func (e *Engine) proposalParams() proposal.Params {

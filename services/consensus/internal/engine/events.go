@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/events"
 	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/store/outbox"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 )
 
 // Write runs f in a transaction that fails if this process has lost its leadership. It
@@ -34,7 +33,7 @@ func (e *Engine) write(ctx context.Context, f func(tx pgx.Tx) error) error {
 // emitTx adds events to the outbox, if there is one; write notifies the relay after the
 // commit.
 func (e *Engine) emitTx(ctx context.Context, tx pgx.Tx, bodies ...events.Body) error {
-	if e.deps.Notify == nil {
+	if e.deps.Notify == nil || len(bodies) == 0 {
 		return nil
 	}
 	out := make([]contract.Outgoing, 0, len(bodies))
@@ -47,14 +46,4 @@ func (e *Engine) emitTx(ctx context.Context, tx pgx.Tx, bodies ...events.Body) e
 	}
 	e.emitted.Store(true)
 	return outbox.AddTx(ctx, tx, out...)
-}
-
-// emit publishes an event in a transaction of its own. If that fails the event is lost.
-func (e *Engine) emit(ctx context.Context, body events.Body) {
-	if e.deps.Notify == nil {
-		return
-	}
-	if err := e.write(ctx, func(tx pgx.Tx) error { return e.emitTx(ctx, tx, body) }); err != nil {
-		e.deps.Log.Warn("event lost", "kind", body.Kind(), telemetry.KeyErr, err)
-	}
 }

@@ -160,7 +160,7 @@ func (e *Engine) revert(ctx context.Context, to wire.LayerID) error {
 }
 
 // maxSteps is how many layers the state may execute before their marks are stored.
-const maxSteps = 32
+const maxSteps = 128
 
 // apply executes layers where the plan requires it, stores their marks, and reports verified layers
 // to the tortoise. After an error, this is done for the layers before it.
@@ -169,15 +169,7 @@ func (e *Engine) apply(ctx context.Context, steps []mesh.Step) error {
 	if done == 0 {
 		return failure
 	}
-	err := e.write(ctx, func(tx pgx.Tx) error {
-		for i := range steps[:done] {
-			if err := e.markTx(ctx, tx, &steps[i]); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	if err != nil {
+	if err := e.write(ctx, func(tx pgx.Tx) error { return e.markTx(ctx, tx, steps[:done]) }); err != nil {
 		return errors.Join(failure, err)
 	}
 	e.mu.Lock()
@@ -195,27 +187,48 @@ func (e *Engine) apply(ctx context.Context, steps []mesh.Step) error {
 
 // execute returns the number of steps that the state has executed.
 func (e *Engine) execute(ctx context.Context, steps []mesh.Step) (done int, err error) {
-	for i := range steps {
-		s := &steps[i]
-		if !s.Execute {
+	for ; done < len(steps); done++ {
+		if !steps[done].Execute {
 			continue
 		}
-		if _, err := bus.Request(ctx, e.deps.Bus, contract.Execute(), contract.ExecuteRequest{Layer: s.Layer, Block: s.Block}); err != nil {
-			return i, fmt.Errorf("apply layer %d: %w", s.Layer, err)
+		r := executeRequest(steps[done:])
+		reply, err := bus.Request(ctx, e.deps.Bus, contract.Execute(), r)
+		if len(r.Next) > 0 && (errors.Is(err, bus.BadRequest) || errors.Is(err, bus.NotFound)) {
+			r.Next = nil // state is of an older release, or a later layer lacks something
+			reply, err = bus.Request(ctx, e.deps.Bus, contract.Execute(), r)
 		}
+		if err != nil {
+			return done, fmt.Errorf("apply layer %d: %w", r.Layer, err)
+		}
+		done += min(int(reply.Next), len(r.Next))
 	}
-	return len(steps), nil
+	return done, nil
 }
 
-// markTx stores what was decided about a layer that the state has applied.
-func (e *Engine) markTx(ctx context.Context, tx pgx.Tx, s *mesh.Step) error {
-	if err := db.SetHash(ctx, tx, s.Layer, s.Opinion); err != nil {
+// executeRequest requests the first step, and the layers that are to be executed right after it.
+func executeRequest(steps []mesh.Step) contract.ExecuteRequest {
+	r := contract.ExecuteRequest{Layer: steps[0].Layer, Block: steps[0].Block}
+	for i := 1; i < len(steps) && steps[i].Execute && steps[i].Layer == steps[i-1].Layer+1; i++ {
+		r.Next = append(r.Next, steps[i].Block)
+	}
+	return r
+}
+
+// markTx stores what was decided about layers that the state has applied.
+func (e *Engine) markTx(ctx context.Context, tx pgx.Tx, steps []mesh.Step) error {
+	if err := db.SetHashes(ctx, tx, steps...); err != nil {
 		return err
 	}
-	if err := db.SetValidity(ctx, tx, s.Layer, s.Validity); err != nil || !s.Verified {
+	if err := db.SetValidity(ctx, tx, steps); err != nil {
 		return err
 	}
-	return e.emitTx(ctx, tx, &events.LayerUpdate{Layer: s.Layer, Status: events.LayerApplied})
+	var verified []events.Body
+	for i := range steps {
+		if steps[i].Verified {
+			verified = append(verified, &events.LayerUpdate{Layer: steps[i].Layer, Status: events.LayerApplied})
+		}
+	}
+	return e.emitTx(ctx, tx, verified...)
 }
 
 // applied records that the state has a layer. The lock is held.

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/store/read/state"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
@@ -93,10 +94,10 @@ func (e *Engine) reportStored(ctx context.Context, epoch wire.EpochID, b *wire.B
 	if !ok || atx == nil || ref.Slots == 0 {
 		return nil
 	}
-	err := e.beacons.Report(ctx, epoch, beacon.BallotReport{
+	err := e.beacons.Report(ctx, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
 		Ballot: id, Beacon: ref.Beacon, Proofs: uint32(len(b.EligibilityProofs)),
 		Per: beacon.EligibilityWeight(weight, ref.Slots),
-	})
+	}})
 	if err != nil {
 		return fmt.Errorf("report ballot %s: %w", id, err)
 	}

@@ -16,10 +16,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// writeBatch is the limit of ballots in a transaction.
+// writeBatch is the number of ballots from which on a transaction accepts no further callers.
 const writeBatch = 512
 
 // errStopped is returned to callers that wait when the writer ends.
@@ -27,87 +28,122 @@ var errStopped = errors.New("consensus is stopping")
 
 // entry is a ballot on its way into the database and the tortoise.
 type entry struct {
-	row     db.Ballot
-	valid   *proposal.Valid
+	row   db.Ballot
+	valid *proposal.Valid
+	// decoded is nil if the ballot builds on others of its batch.
 	decoded *tortoise.Decoded
-	done    chan outcome
 	// proof is set when storing the ballot showed an equivocation.
 	proof *wire.MalfeasanceProof
 	known bool
+	// err is set if the ballot is stored and could not be counted.
+	err error
 }
 
-type outcome struct {
-	stored proposal.Stored
-	err    error
+// submission has ballots that are stored together or not at all.
+type submission struct {
+	entries []*entry
+	done    chan error
 }
 
 // writer stores ballots: those that arrive during a transaction share the next one.
 type writer struct {
 	engine *Engine
-	queue  chan *entry
+	queue  chan submission
 	ended  chan struct{}
 }
 
 func newWriter(e *Engine) *writer {
-	return &writer{engine: e, queue: make(chan *entry, writeBatch), ended: make(chan struct{})}
+	return &writer{engine: e, queue: make(chan submission, writeBatch), ended: make(chan struct{})}
 }
 
-// put enqueues a ballot and waits until its batch is stored.
-func (w *writer) put(ctx context.Context, en *entry) (proposal.Stored, error) {
+// put returns when ballots are stored and counted, in their order. After an error the entries may
+// still be in use.
+func (w *writer) put(ctx context.Context, entries ...*entry) error {
+	if len(entries) == 0 {
+		return nil
+	}
+	s := submission{entries, make(chan error, 1)}
 	select {
-	case w.queue <- en:
+	case w.queue <- s:
 	case <-ctx.Done():
-		return proposal.Stored{}, ctx.Err()
+		return ctx.Err()
 	case <-w.ended:
-		return proposal.Stored{}, errStopped
+		return errStopped
 	}
 	select {
-	case out := <-en.done:
-		return out.stored, out.err
+	case err := <-s.done:
+		return err
 	case <-ctx.Done():
-		return proposal.Stored{}, ctx.Err()
+		return ctx.Err()
 	case <-w.ended:
-		return proposal.Stored{}, errStopped
+		return errStopped
 	}
 }
 
 // run stores batches until ctx ends.
 func (w *writer) run(ctx context.Context) error {
 	defer close(w.ended)
-	batch := make([]*entry, 0, writeBatch)
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case en := <-w.queue:
-			batch = w.gather(append(batch[:0], en))
+		case first := <-w.queue:
+			batch, callers := w.gather(first)
+			err := w.write(ctx, batch)
+			for _, done := range callers {
+				done <- err
+			}
 		}
-		w.write(ctx, batch)
 	}
 }
 
-func (w *writer) gather(batch []*entry) []*entry {
-	for len(batch) < writeBatch {
-		select {
-		case en := <-w.queue:
-			batch = append(batch, en)
-		default:
-			return batch
+func (w *writer) gather(s submission) (batch []*entry, callers []chan error) {
+	for {
+		batch, callers = append(batch, s.entries...), append(callers, s.done)
+		if len(batch) >= writeBatch || len(w.queue) == 0 {
+			return batch, callers
 		}
+		s = <-w.queue
 	}
-	return batch
 }
 
-// write stores a batch and replies to its callers.
-func (w *writer) write(ctx context.Context, batch []*entry) {
-	err := w.engine.write(ctx, func(tx pgx.Tx) error { return w.storeTx(ctx, tx, batch) })
+// write stores a batch, and gives it to the tortoise and to the beacon protocol.
+func (w *writer) write(ctx context.Context, batch []*entry) error {
+	e := w.engine
+	err := e.write(ctx, func(tx pgx.Tx) error {
+		if err := w.storeTx(ctx, tx, batch); err != nil {
+			return err
+		}
+		return e.emitTx(ctx, tx, e.newLayers(batch)...)
+	})
+	if err != nil {
+		return err
+	}
+	reports := make([]beacons.Report, 0, len(batch))
 	for _, en := range batch {
-		out := outcome{err: err}
-		if err == nil {
-			out.stored, out.err = w.engine.count(ctx, en)
+		// Known ballots too: an earlier commit may have succeeded without a reply.
+		if en.err = e.count(ctx, en); en.err == nil {
+			reports = append(reports, beacons.Report{Epoch: e.params.Epoch(en.row.Layer), BallotReport: beacon.BallotReport{
+				Ballot: en.valid.ID, Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
+				Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
+			}})
 		}
-		en.done <- out
 	}
+	return e.beacons.Report(ctx, reports...)
+}
+
+// newLayers returns an event for each ballot of a higher layer than all before it.
+func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
+	e.mu.RLock()
+	seen := e.seen
+	e.mu.RUnlock()
+	for _, en := range batch {
+		if en.row.Layer > seen {
+			seen = en.row.Layer
+			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
+		}
+	}
+	return out
 }
 
 // storeTx inserts the batch and finds the equivocations in it (spec 06 §7.7). One proof
@@ -177,40 +213,32 @@ func equivocation(a, b *db.Ballot) *wire.MalfeasanceProof {
 	}
 }
 
-// count gives a stored ballot to the tortoise and to the beacon protocol.
-func (e *Engine) count(ctx context.Context, en *entry) (proposal.Stored, error) {
-	stored := proposal.Stored{Known: en.known, Malicious: en.proof != nil}
-	if en.proof != nil {
+// count gives a stored ballot to the tortoise.
+func (e *Engine) count(ctx context.Context, en *entry) (err error) {
+	malicious := en.proof != nil
+	if malicious {
 		e.submitProof(ctx, en.proof)
 	}
 	e.mu.Lock()
+	defer e.mu.Unlock()
 	e.mesh.Seen(en.row.Layer)
-	if stored.Malicious {
+	e.seen = max(e.seen, en.row.Layer)
+	if en.decoded == nil {
+		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
+	}
+	if malicious {
 		e.index.SetMalicious(en.row.Node)
 		e.tortoise.OnMalfeasance(en.row.Node)
 	}
-	err := e.tortoise.Store(en.decoded, stored.Malicious)
+	if err == nil {
+		err = e.tortoise.Store(en.decoded, malicious)
+	}
 	if errors.Is(err, &tortoise.RuleError{Rule: tortoise.RuleBallotExists}) {
-		stored.Known, err = true, nil
+		en.known = true
+	} else if err != nil {
+		return fmt.Errorf("count ballot %s: %w", en.row.ID, err)
 	}
-	first := en.row.Layer > e.seen
-	e.seen = max(e.seen, en.row.Layer)
-	e.mu.Unlock()
-	if err != nil {
-		return stored, fmt.Errorf("count ballot %s: %w", en.row.ID, err)
-	}
-	if first {
-		e.emit(ctx, &events.LayerUpdate{Layer: en.row.Layer, Status: events.LayerSeen})
-	}
-	// Also for a known ballot: an earlier commit may have succeeded without a reply.
-	err = e.beacons.Report(ctx, e.params.Epoch(en.row.Layer), beacon.BallotReport{
-		Ballot: en.valid.ID, Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
-		Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
-	})
-	if err != nil {
-		return stored, fmt.Errorf("report ballot %s: %w", en.row.ID, err)
-	}
-	return stored, nil
+	return nil
 }
 
 // submitProof sends a proof to activation, which stores and publishes it. If that fails

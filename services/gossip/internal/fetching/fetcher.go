@@ -89,15 +89,19 @@ func New(cfg Config, deps Deps) *Fetcher {
 	if cfg.Memory <= 0 {
 		cfg.Memory = 256 << 20
 	}
-	params := fetch.DefaultQueueParams()
-	params.Size, params.BatchSize, params.MaxRetries = batch, batch, maxRetries
 	f := &Fetcher{
 		cfg: cfg, deps: deps, peers: newPeers(deps.Network),
 		memory: semaphore.NewWeighted(cfg.Memory), requests: semaphore.NewWeighted(maxRequests),
-		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: fetch.NewQueue(params), objects: make(map[wire.Hash32]*object),
+		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: newQueue(), objects: make(map[wire.Hash32]*object),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	return f
+}
+
+func newQueue() *fetch.Queue {
+	params := fetch.DefaultQueueParams()
+	params.Size, params.BatchSize, params.MaxRetries = batch, batch, maxRetries
+	return fetch.NewQueue(params)
 }
 
 // Run sends the queued requests until ctx ends. It returns after all its goroutines.

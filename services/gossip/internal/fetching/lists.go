@@ -48,9 +48,6 @@ func (f *Fetcher) MeshHashes(ctx context.Context, from peer.ID, r wire.MeshHashR
 func (f *Fetcher) LayerBallots(ctx context.Context, from peer.ID, layer wire.LayerID) ([]wire.BallotID, error) {
 	var data wire.LayerData
 	err := f.read(ctx, from, fetch.LayerBallots, codec.MustEncode(&layer), &data)
-	for _, id := range data.Ballots {
-		f.peers.hold(wire.Pad32(id), from)
-	}
 	return data.Ballots, err
 }
 

@@ -43,23 +43,11 @@ func (f *Fetcher) flush() {
 
 // request sends one batch, and passes on what the peer sent.
 func (f *Fetcher) request(ctx context.Context, b *fetch.Batch) {
-	if f.requests.Acquire(ctx, 1) != nil {
-		return // stopping
-	}
-	defer f.requests.Release(1)
-	var items []wire.ResponseMessage
-	size, err := f.ask(ctx, b.Peer, b.Protocols[0], codec.MustEncode(&b.Request), func(response io.Reader) (err error) {
-		items, err = fetch.ReadBatch(io.LimitReader(response, bus.MaxPayload), &b.Request)
-		return err
-	})
-	if err != nil {
-		items = nil
-		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, b.Peer, "count", len(b.Request.Requests), telemetry.KeyErr, err)
-	}
+	items, size, err := f.askBatch(ctx, b)
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.exclude(b, err == nil)
-	received := f.queue.Receive(b, items, func(wire.Hash32) bool { return false })
+	received := f.queue.Receive(b, items, noneStored)
 	signal(f.queued) // the response may lack some
 	for _, d := range received.Deliver {
 		size -= int64(len(d.Data))
@@ -69,6 +57,25 @@ func (f *Fetcher) request(ctx context.Context, b *fetch.Batch) {
 		f.deliver(f.objects[hash], delivery{})
 	}
 	f.memory.Release(size)
+}
+
+func noneStored(wire.Hash32) bool { return false }
+
+// askBatch is ask for objects. After an error there are no items.
+func (f *Fetcher) askBatch(ctx context.Context, b *fetch.Batch) (items []wire.ResponseMessage, size int64, err error) {
+	if err := f.requests.Acquire(ctx, 1); err != nil {
+		return nil, 0, err
+	}
+	defer f.requests.Release(1)
+	size, err = f.ask(ctx, b.Peer, b.Protocols[0], codec.MustEncode(&b.Request), func(response io.Reader) (err error) {
+		items, err = fetch.ReadBatch(io.LimitReader(response, bus.MaxPayload), &b.Request)
+		return err
+	})
+	if err != nil {
+		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, b.Peer, "count", len(b.Request.Requests), telemetry.KeyErr, err)
+		return nil, size, err
+	}
+	return items, size, nil
 }
 
 // exclude has the hashes of a batch requested from others, if the response lacks them.

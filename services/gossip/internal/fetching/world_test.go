@@ -117,6 +117,7 @@ type world struct {
 	hub     *gossiptest.Hub
 	network *gossiptest.Node
 	owner   *owner
+	connect func(service string) *bus.Conn
 	*fetching.Fetcher
 
 	mu       sync.Mutex
@@ -134,6 +135,7 @@ func start(t *testing.T, cfg fetching.Config) *world {
 		return c
 	}
 	w := &world{t: t, hub: new(gossiptest.Hub), owner: &owner{stored: make(map[wire.Hash32]string)}, outcomes: make(map[contract.FetchOutcome]int)}
+	w.connect = connect
 	activation := connect(contract.ActivationService)
 	for _, kind := range []wire.Hint{wire.HintATX, wire.HintPoet} {
 		_, err = bus.Serve(t.Context(), activation, contract.SyncIn(kind), bus.Queue{Length: 64, Full: actor.Reject}, w.owner.submit)

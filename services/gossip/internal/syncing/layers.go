@@ -4,74 +4,107 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ahead is the number of layers whose ballots are requested at a time: each takes some round trips.
-const ahead = 32
+const (
+	// ahead is the number of layers that are fetched, and then processed, together.
+	ahead = 64
+	// maxLists is the number of layers whose lists are requested at a time.
+	maxLists = 32
+)
 
 // completeLayers fetches the ballots of all layers before the current one. While some layers are
-// fetched, those before them are processed, so that consensus does not have the ballots of years in
-// memory.
+// fetched, those after them are listed and those before them are processed, so that consensus does not
+// have the ballots of years in memory.
 func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error {
+	best := func() []peer.ID { return s.deps.Peers.Best(peer.RedundantPeers) }
+	listed, end := gap{last: s.complete}, max(p.Current, 1)-1
 	for {
-		var fetching errgroup.Group
-		first, last := s.complete+1, min(s.complete+ahead, max(p.Current, 1)-1)
-		for layer := first; layer <= last; layer++ {
-			fetching.Go(func() error { return s.completeLayer(ctx, layer, s.deps.Peers.Best(peer.RedundantPeers)) })
-		}
+		var next gap
+		var stages errgroup.Group
+		stages.Go(func() (err error) {
+			next, err = s.findGap(ctx, listed.last, end, best)
+			return err
+		})
+		stages.Go(func() error { return s.fill(ctx, listed) })
 		processed := s.process(ctx, p)
-		if err := errors.Join(fetching.Wait(), processed); err != nil || last < first {
+		err := errors.Join(stages.Wait(), processed)
+		if ctx.Err() != nil || next.last == s.complete {
 			return err
 		}
-		s.complete = last
+		if s.complete, listed = listed.last, next; err != nil {
+			return err
+		}
 	}
 }
 
-// completeLayer fetches the ballots that the peers list (spec 08 §8.5). Those that no peer
-// provides are left out: a peer could list ballots that do not exist. Ballots that refer to them
-// request them again.
-func (s *Syncer) completeLayer(ctx context.Context, layer wire.LayerID, peers []peer.ID) error {
+// holders has the peers that list each ballot.
+type holders = map[wire.BallotID][]peer.ID
+
+// gap has the ballots that peers list and the node lacks in some layers, ordered by layer.
+type gap struct {
+	last    wire.LayerID
+	ballots []wire.BallotID
+	holders holders
+}
+
+// findGap lists the next layers after one, at most to end (spec 08 §8.5). After an error the gap
+// has the ballots of the other layers.
+func (s *Syncer) findGap(ctx context.Context, after, end wire.LayerID, peers func() []peer.ID) (gap, error) {
+	g := gap{last: max(after, min(after+ahead, end)), holders: make(holders)}
+	missing := make([]holders, g.last-after)
+	var lists errgroup.Group
+	lists.SetLimit(maxLists)
+	for i := range missing {
+		lists.Go(func() (err error) {
+			missing[i], err = s.missingBallots(ctx, after+1+wire.LayerID(i), peers())
+			return err
+		})
+	}
+	err := lists.Wait()
+	for _, layer := range missing {
+		g.ballots = slices.AppendSeq(g.ballots, maps.Keys(layer))
+		maps.Copy(g.holders, layer)
+	}
+	return g, err
+}
+
+func (s *Syncer) missingBallots(ctx context.Context, layer wire.LayerID, peers []peer.ID) (holders, error) {
 	missing, err := s.listBallots(ctx, layer, peers)
-	if err != nil {
-		return err
+	if err != nil || len(missing) == 0 {
+		return nil, err
 	}
 	stored, err := s.deps.Store(ctx).Ballots(layer)
-	if err != nil {
-		return err
-	}
 	for _, id := range stored {
 		delete(missing, id)
 	}
-	if len(missing) == 0 {
-		return nil
+	return missing, err
+}
+
+// fill fetches the ballots of a gap. Those that no peer provides are left out: a peer could list ballots
+// that do not exist. Ballots that refer to them request them again.
+func (s *Syncer) fill(ctx context.Context, g gap) error {
+	if len(g.ballots) > 0 {
+		failed := s.deps.Peers.FetchBallots(ctx, g.ballots, g.holders)
+		s.deps.Log.Info("missed ballots fetched", telemetry.KeyLayer, g.last, "count", len(g.ballots), "failed", failed)
 	}
-	var request contract.FetchRequest
-	for id := range missing {
-		request.Hashes = append(request.Hashes, wire.Pad32(id))
-	}
-	failed := 0
-	for _, outcome := range s.deps.Peers.Fetch(ctx, wire.HintBallot, request).Outcomes {
-		if outcome != contract.FetchStored {
-			failed++
-		}
-	}
-	s.deps.Log.Info("missed ballots fetched", telemetry.KeyLayer, layer, "count", len(missing), "failed", failed)
 	return ctx.Err()
 }
 
 // listBallots joins the lists of peers. It fails if no peer lists a ballot and most of
 // them did not reply.
-func (s *Syncer) listBallots(ctx context.Context, layer wire.LayerID, peers []peer.ID) (map[wire.BallotID]bool, error) {
-	ballots := make(map[wire.BallotID]bool)
+func (s *Syncer) listBallots(ctx context.Context, layer wire.LayerID, peers []peer.ID) (holders, error) {
+	ballots := make(holders)
 	var failures []error
 	each(peers, func(id peer.ID, lock *sync.Mutex) {
 		ids, err := s.deps.Peers.LayerBallots(ctx, id, layer)
@@ -80,8 +113,8 @@ func (s *Syncer) listBallots(ctx context.Context, layer wire.LayerID, peers []pe
 		if err != nil {
 			failures = append(failures, err)
 		}
-		for _, id := range ids {
-			ballots[id] = true
+		for _, ballot := range ids {
+			ballots[ballot] = append(ballots[ballot], id)
 		}
 	})
 	switch {

@@ -55,6 +55,7 @@ type Peers interface {
 	Certificate(ctx context.Context, from peer.ID, layer wire.LayerID, block wire.BlockID) (wire.Certificate, error)
 	MeshHashes(ctx context.Context, from peer.ID, r wire.MeshHashRequest) ([]wire.Hash32, error)
 	Fetch(ctx context.Context, kind wire.Hint, r contract.FetchRequest) contract.FetchReply
+	FetchBallots(ctx context.Context, ids []wire.BallotID, holders map[wire.BallotID][]peer.ID) (failed int)
 }
 
 // Epochs records the epochs whose ATXs are complete; db.Epochs implements it.

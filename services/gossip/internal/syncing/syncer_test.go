@@ -142,6 +142,15 @@ func (w *world) Fetch(_ context.Context, _ wire.Hint, r contract.FetchRequest) (
 	return reply
 }
 
+func (w *world) FetchBallots(ctx context.Context, ids []wire.BallotID, _ holders) (failed int) {
+	for _, id := range ids {
+		if w.Fetch(ctx, wire.HintBallot, contract.FetchRequest{Hashes: []wire.Hash32{wire.Pad32(id)}}).Outcomes[0] != contract.FetchStored {
+			failed++
+		}
+	}
+	return failed
+}
+
 // stores reports which of the ids are stored, as a fetch.Store lists them.
 func stores[T any](w *world, ids []T, hash func(T) wire.Hash32) []T {
 	w.mu.Lock()

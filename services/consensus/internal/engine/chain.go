@@ -1,0 +1,144 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/tortoise"
+	"github.com/smeshery/smeshery/pkg/vrf"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// ImportBallots implements contract.ImportBallots, with the rules of SyncedBallot.
+func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (reply contract.StoredBallots, err error) {
+	if err := e.Follow(ctx); err != nil {
+		return reply, err
+	}
+	links, err := e.tryChain(ctx, r.Ballots)
+	if err != nil {
+		return reply, err
+	}
+	// All after a ballot with a wrong proof were validated as if it was stored.
+	links = links[:e.verifyProofs(links)]
+	entries := make([]*entry, len(links))
+	for i, l := range links {
+		entries[i] = l.accepted
+	}
+	if err := e.writer.put(ctx, entries...); err != nil {
+		return reply, fmt.Errorf("store %d ballots: %w", len(entries), err)
+	}
+	for _, en := range entries {
+		if en.err == nil {
+			reply.IDs = append(reply.IDs, en.row.ID)
+		}
+	}
+	e.deps.Costs.Ballots.Add(float64(len(reply.IDs)))
+	return reply, nil
+}
+
+// tryChain returns the new ballots that are valid if all their VRF proofs are.
+func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot) (links []*link, _ error) {
+	trial := e.tortoise.Trial()
+	for _, b := range ballots {
+		l := &link{ballotCase: ballotCase{engine: e, ctx: ctx, blob: b.Body}, trial: trial}
+		_, err := e.validator.SyncedBallot(l, b.Body, b.ID)
+		if _, err := l.result(err); err != nil {
+			return nil, err
+		}
+		if l.accepted != nil {
+			links = append(links, l)
+		}
+	}
+	return links, nil
+}
+
+// verifyProofs returns the number of ballots before the first with a wrong proof. It uses all cores.
+func (e *Engine) verifyProofs(links []*link) int {
+	keys, valid := keysOf(links), make([]bool, len(links)+1)
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for i, l := range links {
+		group.Go(func() error {
+			valid[i] = l.verifyProofs(keys[l.accepted.row.Node])
+			return nil
+		})
+	}
+	_ = group.Wait() // without errors
+	return slices.Index(valid, false)
+}
+
+// keysOf returns the valid keys of the ballots' identities.
+func keysOf(links []*link) map[wire.NodeID]*vrf.Key {
+	proofs := make(map[wire.NodeID]int)
+	for _, l := range links {
+		proofs[l.accepted.row.Node] += len(l.proofs)
+	}
+	keys := make(map[wire.NodeID]*vrf.Key, len(proofs))
+	for id, count := range proofs {
+		if key, ok := vrf.NewKey(id); ok {
+			key.Expect(count)
+			keys[id] = key
+		}
+	}
+	return keys
+}
+
+// link is the proposal.World of a ballot in a chain: it also has the ballots before, which are not
+// stored yet. VRF proofs, which are most of the work, are left to verifyProofs.
+type link struct {
+	ballotCase
+	trial    *tortoise.Trial
+	proofs   []slotProof
+	accepted *entry
+}
+
+type slotProof struct {
+	message []byte
+	proof   *wire.VrfSignature
+}
+
+// BallotKnown implements proposal.World.
+func (l *link) BallotKnown(id wire.BallotID) bool {
+	_, ok := l.Reference(id)
+	return ok
+}
+
+// Reference implements proposal.World.
+func (l *link) Reference(id wire.BallotID) (proposal.Reference, bool) {
+	return l.engine.reference(l.trial, id)
+}
+
+// Obtain implements proposal.World. It obtains nothing: later rules fail without the dependencies.
+func (l *link) Obtain(*wire.Ballot) error { return nil }
+
+// DecodeVotes implements proposal.World.
+func (l *link) DecodeVotes(b *wire.Ballot) error { return l.decodeVotes(l.trial, b) }
+
+// VerifyVRF implements proposal.World.
+func (l *link) VerifyVRF(_ wire.NodeID, message []byte, proof *wire.VrfSignature) bool {
+	l.proofs = append(l.proofs, slotProof{message, proof})
+	return true
+}
+
+// StoreBallot implements proposal.World.
+func (l *link) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
+	l.engine.mu.RLock()
+	l.trial.Add(l.decoded)
+	l.engine.mu.RUnlock()
+	l.decoded = nil // only valid in the trial
+	l.accepted = l.entry(v)
+	return proposal.Stored{}, nil
+}
+
+func (l *link) verifyProofs(key *vrf.Key) bool {
+	return key != nil && !slices.ContainsFunc(l.proofs, func(p slotProof) bool {
+		defer l.engine.deps.Costs.VRF.Start()()
+		return !key.Verify(p.message, *p.proof)
+	})
+}
