@@ -56,6 +56,7 @@ type Config struct {
 	Drain time.Duration
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
 	Bootstrap BootstrapConfig
+	Prune     PruneConfig
 	// Outbox configures the relay; zero fields have its defaults.
 	Outbox outbox.Config
 }
@@ -180,12 +181,14 @@ func (s *Service) Stalled() error {
 	if s.candidate == nil || e == nil {
 		return nil
 	}
-	st := e.Status()
+	st, leader := e.Status(), s.candidate.leadership.Load()
 	switch {
 	case st.Waiting > stallLayers:
 		return errors.New("ballots wait for the beacon of their epoch; until then this node has no votes")
 	case st.LastBlock == 0 || st.LastBlock+stallLayers >= st.Current:
 		return nil
+	case leader != nil && !leader.synced.Load():
+		return fmt.Errorf("syncing: layer %d of %d is applied", st.InState, st.Current)
 	case st.InState+stallLayers < st.Current:
 		return fmt.Errorf("no block was applied since layer %d: the layers after it wait for votes", st.LastBlock)
 	}

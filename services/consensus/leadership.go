@@ -157,6 +157,7 @@ func (t *leadership) runDuties(ctx context.Context) {
 	duties.Go(func() error { return t.layers(ctx, next) })
 	duties.Go(func() error { return t.processing(ctx) })
 	duties.Go(func() error { return t.fetching(ctx) })
+	duties.Go(func() error { t.pruning(ctx); return nil })
 	t.candidate.Service.engine.Store(t.engine)
 	t.term.Serving()
 	t.leadership.Store(t)

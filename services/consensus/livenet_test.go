@@ -36,6 +36,7 @@ import (
 type liveNet struct {
 	*world
 	clock *clocktest.Manual
+	prune consensus.PruneConfig
 	ctx   context.Context //nolint:containedctx // of the test
 
 	mu      sync.Mutex
@@ -242,7 +243,7 @@ func (n *liveNet) newProcess(name string) *process {
 	}
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
-		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: 2 * time.Second, FollowEvery: time.Hour,
+		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: 2 * time.Second, FollowEvery: time.Hour, Prune: n.prune,
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
 	})

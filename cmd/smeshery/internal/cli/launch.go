@@ -27,6 +27,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/consensus"
 )
 
 // stopTimeout is how long a graceful stop may take.
@@ -74,6 +75,7 @@ func nodeConfig(cfg *nodeconfig.Config, log *slog.Logger) (node.Config, error) {
 		},
 		Live: &node.Live{
 			Standalone: cfg.Main.Standalone, Peers: peersOf(cfg, params), Sync: syncOf(&cfg.Syncer, params), Bootstrap: bootstrapOf(cfg),
+			Prune:   consensus.PruneConfig{Interval: cfg.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(cfg.Main.PruneActiveSetsFrom)},
 			Replica: cfg.Smeshery.Name, Identities: identities, Coinbase: coinbase,
 			Smeshing: smeshingOf(cfg, identities), Worker: workerOf(cfg),
 			PoETs: cfg.PoetURLs(), PoetListen: cfg.PoetListener(), PoetRPC: cfg.Smeshery.PoetRPCListener, PoetDir: poetDir, PostDir: postDir,

@@ -35,6 +35,8 @@ type Live struct {
 	Standalone bool
 	// Bootstrap is the source of beacons and active sets that the protocols cannot make.
 	Bootstrap consensus.BootstrapConfig
+	// Prune configures the deletion of old certificates and active sets.
+	Prune consensus.PruneConfig
 	// Peers configures connections to peers; nil is none.
 	Peers *p2p.Config
 	// Sync configures syncing from peers; nil is none.
@@ -158,7 +160,7 @@ func live() []module {
 		}},
 		{name: contract.ConsensusService, schema: consensus.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return consensus.New(consensus.Config{
-				Network: cfg.Network, Live: true, Standalone: cfg.Live.Standalone, Bootstrap: cfg.Live.Bootstrap,
+				Network: cfg.Network, Live: true, Standalone: cfg.Live.Standalone, Bootstrap: cfg.Live.Bootstrap, Prune: cfg.Live.Prune,
 				Replica: cfg.replica(contract.ConsensusService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
 			}, consensus.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now})
 		}},

@@ -9,7 +9,7 @@ import (
 // configure go-spacemesh's SQLite databases, its supervised post-service, its caches and its
 // profilers, or every node derives them from others.
 var ignored = []string{
-	"cache.", "main.db-", "main.filelock", "main.profiler-", "main.pprof-listener", "main.pprof-block-profile", "main.pprof-mutex-profile", "main.prune-activesets-from", "main.no-main-override",
+	"cache.", "main.db-", "main.filelock", "main.profiler-", "main.pprof-listener", "main.pprof-block-profile", "main.pprof-mutex-profile", "main.no-main-override",
 	"postservice.", "public-metrics.", "vm.", "tortoise.tortoise-enable-tracer", "tortoise.tortoise-collect-details", "tortoise.layersize",
 	"hare3.log-stats", "hare4.log-stats", "smeshing.smeshing-opts.smeshing-opts-throttle",
 	"smeshing.smeshing-opts.smeshing-opts-compute-batch-size", "smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode",
@@ -34,6 +34,8 @@ func (c *Config) ignores(path string) bool {
 		return true
 	case strings.HasPrefix(path, "recovery."):
 		return c.Recovery.URI == ""
+	case path == "main.db-prune-interval":
+		return false
 	case path == "p2p.autoscale-peers":
 		return c.P2P.DisableResourceManager
 	case path == "p2p.p2p-metrics":
