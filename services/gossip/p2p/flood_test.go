@@ -4,10 +4,11 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"flag"
 	"fmt"
 	"io"
 	"net"
-	"runtime"
+	runtimemetrics "runtime/metrics"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -38,13 +39,14 @@ type attack struct {
 const (
 	gossipProtocol = protocol.ID("/meshsub/1.1.0")
 	honestRate     = 200 // messages a second
-	honestMessages = 300
 	// jitter is what a busy machine adds. It may add more, but not in each of some attempts.
 	jitter   = 250 * time.Millisecond
 	attempts = 4
 	// maxGrowth includes the attacker's own memory.
 	maxGrowth = 128 << 20
 )
+
+var honestMessages = flag.Int("flood-messages", 300, "`number` of honest messages that TestFlood measures during each attack")
 
 // turn leaves processor time to the victim, which the attacker's machine would not use.
 var turn = time.Tick(time.Millisecond)
@@ -63,12 +65,19 @@ func send(next func(n int) []byte) func(ctx context.Context, attacker, victim *H
 		defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
 		for n := 0; err == nil; n++ {
 			<-turn
-			rpc := next(n)
-			_, err = s.Write(append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...))
+			_, err = s.Write(next(n))
 		}
 		return err
 	}
 }
+
+// repeat sends one RPC again and again. It allocates nothing, because the victim has the same heap.
+func repeat(rpc []byte) func(ctx context.Context, attacker, victim *Host) error {
+	raw := framed(rpc)
+	return send(func(int) []byte { return raw })
+}
+
+func framed(rpc []byte) []byte { return append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...) }
 
 func publish(topic string, body []byte) []byte {
 	rpc := pb.RPC{Publish: []*pb.Message{{Topic: &topic, Data: body}}}
@@ -86,14 +95,23 @@ func fields(number protowire.Number, element []byte) []byte {
 }
 
 func attacks() []attack {
-	large, tiny := make([]byte, 1<<20), make([]byte, 64)
+	large, tiny := publish(peer.TopicATX, make([]byte, 1<<20)), publish(peer.TopicATX, make([]byte, 64))
+	burst := framed(slices.Repeat(tiny, 5*maxPart))
 	return []attack{
-		{"garbage", send(func(n int) []byte { return publish(peer.TopicATX, fmt.Append([]byte("garbage"), n)) }), true},
-		{"duplicates", send(func(int) []byte { return publish(peer.TopicATX, large) }), true},
-		{"small duplicates", send(func(int) []byte { return slices.Repeat(publish(peer.TopicATX, tiny), 20_000) }), true},
-		{"empty messages", send(func(int) []byte { return fields(2, nil) }), true},
-		{"empty grafts", send(func(int) []byte { return fields(3, []byte{3<<3 | 2, 0}) }), true},
-		{"oversized", send(func(int) []byte { return make([]byte, 3<<20) }), true},
+		{"garbage", send(func(n int) []byte { return framed(publish(peer.TopicATX, fmt.Append([]byte("garbage"), n))) }), true},
+		{"duplicates", repeat(large), true},
+		{"small duplicates", repeat(slices.Repeat(tiny, 20_000)), true},
+		{"empty messages", repeat(fields(2, nil)), true},
+		{"empty grafts", repeat(fields(3, []byte{3<<3 | 2, 0})), true},
+		{"oversized", repeat(make([]byte, 3<<20)), true},
+		{"a stream for each RPC", func(ctx context.Context, attacker, victim *Host) error {
+			s, err := open(ctx, attacker, victim, gossipProtocol)
+			if err == nil {
+				_, err = s.Write(burst)
+				_ = s.Close()
+			}
+			return err
+		}, true},
 		{"half-open streams", func(ctx context.Context, attacker, victim *Host) error {
 			for ctx.Err() == nil {
 				<-turn
@@ -147,7 +165,7 @@ type flooded struct {
 }
 
 func newFlooded(t *testing.T) *flooded {
-	f := &flooded{delays: make(chan time.Duration, honestMessages)}
+	f := &flooded{delays: make(chan time.Duration, *honestMessages)}
 	large := make([]byte, 1<<20)
 	c := localConfig(t)
 	c.Requests.Servers = map[string]peer.Rate{"a/1": {Queue: 64, Requests: 1000, Interval: time.Second}}
@@ -183,21 +201,23 @@ func (f *flooded) measure(t *testing.T) (p99 time.Duration, memory uint64) {
 	ticker := time.NewTicker(time.Second / honestRate)
 	defer ticker.Stop()
 	var all []time.Duration
-	for i := range honestMessages {
+	for i := range *honestMessages {
 		<-ticker.C
 		require.NoError(t, f.honest.Publish(contract.TopicProposal, binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano()))))
 		if i%20 == 0 {
-			var m runtime.MemStats
-			runtime.ReadMemStats(&m)
-			memory = max(memory, m.HeapInuse+m.StackInuse)
+			used := []runtimemetrics.Sample{ // unlike ReadMemStats, these do not stop the victim
+				{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"},
+			}
+			runtimemetrics.Read(used)
+			memory = max(memory, used[0].Value.Uint64()+used[1].Value.Uint64()+used[2].Value.Uint64())
 		}
 	}
-	for range honestMessages {
+	for range *honestMessages {
 		select {
 		case d := <-f.delays:
 			all = append(all, d)
 		case <-time.After(patience):
-			require.Fail(t, "honest messages are lost", "%d of %d arrived", len(all), honestMessages)
+			require.Fail(t, "honest messages are lost", "%d of %d arrived", len(all), *honestMessages)
 		}
 	}
 	slices.Sort(all)
@@ -245,10 +265,10 @@ func (f *flooded) during(t *testing.T, a *attack) (p99 time.Duration, memory uin
 
 // One peer delays no message of others, whatever it sends, and the memory that it takes is limited.
 func TestFlood(t *testing.T) {
-	f := newFlooded(t)
+	f, all := newFlooded(t), attacks()
 	quiet, before := f.measure(t)
 	t.Logf("%-22s p99 %8s, memory %4d MiB", "without attack", quiet.Round(time.Microsecond), before>>20)
-	for _, a := range attacks() {
+	for _, a := range all {
 		t.Run(a.name, func(t *testing.T) {
 			var p99 time.Duration
 			for range attempts {

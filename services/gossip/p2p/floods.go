@@ -15,6 +15,9 @@ const (
 	excessWindow = 10 * time.Second
 	// largeExcess is for what no honest peer sends more than once.
 	largeExcess = maxExcess / 10
+	// streamExcess is for each stream of gossip, because each has new limits. An honest peer opens
+	// one when it connects.
+	streamExcess = maxExcess / 20
 	// exclusion is how long a peer that sent too much may not return.
 	exclusion = time.Minute
 )

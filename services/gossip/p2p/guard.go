@@ -35,15 +35,17 @@ var errElements = errors.New("too many elements in an RPC of gossip")
 // occupy the thread that handles the gossip of all.
 type guarded struct {
 	host.Host
-	ctx        context.Context //nolint:containedctx // of Run, for handlers
-	maxSize    int
-	disconnect func(p libpeer.ID, reason string)
-	exceed     func(p libpeer.ID, n int)
+	ctx     context.Context //nolint:containedctx // of Run, for handlers
+	maxSize int
+	exceed  func(p libpeer.ID, n int)
 }
 
 // SetStreamHandler implements host.Host.
 func (g guarded) SetStreamHandler(id protocol.ID, handler network.StreamHandler) {
-	g.Host.SetStreamHandler(id, func(s network.Stream) { handler(g.guard(s)) })
+	g.Host.SetStreamHandler(id, func(s network.Stream) {
+		g.exceed(s.Conn().RemotePeer(), streamExcess)
+		handler(g.guard(s))
+	})
 }
 
 func (g guarded) guard(s network.Stream) *guardedStream {
@@ -100,7 +102,7 @@ func (s *guardedStream) next() error {
 	return err
 }
 
-// receive reads an RPC. It disconnects the peer if it has too many elements.
+// receive reads an RPC. It excludes the peer if it has too many elements.
 func (s *guardedStream) receive(size int64) error {
 	for _, b := range []*bytes.Buffer{&s.rpc, &s.part} {
 		if b.Cap() > 64<<10 {
@@ -111,7 +113,7 @@ func (s *guardedStream) receive(size int64) error {
 		return err
 	}
 	if countElements(s.rpc.Bytes(), 0) > maxElements {
-		s.disconnect(s.Conn().RemotePeer(), errElements.Error())
+		s.exceed(s.Conn().RemotePeer(), maxExcess+1)
 		return errElements
 	}
 	return nil

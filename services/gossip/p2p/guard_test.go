@@ -29,7 +29,7 @@ func FuzzGuardedStream(f *testing.F) {
 		if len(rpc) > 2000 { // it might have more messages than are read at once
 			return
 		}
-		in := append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...)
+		in := framed(rpc)
 		out, err := io.ReadAll(guarded{ctx: t.Context(), maxSize: 1 << 20}.guard(script{in: bytes.NewReader(in)}))
 		require.NoError(t, err)
 		var got []byte
