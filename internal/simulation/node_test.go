@@ -48,6 +48,7 @@ type memory struct {
 	validator proposal.Validator
 	sync      *catchup.State
 	forks     *catchup.ForkFinder
+	review    catchup.Review
 	complete  wire.LayerID // the last layer with all ballots
 	seen      map[wire.Hash32]wire.LayerID
 	schedules map[schedule]map[wire.LayerID][]wire.VotingEligibility
@@ -100,6 +101,7 @@ func (n *node) start() {
 		seen: make(map[wire.Hash32]wire.LayerID), schedules: make(map[schedule]map[wire.LayerID][]wire.VotingEligibility),
 		first: current + 1,
 	}
+	n.review = catchup.Review{Hdist: n.net.params.Tortoise.Hdist, Zdist: n.net.params.Tortoise.Zdist, Layers: reviewLayers}
 	n.restore()
 	n.startBeacon()
 	n.startHare()

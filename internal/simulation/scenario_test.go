@@ -67,9 +67,7 @@ func (w *network) simulate() {
 	}
 	for range w.draw(0, 2) {
 		if length := w.draw(1, 2*epoch); w.draw(1, 2) == 1 {
-			if !w.split(length) {
-				break
-			}
+			w.split(length)
 		} else {
 			w.interrupt(w.nodes[w.draw(0, len(w.nodes)-1)], length)
 		}
@@ -95,8 +93,8 @@ func (w *network) during() time.Time {
 func (w *network) agree(layers int) {
 	for range layers {
 		w.next()
-		if w.disputedBeacon() > 0 && !w.heal(int(w.params.LayersPerEpoch), w.even(w.sharedBeacon())) {
-			return
+		if w.disputedBeacon() > 0 {
+			w.heal(int(w.params.LayersPerEpoch))
 		}
 		if d := w.dispute(); d != nil {
 			w.fail(d.node, "%s", d.text)
@@ -109,9 +107,8 @@ func (w *network) agree(layers int) {
 const steady = 3
 
 // heal runs the network until the nodes agree on all layers of a fault that has just ended. Votes decide
-// what they saw differently. That takes half as many layers as there are to decide. If both sides have
-// about the same weight (balanced), the protocol promises no time; heal then returns false at last.
-func (w *network) heal(length int, balanced bool) bool {
+// what they saw differently. That takes half as many layers as there are to decide.
+func (w *network) heal(length int) {
 	// The beacon of the next epoch is computed in the first layers of an epoch.
 	w.faulty = max(w.layer, w.params.FirstLayer(w.params.Epoch(w.layer))+3)
 	limit, agreed := 4*length+6*int(w.params.LayersPerEpoch), 0
@@ -124,15 +121,10 @@ func (w *network) heal(length int, balanced bool) bool {
 			agreed = 0
 		} else if agreed++; agreed == steady {
 			w.t.Logf("agreement %d layers after a fault of %d", n+1, length)
-			return true
+			return
 		}
 	}
-	if balanced {
-		w.t.Logf("no agreement %d layers after a fault of %d between two halves", limit, length)
-		return false
-	}
 	w.fail(nil, "no agreement %d layers after a fault of %d: %+v", limit, length, w.dispute())
-	return false
 }
 
 // diverges reports whether nodes have applied different blocks, or not all layers.
@@ -172,20 +164,6 @@ func (w *network) disputedBeacon() (last wire.LayerID) {
 	return last
 }
 
-// sharedBeacon returns the weight of the nodes whose last beacon is that of the first node.
-func (w *network) sharedBeacon() (sum uint32) {
-	last := w.params.Epoch(w.layer) + 1
-	if _, ok := w.nodes[0].db.beacons[last]; !ok {
-		last--
-	}
-	for _, n := range w.nodes {
-		if n.db.beacons[last] == w.nodes[0].db.beacons[last] {
-			sum += n.units()
-		}
-	}
-	return sum
-}
-
 // verified returns the last layer that all running nodes have verified.
 func (w *network) verified() wire.LayerID {
 	last := w.layer
@@ -201,21 +179,17 @@ func (w *network) verified() wire.LayerID {
 func (w *network) join(n *node) {
 	w.at(w.during().Add(w.params.LayerDuration), n.start)
 	w.next()
-	w.heal(0, false)
+	w.heal(0)
 }
 
-// split divides the network into two parts for some layers. It returns the result of heal.
-func (w *network) split(length int) bool {
-	var first uint32 // units in the first part
+// split divides the network into two parts for some layers.
+func (w *network) split(length int) {
 	w.at(w.during().Add(w.params.LayerDuration), func() {
 		w.divided = true
 		for i, n := range w.nodes {
 			n.part = w.draw(0, 1)
 			if i < 2 {
 				n.part = i // no part is empty
-			}
-			if n.part == 0 {
-				first += n.units()
 			}
 		}
 		w.log(nil, "network split")
@@ -228,11 +202,8 @@ func (w *network) split(length int) bool {
 		n.part = 0
 	}
 	w.log(nil, "network connected")
-	return w.heal(length, w.even(first))
+	w.heal(length)
 }
-
-// even reports whether a part of the network has about half of the weight.
-func (w *network) even(part uint32) bool { return 5*min(part, w.units()-part) > 2*w.units() }
 
 // interrupt crashes a node and starts it again after some layers. The others have to agree
 // meanwhile, unless they lack a quarter of the weight.
@@ -250,7 +221,7 @@ func (w *network) interrupt(n *node, length int) {
 	}
 	w.log(n, "started again")
 	n.start()
-	w.heal(length, false)
+	w.heal(length)
 }
 
 func (n *node) units() (sum uint32) {

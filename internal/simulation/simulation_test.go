@@ -17,7 +17,7 @@ var (
 )
 
 // regressions are seeds after the first 50 that have failed.
-var regressions = []uint64{64, 67, 78, 85, 88, 99, 100, 2262, 2276, 2278, 2281}
+var regressions = []uint64{64, 67, 71, 78, 85, 88, 99, 100, 2093, 2129, 2262, 2276, 2278, 2281, 2311, 2756, 2853}
 
 func TestSimulation(t *testing.T) {
 	list := regressions

@@ -12,6 +12,8 @@ const (
 	syncThreshold = 3
 	// syncAhead is the number of layers whose ballots are fetched before they are processed.
 	syncAhead = 8
+	// reviewLayers is the number of undecided layers that are listed again at a time.
+	reviewLayers = 64
 )
 
 // tickSync completes the data of the node as services/gossip does (spec 08 §8, §9).
@@ -29,7 +31,7 @@ func (n *node) tickSync() {
 
 func (n *node) progress() catchup.Progress {
 	n.complete = max(n.complete, n.mesh.Processed())
-	return catchup.Progress{Current: n.layer(), LastSynced: n.complete, Processed: n.mesh.Processed()}
+	return catchup.Progress{Current: n.layer(), LastSynced: n.complete, Processed: n.mesh.Processed(), Verified: max(n.tortoise.Verified(), n.net.genesis)}
 }
 
 // syncData completes ATXs, malfeasance proofs, ballots and layers, in this order. It returns false
@@ -64,6 +66,11 @@ func (n *node) syncData(p catchup.Progress) bool {
 	}
 	n.processMissed(p.Current)
 	n.compareMesh(peers)
+	if n.sync.Sync() == catchup.Synced {
+		for after, last := n.review.Next(p); after < last; after++ {
+			n.completeLayer(after+1, peers)
+		}
+	}
 	return true
 }
 

@@ -10,6 +10,8 @@
 // find the last layer on which they agree. It caches agreements, so that the next
 // search starts there.
 //
+// Review selects layers that are listed again because votes do not decide them.
+//
 // Download fetches all ATXs of an epoch by lists and batches, and resumes after a
 // restart (spec 08 §8.4).
 //

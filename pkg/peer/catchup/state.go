@@ -33,6 +33,7 @@ type Progress struct {
 	Current    wire.LayerID // current layer
 	LastSynced wire.LayerID // last layer with complete data
 	Processed  wire.LayerID // last processed layer
+	Verified   wire.LayerID // last layer that votes have decided, at least the effective genesis
 	StateError bool         // the last state run had an error
 }
 

@@ -52,7 +52,7 @@ func TestSyncState_Vectors(t *testing.T) {
 				s.target = now.Add(time.Second)
 			}
 			old := s.target
-			p = Progress{step.Current, step.LastSynced, step.Processed, step.StateError}
+			p = Progress{step.Current, step.LastSynced, step.Processed, 0, step.StateError}
 			s.AfterRun(now, step.OK, p)
 			require.Equal(t, step.After, s.Sync().String(), "step %d", i)
 			require.Equal(t, step.Restarted, s.target != old, "step %d", i)

@@ -76,15 +76,7 @@ func (s *Syncer) importFork(ctx context.Context, layer wire.LayerID, o catchup.O
 	if fork, err = search.Fork(); err != nil {
 		return 0, err
 	}
-	for g := (gap{last: fork}); g.last < s.complete; {
-		if g, err = s.findGap(ctx, g.last, s.complete, func() []peer.ID { return []peer.ID{o.Peer} }); err != nil {
-			s.deps.Log.Debug("listing ballots failed", telemetry.KeyPeer, o.Peer, telemetry.KeyErr, err)
-		}
-		if err := s.fill(ctx, g); err != nil {
-			return 0, err
-		}
-	}
-	return fork, nil
+	return fork, s.completeAgain(ctx, fork, s.complete, func() []peer.ID { return []peer.ID{o.Peer} })
 }
 
 func (s *Syncer) importATXs(ctx context.Context, from peer.ID, publish wire.EpochID) error {

@@ -27,13 +27,12 @@ const (
 // fetched, those after them are listed and those before them are processed, so that consensus does not
 // have the ballots of years in memory.
 func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error {
-	best := func() []peer.ID { return s.deps.Peers.Best(peer.RedundantPeers) }
 	listed, end := gap{last: s.complete}, max(p.Current, 1)-1
 	for {
 		var next gap
 		var stages errgroup.Group
 		stages.Go(func() (err error) {
-			next, err = s.findGap(ctx, listed.last, end, best)
+			next, err = s.findGap(ctx, listed.last, end, s.bestPeers)
 			return err
 		})
 		stages.Go(func() error { return s.fill(ctx, listed) })
@@ -46,6 +45,32 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 			return err
 		}
 	}
+}
+
+func (s *Syncer) bestPeers() []peer.ID { return s.deps.Peers.Best(peer.RedundantPeers) }
+
+// review fetches the ballots that a participating node lacks in layers that votes do not decide.
+func (s *Syncer) review(ctx context.Context, p catchup.Progress) error {
+	if !s.Status().Synced {
+		return nil
+	}
+	after, last := s.undecided.Next(p)
+	return s.completeAgain(ctx, after, last, s.bestPeers)
+}
+
+// completeAgain fetches further ballots of complete layers. It fails only if ctx ends.
+func (s *Syncer) completeAgain(ctx context.Context, after, last wire.LayerID, peers func() []peer.ID) error {
+	for after < last {
+		g, err := s.findGap(ctx, after, last, peers)
+		if err != nil {
+			s.deps.Log.Debug("listing ballots failed", telemetry.KeyErr, err)
+		}
+		if err := s.fill(ctx, g); err != nil {
+			return err
+		}
+		after = g.last
+	}
+	return nil
 }
 
 // holders has the peers that list each ballot.

@@ -134,7 +134,7 @@ func (s *Syncer) certified(ctx context.Context, layer wire.LayerID) map[wire.Blo
 // opinions returns those of the best peers that reply.
 func (s *Syncer) opinions(ctx context.Context, layer wire.LayerID) map[peer.ID]wire.LayerOpinion {
 	opinions := make(map[peer.ID]wire.LayerOpinion)
-	each(s.deps.Peers.Best(peer.RedundantPeers), func(id peer.ID, lock *sync.Mutex) {
+	each(s.bestPeers(), func(id peer.ID, lock *sync.Mutex) {
 		if opinion, err := s.deps.Peers.Opinion(ctx, id, layer); err == nil {
 			lock.Lock()
 			defer lock.Unlock()

@@ -85,10 +85,11 @@ type Syncer struct {
 
 	// The next epoch whose ATXs are to be completed before any layer, and the last layer with all
 	// ballots; 0 until the first run.
-	epoch    wire.EpochID
-	complete wire.LayerID
-	forks    *catchup.ForkFinder
-	started  bool // the state is known
+	epoch     wire.EpochID
+	complete  wire.LayerID
+	forks     *catchup.ForkFinder
+	undecided catchup.Review
+	started   bool // the state is known
 
 	mu    sync.Mutex
 	state *catchup.State
@@ -98,7 +99,8 @@ type Syncer struct {
 func New(cfg Config, deps Deps) *Syncer {
 	// With short layers, a node would count as behind before each run.
 	cfg.Interval = min(cfg.Interval, cfg.Network.LayerDuration/2)
-	return &Syncer{cfg: cfg, deps: deps, forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
+	review := catchup.Review{Hdist: cfg.Network.Tortoise.Hdist, Zdist: cfg.Network.Tortoise.Zdist, Layers: ahead}
+	return &Syncer{cfg: cfg, deps: deps, undecided: review, forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
 		EffectiveGenesis: cfg.Network.EffectiveGenesis(), LayersPerEpoch: cfg.Network.LayersPerEpoch,
 		Threshold: cfg.Threshold, GossipDuration: cfg.GossipDuration,
 	})}
@@ -178,7 +180,9 @@ func (s *Syncer) progress(ctx context.Context) (catchup.Progress, error) {
 		return catchup.Progress{}, fmt.Errorf("%w: %w", errNoConsensus, err)
 	}
 	s.complete = max(s.complete, reply.Processed, s.cfg.Network.EffectiveGenesis())
-	return catchup.Progress{Current: reply.Current, LastSynced: s.complete, Processed: reply.Processed}, nil
+	return catchup.Progress{
+		Current: reply.Current, LastSynced: s.complete, Processed: reply.Processed, Verified: max(reply.Verified, s.cfg.Network.EffectiveGenesis()),
+	}, nil
 }
 
 func (s *Syncer) update(change func()) {
@@ -210,7 +214,7 @@ func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
 		return err
 	}
 	s.compare(ctx, p)
-	return nil
+	return s.review(ctx, p)
 }
 
 // sleep returns false if ctx ends first.

@@ -217,7 +217,7 @@ func start(t *testing.T, w *world) *Syncer {
 func (w *world) status(context.Context, contract.None) (contract.ConsensusReply, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return contract.ConsensusReply{Current: current, Processed: w.processed}, nil
+	return contract.ConsensusReply{Current: current, Processed: w.processed, Verified: w.processed - w.undecided}, nil
 }
 
 func (w *world) importLayer(_ context.Context, d contract.LayerData) (validation.Result, error) {
@@ -321,6 +321,16 @@ func TestSync_ImportsBallotsAfterFork(t *testing.T) {
 	w.stored = nil
 	require.NoError(t, s.sync(t.Context()))
 	require.Empty(t, w.stored, "the same difference is not imported twice")
+}
+
+// No hashes show a difference while neither the node nor its peers can apply layers.
+func TestSync_ImportsBallotsOfUndecidedLayers(t *testing.T) {
+	w := behind()
+	w.processed, w.undecided = current-1, 7
+	w.ballots[12], w.ballots[13] = []wire.BallotID{{20}}, []wire.BallotID{{21}}
+	require.NoError(t, start(t, w).sync(t.Context()))
+	require.Contains(t, w.stored, wire.Hash32{21})
+	require.NotContains(t, w.stored, wire.Hash32{20})
 }
 
 // Before the first layer with ballots, there is nothing to complete.
