@@ -87,7 +87,11 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 	}
 	defer n.Stop()
 	fmt.Fprintf(e.stdout, "network    %s, %d nodes, genesis %s\n", plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
-	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts are funded\n", dir, len(plan.Accounts))
+	funds := "are funded"
+	if plan.First > 0 {
+		funds = "receive the rewards; balances are those of the checkpoint"
+	}
+	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n", dir, len(plan.Accounts), funds)
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	served := make(chan error, 1)
 	go func() { served <- n.Serve(ctx) }()

@@ -14,7 +14,6 @@ import (
 
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
 	"github.com/smeshery/smeshery/pkg/atomicfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
@@ -39,22 +38,18 @@ type documents struct {
 }
 
 func (n *Network) newDocuments() (*documents, error) {
-	settings, err := n.Plan.settings(0)
+	params, err := n.Plan.params()
 	if err != nil {
 		return nil, err
 	}
-	cfg, _, err := nodeconfig.Resolve(nodeconfig.Input{File: settings})
-	if err != nil {
-		return nil, err
-	}
-	d := &documents{dir: n.dir, activations: n.activations, applied: n.applied}
-	if d.params, err = cfg.Params(); err != nil {
-		return nil, err
-	}
-	d.params.Restored = wire.LayerID(cfg.Recovery.Layer)
+	d := &documents{dir: n.dir, params: params, activations: n.activations, applied: n.applied}
 	d.last = d.first()
 	if d.params.Restored > d.params.FirstLayer(d.last) {
 		d.last++ // the protocol for its beacon runs from the start of the epoch before
+	}
+	if n.Plan.First > 0 {
+		// New identities may miss the first round of the PoET, and vote in the epoch after their ATXs.
+		d.last = max(d.last, params.Epoch(n.Plan.First)+3)
 	}
 	return d, nil
 }

@@ -15,8 +15,12 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
+	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wallet"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -33,6 +37,8 @@ const (
 type Plan struct {
 	Preset  string    `json:"preset"`
 	Genesis time.Time `json:"genesis"`
+	// First is the layer in which the identities were made: 0, or that of a checkpoint of another network.
+	First wire.LayerID `json:"first,omitempty"`
 	// Accounts are the funded accounts of the network's wallet; node N's rewards go to the
 	// Nth, from the first again if there are fewer.
 	Accounts []string `json:"accounts"`
@@ -114,7 +120,8 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	if err := os.MkdirAll(dir, 0o711); err != nil {
 		return nil, err
 	}
-	if err := p.fund(filepath.Join(dir, datadir.WalletFile), o.HRP, o.Nodes, now); err != nil {
+	secrets, err := p.fund(o.HRP, o.Nodes, now)
+	if err != nil {
 		return nil, err
 	}
 	ports, err := p.freePorts(ctx, 2)
@@ -127,7 +134,33 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 			return nil, err
 		}
 	}
+	params, err := p.params()
+	if err != nil {
+		return nil, err
+	}
+	// A network from a checkpoint does not wait for all the layers before it.
+	p.First = params.Restored
+	p.Genesis = p.Genesis.Add(-time.Duration(p.First) * params.LayerDuration).Truncate(time.Second)
+	// A wallet is never replaced, so it is written once the settings are known to be valid.
+	if err := datadir.SaveWallet(filepath.Join(dir, datadir.WalletFile), secrets, "", now, rand.Reader); err != nil {
+		return nil, err
+	}
 	return p, p.save(dir)
+}
+
+// params returns the parameters of the network, as its nodes read them.
+func (p *Plan) params() (network.Params, error) {
+	settings, err := p.settings(0)
+	if err != nil {
+		return network.Params{}, err
+	}
+	cfg, _, err := nodeconfig.Resolve(nodeconfig.Input{File: settings})
+	if err != nil {
+		return network.Params{}, err
+	}
+	params, err := cfg.Params()
+	params.Restored = wire.LayerID(cfg.Recovery.Layer)
+	return params, err
 }
 
 // add adds a node.
@@ -160,20 +193,20 @@ func (p *Plan) save(dir string) error {
 	return atomicfile.Replace(filepath.Join(dir, planFile), append(raw, '\n'), 0o600)
 }
 
-// fund creates the network's wallet.
-func (p *Plan) fund(path, hrp string, accounts int, now time.Time) error {
+// fund returns a new wallet, whose accounts become those of the network.
+func (p *Plan) fund(hrp string, accounts int, now time.Time) (*wallet.Secrets, error) {
 	secrets, err := datadir.NewWallet(accounts, now, rand.Reader)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	for i := range secrets.Accounts {
 		a, err := secrets.Accounts[i].Address()
 		if err != nil {
-			return err
+			return nil, err
 		}
 		p.Accounts = append(p.Accounts, address.Text(hrp, a))
 	}
-	return datadir.SaveWallet(path, &secrets, "", now, rand.Reader)
+	return &secrets, nil
 }
 
 // firstPort is below the ports that the kernel gives to clients.
