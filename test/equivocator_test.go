@@ -70,13 +70,7 @@ func newEquivocator(t *testing.T, p plan) *equivocator {
 	var err error
 	e.host, err = p2p.Listen(cfg, p2p.Deps{})
 	require.NoError(t, err)
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- e.host.Run(ctx, gossip.Handlers{Validate: e.validate}) }()
-	t.Cleanup(func() {
-		cancel()
-		require.NoError(t, <-ended)
-	})
+	runHost(t, e.host, gossip.Handlers{Validate: e.validate})
 	return e
 }
 

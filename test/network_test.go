@@ -67,24 +67,23 @@ func port(t *testing.T) string {
 func newStandalone(t *testing.T, args ...string) *standalone {
 	t.Helper()
 	dir := dataDir(t)
-	raw, err := json.Marshal(quick)
-	require.NoError(t, err)
-	config := filepath.Join(t.TempDir(), "quick.json")
-	require.NoError(t, os.WriteFile(config, raw, 0o600))
 	s := &standalone{t: t, dir: filepath.Join(dir, "net")}
 	s.args = append([]string{
-		"standalone", "--data-dir", s.dir, "--config", config, "--poet-listener", port(t),
+		"standalone", "--data-dir", s.dir, "--config", configFile(t, quick), "--poet-listener", port(t),
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0", "--grpc-json-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0",
 	}, args...)
-	t.Cleanup(func() {
-		s.kill()
-		if t.Failed() {
-			log, _ := os.ReadFile(filepath.Join(s.dir, "smeshery.log"))
-			t.Logf("output:\n%s\nlog:\n%s", s.out.String(), log[max(0, len(log)-20_000):])
-		}
-	})
+	t.Cleanup(s.end)
 	return s
+}
+
+// end kills the process, and prints its log if the test has failed.
+func (s *standalone) end() {
+	s.kill()
+	if s.t.Failed() {
+		log, _ := os.ReadFile(filepath.Join(s.dir, "smeshery.log"))
+		s.t.Logf("output:\n%s\nlog:\n%s", s.out.String(), log[max(0, len(log)-20_000):])
+	}
 }
 
 var (

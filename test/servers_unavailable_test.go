@@ -100,8 +100,14 @@ type outer interface {
 // away stops a server in a layer, and restarts it after a duration.
 func (s *standalone) away(server outer, layer uint32, long time.Duration) {
 	s.t.Helper()
-	require.Eventually(s.t, func() bool { return s.status().Current >= layer }, time.Minute, 20*time.Millisecond)
+	s.awaitLayer(layer)
 	s.stop(server, long)()
+}
+
+// awaitLayer waits until a layer has begun.
+func (s *standalone) awaitLayer(layer uint32) {
+	s.t.Helper()
+	require.Eventually(s.t, func() bool { return s.status().Current >= layer }, time.Minute, 20*time.Millisecond)
 }
 
 // stop stops a server, and returns a function that restarts it after a duration. It requires log

@@ -85,11 +85,7 @@ func startTestnet(t *testing.T, nodes string, settings map[string]any, args ...s
 // start runs the network with settings for all nodes.
 func (c *control) start(settings map[string]any, args ...string) {
 	c.t.Helper()
-	raw, err := json.Marshal(settings)
-	require.NoError(c.t, err)
-	config := filepath.Join(c.t.TempDir(), "config.json")
-	require.NoError(c.t, os.WriteFile(config, raw, 0o600))
-	c.cmd = smeshery(c.t, append([]string{"testnet", "--config", config, "--data-dir", c.dir}, args...)...)
+	c.cmd = smeshery(c.t, append([]string{"testnet", "--config", configFile(c.t, settings), "--data-dir", c.dir}, args...)...)
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	require.NoError(c.t, c.cmd.Start())
 }

@@ -1,0 +1,115 @@
+package test
+
+import (
+	"encoding/binary"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// historyTicks is the length of each PoET round.
+const historyTicks = 10
+
+// historyHeight returns the tick height of the ATXs for an epoch.
+func historyHeight(target wire.EpochID) uint64 { return uint64(target-1) * historyTicks }
+
+// smesher is an identity of a history. It has one unit, for which any proof of work is valid in fastnet.
+type smesher struct {
+	seed     [32]byte
+	key      signing.Key
+	coinbase wire.Address
+	labels   []byte
+	nonce    uint64
+
+	// These are of the current epoch.
+	atx       wire.ATXID
+	slots     map[wire.LayerID][]wire.VotingEligibility
+	reference wire.BallotID
+}
+
+func (h *history) newSmesher(number int) *smesher {
+	count := h.params.Post.LabelsPerUnit
+	s := &smesher{labels: make([]byte, count*post.LabelSize)}
+	binary.LittleEndian.PutUint32(s.seed[:], uint32(number))
+	s.key = signing.NewKey(s.seed)
+	id := s.key.NodeID()
+	copy(s.coinbase[4:], id[:])
+
+	labeler, err := post.NewLabeler(post.Scrypt{N: uint64(h.params.Post.ScryptN), R: 1, P: 1})
+	require.NoError(h.t, err)
+	limit, err := post.VRFDifficulty(count)
+	require.NoError(h.t, err)
+	commitment, search := post.Commitment(id, h.params.Genesis.GoldenATX()), post.NonceSearch{Limit: limit}
+	labeler.Range(commitment, 0, s.labels, &search)
+	for start := count; !search.Found; start += count {
+		labeler.Range(commitment, start, make([]byte, len(s.labels)), &search)
+	}
+	s.nonce = search.Nonce
+	return s
+}
+
+// activate adds the ATXs that all smeshers publish in an epoch.
+func (h *history) activate(publish wire.EpochID) {
+	atxs := make([]*wire.ActivationTxV1, len(h.smeshers))
+	members := make([]poet.Node, len(atxs))
+	for i, s := range h.smeshers {
+		a := &wire.ActivationTxV1{SmesherID: s.key.NodeID()}
+		a.PublishEpoch, a.Sequence, a.PrevATXID, a.PositioningATXID = publish, uint64(publish-1), s.atx, h.smeshers[0].atx
+		a.Coinbase, a.NumUnits = s.coinbase, 1
+		if publish == 1 {
+			golden := h.params.Genesis.GoldenATX()
+			a.PositioningATXID, a.CommitmentATXID, a.NodeID, a.VRFNonce = golden, &golden, &a.SmesherID, &s.nonce
+			a.InitialPost = h.proveSpace(s, wire.Hash32{})
+		}
+		atxs[i], members[i] = a, poet.Node(a.NIPostChallengeV1.Hash())
+	}
+	tree := poet.NewMembershipTree(members)
+	statement, _ := tree.Root()
+	round := poet.NewMessage(h.proveTime(statement[:]), make([]byte, 32), publish.String(), members)
+	ref := wire.Hash32(round.Ref())
+	h.objects[ref] = codec.MustEncode(round)
+	for i, s := range h.smeshers {
+		membership, _ := tree.ProveChallenge(members[i])
+		a := atxs[i]
+		a.NIPost = &wire.NIPostV1{
+			Membership: membership, Post: h.proveSpace(s, ref),
+			PostMetadata: &wire.PostMetadataV1{Challenge: ref[:], LabelsPerUnit: h.params.Post.LabelsPerUnit},
+		}
+		a.Signature = h.sign(s, signing.SignATXv1{ATX: a})
+		s.atx = a.ID()
+		h.objects[wire.Hash32(s.atx)], h.owners[s.atx] = codec.MustEncode(a), s
+		h.atxs[publish] = append(h.atxs[publish], s.atx)
+	}
+}
+
+func (h *history) proveSpace(s *smesher, challenge wire.Hash32) *wire.PostV1 {
+	p := &h.params.Post
+	limit, err := post.ProvingDifficulty(p.K1, p.LabelsPerUnit)
+	require.NoError(h.t, err)
+	scanner, err := post.NewScanner(challenge, 0, []uint64{0}, limit)
+	require.NoError(h.t, err)
+	nonce, indices, found := post.NewTally(scanner, p.K2).Add(scanner.Scan(s.labels, 0, nil))
+	require.True(h.t, found)
+	proof := post.Finish(nonce, indices, 0, p.LabelsPerUnit)
+	return &wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}
+}
+
+func (h *history) proveTime(statement []byte) wire.PoetProof {
+	work, err := poet.NewWork(statement, poet.DefaultStoredLayer)
+	require.NoError(h.t, err)
+	nodes := work.Advance(historyTicks*h.params.TickSize, nil)
+	opening, err := poet.NewOpening(work.Checkpoint(), poet.SecurityParam)
+	require.NoError(h.t, err)
+	require.NoError(h.t, opening.AddNodes(nodes))
+	subtrees, err := opening.Subtrees()
+	require.NoError(h.t, err)
+	for i := range subtrees {
+		require.NoError(h.t, subtrees[i].Recompute())
+	}
+	return opening.Proof()
+}

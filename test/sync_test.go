@@ -1,0 +1,127 @@
+package test
+
+import (
+	"encoding/json"
+	"flag"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/gossip/p2p"
+)
+
+var (
+	syncEpochs     = flag.Int("sync-epochs", 40, "`number` of epochs that TestSync_FromOnePeer syncs")
+	syncIdentities = flag.Int("sync-identities", 6, "`number` of identities in the network of TestSync_FromOnePeer")
+)
+
+// A node syncs a history from genesis, and a second node syncs from the first. Both compute all its
+// state roots. With -v it prints their speeds and their memory.
+func TestSync_FromOnePeer(t *testing.T) {
+	_, err := program() // the history ages while it is built
+	require.NoError(t, err)
+	h := newHistory(t, *syncEpochs, *syncIdentities)
+	origin, stop := h.serve()
+	first := h.join(origin)
+	first.sync("from memory")
+	stop()
+	h.join(first.address).sync("from a node")
+}
+
+// newcomer is a node without identities in the network of a history.
+type newcomer struct {
+	*standalone
+	history *history
+	address string // for peers
+}
+
+// join starts a node with an empty directory and one peer.
+func (h *history) join(peer string) *newcomer {
+	t := h.t
+	s := &standalone{t: t, dir: filepath.Join(dataDir(t), "node")}
+	listen, api, metrics := "/ip4/"+strings.Replace(port(t), ":", "/tcp/", 1), port(t), port(t)
+	id, err := p2p.PeerID(filepath.Join(s.dir, "p2p"))
+	require.NoError(t, err)
+	type section = map[string]any
+	s.args = []string{"run", "--data-dir", s.dir, "--config", configFile(t, section{
+		"preset": "fastnet",
+		"genesis": section{
+			"genesis-time": h.params.Genesis.Time.Format(time.RFC3339), "accounts": section{address.Text(h.params.HRP, h.payer()): historyFunds},
+		},
+		"post":      section{"post-min-numunits": 1},
+		"p2p":       section{"listen": []string{listen}, "bootnodes": []string{peer}, "min-peers": 1, "p2p-private-network": true, "disable-natport": true},
+		"bootstrap": section{"bootstrap-url": ""},
+		"smeshing":  section{"smeshing-start": false},
+		"smeshery":  section{"metrics-listener": metrics},
+		"api": section{
+			"grpc-public-listener": "127.0.0.1:0", "grpc-private-listener": "127.0.0.1:0", "grpc-post-listener": "127.0.0.1:0",
+			"grpc-json-listener": api, "grpc-tls-listener": "",
+		},
+	})}
+	t.Cleanup(s.end)
+	s.start()
+	return &newcomer{s, h, listen + "/p2p/" + id}
+}
+
+// sync waits until the node has the history, except for the last layers, which too few ballots vote on.
+func (n *newcomer) sync(source string) {
+	t, h := n.t, n.history
+	genesis, last := uint32(h.params.EffectiveGenesis()), uint32(h.last)-2*h.params.LayersPerEpoch
+	started := time.Now()
+	require.Eventually(t, func() bool {
+		return len(n.smeshersIn(uint32(h.params.Epoch(h.last))-1)) == len(h.smeshers)
+	}, 10*time.Minute, 50*time.Millisecond)
+	atxs := time.Since(started)
+	n.reach(last)
+	layers := time.Since(started) - atxs
+	t.Logf("%s: %d ATXs with PoST in %.1f s, %d layers in %.2f s (%.0f/s), %.1f MB received, %.0f MB resident", source,
+		len(h.owners), atxs.Seconds(), last-genesis, layers.Seconds(), float64(last-genesis)/layers.Seconds(),
+		n.metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6, n.metric(`process_resident_memory_bytes`)/1e6)
+
+	for next := genesis + 1; next <= last; {
+		page := n.layers(next, last)
+		require.NotEmpty(t, page)
+		for _, l := range page {
+			require.Equal(t, h.roots[wire.LayerID(next)], wire.Hash32(l.StateHash), "layer %d", next)
+			next++
+		}
+	}
+}
+
+// metric returns the sum of the series that match a pattern.
+func (s *standalone) metric(pattern string) (sum float64) {
+	s.t.Helper()
+	reply, err := http.Get("http://" + s.metrics + "/metrics")
+	require.NoError(s.t, err)
+	defer reply.Body.Close()
+	text, err := io.ReadAll(reply.Body)
+	require.NoError(s.t, err)
+	series := regexp.MustCompile(`(?m)^`+pattern+` (.+)$`).FindAllSubmatch(text, -1)
+	require.NotEmpty(s.t, series, pattern)
+	for _, m := range series {
+		value, err := strconv.ParseFloat(string(m[1]), 64)
+		require.NoError(s.t, err)
+		sum += value
+	}
+	return sum
+}
+
+// configFile returns the path of a new configuration file.
+func configFile(t *testing.T, settings map[string]any) string {
+	t.Helper()
+	raw, err := json.Marshal(settings)
+	require.NoError(t, err)
+	path := filepath.Join(t.TempDir(), "config.json")
+	require.NoError(t, os.WriteFile(path, raw, 0o600))
+	return path
+}
