@@ -58,7 +58,7 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 			continue
 		}
 		all.Go(func() {
-			h, err := m.history(ctx)
+			h, err := m.history(ctx, n.documents.params.LayersPerEpoch)
 			lock.Lock()
 			defer lock.Unlock()
 			if err != nil {
@@ -123,7 +123,7 @@ func (c *Comparison) same(what string, found map[string]*history, fact func(*his
 	return len(values) <= 1
 }
 
-func (m *member) history(ctx context.Context) (*history, error) {
+func (m *member) history(ctx context.Context, layersPerEpoch uint32) (*history, error) {
 	conn, err := m.dial()
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (m *member) history(ctx context.Context) (*history, error) {
 	if err := h.readLayers(ctx, pb.NewLayerServiceClient(conn)); err != nil {
 		return nil, err
 	}
-	return h, h.countATXs(ctx, pb.NewActivationServiceClient(conn))
+	return h, h.countATXs(ctx, pb.NewActivationServiceClient(conn), h.last/layersPerEpoch)
 }
 
 func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) error {
@@ -157,10 +157,11 @@ func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) er
 	}
 }
 
-func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient) error {
+// countATXs counts those of the epochs before one, and then up to the first epoch without any.
+func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient, before uint32) error {
 	for epoch := uint32(0); ; epoch++ {
 		reply, err := from.ActivationsCount(ctx, &pb.ActivationsCountRequest{Epoch: &epoch})
-		if err != nil || reply.Count == 0 && epoch > 0 {
+		if err != nil || reply.Count == 0 && epoch >= max(before, 1) {
 			return err
 		}
 		h.atxs = append(h.atxs, reply.Count)
