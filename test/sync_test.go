@@ -22,6 +22,7 @@ import (
 
 var (
 	syncEpochs     = flag.Int("sync-epochs", 40, "`number` of epochs that TestSync_FromOnePeer syncs")
+	syncIdle       = flag.Duration("sync-idle", 0, "`time` after which TestSync_FromOnePeer prints the memory of an idle node")
 	syncIdentities = flag.Int("sync-identities", 6, "`number` of identities in the network of TestSync_FromOnePeer")
 )
 
@@ -35,7 +36,10 @@ func TestSync_FromOnePeer(t *testing.T) {
 	first := h.join(origin)
 	first.sync("from memory")
 	stop()
-	h.join(first.address).sync("from a node")
+	second := h.join(first.address)
+	second.sync("from a node")
+	<-time.After(*syncIdle)
+	t.Logf("%.0f MB resident after %s", second.metric(`process_resident_memory_bytes`)/1e6, *syncIdle)
 }
 
 // newcomer is a node without identities in the network of a history.
@@ -84,9 +88,9 @@ func (n *newcomer) sync(source string) {
 	atxs := time.Since(started)
 	n.reach(last)
 	layers := time.Since(started) - atxs
-	t.Logf("%s: %d ATXs with PoST in %.1f s, %d layers in %.2f s (%.0f/s), %.1f MB received, %.0f MB resident", source,
+	t.Logf("%s: %d ATXs with PoST in %.1f s, %d layers in %.2f s (%.0f/s), %.1f MB received", source,
 		len(h.owners), atxs.Seconds(), last-genesis, layers.Seconds(), float64(last-genesis)/layers.Seconds(),
-		n.metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6, n.metric(`process_resident_memory_bytes`)/1e6)
+		n.metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6)
 
 	for next := genesis + 1; next <= last; {
 		page := n.layers(next, last)
