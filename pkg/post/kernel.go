@@ -11,11 +11,30 @@ type mixState [32]uint32
 // state and three cache lines, so that parallel lanes do not use the same cache set.
 func laneWords(n uint64) int { return int(32*n + 48) }
 
-// mixPlain mixes the lanes one after another in portable Go. The vector kernels are
-// tested against it.
-func mixPlain(states []mixState, scratch []uint32, n uint64) {
-	for l := range states { // one after another in the same scratch
-		mixOne(&states[l], scratch[:32*n], n)
+// scratch is the memory of a kernel. It grows to what the widest call needs.
+type scratch []uint32
+
+func (s *scratch) lanes(count int, n uint64) []uint32 {
+	if need := count * laneWords(n); len(*s) < need {
+		*s = make([]uint32, need)
+	}
+	return *s
+}
+
+// labelKernel is the memory-hard part of labels in a processor's instructions.
+type labelKernel struct {
+	name  string
+	lanes int // labels that it mixes in parallel
+	// mix mixes the first count states. It may change the states after them.
+	mix func(states *[maxLanes]mixState, count int, memory *scratch, n uint64)
+}
+
+func plainKernel() labelKernel { return labelKernel{name: "plain", lanes: 1, mix: mixPlain} }
+
+// mixPlain mixes states one after another in portable Go.
+func mixPlain(states *[maxLanes]mixState, count int, memory *scratch, n uint64) {
+	for l := range count {
+		mixOne(&states[l], memory.lanes(1, n), n)
 	}
 }
 

@@ -7,43 +7,43 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestLabeler_LanesMatchDeriveKey compares every kernel with the plain construction:
-// any number of labels, any commitments and indices.
-func TestLabeler_LanesMatchDeriveKey(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		cost := Scrypt{N: 1 << rapid.IntRange(1, 12).Draw(t, "log N"), R: 1, P: 1}
-		l, err := NewLabeler(cost)
+// labelers returns a labeler for each kernel that this processor can run.
+func labelers(t require.TestingT, n uint64) (all []*Labeler) {
+	for _, k := range labelKernels() {
+		l, err := NewLabeler(Scrypt{N: n, R: 1, P: 1})
 		require.NoError(t, err)
-		for range 2 { // scratch is used again
-			places := make([]Place, rapid.IntRange(0, 17).Draw(t, "labels"))
-			for i := range places {
-				places[i].Commitment[3] = rapid.Byte().Draw(t, "commitment")
-				places[i].Index = rapid.Uint64().Draw(t, "index")
-			}
-			got := make([]FullLabel, len(places))
-			l.Fill(places, got)
-			for i, at := range places {
-				password := labelPassword(at)
-				var want FullLabel
-				require.NoError(t, DeriveKey(password[:], nil, cost, want[:]))
-				require.Equal(t, want, got[i])
-			}
-		}
-	})
+		l.kernel = k
+		all = append(all, l)
+	}
+	return all
 }
 
-func TestKernel_PlainMatchesDeriveKey(t *testing.T) {
-	const n = 64
-	var states, plain [maxLanes]mixState
-	for l := range states {
-		for w := range states[l] {
-			states[l][w] = uint32(l*1000003 + w*7919)
+func TestLabeler_KernelsMatchDeriveKey(t *testing.T) { rapid.Check(t, compareWithDeriveKey) }
+
+func FuzzLabeler_KernelsMatchDeriveKey(f *testing.F) {
+	f.Add(randomBytes(1, 1<<10))
+	f.Fuzz(rapid.MakeFuzz(compareWithDeriveKey))
+}
+
+// compareWithDeriveKey compares every kernel with the plain construction: any number of labels,
+// any commitments and indices.
+func compareWithDeriveKey(t *rapid.T) {
+	all := labelers(t, 1<<rapid.IntRange(1, 12).Draw(t, "log N"))
+	for range 2 { // scratch is used again
+		places := make([]Place, rapid.IntRange(0, 17).Draw(t, "labels"))
+		want := make([]FullLabel, len(places))
+		for i := range places {
+			index := rapid.Uint64().Draw(t, "index")
+			places[i] = Place{Commitment: [32]byte(randomBytes(index+uint64(i), 32)), Index: index}
+			password := labelPassword(places[i])
+			require.NoError(t, DeriveKey(password[:], nil, all[0].cost, want[i][:]))
+		}
+		for _, l := range all {
+			got := make([]FullLabel, len(places))
+			l.Fill(places, got)
+			require.Equal(t, want, got, l.kernel.name)
 		}
 	}
-	plain = states
-	mixPlain(plain[:], make([]uint32, maxLanes*laneWords(n)), n)
-	mixLanes(&states, maxLanes, make([]uint32, maxLanes*laneWords(n)), n)
-	require.Equal(t, plain, states)
 }
 
 func TestDeriveKey_OtherCosts(t *testing.T) {
@@ -62,7 +62,12 @@ func TestDeriveKey_OtherCosts(t *testing.T) {
 }
 
 func benchmarkLabels(b *testing.B, n uint64, lanes int) {
-	l := labelerN(b, n)
+	for _, l := range labelers(b, n) {
+		b.Run(l.kernel.name, func(b *testing.B) { benchmarkLabeler(b, l, lanes) })
+	}
+}
+
+func benchmarkLabeler(b *testing.B, l *Labeler, lanes int) {
 	places, out := make([]Place, lanes), make([]FullLabel, lanes)
 	b.ReportAllocs()
 	for b.Loop() {

@@ -33,7 +33,8 @@ type Place struct {
 // lane, 1 MiB on mainnet) and must be used by one goroutine at a time.
 type Labeler struct {
 	cost    Scrypt
-	scratch []uint32
+	kernel  labelKernel
+	scratch scratch
 	keys    [maxLanes]keyedHash
 	states  [maxLanes]mixState
 	places  [maxLanes]Place
@@ -46,11 +47,11 @@ func NewLabeler(cost Scrypt) (*Labeler, error) {
 	if !cost.Valid() || cost.N > maxScryptMemory/128/cost.R || cost.P > maxScryptMemory/128/cost.R {
 		return nil, ErrScryptParams
 	}
-	return &Labeler{cost: cost}, nil
+	return &Labeler{cost: cost, kernel: labelKernels()[0]}, nil
 }
 
 // Lanes returns the number of places for which Fill is most efficient.
-func (l *Labeler) Lanes() int { return preferredLanes() }
+func (l *Labeler) Lanes() int { return l.kernel.lanes }
 
 // Label computes one label.
 func (l *Labeler) Label(at Place) FullLabel {
@@ -78,9 +79,6 @@ func (l *Labeler) fillLanes(places []Place, out []FullLabel) {
 		}
 		return
 	}
-	if need := kernelLanes(len(places)) * laneWords(l.cost.N); len(l.scratch) < need {
-		l.scratch = make([]uint32, need)
-	}
 	var bytes [128]byte
 	for i, at := range places {
 		password := labelPassword(at)
@@ -90,7 +88,7 @@ func (l *Labeler) fillLanes(places []Place, out []FullLabel) {
 			l.states[i][w] = binary.LittleEndian.Uint32(bytes[4*w:])
 		}
 	}
-	mixLanes(&l.states, len(places), l.scratch, l.cost.N)
+	l.kernel.mix(&l.states, len(places), &l.scratch, l.cost.N)
 	for i := range places {
 		for w, v := range l.states[i] {
 			binary.LittleEndian.PutUint32(bytes[4*w:], v)

@@ -35,6 +35,7 @@ func TestScanner_KernelsMatchPlain(t *testing.T) {
 }
 
 func FuzzScanner_KernelsMatchPlain(f *testing.F) {
+	f.Add(randomBytes(1, 1<<10)) // rapid skips inputs that are too short
 	f.Fuzz(rapid.MakeFuzz(func(t *rapid.T) {
 		for _, k := range scanKernels() {
 			compareWithPlain(t, []scanKernel{k})

@@ -40,8 +40,13 @@ func TestLabels_Vectors(t *testing.T) {
 		Label16    vectors.Hex
 	}
 	vectors.Run(t, "post/labels", func(t *testing.T, c label) {
-		got := labelerN(t, c.N).Label(Place{Commitment: c.Commitment.Array32(), Index: uint64(c.Index)})
-		require.Equal(t, FullLabel(c.Label32), got)
+		at := Place{Commitment: c.Commitment.Array32(), Index: uint64(c.Index)}
+		for _, l := range labelers(t, c.N) {
+			got := make([]FullLabel, l.Lanes())
+			l.Fill(slices.Repeat([]Place{at}, len(got)), got)
+			require.Equal(t, slices.Repeat([]FullLabel{FullLabel(c.Label32)}, len(got)), got, l.kernel.name)
+		}
+		got := labelerN(t, c.N).Label(at)
 		short := got.Short()
 		require.Equal(t, []byte(c.Label16), short[:])
 	})
@@ -55,11 +60,13 @@ func TestLabelRanges_Vectors(t *testing.T) {
 		Blake3, First, Last vectors.Hex
 	}
 	vectors.Run(t, "post/label_ranges", func(t *testing.T, c labels) {
-		out := make([]byte, c.Count*LabelSize)
-		labelerN(t, c.N).Range(c.Commitment.Array32(), uint64(c.Start), out, nil)
-		require.Equal(t, c.Blake3.Array32(), blake3.Sum256(out))
-		require.Equal(t, []byte(c.First), out[:LabelSize])
-		require.Equal(t, []byte(c.Last), out[len(out)-LabelSize:])
+		for _, l := range labelers(t, c.N) {
+			out := make([]byte, c.Count*LabelSize)
+			l.Range(c.Commitment.Array32(), uint64(c.Start), out, nil)
+			require.Equal(t, c.Blake3.Array32(), blake3.Sum256(out), l.kernel.name)
+			require.Equal(t, []byte(c.First), out[:LabelSize])
+			require.Equal(t, []byte(c.Last), out[len(out)-LabelSize:])
+		}
 	})
 }
 
@@ -92,20 +99,22 @@ func TestVRFSearch_Vectors(t *testing.T) {
 		Label32    vectors.Hex
 	}
 	vectors.Run(t, "post/vrf_search", func(t *testing.T, c search) {
-		var s *NonceSearch
-		if c.Difficulty != nil {
-			s = &NonceSearch{Limit: c.Difficulty.Array32()}
-		}
-		out := make([]byte, (c.End-c.Start)*LabelSize)
-		labelerN(t, c.N).Range(c.Commitment.Array32(), uint64(c.Start), out, s)
-		if s == nil {
-			require.False(t, c.Found)
-			return
-		}
-		require.Equal(t, c.Found, s.Found)
-		if c.Found {
-			require.Equal(t, uint64(*c.Nonce), s.Nonce)
-			require.Equal(t, c.Label32.Array32(), s.Limit)
+		for _, l := range labelers(t, c.N) {
+			var s *NonceSearch
+			if c.Difficulty != nil {
+				s = &NonceSearch{Limit: c.Difficulty.Array32()}
+			}
+			out := make([]byte, (c.End-c.Start)*LabelSize)
+			l.Range(c.Commitment.Array32(), uint64(c.Start), out, s)
+			if s == nil {
+				require.False(t, c.Found)
+				continue
+			}
+			require.Equal(t, c.Found, s.Found)
+			if c.Found {
+				require.Equal(t, uint64(*c.Nonce), s.Nonce)
+				require.Equal(t, c.Label32.Array32(), s.Limit)
+			}
 		}
 	})
 }

@@ -91,11 +91,14 @@ func (c *call) deliver(from uint64, labels []byte) error {
 	return nil
 }
 
-// sample compares as many labels as the CPU computes at once. They are spread at random over
+// spotChecks is the number of labels of a launch that the CPU computes, too.
+const spotChecks = 8
+
+// sample compares some labels with those of the CPU. They are spread at random over
 // the launch.
 func (c *call) sample(from uint64, labels []byte) error {
 	count := uint64(len(labels)) / post.LabelSize
-	samples := min(uint64(c.labeler.Lanes()), count)
+	samples := min(spotChecks, count)
 	places := make([]post.Place, samples)
 	for i := range places {
 		low, high := count*uint64(i)/samples, count*uint64(i+1)/samples

@@ -1,6 +1,7 @@
 package opencl
 
 import (
+	"bytes"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -89,17 +90,25 @@ func TestVRFSearch_Vectors(t *testing.T) {
 
 // TestEngine_MatchesCPU compares labels and nonces with those of the cores, for all lookup
 // gaps and for ranges of one or many launches.
-func TestEngine_MatchesCPU(t *testing.T) {
+func TestEngine_MatchesCPU(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
+
+func FuzzEngine_MatchesCPU(f *testing.F) {
+	f.Add(bytes.Repeat([]byte("long enough for all draws"), 16))
+	f.Fuzz(rapid.MakeFuzz(matchesCPU(f)))
+}
+
+func matchesCPU(t testing.TB) func(*rapid.T) {
 	engines := make(map[uint64]*Engine)
 	for _, gap := range []uint64{1, 2, 4, 8} {
 		engines[gap] = engine(t, Options{Gap: gap})
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	return func(t *rapid.T) {
 		var limit [32]byte
 		limit[0] = rapid.Byte().Draw(t, "difficulty")
 		job := post.LabelJob{
 			N: 1 << rapid.IntRange(1, 6).Draw(t, "log N"), Start: rapid.Uint64().Draw(t, "start"), Difficulty: &limit,
 		}
+		job.Commitment = blake3.Sum256([]byte{rapid.Byte().Draw(t, "commitment")})
 		got := make([]byte, rapid.IntRange(0, 500).Draw(t, "count")*post.LabelSize)
 		expected := make([]byte, len(got))
 		search, err := engines[1<<rapid.IntRange(0, 3).Draw(t, "log gap")].Labels(job, got)
@@ -108,7 +117,7 @@ func TestEngine_MatchesCPU(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, expected, got)
 		require.Equal(t, expectedSearch, search)
-	})
+	}
 }
 
 func TestEngine_RejectsInvalidCost(t *testing.T) {
