@@ -1,10 +1,10 @@
 package postdata
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/post"
@@ -106,27 +106,11 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 			err = errors.Join(err, diskError(closeErr))
 		}
 	}()
-	info, err := f.Stat()
+	have, err := s.resume(f, k)
 	if err != nil {
 		return err
 	}
-	size := uint64(info.Size())
-	have, total := size/post.LabelSize, s.layout.InFile(k)
-	valid := min(have, total) * post.LabelSize
-	if size != valid || have < total {
-		if err := writable(f); err != nil {
-			return err
-		}
-	}
-	if size != valid {
-		// Too long after a change of units, or with an incomplete label after a crash.
-		if err := f.Truncate(int64(valid)); err != nil {
-			return diskError(err)
-		}
-		if err := f.Sync(); err != nil {
-			return diskError(err)
-		}
-	}
+	total := s.layout.InFile(k)
 	if have >= total {
 		s.reached(s.layout.FirstOf(k) + total)
 		return nil
@@ -134,40 +118,60 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 	if s.opts.Engine == nil {
 		return ErrNoProvider
 	}
-	if _, err := f.Seek(int64(valid), 0); err != nil {
+	if _, err := f.Seek(int64(have*post.LabelSize), 0); err != nil {
 		return err
 	}
-	w := bufio.NewWriterSize(f, 1<<20)
-	err = s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)
+	w := newWriter(f, min(s.opts.BatchSize, total-have)*post.LabelSize)
 	// Also after an error, so that complete labels are stored.
-	if flushErr := w.Flush(); flushErr != nil {
-		return errors.Join(diskError(flushErr), err)
+	defer func() { err = errors.Join(w.close(), err) }()
+	return s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)
+}
+
+// resume returns the number of labels that file k retains, and removes the rest: what is too much
+// after a change of units, or was damaged by a crash.
+func (s *Session) resume(f *os.File, k uint64) (have uint64, err error) {
+	info, err := f.Stat()
+	if err != nil || info.Size() == 0 {
+		return 0, errors.Join(err, writable(f))
 	}
-	// A power cut must not leave a file of full length without its labels.
-	if syncErr := f.Sync(); syncErr != nil {
-		return errors.Join(diskError(syncErr), err)
+	size, total := uint64(info.Size()), s.layout.InFile(k)
+	have = min(size/post.LabelSize, total)
+	// A file is synced before the next one is created.
+	if _, err := s.folder.stat(FileName(k + 1)); err != nil || have < total {
+		if have, err = intact(f, have); err != nil {
+			return 0, err
+		}
 	}
-	return err
+	if have == total && size == total*post.LabelSize {
+		return have, nil
+	}
+	if err := writable(f); err != nil {
+		return 0, err
+	}
+	if err := f.Truncate(int64(have * post.LabelSize)); err != nil {
+		return 0, diskError(err)
+	}
+	return have, diskError(f.Sync())
 }
 
 // appendLabels writes the labels have…total-1 of a file whose first is base.
-func (s *Session) appendLabels(ctx context.Context, w *bufio.Writer, base, have, total uint64) error {
+func (s *Session) appendLabels(ctx context.Context, w *writer, base, have, total uint64) error {
 	difficulty, err := post.VRFDifficulty(s.layout.Labels)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrConfig, err)
 	}
-	buf := make([]byte, min(s.opts.BatchSize, total-have)*post.LabelSize)
 	for have < total {
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
 		}
-		out := buf[:min(s.opts.BatchSize, total-have)*post.LabelSize]
+		out := w.buffer(min(s.opts.BatchSize, total-have) * post.LabelSize)
+		if out == nil {
+			return nil // closing the writer returns why
+		}
 		if err := s.batch(ctx, base+have, out, difficulty); err != nil {
 			return err
 		}
-		if _, err := w.Write(out); err != nil {
-			return diskError(err)
-		}
+		w.full <- out
 		have += uint64(len(out)) / post.LabelSize
 		s.reached(base + have)
 	}

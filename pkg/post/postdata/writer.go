@@ -1,0 +1,93 @@
+package postdata
+
+import (
+	"os"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// maxUnsynced is the number of bytes at the end of a file that a power cut can damage.
+const maxUnsynced = 4 << 20
+
+// writer appends batches of labels to a file while the next one is computed. It has two buffers,
+// so an engine that is faster than the disk waits.
+type writer struct {
+	file     *os.File
+	unsynced int
+	free     chan []byte
+	full     chan []byte
+	ended    chan struct{}
+	err      error // is set when ended is closed
+}
+
+// newWriter returns a writer for batches of at most size bytes. The caller must close it.
+func newWriter(f *os.File, size uint64) *writer {
+	w := &writer{file: f, free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{})}
+	for range cap(w.free) {
+		w.free <- make([]byte, size)
+	}
+	go func() {
+		defer close(w.ended)
+		w.err = diskError(w.run())
+	}()
+	return w
+}
+
+// buffer waits for a buffer to fill and send to full. It returns nil after the disk has failed.
+func (w *writer) buffer(size uint64) []byte {
+	select {
+	case b := <-w.free:
+		return b[:size]
+	case <-w.ended:
+		return nil
+	}
+}
+
+// close returns when all batches are on disk.
+func (w *writer) close() error {
+	close(w.full)
+	<-w.ended
+	return w.err
+}
+
+func (w *writer) run() error {
+	for labels := range w.full {
+		for part := range slices.Chunk(labels, maxUnsynced) {
+			if err := w.write(part); err != nil {
+				return err
+			}
+		}
+		w.free <- labels
+	}
+	return w.file.Sync()
+}
+
+func (w *writer) write(labels []byte) error {
+	if w.unsynced += len(labels); w.unsynced > maxUnsynced {
+		if err := w.file.Sync(); err != nil {
+			return err
+		}
+		dropCache(w.file, 0, 0)
+		w.unsynced = len(labels)
+	}
+	_, err := w.file.Write(labels)
+	return err
+}
+
+// intact returns how many of a file's labels a run may build on. After a power cut, a file can
+// have its new size, and zeros in place of what was not synced.
+func intact(f *os.File, labels uint64) (uint64, error) {
+	good := labels - min(labels, maxUnsynced/post.LabelSize)
+	tail := make([]byte, (labels-good)*post.LabelSize)
+	if _, err := f.ReadAt(tail, int64(good*post.LabelSize)); err != nil {
+		return 0, err
+	}
+	for label := range slices.Chunk(tail, post.LabelSize) {
+		if [post.LabelSize]byte(label) == [post.LabelSize]byte{} {
+			break
+		}
+		good++
+	}
+	return good, nil
+}
