@@ -3,7 +3,11 @@
 //
 // A Session initializes a directory and can resume after it was stopped at any point:
 // complete labels are retained, an incomplete label at the end of a file is removed and
-// computed again, and the metadata is replaced atomically.
+// computed again, and the metadata is replaced atomically. Labels are synced every 4 MiB; zeros
+// that a power cut left after that point are computed again, too.
+//
+// Prove reads all disks of a directory at once, large data without the kernel's cache. The proofs
+// of a process share disks and cores through a Scheduler.
 //
 // A directory is locked while it is written (flock on the directory, without a lock
 // file): a second process gets ErrLocked.

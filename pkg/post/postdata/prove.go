@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -23,7 +24,15 @@ type ProveConfig struct {
 	Nonces  uint32      // of a pass; a multiple of 16
 	Threads int         // at least 1
 	Nice    int         // level by which the threads' priority is lowered (see cpu.Nice)
-	Solver  PowSolver
+	Cores   cpu.Cores   // that the threads are pinned to
+	// Scheduler, if set, shares the machine with other proofs by Deadline. Without a deadline, a proof
+	// runs after those that have one or began before it.
+	Scheduler *Scheduler
+	Deadline  time.Time
+	Solver    PowSolver
+	// RemotePows is the number of proofs of work that Solver gets at a time if it uses other
+	// machines; 0 if it uses this one.
+	RemotePows int
 	// Pow, if set, verifies the solutions of Solver, at once and with the proof. It is
 	// needed if Solver is not part of this process.
 	Pow post.PowHasher
@@ -34,6 +43,22 @@ type ProveConfig struct {
 	// after a restart; default 30 s. SaveFailed, if set, is called when that fails.
 	SaveEvery  time.Duration
 	SaveFailed func(error)
+	// Unreadable, if set, is called for each sector whose labels were computed because it cannot be
+	// read. It must be safe for concurrent use.
+	Unreadable func(error)
+}
+
+func (c *ProveConfig) setDefaults() {
+	c.Threads = max(c.Threads, 1)
+	if c.SaveEvery <= 0 {
+		c.SaveEvery = defaultSaveEvery
+	}
+	if c.Scheduler == nil {
+		c.Scheduler = NewScheduler(c.Threads)
+	}
+	if c.Deadline.IsZero() {
+		c.Deadline = time.Now().AddDate(100, 0, 0)
+	}
 }
 
 // Pass is the state of one pass over the data.
@@ -64,6 +89,9 @@ func Prove(ctx context.Context, dir Dir, challenge wire.Hash32, cfg ProveConfig)
 	if err != nil {
 		return nil, nil, err
 	}
+	cfg.setDefaults()
+	cfg.Scheduler.active.Add(1)
+	defer cfg.Scheduler.active.Add(-1)
 	p := &prover{cfg: cfg, dir: f, challenge: challenge, meta: meta}
 	if err := p.prepare(); err != nil {
 		return nil, nil, err
@@ -78,6 +106,7 @@ type prover struct {
 	challenge wire.Hash32
 	meta      *post.Metadata
 	layout    post.Layout
+	disks     map[uint64][]uint64 // numbers of files by device
 	limit     post.Difficulty
 	scaled    [32]byte
 	work      provingWork
@@ -100,7 +129,11 @@ func (p *prover) prepare() (err error) {
 	if p.scaled, err = post.ScalePowDifficulty(p.cfg.Params.PowDifficulty, p.meta.NumUnits); err != nil {
 		return err
 	}
-	return p.dir.checkSizes(p.layout)
+	if err = p.dir.checkSizes(p.layout); err != nil {
+		return err
+	}
+	p.disks, err = p.dir.filesByDisk(p.layout)
+	return err
 }
 
 // prove works pass by pass. A proof that was saved is verified like a new one.
@@ -167,37 +200,6 @@ func (p *prover) pass(ctx context.Context) (*post.Proof, error) {
 	}
 	proof := post.Finish(s.nonce, s.indices, w.Pows[post.NonceGroup(s.nonce)], p.layout.Labels)
 	return &proof, nil
-}
-
-// solve solves the proofs of work that the pass lacks.
-func (p *prover) solve(ctx context.Context) error {
-	w := &p.work
-	p.progress(w.pass(), 0)
-	for group := uint32(len(w.Pows)); group < post.NonceGroup(w.End); group++ {
-		if ctx.Err() != nil {
-			return canceled(ctx)
-		}
-		task := post.PowTask{
-			Group: uint8(group), Challenge: [8]byte(p.challenge[:8]), NodeID: p.meta.NodeID, Difficulty: p.scaled,
-		}
-		pow, err := p.cfg.Solver.Solve(ctx, task)
-		if err != nil && ctx.Err() != nil {
-			return canceled(ctx)
-		}
-		if err == nil && p.cfg.Pow != nil {
-			var ok bool
-			if ok, err = task.Check(p.cfg.Pow, pow); err == nil && !ok {
-				err = fmt.Errorf("%d is no solution", pow)
-			}
-		}
-		if err != nil {
-			return fmt.Errorf("solve pow of nonce group %d: %w", group, err)
-		}
-		w.Pows = append(w.Pows, pow)
-		p.progress(w.pass(), 0)
-		p.save(p.cfg.SaveEvery)
-	}
-	return nil
 }
 
 func (p *prover) progress(pass Pass, read uint64) {

@@ -34,6 +34,7 @@ type provingTask struct {
 	PowDifficulty wire.Hash32 // scaled
 	NumUnits      uint32
 	LabelsPerUnit uint64
+	MaxFileSize   uint64
 	K1, K2        uint32
 }
 
@@ -42,22 +43,23 @@ type provingWork struct {
 	Task       provingTask
 	Pows       []uint64 // solutions of all nonce groups from 0 on
 	Start, End uint32   // nonces of the current pass
-	Scanned    uint64   // labels in the pass, from 0 on
-	// Good has the good labels below Scanned by nonce.
+	Scanned    []uint64 // bytes in the pass, from the start of each file
+	// Good has the good labels within Scanned by nonce.
 	Good  map[uint32][]uint64 `json:",omitempty"`
 	Proof *post.Proof         `json:",omitempty"`
 }
 
 // next begins the next pass.
 func (w *provingWork) next(nonces uint32) {
-	w.Start, w.End, w.Scanned, w.Good = w.End, min(w.End+nonces, post.NumNonces), 0, nil
+	w.Start, w.End, w.Scanned, w.Good = w.End, min(w.End+nonces, post.NumNonces), nil, nil
 }
 
 func (w *provingWork) pass() Pass {
-	return Pass{
-		Start: w.Start, End: w.End, Scanned: w.Scanned * post.LabelSize,
-		Solved: uint32(len(w.Pows)) - post.NonceGroup(w.Start),
+	p := Pass{Start: w.Start, End: w.End, Solved: uint32(len(w.Pows)) - post.NonceGroup(w.Start)}
+	for _, size := range w.Scanned {
+		p.Scanned += size
 	}
+	return p
 }
 
 func (w *provingWork) encode() ([]byte, error) {
@@ -92,13 +94,11 @@ func (w *provingWork) valid() bool {
 
 // load loads the work for the prover's task, or begins.
 func (p *prover) load() {
-	if p.cfg.SaveEvery <= 0 {
-		p.cfg.SaveEvery = defaultSaveEvery
-	}
 	p.saved = time.Now()
 	task := provingTask{
 		NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX, Challenge: p.challenge, PowDifficulty: p.scaled,
-		NumUnits: p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, K1: p.cfg.Params.K1, K2: p.cfg.Params.K2,
+		NumUnits: p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, MaxFileSize: p.meta.MaxFileSize,
+		K1: p.cfg.Params.K1, K2: p.cfg.Params.K2,
 	}
 	if content, err := p.dir.read(provingFile); err == nil {
 		if w := parseWork(content); w != nil && w.Task == task {

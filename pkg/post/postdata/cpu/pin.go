@@ -1,0 +1,24 @@
+package cpu
+
+// Cores has the numbers of the cores that threads are pinned to. Without any, the kernel chooses.
+type Cores []int
+
+// Pin binds the calling goroutine, which is thread number i of its work, to a core until it ends.
+// Errors of the kernel are ignored; Validate reports them beforehand.
+func (c Cores) Pin(i int) {
+	if len(c) > 0 {
+		_ = pin(c[i%len(c)])
+	}
+}
+
+// Validate returns an error if threads cannot be pinned to one of the cores.
+func (c Cores) Validate() error {
+	result := make(chan error)
+	for _, core := range c {
+		go func() { result <- pin(core) }()
+		if err := <-result; err != nil {
+			return err
+		}
+	}
+	return nil
+}
