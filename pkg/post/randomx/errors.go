@@ -24,6 +24,14 @@ const (
 	Fast
 )
 
+// ModeFor returns Fast unless a network's proofs of work take only a few hashes.
+func ModeFor(difficulty [32]byte) Mode {
+	if difficulty[0] >= 0x10 {
+		return Light
+	}
+	return Fast
+}
+
 // Flags are the bits of the library (spec 02 §11.3).
 type Flags uint32
 
@@ -46,4 +54,9 @@ type Config struct {
 	LargePages bool   // try huge pages first
 	Flags      *Flags // instead of what the processor supports; FULL_MEM is set by Mode
 	InitCores  int    // goroutines that build the dataset, at least 1
+	Solvers    int    // goroutines of Solve; default and at most VMs
+	// Pin, if set, is called on each goroutine of Solve, with its number.
+	Pin func(solver int)
+	// NoDataset, if set, is called when a Lazy falls back to light mode.
+	NoDataset func(error)
 }

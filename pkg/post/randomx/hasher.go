@@ -1,9 +1,11 @@
 package randomx
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 )
 
 // Hasher computes RandomX hashes under one key. It implements post.PowHasher.
@@ -14,6 +16,8 @@ type Hasher struct {
 	dataset datasetPtr // fast only
 	vms     chan vmPtr
 	count   int
+	solvers int
+	pin     func(solver int)
 	closed  chan struct{}
 	once    sync.Once
 }
@@ -32,7 +36,9 @@ func RecommendedFlags() (Flags, error) {
 // support some flags (huge pages; executable memory under W^X policies), they are
 // dropped one by one: large pages, then writable code, then the compiler. The errors
 // are ErrUnavailable and ErrMemory.
-func New(cfg Config) (*Hasher, error) {
+func New(cfg Config) (*Hasher, error) { return newHasher(context.Background(), cfg) }
+
+func newHasher(ctx context.Context, cfg Config) (*Hasher, error) {
 	lib, err := loadOnce()
 	if err != nil {
 		return nil, err
@@ -46,8 +52,8 @@ func New(cfg Config) (*Hasher, error) {
 	}
 	var h *Hasher
 	for _, f := range fallbacks(flags) {
-		if h, err = open(lib, f, cfg); err == nil {
-			return h, nil
+		if h, err = open(ctx, lib, f, cfg); err == nil || ctx.Err() != nil {
+			return h, err
 		}
 	}
 	return nil, err
@@ -70,8 +76,9 @@ func fallbacks(requested Flags) []Flags {
 	return out
 }
 
-func open(lib *library, flags Flags, cfg Config) (*Hasher, error) {
+func open(ctx context.Context, lib *library, flags Flags, cfg Config) (*Hasher, error) {
 	h := &Hasher{lib: lib, flags: flags, count: max(cfg.VMs, 1), closed: make(chan struct{})}
+	h.solvers, h.pin = min(cmp.Or(cfg.Solvers, h.count), h.count), cfg.Pin
 	h.vms = make(chan vmPtr, h.count)
 	if h.cache = lib.newCache(flags, cfg.Key); h.cache == nil {
 		return nil, fmt.Errorf("%w a cache of 256 MiB (flags %d)", ErrMemory, flags)
@@ -82,7 +89,10 @@ func open(lib *library, flags Flags, cfg Config) (*Hasher, error) {
 			h.release()
 			return nil, fmt.Errorf("%w a dataset of 2080 MiB (flags %d)", ErrMemory, h.flags)
 		}
-		h.fillDataset(max(cfg.InitCores, 1))
+		if err := h.fillDataset(ctx, max(cfg.InitCores, 1)); err != nil {
+			h.release()
+			return nil, err
+		}
 		lib.freeCache(h.cache)
 		h.cache = nil
 	}
@@ -97,15 +107,27 @@ func open(lib *library, flags Flags, cfg Config) (*Hasher, error) {
 	return h, nil
 }
 
+// fillStep is the number of items between two checks of the context: a tenth of a second.
+const fillStep = 1 << 16
+
 // fillDataset builds the dataset on several cores; on one core it takes a minute.
-func (h *Hasher) fillDataset(cores int) {
+func (h *Hasher) fillDataset(ctx context.Context, cores int) error {
 	items := h.lib.items()
+	var next atomic.Uint64
 	var wg sync.WaitGroup
-	for i := range uint64(cores) {
-		from, to := items*i/uint64(cores), items*(i+1)/uint64(cores)
-		wg.Go(func() { h.lib.fill(h.dataset, h.cache, from, to-from) })
+	for range cores {
+		wg.Go(func() {
+			for ctx.Err() == nil {
+				from := next.Add(fillStep) - fillStep
+				if from >= items {
+					return
+				}
+				h.lib.fill(h.dataset, h.cache, from, min(fillStep, items-from))
+			}
+		})
 	}
 	wg.Wait()
+	return ctx.Err()
 }
 
 // Flags returns the flags in use, after fallbacks.
@@ -147,17 +169,18 @@ const searchStep = 16
 func (h *Hasher) Search(
 	ctx context.Context, input [48]byte, difficulty [32]byte, start, end uint64,
 ) (pow uint64, found bool, err error) {
-	vm, err := h.acquireVM()
-	if err != nil {
-		return 0, false, err
-	}
-	defer h.releaseVM(vm)
 	for start < end {
 		if err := ctx.Err(); err != nil {
 			return 0, false, err
 		}
 		n := min(searchStep, end-start)
-		if pow, found = h.lib.search(vm, &input, &difficulty, start, n); found {
+		vm, err := h.acquireVM() // for each step, so that Hash does not wait for a whole search
+		if err != nil {
+			return 0, false, err
+		}
+		pow, found = h.lib.search(vm, &input, &difficulty, start, n)
+		h.releaseVM(vm)
+		if found {
 			return pow, true, nil
 		}
 		start += n

@@ -5,6 +5,7 @@
 #include <dlfcn.h>
 #include <fenv.h>
 #include <string.h>
+#include <sys/mman.h>
 
 #define LOAD(field, symbol)                              \
 	do {                                             \
@@ -27,6 +28,7 @@ const char *rx_load(rx_library *lib, const char *name) {
 	LOAD(alloc_dataset, "randomx_alloc_dataset");
 	LOAD(dataset_item_count, "randomx_dataset_item_count");
 	LOAD(init_dataset, "randomx_init_dataset");
+	LOAD(get_dataset_memory, "randomx_get_dataset_memory");
 	LOAD(release_dataset, "randomx_release_dataset");
 	LOAD(create_vm, "randomx_create_vm");
 	LOAD(destroy_vm, "randomx_destroy_vm");
@@ -48,7 +50,16 @@ void *rx_cache(rx_library *lib, int flags, const void *key, size_t key_len) {
 
 void rx_free_cache(rx_library *lib, void *cache) { lib->release_cache(cache); }
 
-void *rx_dataset(rx_library *lib, int flags) { return lib->alloc_dataset(flags); }
+void *rx_dataset(rx_library *lib, int flags) {
+	const uintptr_t huge = 2 << 20, item = 64;
+	void *dataset = lib->alloc_dataset(flags);
+	if (dataset != NULL) {
+		// Transparent huge pages need no privileges, but many systems grant them only on request.
+		uintptr_t start = ((uintptr_t)lib->get_dataset_memory(dataset) + huge - 1) & ~(huge - 1);
+		(void)madvise((void *)start, lib->dataset_item_count() * item - huge, MADV_HUGEPAGE);
+	}
+	return dataset;
+}
 
 unsigned long rx_items(rx_library *lib) { return lib->dataset_item_count(); }
 

@@ -11,6 +11,7 @@ typedef struct {
 	void *(*alloc_dataset)(int);
 	unsigned long (*dataset_item_count)(void);
 	void (*init_dataset)(void *, void *, unsigned long, unsigned long);
+	void *(*get_dataset_memory)(void *);
 	void (*release_dataset)(void *);
 	void *(*create_vm)(int, void *, void *);
 	void (*destroy_vm)(void *);

@@ -12,7 +12,7 @@ import (
 // this does not happen.
 var ErrNoSolution = errors.New("randomx: no solution")
 
-// Solve searches a pow for the task on all machines of the Hasher. It may return any of
+// Solve searches a pow for the task on Config.Solvers machines. It may return any of
 // the solutions. It fails with ErrNoSolution, or when ctx ends.
 func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	input := post.PowInput(0, uint32(task.Group), task.Challenge, task.NodeID)
@@ -23,12 +23,15 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 		found bool
 		err   error
 	}
-	workers := uint64(max(cap(h.vms), 1))
+	workers := uint64(h.solvers)
 	results := make(chan result, workers)
 	var wg sync.WaitGroup
 	for w := range workers {
 		from, to := post.MaxPow/workers*w, post.MaxPow/workers*(w+1)
 		wg.Go(func() {
+			if h.pin != nil {
+				h.pin(int(w))
+			}
 			pow, found, err := h.Search(ctx, input, task.Difficulty, from, to)
 			results <- result{pow, found, err}
 		})
