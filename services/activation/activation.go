@@ -28,6 +28,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/postservice"
 	"github.com/smeshery/smeshery/services/activation/internal/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 // Config is the service's configuration.
@@ -49,6 +50,8 @@ type Config struct {
 	LeaseTTL time.Duration
 	// Workers is how many PoST proofs are verified at a time; default one per core.
 	Workers int
+	// MinWorkers replaces Workers while Deps.Proving; default 1.
+	MinWorkers int
 	// GossipQueue and SyncQueue bound the ATXs that wait for validation; default 4096 and 8192.
 	GossipQueue, SyncQueue int
 	// Batch is the largest number of ATXs that are validated together; default 1024.
@@ -92,6 +95,8 @@ type Deps struct {
 	PostProvider PostProvider
 	// Pow verifies proofs of work; nil loads the RandomX library at the first one.
 	Pow post.PowHasher
+	// Proving, if set, reports whether this process makes a PoST proof.
+	Proving func() bool
 }
 
 // Service is the activation service of one process.
@@ -152,7 +157,11 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.post, err = post.NewVerifier(postParams(&cfg.Network), pow, cfg.Workers); err != nil {
 		return nil, fmt.Errorf("activation: %w", err)
 	}
-	s.postVerifier = intake.CPU{Verifier: s.post, Seed: cfg.Seed}
+	pool := verifying.New(s.post, verifying.Config{
+		Workers: cfg.Workers, MinWorkers: cfg.MinWorkers, Proving: deps.Proving,
+		Verified: func(proofs int, took time.Duration) { s.metrics.Verified(metrics.Post, proofs, took) },
+	})
+	s.postVerifier = intake.CPU{Verifier: s.post, Pool: pool, Seed: cfg.Seed}
 	return s, nil
 }
 

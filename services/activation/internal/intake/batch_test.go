@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 // epochs returns the ATXs of several epochs and stores their PoET proofs.
@@ -96,7 +97,7 @@ type broken struct{}
 
 var errBroken = errors.New("out of memory")
 
-func (broken) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (broken) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 	errs := make([]error, len(checks))
 	for i := range errs {
 		errs[i] = errBroken
@@ -125,7 +126,7 @@ func TestHandle_InternalErrorIsNoResult(t *testing.T) {
 // moody finds some proofs invalid, always the same ones.
 type moody struct{}
 
-func (moody) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (moody) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 	found := make([]atx.PostFinding, len(checks))
 	for i := range checks {
 		switch postKey(&checks[i])[0] % 8 {
@@ -266,4 +267,41 @@ func TestHandle_ConcurrentWriters(t *testing.T) {
 	require.Equal(t, []int64{all}, texts[int64](t, database, "SELECT count(*) FROM atxs"))
 	require.Equal(t, []int64{all}, texts[int64](t, database, "SELECT max(seq) FROM atxs"))
 	require.Equal(t, []int64{5}, texts[int64](t, database, "SELECT count(*) FROM malicious"))
+}
+
+// slowSync reports on paused that it has proofs of sync, and continues when it receives from it.
+type slowSync struct {
+	anything
+	paused chan struct{}
+}
+
+func (s slowSync) Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+	if priority == verifying.Sync {
+		s.paused <- struct{}{}
+		<-s.paused
+	}
+	return s.anything.Posts(ctx, priority, checks)
+}
+
+func TestHandle_LocalATXOvertakesSync(t *testing.T) {
+	t.Parallel()
+	database := storetest.DB(t, schema)
+	c := newChain(3)
+	items := epochs(t, database, c, 1)
+	slow := slowSync{paused: make(chan struct{})}
+	in := c.intake(t, database, slow)
+	synced := make(chan error)
+	go func() {
+		_, err := in.Handle(t.Context(), items, 10)
+		synced <- err
+	}()
+	<-slow.paused
+	local := items[1]
+	local.Source = atx.Source{Local: true}
+	_, err := in.Handle(t.Context(), []Item{local}, 10)
+	require.NoError(t, err)
+	require.Equal(t, []int64{1}, texts[int64](t, database, "SELECT seq FROM atxs"))
+	slow.paused <- struct{}{}
+	require.NoError(t, <-synced)
+	require.Equal(t, []int64{1, 2, 3}, texts[int64](t, database, "SELECT seq FROM atxs ORDER BY seq"))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 // Trust is what VerifyChains assumes.
@@ -56,9 +56,7 @@ func (p *inline) Post(c atx.PostCheck) (atx.PostFinding, error) {
 	if err := p.ctx.Err(); err != nil {
 		return atx.PostFinding{}, err
 	}
-	start := time.Now()
-	found, errs := p.verifier.Posts([]atx.PostCheck{c})
-	p.metrics.Verified(metrics.Post, 1, time.Since(start))
+	found, errs := p.verifier.Posts(p.ctx, verifying.Local, []atx.PostCheck{c})
 	return found[0], errs[0]
 }
 

@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"context"
 	"encoding/binary"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 // chain makes the ATXs of honest identities, epoch after epoch.
@@ -32,7 +34,7 @@ type chain struct {
 // anything finds every proof valid.
 type anything struct{}
 
-func (anything) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (anything) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 	found := make([]atx.PostFinding, len(checks))
 	for i := range found {
 		found[i].Valid = true

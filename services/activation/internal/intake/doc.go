@@ -15,7 +15,8 @@
 // that marries identities, because that changes sets.
 //
 // A batch is committed under the lock of the feeds. If the heads of the feeds have moved
-// since the batch was loaded, another process wrote: rows are loaded and everything is
+// since the batch was loaded, another process wrote, or another batch while proofs were
+// verified: rows are loaded and everything is
 // validated again, now under the lock; proofs stay verified.
 //
 // An internal error is the outcome's Err with an unknown action, or the error of Handle;

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), db.Part()}}
@@ -43,7 +44,7 @@ type handlerCase struct{ atxtest.Handled }
 // scripted finds those proofs invalid that are invalid in the vectors.
 type scripted struct{}
 
-func (scripted) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (scripted) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 	found := make([]atx.PostFinding, len(checks))
 	for i := range checks {
 		switch checks[i].Post.Nonce {

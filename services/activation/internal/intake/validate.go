@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 var errNoConvergence = errors.New("batch validation does not converge")
@@ -21,13 +22,18 @@ var errNoConvergence = errors.New("batch validation does not converge")
 const maxPasses = 64
 
 // segment validates and stores the first entries of todo, and returns how many: all, or those up to
-// the first that marries identities.
+// the first that marries identities. The caller holds in.mu.
 func (in *Intake) segment(ctx context.Context, todo []*entry, current wire.EpochID) (int, error) {
 	view, err := in.load(ctx, in.db, todo)
 	if err != nil {
 		return 0, err
 	}
-	n, err := in.validate(ctx, view, todo, current)
+	n, err := in.validate(view, todo, current, func(q *deferredProofs) (bool, error) {
+		// Proofs take seconds. A more urgent batch may be stored meanwhile, like one of another process.
+		in.mu.Unlock()
+		defer in.mu.Lock()
+		return in.resolve(ctx, priorityOf(todo), q)
+	})
 	if err != nil {
 		return 0, err
 	}
@@ -45,7 +51,9 @@ func (in *Intake) segment(ctx context.Context, todo []*entry, current wire.Epoch
 			if view, err = in.load(ctx, tx, todo); err != nil {
 				return err
 			}
-			if n, err = in.validate(ctx, view, todo, current); err != nil {
+			// All other batches wait for this transaction.
+			urgently := func(q *deferredProofs) (bool, error) { return in.resolve(ctx, verifying.Local, q) }
+			if n, err = in.validate(view, todo, current, urgently); err != nil {
 				return err
 			}
 			if changes, messages, err = in.collect(todo[:n]); err != nil {
@@ -102,7 +110,7 @@ func (in *Intake) cachePoets(read map[wire.PoetProofRef]known[atx.PoetProof]) {
 
 // validate applies the rules to entries until all are validated, or one marries identities, and
 // verifies the proofs that the rules request. It returns how many were validated.
-func (in *Intake) validate(ctx context.Context, view *View, todo []*entry, current wire.EpochID) (int, error) {
+func (in *Intake) validate(view *View, todo []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error)) (int, error) {
 	deferred := &deferredProofs{memo: in.memo, results: make(map[key]checkResult)}
 	for range maxPasses {
 		view.added.reset()
@@ -111,7 +119,10 @@ func (in *Intake) validate(ctx context.Context, view *View, todo []*entry, curre
 		if view.failed != nil {
 			return 0, view.failed
 		}
-		settled, err := in.resolve(ctx, deferred)
+		if len(deferred.posts) == 0 && len(deferred.nonces) == 0 {
+			return n, nil
+		}
+		settled, err := resolve(deferred)
 		if err != nil {
 			return 0, fmt.Errorf("verify PoST proofs: %w", err)
 		}

@@ -9,24 +9,26 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/activation/internal/cores"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
-// PostVerifier verifies PoST proofs and VRF nonces on the calling goroutine. It is safe for
+// PostVerifier verifies PoST proofs and VRF nonces. It is safe for
 // concurrent use. Its errors are internal ones.
 type PostVerifier interface {
-	Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error)
+	Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error)
 	Nonce(claim *post.NonceClaim) (bool, error)
 }
 
 // CPU is the PostVerifier for production.
 type CPU struct {
 	Verifier *post.Verifier
+	Pool     *verifying.Pool
 	// Seed selects which labels of others' proofs are verified.
 	Seed []byte
 }
 
-// Posts verifies proofs together, which uses the processor's vector units.
-func (c CPU) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+// Posts verifies proofs in the pool.
+func (c CPU) Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 	tasks := make([]post.Task, len(checks))
 	for i := range checks {
 		p := checks[i].Post
@@ -40,7 +42,7 @@ func (c CPU) Posts(checks []atx.PostCheck) ([]atx.PostFinding, []error) {
 		}
 	}
 	found, errs := make([]atx.PostFinding, len(checks)), make([]error, len(checks))
-	for i, err := range c.Verifier.VerifyBatch(tasks) {
+	for i, err := range c.Pool.Verify(ctx, priority, tasks) {
 		found[i], errs[i] = findingOf(err)
 	}
 	return found, errs
@@ -68,18 +70,27 @@ func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) {
 	return err == nil, err
 }
 
-// postBatch is how many proofs a core verifies together.
-const postBatch = 16
+// priorityOf returns that of the most urgent entry.
+func priorityOf(entries []*entry) verifying.Priority {
+	priority := verifying.Sync
+	for _, e := range entries {
+		switch {
+		case e.Source.Local:
+			return verifying.Local
+		case !e.Source.Sync:
+			priority = verifying.Gossip
+		}
+	}
+	return priority
+}
 
 // resolve verifies the deferred proofs, and reports whether all are valid.
-func (in *Intake) resolve(ctx context.Context, q *deferredProofs) (bool, error) {
-	if len(q.posts) == 0 && len(q.nonces) == 0 {
-		return true, nil
-	}
+func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *deferredProofs) (bool, error) {
 	start := time.Now()
 	posts := make([]checkResult, len(q.posts))
-	if err := cores.Spread(ctx, len(q.posts), postBatch, func(from, to int) { in.posts(q.posts[from:to], posts[from:to]) }); err != nil {
-		return false, err
+	found, errs := in.verifier.Posts(ctx, priority, q.posts)
+	for i := range posts {
+		posts[i] = checkResult{post: found[i], err: errs[i]}
 	}
 	middle := time.Now()
 	in.metrics.Waited(metrics.Post, middle.Sub(start))
@@ -90,15 +101,6 @@ func (in *Intake) resolve(ctx context.Context, q *deferredProofs) (bool, error) 
 	in.metrics.Waited(metrics.VRFNonce, time.Since(middle))
 	all := q.store(q.postKeys, posts)
 	return q.store(q.nonceKeys, nonces) && all, nil
-}
-
-func (in *Intake) posts(checks []atx.PostCheck, out []checkResult) {
-	start := time.Now()
-	found, errs := in.verifier.Posts(checks)
-	for i := range checks {
-		out[i] = checkResult{post: found[i], err: errs[i]}
-	}
-	in.metrics.Verified(metrics.Post, len(checks), time.Since(start))
 }
 
 func (in *Intake) nonce(claim *post.NonceClaim) checkResult {

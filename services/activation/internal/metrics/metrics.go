@@ -61,7 +61,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			Buckets: prometheus.ExponentialBuckets(1, 4, 7),
 		}, []string{"object"}),
 		conflicts: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "batch_conflicts_total", Help: "Batches validated again because another process wrote first.",
+			Name: prefix + "batch_conflicts_total", Help: "Batches validated again because another one was stored first.",
 		}),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
 		Audited: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "audit_total", Help: "Audit events written."}),
@@ -113,5 +113,5 @@ func (m *Metrics) Validated(object, result, reason string) {
 // Batch records the size of a batch.
 func (m *Metrics) Batch(object string, n int) { m.batches.WithLabelValues(object).Observe(float64(n)) }
 
-// Conflict counts a batch that is validated again because another process wrote first.
+// Conflict counts a batch that is validated again because another one was stored first.
 func (m *Metrics) Conflict() { m.conflicts.Inc() }

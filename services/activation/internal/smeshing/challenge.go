@@ -146,7 +146,7 @@ func (w *worker) initial(ctx context.Context, c *challenge) error {
 	if p == nil || !wire.IsZero(p.Challenge) {
 		return errInitialPost
 	}
-	valid, err := w.checkInitial(&p.Post, p.Commitment, p.Units)
+	valid, err := w.checkInitial(ctx, &p.Post, p.Commitment, p.Units)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 // prepare makes the data, the initial PoST proof and certificates (spec 04 §5.3–5.4). It requires a
@@ -185,12 +186,12 @@ func (w *worker) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) e
 }
 
 // checkInitial reports whether the initial PoST proof is valid for the data as it is now.
-func (w *worker) checkInitial(p *wire.PostV1, commitment wire.ATXID, units uint32) (bool, error) {
-	return w.valid(p, post.Statement{NodeID: w.id, CommitmentATX: commitment, NumUnits: units})
+func (w *worker) checkInitial(ctx context.Context, p *wire.PostV1, commitment wire.ATXID, units uint32) (bool, error) {
+	return w.valid(ctx, p, post.Statement{NodeID: w.id, CommitmentATX: commitment, NumUnits: units})
 }
 
-func (w *worker) valid(p *wire.PostV1, about post.Statement) (bool, error) {
-	found, errs := w.deps.PostVerifier.Posts([]atx.PostCheck{{Statement: about, Post: p, All: true}})
+func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement) (bool, error) {
+	found, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, []atx.PostCheck{{Statement: about, Post: p, All: true}})
 	return found[0].Valid, errs[0]
 }
 

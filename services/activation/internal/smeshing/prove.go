@@ -66,7 +66,7 @@ func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, i
 	if initial != nil && info.Commitment == initial.Commitment && info.Units == initial.Units {
 		return nil // it was verified with these
 	}
-	valid, err := w.checkInitial(c.Initial, info.Commitment, info.Units)
+	valid, err := w.checkInitial(ctx, c.Initial, info.Commitment, info.Units)
 	if err == nil && (!valid || info.Commitment != *c.Commitment) {
 		return errInitialPost
 	}
@@ -83,7 +83,7 @@ func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, abort tim
 	}
 	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, abort)
 	if err == nil {
-		err = w.usable(challenge, &proof)
+		err = w.usable(ctx, challenge, &proof)
 	}
 	if ctx.Err() != nil {
 		return proof, context.Cause(ctx)
@@ -99,7 +99,7 @@ func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, abort tim
 	return proof, nil
 }
 
-func (w *worker) usable(challenge wire.Hash32, proof *PostProof) error {
+func (w *worker) usable(ctx context.Context, challenge wire.Hash32, proof *PostProof) error {
 	i := &proof.Info
 	switch {
 	case i.Node != w.id:
@@ -118,7 +118,7 @@ func (w *worker) usable(challenge wire.Hash32, proof *PostProof) error {
 	if !nonce {
 		return fmt.Errorf("%w: the VRF nonce is not valid", errProof)
 	}
-	valid, err := w.valid(&proof.Post, post.Statement{
+	valid, err := w.valid(ctx, &proof.Post, post.Statement{
 		NodeID: w.id, CommitmentATX: i.Commitment, Challenge: challenge, NumUnits: i.Units,
 	})
 	if err == nil && !valid {

@@ -29,6 +29,7 @@ import (
 	guardmetrics "github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/poets"
 	"github.com/smeshery/smeshery/services/activation/internal/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/verifying"
 )
 
 var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
@@ -107,7 +108,7 @@ func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, chan
 	require.NoError(t, err)
 	verifier, err := post.NewVerifier(postParams(&p.network), noPow{}, 2)
 	require.NoError(t, err)
-	verify := intake.CPU{Verifier: verifier, Seed: []byte("seed")}
+	verify := intake.CPU{Verifier: verifier, Pool: verifying.New(verifier, verifying.Config{Workers: 2}), Seed: []byte("seed")}
 	in := intake.New(db, intake.Config{
 		Rules:        &atx.Rules{Params: atx.ParamsOf(&p.network), Verifier: signing.NewVerifier(prefix[:])},
 		PostVerifier: verify, IsLocal: g.HasKey, Metrics: metrics,
