@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 )
@@ -38,7 +39,7 @@ type Config struct {
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialised at a time; default 1.
 	Inits int
-	// Proofs is how many other tasks run at a time; default 2.
+	// Proofs is how many other tasks run at a time; default 2 for DataDir and each of DataRoots.
 	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
@@ -88,6 +89,8 @@ type Deps struct {
 	// Pow may be shared with other services of the process; nil loads RandomX when it is needed, in
 	// light mode for easy proofs, else in fast mode.
 	Pow Pow
+	// Scheduler shares cores and disks among proofs; nil is one for Threads cores.
+	Scheduler *postdata.Scheduler
 	// Engine computes labels; nil uses the cores.
 	Engine func() post.Engine
 }
@@ -115,13 +118,16 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, fmt.Errorf("post-worker: %w", err)
 	}
 	cfg.setDefaults()
+	if deps.Scheduler == nil {
+		deps.Scheduler = postdata.NewScheduler(cfg.Threads)
+	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: paramsOf(&cfg.Network), pow: deps.Pow, running: newRunning(),
 		name: cfg.Name + "-" + suffix(),
 	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
-			Key: []byte(post.PowKey), Mode: powMode(&s.params), VMs: cfg.Threads, InitCores: cfg.Threads,
+			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty), VMs: cfg.Threads, InitCores: cfg.Threads,
 		}, time.Minute)
 		s.pow = s.localPow
 	}
@@ -161,10 +167,18 @@ func validate(cfg *Config, deps *Deps) error {
 	return errors.Join(problems...)
 }
 
+// TaskThreads returns Threads, or its default.
+func (c *Config) TaskThreads() int {
+	if c.Threads > 0 {
+		return c.Threads
+	}
+	return max(1, runtime.GOMAXPROCS(0)*3/4)
+}
+
 func (c *Config) setDefaults() {
 	or(&c.Inits, 1)
-	or(&c.Proofs, 2)
-	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
+	or(&c.Proofs, 2*(1+len(c.DataRoots)))
+	c.Threads = c.TaskThreads()
 	or(&c.MaxFileSize, 4<<30)
 	or(&c.Batch, 16384)
 	or(&c.Heartbeat, 3*time.Second)
@@ -205,14 +219,6 @@ func paramsOf(n *network.Params) post.Params {
 		PowDifficulty: n.Post.PowDifficulty,
 		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
 	}
-}
-
-// powMode uses 2 GiB only if a proof of work takes more than a few hashes.
-func powMode(p *post.Params) randomx.Mode {
-	if p.PowDifficulty[0] >= 0x10 {
-		return randomx.Light
-	}
-	return randomx.Fast
 }
 
 // nonces returns how many a pass tries. In small data, few nonces have enough good labels.

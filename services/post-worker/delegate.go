@@ -12,35 +12,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// delegated has other workers solve the proofs of work of a proof, all groups of a pass at the same
-// time. postdata.Prove verifies them.
+// delegated has other workers solve the proofs of work of a proof. postdata.Prove verifies them.
 type delegated struct {
-	s          *Service
-	timeout    uint64
-	start, end uint32 // nonces of the pass
-	submitted  bool
-}
-
-// pass is called before each pass, and during it.
-func (d *delegated) pass(start, end uint32) {
-	if start != d.start || end != d.end {
-		d.start, d.end, d.submitted = start, end, false
-	}
+	s       *Service
+	timeout uint64
 }
 
 // Solve implements postdata.PowSolver.
 func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
-	if !d.submitted {
-		from, to := post.NonceGroups(d.start, d.end)
-		for group := from; group < to; group++ {
-			other := task
-			other.Group = uint8(group)
-			if _, err := d.submit(ctx, other); err != nil {
-				return 0, err
-			}
-		}
-		d.submitted = true
-	}
 	for {
 		r, err := d.submit(ctx, task)
 		switch {

@@ -47,27 +47,28 @@ func (s *Service) prove(ctx context.Context, j *job) (codec.Serializer, error) {
 func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge wire.Hash32, units uint32) (*post.Proof, error) {
 	labels, _ := post.NumLabels(units, s.params.LabelsPerUnit)
 	j.total.Store(labels * post.LabelSize)
-	var solver postdata.PowSolver = s.pow
-	others := &delegated{s: s, timeout: j.task.Timeout}
-	var check post.PowHasher // a proof of work of this process is valid
-	switch {
-	case s.cfg.DelegatePow:
-		solver, check = others, s.pow
-	case s.cfg.RemotePow != "":
-		solver, check = &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll}, s.pow
-	}
-	proof, _, err := postdata.Prove(ctx, dir, challenge, postdata.ProveConfig{
-		Params: s.params, Nonces: s.nonces(units), Threads: s.cfg.Threads, Solver: solver, Nice: s.nice(cpu.ProvingNice),
-		Pow: check,
+	deadline, _ := ctx.Deadline()
+	cfg := postdata.ProveConfig{
+		Params: s.params, Nonces: s.nonces(units), Threads: s.cfg.Threads, Solver: s.pow, Nice: s.nice(cpu.ProvingNice),
+		Scheduler: s.deps.Scheduler, Deadline: deadline,
 		Progress: func(pass postdata.Pass, read uint64) {
-			others.pass(pass.Start, pass.End)
 			j.done.Store(pass.Scanned)
 			s.metrics.scanned.Add(float64(read))
 		},
 		SaveFailed: func(err error) {
 			s.deps.Log.Warn("saving the work of a proof failed; it is lost if this worker restarts", "dir", dir, "err", err)
 		},
-	})
+		Unreadable: func(err error) {
+			s.deps.Log.Warn("sector unreadable; run smeshery post repair", "dir", dir, "err", err)
+		},
+	}
+	switch {
+	case s.cfg.DelegatePow:
+		cfg.Solver, cfg.Pow, cfg.RemotePows = &delegated{s: s, timeout: j.task.Timeout}, s.pow, post.MaxNonceGroup+1
+	case s.cfg.RemotePow != "":
+		cfg.Solver, cfg.Pow, cfg.RemotePows = &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll}, s.pow, powserver.Parallelism
+	}
+	proof, _, err := postdata.Prove(ctx, dir, challenge, cfg)
 	return proof, err
 }
 

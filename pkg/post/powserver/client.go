@@ -12,6 +12,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
+// Parallelism is the usual number of tasks that a prover requests at a time (spec 02 §14.1).
+const Parallelism = 5
+
 // Client has tasks solved by a server, or by several behind a balancer.
 type Client struct {
 	// URL is the server's, without a path.

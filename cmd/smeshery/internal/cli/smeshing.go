@@ -48,6 +48,9 @@ func supervised(identities string) bool {
 func workerOf(cfg *nodeconfig.Config) postworker.Config {
 	const proving = "smeshing.smeshing-proving-opts.smeshing-opts-proving-"
 	w := postworker.Config{MaxFileSize: cfg.Smeshing.Opts.MaxFileSize, DataRoots: nodeconfig.Unique(cfg.Smeshery.PostDataRoots), RemotePow: cfg.Smeshery.RemoteK2Pow}
+	if w.RemotePow == nodeconfig.ClusterPow {
+		w.RemotePow, w.DelegatePow = "", true
+	}
 	if cfg.IsSet(proving + "nonces") {
 		w.Nonces = uint32(cfg.Smeshing.ProvingOpts.Nonces)
 	}
@@ -58,4 +61,12 @@ func workerOf(cfg *nodeconfig.Config) postworker.Config {
 		w.Providers = []uint32{id}
 	}
 	return w
+}
+
+// verifiersOf returns the number of cores that verify PoST proofs, or 0 for the service's default.
+func verifiersOf(cfg *nodeconfig.Config) int {
+	if cfg.IsSet("smeshing.smeshing-verifying-opts.smeshing-opts-verifying-workers") {
+		return cfg.Smeshing.VerifyingOpts.Workers
+	}
+	return 0
 }

@@ -15,7 +15,6 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/admission"
 	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -54,6 +53,11 @@ type Live struct {
 	// Worker configures how PoST data is initialised and proved; the node sets its other
 	// fields.
 	Worker postworker.Config
+	// Verifiers is how many PoST proofs are verified at a time, MinVerifiers that while the process
+	// proves; default one per core, and 1.
+	Verifiers, MinVerifiers int
+	// LightPow prevents the RandomX dataset of 2080 MiB.
+	LightPow bool
 	// PoETs are the URLs of the PoETs to register with.
 	PoETs []string
 	// PoetListen and PoetRPC are the listeners of this process's PoET, for HTTP and gRPC.
@@ -143,15 +147,13 @@ func live() []module {
 		}},
 		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return activation.New(activationConfig(&cfg), activation.Deps{
-				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Pow: w.pow,
+				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Pow: w.pow, Proving: w.proofs.Proving,
 			})
 		}},
 		{name: contract.PostWorkerService, noDatabase: true, build: func(cfg Config, w wiring) (service, error) {
-			deps := postworker.Deps{Bus: w.bus, Log: w.log, Registry: w.registry}
-			if easyPow(&cfg.Network) {
-				deps.Pow = w.pow
-			}
-			return postworker.New(workerConfig(&cfg), deps)
+			return postworker.New(workerConfig(&cfg), postworker.Deps{
+				Bus: w.bus, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
+			})
 		}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return state.New(state.Config{
@@ -174,10 +176,6 @@ func live() []module {
 		}},
 	}
 }
-
-// easyPow reports whether a proof of work takes only a few hashes, so that RandomX in light
-// mode, which verifiers use, is fast enough.
-func easyPow(n *network.Params) bool { return n.Post.PowDifficulty[0] >= 0x10 }
 
 // workerTimeout is the time without heartbeats after which a local worker is lost.
 const workerTimeout = 5 * time.Second
@@ -297,6 +295,6 @@ func activationConfig(cfg *Config) activation.Config {
 		Network: cfg.Network, Live: true, Identities: cfg.Live.Identities, Seed: cfg.Seed,
 		Replica: cfg.replica(contract.ActivationService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
 		PoETs: cfg.Live.PoETs, Coinbase: cfg.Live.Coinbase, PostServices: cfg.Live.PostServices,
-		WorkerTimeout: workerTimeout, Smeshing: smeshing,
+		WorkerTimeout: workerTimeout, Smeshing: smeshing, Workers: cfg.Live.Verifiers, MinWorkers: cfg.Live.MinVerifiers,
 	}
 }

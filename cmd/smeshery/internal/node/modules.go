@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/telemetry"
@@ -30,9 +31,10 @@ type service interface {
 type wiring struct {
 	db  *store.DB
 	bus *bus.Conn
-	// pow is shared by the services of the process: RandomX needs 256 MB.
-	pow *randomx.Lazy
-	log *slog.Logger
+	// pow is shared by the services of the process: RandomX needs 256 MiB, or 2080.
+	pow    *randomx.Lazy
+	proofs *postdata.Scheduler
+	log    *slog.Logger
 	// levels are the log levels of the process; nil if its logger has none.
 	levels   *telemetry.Levels
 	registry *prometheus.Registry

@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -23,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/store/postgres"
@@ -68,6 +67,7 @@ type Node struct {
 	url      string // the database for services
 	modules  []module
 	pow      *randomx.Lazy
+	proofs   *postdata.Scheduler
 	database *postgres.Supervised // nil with a DatabaseURL
 	server   *bus.Server
 	reader   *store.DB
@@ -110,7 +110,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	}
 	n := &Node{cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules, running: make(map[string]running), failed: make(chan struct{})}
 	n.supervisor = actor.NewSupervisor(actor.Backoff{Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute}, n.log, nil)
-	n.pow = randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: runtime.GOMAXPROCS(0)}, time.Minute)
+	n.pow, n.proofs = sharedPost(&cfg)
 	starting, done := context.WithTimeout(ctx, startLimit)
 	defer done()
 	defer func() {

@@ -88,9 +88,12 @@ func (c *checker) paths() {
 			c.add("smeshery.post-data-roots", "%q is not an absolute path", dir)
 		}
 	}
-	if text := c.Smeshery.RemoteK2Pow; text != "" {
+	if mode := c.Smeshing.ProvingOpts.RandomXMode; mode != "fast" && mode != "light" {
+		c.add("smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode", "%q, expected fast or light", mode)
+	}
+	if text := c.Smeshery.RemoteK2Pow; text != "" && text != ClusterPow {
 		if at, err := url.Parse(text); err != nil || at.Host == "" {
-			c.add("smeshery.remote-k2pow", "%q, expected an address such as http://10.0.0.5:3000", text)
+			c.add("smeshery.remote-k2pow", "%q, expected an address such as http://10.0.0.5:3000, or %s", text, ClusterPow)
 		}
 	}
 	for path, dir := range map[string]string{"main.data-folder": c.Main.DataFolder, "smeshing.smeshing-opts.smeshing-opts-datadir": c.Smeshing.Opts.DataDir} {

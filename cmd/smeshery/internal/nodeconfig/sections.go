@@ -497,3 +497,6 @@ type Smeshery struct {
 	LogFile               string        `mapstructure:"log-file"`
 	LogLevel              string        `mapstructure:"log-level"`
 }
+
+// ClusterPow is the value of remote-k2pow with which other post-workers solve proofs of work.
+const ClusterPow = "cluster"

@@ -1,0 +1,28 @@
+package node
+
+import (
+	"runtime"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/post/postdata"
+	"github.com/smeshery/smeshery/pkg/post/randomx"
+)
+
+// sharedPost returns what the services of a process share to make and verify PoST proofs.
+func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
+	cores := runtime.GOMAXPROCS(0)
+	pow := randomx.Config{
+		Key: []byte(post.PowKey), Mode: randomx.ModeFor(cfg.Network.Post.PowDifficulty), VMs: cores, InitCores: cores, LargePages: true,
+		NoDataset: func(err error) {
+			cfg.Log.Warn("RandomX dataset not available; using the slower light mode", "err", err)
+		},
+	}
+	if cfg.Live != nil {
+		pow.Solvers = cfg.Live.Worker.TaskThreads()
+		if cfg.Live.LightPow {
+			pow.Mode = randomx.Light
+		}
+	}
+	return randomx.NewLazy(pow, time.Minute), postdata.NewScheduler(pow.Solvers)
+}
