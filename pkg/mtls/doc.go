@@ -1,3 +1,3 @@
-// Package mtls reads the files of listeners with mutual TLS: those of the API and of
+// Package mtls reads the files of listeners and clients with mutual TLS: those of the API and of
 // post-services (spec 09 §2.1). Settings are checked by reading the files in the same way.
 package mtls

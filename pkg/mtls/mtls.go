@@ -16,9 +16,9 @@ var (
 
 // Files are paths of PEM files. All are required.
 type Files struct {
-	// CA is the certificate of the authority for client certificates.
+	// CA is the certificate of the authority for the other side's certificates.
 	CA string
-	// Cert and Key are those of the server.
+	// Cert and Key are those of this side.
 	Cert, Key string
 }
 
@@ -36,6 +36,15 @@ func (f Files) Load() (*tls.Config, error) {
 		Certificates: []tls.Certificate{pair}, ClientCAs: pool,
 		ClientAuth: tls.RequireAndVerifyClientCert, MinVersion: tls.VersionTLS12,
 	}, nil
+}
+
+// LoadClient returns the configuration of a client that requires a certificate of the CA for a name.
+func (f Files) LoadClient(serverName string) (*tls.Config, error) {
+	c, err := f.Load()
+	if err != nil {
+		return nil, err
+	}
+	return &tls.Config{Certificates: c.Certificates, RootCAs: c.ClientCAs, ServerName: serverName, MinVersion: c.MinVersion}, nil
 }
 
 // CertPool reads CA certificates from a PEM file.
