@@ -3,8 +3,15 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/cli"
 )
 
-func main() { os.Exit(cli.Main(os.Args[1:], os.Stdout, os.Stderr)) }
+func main() {
+	args := os.Args[1:]
+	if filepath.Base(os.Args[0]) == cli.PostServiceName { // as go-spacemesh starts it
+		args = append([]string{cli.PostServiceName}, args...)
+	}
+	os.Exit(cli.Main(args, os.Stdout, os.Stderr))
+}

@@ -40,7 +40,7 @@ func k2powCommand(e *env) *cobra.Command {
 			return exitError, err
 		}
 		solver := randomx.NewLazy(randomx.Config{
-			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads, LargePages: *large,
+			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads, LargePages: *large, NoDataset: e.noDataset,
 		}, 0)
 		defer solver.Close()
 		fmt.Fprintf(e.stdout, "proofs of work on http://%s\n", l.Addr())

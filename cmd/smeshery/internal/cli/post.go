@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -39,11 +41,32 @@ type postFlags struct {
 	dir, preset   *string
 	labelsPerUnit *uint64
 	scryptN       *uint64
+	json          bool
+}
+
+// postcliNames accepts the names that flags have in postcli (spec 02 §17.1).
+func postcliNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+	names := map[string]string{
+		"datadir": "dir", "numUnits": "num-units", "commitmentAtxId": "commitment", "labelsPerUnit": "labels-per-unit", "scryptN": "scrypt-n",
+		"maxFileSize": "max-file-size", "fromFile": "from-file", "toFile": "to-file", "fraction": "percent",
+	}
+	return pflag.NormalizedName(cmp.Or(names[name], name))
+}
+
+func (f *postFlags) jsonFlag() { f.set.BoolVar(&f.json, "json", false, "print the result as JSON") }
+
+// messages returns where text goes, so that it is not mixed with JSON.
+func (f *postFlags) messages(e *env) io.Writer {
+	if f.json {
+		return e.stderr
+	}
+	return e.stdout
 }
 
 func newPostFlags(use, summary, text string) *postFlags {
 	c := &cobra.Command{Use: use, Short: summary, Long: text}
 	fs := c.Flags()
+	fs.SetNormalizeFunc(postcliNames)
 	return &postFlags{
 		command: c, set: fs, dir: fs.String("dir", "", "`directory` of the PoST data"),
 		preset:        fs.String("preset", network.MainnetName, "`network` whose parameters to use"),

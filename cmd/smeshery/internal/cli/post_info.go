@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -28,29 +27,33 @@ type dataInfo struct {
 
 func postInfo(e *env) *cobra.Command {
 	f := newPostFlags("info --dir DIR [--json]", "describe PoST data", "Describes the PoST data in a directory. The exit code is 1 if it is incomplete.")
-	asJSON := f.set.Bool("json", false, "print JSON")
+	f.jsonFlag()
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
 		if _, err := f.parse(args); err != nil {
 			return exitError, err
 		}
-		info, err := describe(f)
+		info, err := f.printInfo(e)
 		if err != nil {
 			return exitError, err
-		}
-		if *asJSON {
-			raw, err := json.MarshalIndent(info, "", "  ")
-			if err != nil {
-				return exitError, err
-			}
-			fmt.Fprintf(e.stdout, "%s\n", raw)
-		} else {
-			info.print(e)
 		}
 		if !info.Complete {
 			return exitDifferent, nil
 		}
 		return exitOK, nil
 	})
+}
+
+// printInfo prints and returns the description of the data.
+func (f *postFlags) printInfo(e *env) (*dataInfo, error) {
+	info, err := describe(f)
+	if err != nil {
+		return nil, err
+	}
+	if f.json {
+		return info, printJSON(e, info)
+	}
+	info.print(e)
+	return info, nil
 }
 
 func describe(f *postFlags) (*dataInfo, error) {

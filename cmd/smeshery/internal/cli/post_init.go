@@ -41,6 +41,7 @@ func postInit(e *env) *cobra.Command {
 	f.to = f.set.Int64("to-file", -1, "last `file` to initialise; -1 is the last one of the data")
 	f.threads = f.set.Int("threads", postThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
+	f.jsonFlag()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		params, err := f.parse(args)
 		if err != nil {
@@ -60,7 +61,8 @@ func postInit(e *env) *cobra.Command {
 			return exitError, err
 		}
 		labels, _ := post.NumLabels(opts.NumUnits, opts.Params.LabelsPerUnit)
-		bar := newBar(e, "labels", labels)
+		bar := newBar(e, "labels on "+providerNames(*f.providers), labels)
+		bar.itemSize = post.LabelSize
 		opts.Progress = bar.to
 		session, err := postdata.Open(*opts)
 		if err != nil {
@@ -73,6 +75,10 @@ func postInit(e *env) *cobra.Command {
 		}
 		if err != nil {
 			return exitError, err
+		}
+		if f.json {
+			_, err := f.printInfo(e)
+			return exitOK, err
 		}
 		f.report(e, session)
 		return exitOK, nil
@@ -107,7 +113,7 @@ func (f *initFlags) restore(ctx context.Context, e *env, opts *postdata.Options)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(e.stdout, "restored %s: the labels belong to %s\n", post.MetadataFile, meta.NodeID)
+	fmt.Fprintf(f.messages(e), "restored %s: the labels belong to %s\n", post.MetadataFile, meta.NodeID)
 	return nil
 }
 
@@ -234,6 +240,7 @@ type bar struct {
 	out          io.Writer
 	live         bool
 	what         string
+	itemSize     float64 // in bytes; 0 if what is counted is no data
 	total, from  uint64
 	at           uint64
 	began, shown time.Time
@@ -264,6 +271,9 @@ func (b *bar) to(at uint64) {
 func (b *bar) show() {
 	speed := float64(b.at-min(b.from, b.at)) / time.Since(b.began).Seconds()
 	line := fmt.Sprintf("%5.1f %% of %d %s, %.0f/s", 100*float64(b.at)/float64(max(b.total, 1)), b.total, b.what, speed)
+	if b.itemSize > 0 {
+		line += fmt.Sprintf(", %.2f MiB/s", speed*b.itemSize/(1<<20))
+	}
 	if speed > 0 && b.at < b.total {
 		line += fmt.Sprintf(", %s left", time.Duration(float64(b.total-b.at)/speed*float64(time.Second)).Round(time.Second))
 	}

@@ -14,6 +14,7 @@ func postMerge(e *env) *cobra.Command {
 	f := newPostFlags("merge --dir DIR OTHER...", "join data that several machines made",
 		"Copies the label files of other directories to --dir, after a check of some labels: parts that several\nmachines made with post init --from-file and --to-file. Run it again after an interruption.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to check")
+	f.jsonFlag()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		params, err := f.parse(nil)
 		if err != nil {
@@ -24,7 +25,7 @@ func postMerge(e *env) *cobra.Command {
 		}
 		for _, from := range args {
 			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: *percent})
-			fmt.Fprintf(e.stdout, "%s: %d files\n", from, added)
+			fmt.Fprintf(f.messages(e), "%s: %d files\n", from, added)
 			if errors.Is(err, postdata.ErrCanceled) {
 				return exitInterrupted, err
 			}
@@ -32,11 +33,7 @@ func postMerge(e *env) *cobra.Command {
 				return exitError, err
 			}
 		}
-		info, err := describe(f)
-		if err != nil {
-			return exitError, err
-		}
-		info.print(e)
-		return exitOK, nil
+		_, err = f.printInfo(e)
+		return exitOK, err
 	})
 }

@@ -30,7 +30,14 @@ func postProve(e *env) *cobra.Command {
 		"Proves PoST data for a challenge, verifies the proof, and prints it as JSON.")
 	text := f.set.String("challenge", "", "`challenge`, in hex or base64; empty is 32 zero bytes")
 	nonces := f.set.Uint("nonces", 0, "`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
-	threads := f.set.Int("threads", postThreads(), "`cores` to use")
+	cfg := postdata.ProveConfig{
+		Nice:       cpu.ProvingNice,
+		SaveFailed: func(err error) { fmt.Fprintf(e.stderr, "work is lost if this is interrupted: %v\n", err) },
+		Unreadable: func(err error) { fmt.Fprintf(e.stderr, "%v; run post repair\n", err) },
+	}
+	f.set.IntVar(&cfg.Threads, "threads", postThreads(), "`cores` to use")
+	pinnedFlag(f.set, &cfg.Cores)
+	f.command.MarkFlagsMutuallyExclusive("threads", "pinned-cores")
 	mode := f.set.String("randomx", "auto", "`mode`: light needs 256 MiB, fast 2080 MiB")
 	remote := f.set.String("k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
@@ -49,7 +56,8 @@ func postProve(e *env) *cobra.Command {
 			return exitError, err
 		}
 		params.LabelsPerUnit = meta.LabelsPerUnit
-		pow, err := openPow(*mode, &params, *threads)
+		cfg.Params = params
+		pow, err := openPow(e, *mode, &cfg)
 		if err != nil {
 			return exitError, err
 		}
@@ -60,15 +68,12 @@ func postProve(e *env) *cobra.Command {
 				*nonces = post.NoncesPerGroup
 			}
 		}
-		var solver postdata.PowSolver = pow
-		if *remote != "" {
-			solver = &powserver.Client{URL: *remote, Backoff: time.Second}
+		if err := remotePow(&cfg, *remote, powserver.Parallelism, time.Second); err != nil {
+			return exitError, err
 		}
 		bar := &provingBar{bar: newBar(e, "", 0), size: labels * post.LabelSize}
-		proof, _, err := postdata.Prove(ctx, postdata.At(*f.dir), challenge, postdata.ProveConfig{
-			Params: params, Nonces: uint32(*nonces), Threads: *threads, Nice: cpu.ProvingNice, Solver: solver, Pow: pow,
-			Progress: bar.progress, SaveFailed: func(err error) { fmt.Fprintf(e.stderr, "work is lost if this is interrupted: %v\n", err) },
-		})
+		cfg.Nonces, cfg.Progress = uint32(*nonces), bar.progress
+		proof, _, err := postdata.Prove(ctx, postdata.At(*f.dir), challenge, cfg)
 		bar.done()
 		switch {
 		case errors.Is(err, postdata.ErrCanceled):
@@ -97,27 +102,15 @@ type provingBar struct {
 }
 
 func (b *provingBar) progress(p postdata.Pass, _ uint64) {
-	what, total, at := "bytes", b.size, p.Scanned
+	what, total, at, itemSize := "bytes", b.size, p.Scanned, 1.0
 	if groups := uint64(p.End-p.Start) / post.NoncesPerGroup; uint64(p.Solved) < groups {
-		what, total, at = "proofs of work", groups, uint64(p.Solved)
+		what, total, at, itemSize = "proofs of work", groups, uint64(p.Solved), 0
 	}
 	if what += fmt.Sprintf(" for nonces %d to %d", p.Start, p.End-1); what != b.what {
 		b.done()
-		b.what, b.total, b.at, b.from, b.began = what, total, 0, 0, time.Now()
+		b.what, b.total, b.at, b.from, b.began, b.itemSize = what, total, 0, 0, time.Now(), itemSize
 	}
 	b.to(at)
-}
-
-func openPow(mode string, p *post.Params, threads int) (*randomx.Hasher, error) {
-	cfg := randomx.Config{Key: []byte(post.PowKey), VMs: threads, InitCores: threads}
-	switch {
-	case mode == "fast", mode == "auto" && p.PowDifficulty[0] < 0x10:
-		cfg.Mode = randomx.Fast
-	case mode == "light", mode == "auto":
-	default:
-		return nil, usagef("--randomx: %q, expected auto, light or fast", mode)
-	}
-	return randomx.New(cfg)
 }
 
 func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
@@ -134,6 +127,7 @@ func postVerify(e *env) *cobra.Command {
 		"Recomputes some labels of each file, and checks that identity.key belongs to the data. With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to recompute")
 	path := f.set.String("proof", "", "`file` with a proof, - is standard input")
+	f.jsonFlag()
 	// Proofs are verified without --dir, too.
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if params, err := f.parse(args); err == nil || *path == "" {
@@ -149,7 +143,7 @@ func postVerify(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		return verifyProof(e, *path, params)
+		return verifyProof(e, f, *path, params)
 	})
 }
 
@@ -160,7 +154,7 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	}
 	if path != "" {
 		params.LabelsPerUnit = meta.LabelsPerUnit
-		return verifyProof(e, path, params)
+		return verifyProof(e, f, path, params)
 	}
 	key, ok, err := f.key()
 	if err != nil {
@@ -173,17 +167,15 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 		Scrypt: params.Scrypt, Percent: percent, Threads: postThreads(),
 	})
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
-		fmt.Fprintf(e.stdout, "invalid: %v\n", altered)
-		return exitDifferent, nil
+		return f.verified(e, altered, "")
 	}
 	if err != nil {
 		return exitError, err
 	}
-	fmt.Fprintf(e.stdout, "valid: checked %g %% of the labels of each file\n", percent)
-	return exitOK, nil
+	return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
 }
 
-func verifyProof(e *env, path string, params post.Params) (int, error) {
+func verifyProof(e *env, f *postFlags, path string, params post.Params) (int, error) {
 	raw, err := readAll(path)
 	if err != nil {
 		return exitError, err
@@ -192,21 +184,32 @@ func verifyProof(e *env, path string, params post.Params) (int, error) {
 	if err := json.Unmarshal(raw, &in); err != nil {
 		return exitError, fmt.Errorf("proof: %w", err)
 	}
-	pow, err := openPow("light", &params, 1)
+	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})
 	if err != nil {
 		return exitError, err
 	}
 	defer pow.Close()
 	err = verifyPost(&in, params, pow)
-	if post.RuleOf(err) != "" {
-		fmt.Fprintf(e.stdout, "invalid: %v\n", err)
-		return exitDifferent, nil
-	}
-	if err != nil {
+	if err != nil && post.RuleOf(err) == "" {
 		return exitError, err
 	}
-	fmt.Fprintln(e.stdout, "valid")
-	return exitOK, nil
+	return f.verified(e, err, "valid")
+}
+
+// verified prints the result of post verify: what is invalid, or else a text.
+func (f *postFlags) verified(e *env, invalid error, text string) (int, error) {
+	code, result := exitOK, map[string]any{"valid": invalid == nil}
+	if invalid != nil {
+		code, text, result["reason"] = exitDifferent, "invalid: "+invalid.Error(), invalid.Error()
+	}
+	if altered, ok := errors.AsType[*postdata.AlteredError](invalid); ok {
+		result["file"], result["offset"] = altered.File, altered.Offset
+	}
+	if f.json {
+		return code, printJSON(e, result)
+	}
+	fmt.Fprintln(e.stdout, text)
+	return code, nil
 }
 
 // readAll reads at most 1 MiB of a file, or of standard input.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -31,6 +32,21 @@ func openProviders(e *env, ids []uint, threads, nice int) (*provider.Pool, error
 		opts.IDs = append(opts.IDs, uint32(id))
 	}
 	return provider.Open(opts)
+}
+
+// providerNames returns the names of what --provider selects.
+func providerNames(ids []uint) string {
+	if slices.Equal(ids, []uint{uint(provider.CPU)}) {
+		return "the CPU" // without loading OpenCL
+	}
+	var names []string
+	all, _ := provider.List() // opening them reports what is missing
+	for _, p := range all {
+		if slices.Contains(ids, uint(p.ID)) {
+			names = append(names, p.Name)
+		}
+	}
+	return strings.Join(names, " and ")
 }
 
 func postProviders(e *env) *cobra.Command {

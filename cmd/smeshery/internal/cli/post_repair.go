@@ -19,6 +19,7 @@ func postRepair(e *env) *cobra.Command {
 	from := f.set.Uint64("from-file", 0, "first `file` to check")
 	to := f.set.Uint64("to-file", math.MaxUint64, "last `file` to check")
 	threads := f.set.Int("threads", postThreads(), "`cores` to use, one for each file")
+	f.jsonFlag()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		params, err := f.parse(args)
 		if err != nil {
@@ -32,7 +33,7 @@ func postRepair(e *env) *cobra.Command {
 				lock.Lock()
 				defer lock.Unlock()
 				repaired += labels
-				fmt.Fprintf(e.stdout, "%s: %d labels from byte %d on\n", file, labels, offset)
+				fmt.Fprintf(f.messages(e), "%s: %d labels from byte %d on\n", file, labels, offset)
 			},
 		}
 		if *all {
@@ -44,6 +45,8 @@ func postRepair(e *env) *cobra.Command {
 			return exitInterrupted, fmt.Errorf("%w; %d labels were repaired", err, repaired)
 		case err != nil:
 			return exitError, err
+		case f.json:
+			return exitOK, printJSON(e, map[string]uint64{"repaired_labels": repaired})
 		case repaired == 0:
 			fmt.Fprintln(e.stdout, "no wrong labels found")
 		default:

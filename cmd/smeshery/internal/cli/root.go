@@ -27,7 +27,7 @@ func rootCommand(e *env) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{networks, []*cobra.Command{standaloneCommand(e), runSplitCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
-		{accounts, []*cobra.Command{walletCommand(e), identityCommand(e), postCommand(e), k2powCommand(e), certifierCommand(e)}},
+		{accounts, []*cobra.Command{walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e), k2powCommand(e), certifierCommand(e)}},
 		{operation, []*cobra.Command{configCommand(e), migrateCommand(e), natsAccountsCommand(e), versionCommand(e)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})

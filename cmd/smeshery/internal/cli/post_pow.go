@@ -1,0 +1,54 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"runtime"
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/post/postdata"
+	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
+	"github.com/smeshery/smeshery/pkg/post/powserver"
+	"github.com/smeshery/smeshery/pkg/post/randomx"
+)
+
+func pinnedFlag(set *pflag.FlagSet, cores *cpu.Cores) {
+	set.IntSliceVar((*[]int)(cores), "pinned-cores", nil, "`cores` that get one thread each, such as 0,1,2, in place of --threads")
+}
+
+// openPow sets the threads of cfg, and a RandomX for them, which the caller must close.
+func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, error) {
+	modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light, "auto": randomx.ModeFor(cfg.Params.PowDifficulty)}
+	selected, ok := modes[mode]
+	if !ok {
+		return nil, usagef("RandomX mode is %q, expected auto, light or fast", mode)
+	}
+	if err := cfg.Cores.Validate(); err != nil {
+		return nil, usagef("--pinned-cores: %w", err)
+	}
+	cfg.Threads = cmp.Or(len(cfg.Cores), max(cfg.Threads, 0), runtime.GOMAXPROCS(0))
+	pow := randomx.NewLazy(randomx.Config{
+		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
+		Pin: cfg.Cores.Pin, NoDataset: e.noDataset,
+	}, time.Minute)
+	cfg.Solver, cfg.Pow = pow, pow
+	return pow, nil
+}
+
+func (e *env) noDataset(err error) { fmt.Fprintf(e.stderr, "%v; using the slower light mode\n", err) }
+
+// remotePow has a server solve the proofs of work of cfg, unless its address is empty.
+func remotePow(cfg *postdata.ProveConfig, address string, jobs int, backoff time.Duration) error {
+	if address == "" {
+		return nil
+	}
+	if at, err := url.Parse(address); err != nil || at.Host == "" {
+		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
+	}
+	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: backoff}, max(jobs, 1)
+	return nil
+}
