@@ -101,6 +101,9 @@ func matchesCPU(t testing.TB) func(*rapid.T) {
 	engines := make(map[uint64]*Engine)
 	for _, gap := range []uint64{1, 2, 4, 8} {
 		engines[gap] = engine(t, Options{Gap: gap})
+		// Compiling the kernel may take longer than the fuzzer allows for an input.
+		_, err := engines[gap].Labels(post.LabelJob{N: 64}, make([]byte, 500*post.LabelSize))
+		require.NoError(t, err)
 	}
 	return func(t *rapid.T) {
 		var limit [32]byte
