@@ -40,9 +40,18 @@ const char *rx_load(rx_library *lib, const char *name) {
 
 int rx_flags(rx_library *lib) { return lib->get_flags(); }
 
+// Transparent huge pages need no privileges, but many systems grant them only on request.
+static void advise_huge_pages(void *memory, size_t size) {
+	const uintptr_t huge = 2 << 20;
+	(void)madvise((void *)(((uintptr_t)memory + huge - 1) & ~(huge - 1)), size - huge, MADV_HUGEPAGE);
+}
+
 void *rx_cache(rx_library *lib, int flags, const void *key, size_t key_len) {
 	void *cache = lib->alloc_cache(flags);
 	if (cache != NULL) {
+		// The library has no function for the memory of a cache, whose address is its first field.
+		// If that changes, the advice is only useless: it alters no content.
+		advise_huge_pages(*(void **)cache, 256 << 20);
 		lib->init_cache(cache, key, key_len);
 	}
 	return cache;
@@ -51,12 +60,9 @@ void *rx_cache(rx_library *lib, int flags, const void *key, size_t key_len) {
 void rx_free_cache(rx_library *lib, void *cache) { lib->release_cache(cache); }
 
 void *rx_dataset(rx_library *lib, int flags) {
-	const uintptr_t huge = 2 << 20, item = 64;
 	void *dataset = lib->alloc_dataset(flags);
 	if (dataset != NULL) {
-		// Transparent huge pages need no privileges, but many systems grant them only on request.
-		uintptr_t start = ((uintptr_t)lib->get_dataset_memory(dataset) + huge - 1) & ~(huge - 1);
-		(void)madvise((void *)start, lib->dataset_item_count() * item - huge, MADV_HUGEPAGE);
+		advise_huge_pages(lib->get_dataset_memory(dataset), lib->dataset_item_count() * 64);
 	}
 	return dataset;
 }
