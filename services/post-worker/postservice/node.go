@@ -61,7 +61,7 @@ func (n *node) serve(ctx context.Context, id *identity) error {
 		connected, err := n.register(ctx, id)
 		switch {
 		case ctx.Err() != nil:
-			return nil
+			return nil //nolint:nilerr // stopping is no failure
 		case connected:
 			failures = 0
 			id.log.Warn("connection to node ended; reconnecting", "err", err)
