@@ -1,6 +1,8 @@
 package bus
 
 import (
+	"crypto/ed25519"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
@@ -42,18 +44,33 @@ func ReadKeys(dir string) (Keys, error) {
 		return nil, err
 	}
 	for service := range keys {
-		seed, err := os.ReadFile(keyFile(dir, service))
+		pair, err := readKey(keyFile(dir, service))
 		if errors.Is(err, os.ErrNotExist) {
 			continue
 		}
-		if err == nil {
-			keys[service], err = nkeys.ParseDecoratedNKey(seed)
-		}
 		if err != nil {
-			return nil, fmt.Errorf("nats key %s: %w", keyFile(dir, service), err)
+			return nil, err
 		}
+		keys[service] = pair
 	}
 	return keys, nil
+}
+
+// readKey reads a file with the seed of a key: in the format of NATS, or as 64 hexadecimal
+// digits, which Helm and secret stores can generate.
+func readKey(path string) (nkeys.KeyPair, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, fmt.Errorf("nats key: %w", err)
+	}
+	if raw, err := hex.DecodeString(strings.TrimSpace(string(text))); err == nil && len(raw) == ed25519.SeedSize {
+		return nkeys.FromRawSeed(nkeys.PrefixByteUser, raw)
+	}
+	pair, err := nkeys.ParseDecoratedUserNKey(text)
+	if err != nil {
+		return nil, fmt.Errorf("nats key %s: %w; expected the seed of a user, or 64 hexadecimal digits", path, err)
+	}
+	return pair, nil
 }
 
 // Write stores each key as dir/SERVICE.nk with mode 0600. A service needs only its own file.
@@ -128,6 +145,10 @@ func (cfg Config) login() ([]nats.Option, error) {
 	if st, err := os.Stat(cfg.Credentials); err == nil && !st.IsDir() {
 		return []nats.Option{nats.UserCredentials(cfg.Credentials)}, nil
 	}
-	key, err := nats.NkeyOptionFromSeed(keyFile(cfg.Credentials, cfg.Service))
-	return []nats.Option{key}, err
+	pair, err := readKey(keyFile(cfg.Credentials, cfg.Service))
+	if err != nil {
+		return nil, err
+	}
+	public, err := pair.PublicKey()
+	return []nats.Option{nats.Nkey(public, pair.Sign)}, err
 }
