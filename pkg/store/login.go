@@ -13,15 +13,16 @@ import (
 
 // ErrSuperuser is returned if a service logs in as a superuser: an injected RESET ROLE would
 // give it all permissions.
-var ErrSuperuser = errors.New("a service must not log in as a superuser; leave the user out of the database URL, so that each service logs in as its own role")
+var ErrSuperuser = errors.New("a service must not log in as a superuser or with CREATEROLE; leave the user out of the database URL, so that each service logs in as its own role")
 
-// checkLogin connects, and checks that the login is not a superuser.
+// checkLogin connects, and checks that the login is no superuser, and cannot create roles as the
+// one that migrates.
 func checkLogin(ctx context.Context, pool *pgxpool.Pool, role string, allowSuperuser bool) error {
 	if role == "" || allowSuperuser {
 		return pool.Ping(ctx)
 	}
 	var super bool
-	err := pool.QueryRow(ctx, "SELECT rolsuper FROM pg_roles WHERE rolname = session_user").Scan(&super)
+	err := pool.QueryRow(ctx, "SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = session_user").Scan(&super)
 	if err == nil && super {
 		return ErrSuperuser
 	}

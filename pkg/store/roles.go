@@ -62,6 +62,14 @@ BEGIN
 		EXCEPTION WHEN unique_violation THEN NULL;
 		END;
 	END IF;
+	-- For the owner's commands, such as the quarantine; optional, because another role may have
+	-- created these.
+	IF NOT pg_has_role('$writer', 'USAGE') THEN
+		BEGIN
+			GRANT $writer TO CURRENT_USER;
+		EXCEPTION WHEN insufficient_privilege OR unique_violation THEN NULL;
+		END;
+	END IF;
 	-- For metrics; optional, because the migrator may lack the permission.
 	IF NOT pg_has_role('$reader', 'pg_read_all_stats', 'MEMBER') THEN
 		BEGIN
