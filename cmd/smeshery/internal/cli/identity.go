@@ -94,6 +94,7 @@ func identityCreate(e *env) *cobra.Command {
 	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities", `Creates key files in go-spacemesh's format, with the given names or the next unused
 	ones. A running node uses them after a restart.`)
 	count := f.set.Uint("count", 1, "`number` of identities to create if no name is given")
+	total := f.set.Bool("total", false, "--count includes existing identities: create only the missing ones")
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
 		if err := f.parse(args, 0, -1); err != nil {
 			return exitError, err
@@ -114,7 +115,7 @@ func identityCreate(e *env) *cobra.Command {
 			return exitError, usagef("--count %d, expected at most 100000", *count)
 		}
 		if len(names) == 0 {
-			names = datadir.NewNames(found, int(*count))
+			names = datadir.NewNames(found, int(*count)-bit(*total)*len(found))
 		}
 		for _, name := range names {
 			switch {
@@ -130,7 +131,10 @@ func identityCreate(e *env) *cobra.Command {
 				return exitError, err
 			}
 			k := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
-			if err := keyfile.Store(f.keys(), k); err != nil {
+			switch err := keyfile.Store(f.keys(), k); {
+			case *total && errors.Is(err, os.ErrExist):
+				continue // created by another replica at the same time
+			case err != nil:
 				return exitError, err
 			}
 			fmt.Fprintf(e.stdout, "%s %s\n", name, k.Key.NodeID())
