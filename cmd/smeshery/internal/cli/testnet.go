@@ -39,6 +39,7 @@ func testnetCommand(e *env) *cobra.Command {
 		testnetControl(e, dir, "partition NODE...", "separate nodes from all others"),
 		testnetControl(e, dir, "heal", "end a partition"),
 		testnetControl(e, dir, "add", "add a node, which syncs from genesis"),
+		testnetHelmValues(e, dir), testnetAttach(e, dir),
 	)
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		switch err := noArguments(args); {

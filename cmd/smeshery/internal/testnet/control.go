@@ -67,6 +67,10 @@ func (n *Network) handler(ctx context.Context) http.Handler {
 		c, err := n.Compare(r.Context())
 		reply(w, c, err)
 	})
+	if n.attached {
+		mux.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) { reply(w, nil, errAttached) })
+		return mux
+	}
 	for command, run := range map[string]func(names []string) (string, error){
 		"start":     n.each(func(m *member) { m.start(ctx) }),
 		"stop":      n.each(func(m *member) { m.stop(syscall.SIGTERM) }),

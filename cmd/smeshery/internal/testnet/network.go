@@ -23,6 +23,7 @@ type Network struct {
 	program   string
 	notify    func(format string, args ...any)
 	documents *documents
+	attached  bool // see Attach
 
 	mu    sync.Mutex // for Plan, too
 	nodes []*member

@@ -241,13 +241,18 @@ func (p *Plan) freePorts(ctx context.Context, n int) (out []string, err error) {
 // coinbase is the account for the rewards of a node.
 func (p *Plan) coinbase(i int) string { return p.Accounts[i%len(p.Accounts)] }
 
-// settings returns the configuration file of a node.
-func (p *Plan) settings(i int) ([]byte, error) {
-	n := &p.Nodes[i]
+// genesis returns that section of the configuration of all nodes.
+func (p *Plan) genesis() section {
 	balances := make(map[string]uint64, len(p.Accounts))
 	for _, a := range p.Accounts {
 		balances[a] = funds
 	}
+	return section{"genesis-time": p.Genesis.Format(time.RFC3339), "accounts": balances}
+}
+
+// settings returns the configuration file of a node.
+func (p *Plan) settings(i int) ([]byte, error) {
+	n := &p.Nodes[i]
 	peers := section{
 		"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10), "p2p-private-network": true, "disable-natport": true,
 	}
@@ -260,7 +265,7 @@ func (p *Plan) settings(i int) ([]byte, error) {
 		peers["bootnodes"] = []string{p.Nodes[0].Listen + "/p2p/" + p.Nodes[0].PeerID}
 	}
 	all := map[string]section{
-		"genesis": {"genesis-time": p.Genesis.Format(time.RFC3339), "accounts": balances},
+		"genesis": p.genesis(),
 		"main":    {"poet-servers": []section{{"address": "http://" + p.PoET}}},
 		"p2p":     peers,
 		"api": {

@@ -14,6 +14,7 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/credentials/insecure"
 )
 
@@ -51,7 +52,11 @@ type polled struct {
 // dial returns the connection to the node's public API.
 func (m *member) dial() (*grpc.ClientConn, error) {
 	m.polled.once.Do(func() {
-		m.polled.conn, m.polled.err = grpc.NewClient(m.Public, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		// By default gRPC waits up to two minutes until it resolves and dials again.
+		redial := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: pollTimeout}
+		redial.Backoff.MaxDelay = pollTimeout
+		m.polled.conn, m.polled.err = grpc.NewClient("passthrough:///"+m.Public,
+			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithConnectParams(redial))
 	})
 	return m.polled.conn, m.polled.err
 }
@@ -153,8 +158,12 @@ func Table(all []Status) string {
 		if s.Separated {
 			state += ", separated"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%d MB\t%.0f s\n",
-			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities, float64(s.Balance)/coin, s.Memory>>20, s.CPU)
+		used := "-\t-" // no process on this machine
+		if s.Memory > 0 {
+			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\n",
+			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities, float64(s.Balance)/coin, used)
 	}
 	_ = w.Flush()
 	return b.String()
