@@ -1,0 +1,187 @@
+//go:build helm
+
+package helm
+
+import (
+	"encoding/base64"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/deploy/monitoring"
+	"github.com/smeshery/smeshery/internal/certtest"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store"
+)
+
+func TestChart_Installations(t *testing.T) {
+	for name, flags := range installations {
+		t.Run(name, func(t *testing.T) {
+			m := render(t, "smeshery", flags)
+			checkSettings(t, m)
+			checkPods(t, m)
+			checkPorts(t, m)
+		})
+	}
+}
+
+// checkSettings has the program validate each configuration, with the files that its pod has.
+func checkSettings(t *testing.T, m manifests) {
+	cert, key := certtest.New(t).Issue(t)
+	require.NotEmpty(t, m.kind("ConfigMap"))
+	for _, c := range m.kind("ConfigMap") {
+		dir := t.TempDir()
+		for file := range secretFiles(m.pods()[c.at("metadata", "labels", component).(string)]) {
+			target := cert
+			if file == "tls.key" {
+				target = key
+			}
+			require.NoError(t, os.Symlink(target, filepath.Join(dir, file)))
+		}
+		for _, text := range c["data"].(object) {
+			path := filepath.Join(dir, "config.json")
+			require.NoError(t, os.WriteFile(path, []byte(strings.NewReplacer("/secrets", dir, "/data", dir).Replace(text.(string))), 0o600))
+			out, err := exec.Command("../../bin/smeshery", "config", "check", "--config", path).CombinedOutput()
+			require.NoError(t, err, "%s\n%s", text, out)
+		}
+	}
+}
+
+func checkPods(t *testing.T, m manifests) {
+	for name, pod := range m.pods() {
+		require.Equal(t, false, pod["automountServiceAccountToken"], name)
+		require.Equal(t, true, pod.at("securityContext", "runAsNonRoot"), name)
+		require.Equal(t, strings.HasPrefix(name, "post-worker"), pod["priorityClassName"] == nil, name)
+		for _, c := range slices.Concat(pod.list("initContainers"), pod.list("containers")) {
+			require.Equal(t, true, c.at("securityContext", "readOnlyRootFilesystem"), name)
+			require.NotNil(t, c.at("resources", "requests", "memory"), name)
+		}
+		hasKeys := slices.ContainsFunc(pod.list("volumes"), func(v object) bool { return v["persistentVolumeClaim"] != nil })
+		require.Equal(t, name == "activation" || name == "toolbox", hasKeys, name)
+	}
+}
+
+// checkPorts requires that exactly the ports for clients are open to everybody, and the others to the release.
+func checkPorts(t *testing.T, m manifests) {
+	ports := func(list []object, key string) (out []any) {
+		for _, p := range list {
+			out = append(out, p[key])
+		}
+		return out
+	}
+	internal := ports(m["NetworkPolicy/n-internal"].list("spec", "ingress")[0].list("ports"), "port")
+	for _, s := range m.kind("Service") {
+		name := s.at("spec", "selector", component).(string)
+		var public []any
+		for _, rule := range m["NetworkPolicy/n-"+name].list("spec", "ingress") {
+			public = append(public, ports(rule.list("ports"), "port")...)
+		}
+		for _, p := range s.list("spec", "ports") {
+			require.Contains(t, ports(m.pods()[name].list("containers")[0].list("ports"), "containerPort"), p["port"], name)
+			private := slices.Contains([]any{"metrics", "postgres", "nats"}, p["name"])
+			require.Equal(t, private, slices.Contains(internal, p["port"]), p)
+			require.Equal(t, !private, slices.Contains(public, p["port"]), p)
+		}
+	}
+}
+
+func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
+	m := render(t, "smeshery", installations["split with options"])
+	secret := m["Secret/n-credentials"]
+	require.NotEqual(t, secret.at("data", "state.nk"), render(t, "smeshery", installations["split"])["Secret/n-credentials"].at("data", "state.nk"))
+	for _, a := range contract.Accounts() {
+		if a.Service == contract.SupervisorAccount {
+			continue
+		}
+		expected := []string{a.Service + ".nk", store.ReaderRole}
+		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
+			expected = append(expected, store.WriterRole(a.Service))
+		}
+		var logins []string
+		for file, key := range secretFiles(m.pods()[a.Service]) {
+			text, generated := secret.at("data", key).(string)
+			if file == "pgpass" {
+				raw, err := base64.StdEncoding.DecodeString(text)
+				require.NoError(t, err)
+				for line := range strings.Lines(string(raw)) {
+					logins = append(logins, strings.Split(line, ":")[3])
+				}
+			} else if generated {
+				logins = append(logins, key)
+			}
+		}
+		require.ElementsMatch(t, expected, logins)
+	}
+}
+
+func TestChart_WorkerPools(t *testing.T) {
+	m := render(t, "smeshery", installations["datacenter"]+" --set workerPools.cpu.replicas=2")
+	require.Equal(t, 0, m["StatefulSet/n-post-worker"].at("spec", "replicas"))
+	require.Contains(t, m["ConfigMap/n-post-worker-nvidia"].at("data", "config.json"), `"smeshing-opts-provider":0`)
+	gpu, cpu := m.pods()["post-worker-nvidia"].list("containers")[0], m.pods()["post-worker-cpu"].list("containers")[0]
+	require.Contains(t, gpu["image"], "/smeshery-opencl:")
+	require.Equal(t, 1, gpu.at("resources", "limits", "nvidia.com/gpu"))
+	require.Contains(t, cpu["image"], "/smeshery:")
+	require.Nil(t, cpu.at("resources", "limits"))
+}
+
+func TestChart_RefusesWrongValues(t *testing.T) {
+	for values, expected := range map[string]string{
+		"shape=double":                          "split",
+		"coinbase=":                             "smeshery wallet create",
+		"network=testnet":                       "begins with stest1",
+		"identites.count=2":                     "identites",
+		"identities.count=0":                    "count",
+		"services.consensus.storage=1Gi":        "storage",
+		"single.replicas=2":                     "replicas",
+		"postgres.url=postgres://db/a":          "require shape: split",
+		"shape=split,nats.url=nats://a":         "nats.keySecret",
+		"shape=split,nats.url=nats://me:pw@a":   "no user or password",
+		"shape=split,nats.streamReplicas=3":     "require nats.url",
+		"shape=split,p2p.advertise={/dns4/a}":   "1 addresses, expected 2",
+		"privateAPI.caSecret=a":                 "certificateSecret is missing",
+		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
+		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",
+
+		"certificateSecret=a,privateAPI.caSecret=b,postServices.caSecret=b": "must differ",
+	} {
+		out, err := template("smeshery", "--set "+values).CombinedOutput()
+		require.Error(t, err, values)
+		require.Contains(t, string(out), expected, values)
+	}
+}
+
+func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
+	files, err := filepath.Glob("smeshery/templates/*")
+	require.NoError(t, err)
+	var templates []byte
+	for _, f := range files {
+		raw, err := os.ReadFile(f)
+		require.NoError(t, err)
+		templates = append(templates, raw...)
+	}
+	raw, err := os.ReadFile("smeshery/values.yaml")
+	require.NoError(t, err)
+	values := regexp.MustCompile(`(?m)^(.*)\n *([\w-]+): `).FindAllStringSubmatch(string(raw), -1)
+	require.Len(t, values, len(regexp.MustCompile(`(?m)^ *[\w-]+: `).FindAll(raw, -1)), "a value follows another without a comment")
+	for _, v := range values {
+		require.Contains(t, v[1], "# ", "%s has no comment", v[2])
+		require.True(t, regexp.MustCompile(`[."]`+v[2]+`\b`).Match(templates), "%s is not used", v[2])
+	}
+}
+
+func TestMonitoringChart(t *testing.T) {
+	m := render(t, "../monitoring", "")
+	require.Len(t, m["PrometheusRule/n-rules"].list("spec", "groups"), len(monitoring.Groups()))
+	for _, d := range monitoring.Dashboards() {
+		raw, err := d.JSON()
+		require.NoError(t, err)
+		require.Equal(t, string(raw), m["ConfigMap/n-"+d.UID].at("data", "smeshery-"+d.UID+".json"))
+	}
+}

@@ -1,0 +1,3 @@
+// Package helm has the tests of the charts that need no cluster. They require helm and
+// bin/smeshery, and so the build tag "helm": run them with `make chart-test`.
+package helm

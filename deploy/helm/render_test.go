@@ -1,0 +1,113 @@
+//go:build helm
+
+package helm
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+)
+
+// installations are flags of helm, by name.
+var installations = map[string]string{
+	"single":              "",
+	"split":               "--set shape=split",
+	"standalone":          "-f smeshery/examples/standalone.yaml",
+	"datacenter":          "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca",
+	"single with options": "-f testdata/options.yaml --set p2p.advertise={/dns4/a.example/tcp/1}",
+	"split with options":  "-f testdata/options.yaml --set shape=split,services.activation.accessMode=ReadWriteMany",
+}
+
+// object is a manifest, or a part of one.
+type object map[string]any
+
+// at returns the value at a path of keys; nil if there is none.
+func (o object) at(path ...string) (value any) {
+	for _, key := range path {
+		value = o[key]
+		o, _ = value.(object)
+	}
+	return value
+}
+
+func (o object) list(path ...string) (out []object) {
+	items, _ := o.at(path...).([]any)
+	for _, item := range items {
+		out = append(out, item.(object))
+	}
+	return out
+}
+
+// manifests has objects by kind and name, such as "Service/n-api".
+type manifests map[string]object
+
+func (m manifests) kind(kind string) (out []object) {
+	for _, o := range m {
+		if o["kind"] == kind {
+			out = append(out, o)
+		}
+	}
+	return out
+}
+
+// pods returns the specs of all pods, by component.
+func (m manifests) pods() map[string]object {
+	out := make(map[string]object)
+	for _, o := range m {
+		if template, ok := o.at("spec", "template").(object); ok {
+			o = template
+		}
+		if o.at("spec", "containers") != nil {
+			out[o.at("metadata", "labels", component).(string)] = o["spec"].(object)
+		}
+	}
+	return out
+}
+
+const component = "app.kubernetes.io/component"
+
+// template returns the command that renders the release "n" of a chart.
+func template(chart, flags string) *exec.Cmd {
+	cmd := exec.Command("helm", strings.Fields("template n "+chart+" --kube-version 1.30.0 -f - "+flags)...)
+	cmd.Stdin = strings.NewReader("coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2")
+	return cmd
+}
+
+func render(t *testing.T, chart, flags string) manifests {
+	t.Helper()
+	cmd, stderr := template(chart, flags), new(strings.Builder)
+	cmd.Stderr = stderr
+	raw, err := cmd.Output()
+	require.NoError(t, err, stderr.String())
+	out := make(manifests)
+	for d := yaml.NewDecoder(bytes.NewReader(raw)); ; {
+		var o object
+		err := d.Decode(&o)
+		if errors.Is(err, io.EOF) {
+			return out
+		}
+		require.NoError(t, err)
+		name := o["kind"].(string) + "/" + o.at("metadata", "name").(string)
+		require.Nil(t, out[name], "%s is rendered twice", name)
+		out[name] = o
+	}
+}
+
+// secretFiles returns the keys of Secrets that a pod has in /secrets, by the names of their files.
+func secretFiles(pod object) map[string]string {
+	out := make(map[string]string)
+	for _, volume := range pod.list("volumes") {
+		for _, source := range volume.list("projected", "sources") {
+			for _, item := range source.list("secret", "items") {
+				out[item["path"].(string)] = item["key"].(string)
+			}
+		}
+	}
+	return out
+}

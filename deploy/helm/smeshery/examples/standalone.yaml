@@ -1,0 +1,6 @@
+# For trying: a whole network in one pod, with rewards after two minutes.
+network: standalone
+coinbase: standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg # an account without a key
+identities: {units: 1}
+poet: {enabled: true}
+single: {storage: 4Gi}

@@ -1,0 +1,92 @@
+{{/* The URL of the database, without a user. */}}
+{{- define "smeshery.database" -}}
+{{- $url := .Values.postgres.url | default (printf "postgres://%s-postgres:5432/postgres?sslmode=disable" .Release.Name) }}
+{{- $url }}{{ contains "?" $url | ternary "&" "?" }}passfile=/secrets/pgpass
+{{- if .Values.postgres.caSecret }}&sslmode=verify-full&sslrootcert=/secrets/postgres-ca.crt{{ end }}
+{{- end }}
+
+{{/* The configuration file of the workload w; advertise is the address of one of its pods. */}}
+{{- define "smeshery.config" -}}
+{{- $v := .root.Values }}{{ $release := .root.Release.Name }}{{ $ports := .w.ports }}
+{{- $own := dict "metrics-listener" ":9090" "post-init-keys" $v.identities.initialize }}
+{{- $api := dict "grpc-public-listener" ":9092" "grpc-json-listener" ":9070" "grpc-private-listener" "" "grpc-post-listener" "" }}
+{{- $p2p := dict "listen" (list "/ip4/0.0.0.0/tcp/7513") "disable-natport" true }}
+{{- $data := dict "smeshing-opts-numunits" $v.identities.units }}
+{{- $poet := "http://127.0.0.1:10010" }}
+
+{{- if eq $v.shape "single" }}
+  {{- $_ := set $own "log-file" "/dev/stderr" }}
+{{- else }}
+  {{- $poet = printf "http://%s-poet-api:10010" $release }}
+  {{- $_ := set $own "targets" (list .w.service) }}
+  {{- $_ := set $own "database" (include "smeshery.database" .root) }}
+  {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s-nats:4222" $release)) }}
+  {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
+  {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
+{{- end }}
+{{- if $ports.poet }}{{ $_ := set $own "poet-listener" ":10010" }}{{ end }}
+{{- if or $ports.post $ports.private }}
+  {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
+{{- end }}
+{{- if $ports.post }}
+  {{- $_ := merge $api (dict "grpc-tls-listener" ":9095" "grpc-tls-ca-cert" "/secrets/post-services-ca.crt") }}
+{{- end }}
+{{- if $ports.private }}
+  {{- $_ := set $api "grpc-private-listener" ":9093" }}
+  {{- $_ := merge $own (dict "private-api-auth" "mtls" "private-api-ca-cert" "/secrets/operators-ca.crt") }}
+{{- end }}
+{{- if and $ports.p2p $v.p2p.keySecret }}{{ $_ := set $p2p "datadir" "/tmp" }}{{ end }}
+{{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
+{{- if hasKey .w "openclProvider" }}{{ $_ := set $data "smeshing-opts-provider" .w.openclProvider }}{{ end }}
+
+{{- $smeshing := dict "smeshing-start" true "smeshing-coinbase" $v.coinbase "smeshing-opts" $data }}
+{{- $chart := dict "main" (dict "data-folder" "/data/node") "smeshery" $own "api" $api "p2p" $p2p "smeshing" $smeshing }}
+{{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
+{{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
+{{- $defaults := dict }}
+{{- if $v.poet.enabled }}{{ $_ := set $defaults "main" (dict "poet-servers" (list (dict "address" $poet))) }}{{ end }}
+{{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
+{{- end }}
+
+{{/* Fails if the user's settings have one of the chart's. It takes their path, and both. */}}
+{{- define "smeshery.disjoint" -}}
+{{- $path := index . 0 }}{{ $user := index . 1 }}
+{{- range $key, $value := index . 2 }}
+  {{- if and (kindIs "map" $value) (kindIs "map" (get $user $key)) }}
+    {{- include "smeshery.disjoint" (list (print $path "." $key) (get $user $key) $value) }}
+  {{- else if hasKey $user $key }}
+    {{- fail (printf "%s.%s is set by the chart; remove it, and see values.yaml" $path $key) }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* A source of a projected volume. It takes a Secret's name, a key and the file's name. */}}
+{{- define "smeshery.secretFile" -}}
+{{- with index . 0 }}
+- secret: {name: {{ . }}, items: [{key: {{ index $ 1 }}, path: {{ index $ 2 }}}]}
+{{- end }}
+{{- end }}
+
+{{/* The files in /secrets of the workload w: only its own logins. */}}
+{{- define "smeshery.secrets" -}}
+{{- $v := .root.Values }}{{ $generated := print .root.Release.Name "-credentials" }}
+{{- if eq $v.shape "split" }}
+  {{- $key := print .w.service ".nk" }}
+  {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
+  {{- include "smeshery.secretFile" (list ($v.nats.keySecret | default $generated) $key $key) }}
+  {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+  {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
+{{- end }}
+{{- if or .w.ports.post .w.ports.private }}
+  {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.crt" "tls.crt") }}
+  {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.key" "tls.key") }}
+  {{- include "smeshery.secretFile" (list $v.postServices.caSecret "ca.crt" "post-services-ca.crt") }}
+  {{- include "smeshery.secretFile" (list $v.privateAPI.caSecret "ca.crt" "operators-ca.crt") }}
+{{- end }}
+{{- end }}
+
+{{/* The files in /secrets of pods that log in as the database's owner. */}}
+{{- define "smeshery.ownerSecrets" -}}
+{{- include "smeshery.secretFile" (list (.Values.postgres.ownerSecret | default (print .Release.Name "-credentials")) "pgpass" "pgpass") }}
+{{- include "smeshery.secretFile" (list .Values.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+{{- end }}

@@ -1,0 +1,132 @@
+{{/*
+The workloads that run services, as YAML by name. Each has its values, and:
+  service  what it runs; "all" in shape single
+  ports    its listeners for clients, by name
+*/}}
+{{- define "smeshery.workloads" -}}
+{{- $v := .Values }}
+{{- $ports := dict "gossip" (dict "p2p" 7513) "api-gateway" (dict "grpc" 9092 "json" 9070) }}
+{{- if $v.poet.enabled }}{{ $_ := set $ports "poet" (dict "poet" 10010) }}{{ end }}
+{{- if $v.postServices.caSecret }}{{ $_ := set $ports "activation" (dict "post" 9095) }}{{ end }}
+{{- if $v.privateAPI.caSecret }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
+{{- $out := dict }}
+{{- if eq $v.shape "single" }}
+  {{- $all := dict }}
+  {{- range $ports }}{{ $all = merge $all . }}{{ end }}
+  {{- $_ := set $out "node" (merge (dict "service" "all" "replicas" 1 "ports" $all) $v.single) }}
+{{- else }}
+  {{- range $name, $s := omit $v.services (ternary "" "poet" $v.poet.enabled) }}
+    {{- $_ := set $out $name (merge (dict "service" $name "ports" (get $ports $name | default dict)) $s) }}
+  {{- end }}
+  {{- range $name, $pool := $v.workerPools }}
+    {{- $_ := set $out (print "post-worker-" $name) (mergeOverwrite (deepCopy (get $out "post-worker")) $pool) }}
+  {{- end }}
+{{- end }}
+{{- toYaml $out }}
+{{- end }}
+
+{{/*
+The templates below take a dict: root is the chart's context, name a component, and w its values.
+*/}}
+
+{{- define "smeshery.selector" -}}
+app.kubernetes.io/name: smeshery
+app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
+{{- with .name }}
+app.kubernetes.io/component: {{ . }}
+{{- end }}
+{{- end }}
+
+{{/* Ends within the labels, so that more can follow. */}}
+{{- define "smeshery.metadata" -}}
+name: {{ .root.Release.Name }}-{{ .name }}{{ .suffix }}
+namespace: {{ .root.Release.Namespace | quote }}
+labels:
+  {{- include "smeshery.selector" . | nindent 2 }}
+  app.kubernetes.io/managed-by: {{ .root.Release.Service }}
+{{- end }}
+
+{{/* The metadata of a pod, and the start of its spec. It is replaced when checksum changes. */}}
+{{- define "smeshery.pod" -}}
+{{- $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) -}}
+{{- with .checksum }}{{ $_ := set $w.annotations "checksum/config" . }}{{ end -}}
+metadata:
+  labels: {{- include "smeshery.selector" . | nindent 4 }}
+  annotations: {{ toJson $w.annotations }}
+spec:
+  {{- include "smeshery.podSpec" . | nindent 2 }}
+{{- end }}
+
+{{- define "smeshery.podSpec" -}}
+{{- $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) -}}
+automountServiceAccountToken: false
+{{- /* Variables for a release "smeshery" would be read as settings. */}}
+enableServiceLinks: false
+securityContext:
+  runAsNonRoot: true
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  {{- /* Otherwise each mount opens keys and databases to the group, and both are then refused. */}}
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+{{- if not (hasPrefix "post-worker" .name) }}
+priorityClassName: {{ include "smeshery.priorityClass" .root }}
+{{- end }}
+{{- with $w.runtimeClassName }}
+runtimeClassName: {{ . }}
+{{- end }}
+nodeSelector: {{ toJson $w.nodeSelector }}
+tolerations: {{ toJson $w.tolerations }}
+{{- with .root.Values.image.pullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ . }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* What all containers have; image is a target of deploy/images. */}}
+{{- define "smeshery.container" -}}
+{{- $i := .root.Values.image -}}
+image: {{ with $i.registry }}{{ . }}/{{ end }}{{ .image }}:{{ $i.tag | default .root.Chart.AppVersion }}
+imagePullPolicy: {{ $i.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+resources: {{ (.w).resources | default (dict "requests" (dict "cpu" "10m" "memory" "32Mi")) | toJson }}
+{{- end }}
+
+{{/* The spec of a PersistentVolumeClaim. */}}
+{{- define "smeshery.claim" -}}
+accessModes: [{{ .w.accessMode | default "ReadWriteOnce" }}]
+resources: {requests: {storage: {{ .w.storage }}}}
+{{- with .w.storageClass | default .root.Values.pods.storageClass }}
+storageClassName: {{ . }}
+{{- end }}
+{{- end }}
+
+{{/* What all StatefulSets have. Kubernetes never deletes their volumes. */}}
+{{- define "smeshery.stateful" -}}
+serviceName: {{ .root.Release.Name }}-{{ .name }}
+podManagementPolicy: Parallel
+volumeClaimTemplates:
+  - metadata: {name: data}
+    spec: {{- include "smeshery.claim" . | nindent 6 }}
+{{- end }}
+
+{{/* Only pods on one machine can share a ReadWriteOnce volume. */}}
+{{- define "smeshery.keysAffinity" -}}
+podAffinity:
+  requiredDuringSchedulingIgnoredDuringExecution:
+    - topologyKey: kubernetes.io/hostname
+      labelSelector:
+        matchLabels: {{- include "smeshery.selector" (dict "root" .root) | nindent 10 }}
+        matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [activation, toolbox]}]
+{{- end }}
+
+{{- define "smeshery.priorityClass" -}}
+{{ .Values.priorityClassName | default (printf "smeshery.%s.%s" .Release.Namespace .Release.Name) }}
+{{- end }}

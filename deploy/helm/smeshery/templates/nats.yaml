@@ -1,0 +1,62 @@
+{{- if and (eq .Values.shape "split") (not .Values.nats.url) }}
+{{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" }}
+apiVersion: v1
+kind: Service
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
+  ports: [{name: nats, port: 4222}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  {{- include "smeshery.stateful" $c | nindent 2 }}
+  selector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+  template:
+    {{- include "smeshery.pod" $c | nindent 4 }}
+      initContainers:
+        {{- /* Permissions are those of the image's release. The server gets only public keys. */}}
+        - name: accounts
+          {{- include "smeshery.container" $c | nindent 10 }}
+          command:
+            - bash
+            - -euc
+            - |
+              cp -f /secrets/*.nk /keys
+              smeshery nats-accounts /keys >/config/nats.conf
+              cat >>/config/nats.conf <<END
+              http_port: 8222
+              max_payload: 32MB
+              max_pending: 256MB
+              ping_interval: "5s"
+              ping_max: 2
+              jetstream { store_dir: /data }
+              END
+          volumeMounts:
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: keys, mountPath: /keys}
+            - {name: config, mountPath: /config}
+      containers:
+        - name: nats
+          {{- include "smeshery.container" $c | nindent 10 }}
+          command: [nats-server, --config, /config/nats.conf]
+          ports: [{name: nats, containerPort: 4222}]
+          startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
+          livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: config, mountPath: /config, readOnly: true}
+      volumes:
+        - {name: config, emptyDir: {}}
+        - {name: keys, emptyDir: {medium: Memory}}
+        - name: secrets
+          secret:
+            secretName: {{ .Release.Name }}-credentials
+            defaultMode: 0440
+            items:
+              {{- range $service, $_ := .Values.services }}
+              - {key: {{ $service }}.nk, path: {{ $service }}.nk}
+              {{- end }}
+{{- end }}

@@ -1,0 +1,55 @@
+{{- $v := .Values }}
+{{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
+{{- $c := dict "root" $ "name" $name }}
+---
+apiVersion: v1
+kind: Service
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
+  ports: [{name: metrics, port: 9090}]
+
+{{- /* Services for clients, by name; ports has their node ports. */}}
+{{- $services := dict }}
+{{- if $w.ports.grpc }}
+  {{- $s := $v.api.service }}
+  {{- $_ := set $services "api" (dict "values" $s "ports" (dict "grpc" $s.nodePort "json" $s.jsonNodePort)) }}
+{{- end }}
+{{- range list (list "poet-api" "poet" $v.poet) (list "post-services" "post" $v.postServices) (list "private-api" "private" $v.privateAPI) }}
+  {{- $port := index . 1 }}{{ $s := (index . 2).service }}
+  {{- if hasKey $w.ports $port }}{{ $_ := set $services (index . 0) (dict "values" $s "ports" (dict $port $s.nodePort)) }}{{ end }}
+{{- end }}
+{{- range $i := until (hasKey $w.ports "p2p" | ternary (int $w.replicas) 0) }}
+  {{- $s := $v.p2p.service }}{{ $pod := printf "%s-%s-%d" $.Release.Name $name $i }}
+  {{- $_ := set $services (print "p2p-" $i) (dict "values" $s "ports" (dict "p2p" (and $s.nodePort (add $s.nodePort $i))) "pod" $pod) }}
+{{- end }}
+{{- range $service, $s := $services }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "smeshery.metadata" (dict "root" $ "name" $service) | nindent 2 }}
+  annotations: {{ toJson $s.values.annotations }}
+spec:
+  type: {{ $s.values.type }}
+  {{- if ne $s.values.type "ClusterIP" }}
+  {{- /* Limits apply to each client's address. */}}
+  externalTrafficPolicy: Local
+  {{- end }}
+  {{- if or $s.pod (eq $v.shape "single") }}
+  {{- /* No other pod could do better, and a node that syncs is not ready. */}}
+  publishNotReadyAddresses: true
+  {{- end }}
+  selector:
+    {{- include "smeshery.selector" $c | nindent 4 }}
+    {{- with $s.pod }}
+    statefulset.kubernetes.io/pod-name: {{ . }}
+    {{- end }}
+  ports:
+    {{- range $port, $nodePort := $s.ports }}
+    - {name: {{ $port }}, port: {{ get $w.ports $port }}{{ with $nodePort }}, nodePort: {{ . }}{{ end }}}
+    {{- end }}
+{{- end }}
+{{- end }}

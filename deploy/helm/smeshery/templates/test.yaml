@@ -1,0 +1,25 @@
+{{- $c := dict "root" . "name" "test" "image" (eq .Values.shape "split" | ternary "smeshery" "smeshery-full") }}
+apiVersion: v1
+kind: Pod
+metadata:
+  {{- include "smeshery.metadata" $c | nindent 2 }}
+  annotations:
+    helm.sh/hook: test
+spec:
+  {{- include "smeshery.podSpec" $c | nindent 2 }}
+  restartPolicy: Never
+  containers:
+    - name: test
+      {{- include "smeshery.container" $c | nindent 6 }}
+      args:
+        - wait
+        - --timeout=1m
+        {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
+        {{- if $w.replicas }}
+        - http://{{ $.Release.Name }}-{{ $name }}:9090/readyz
+        {{- end }}
+        {{- end }}
+        - tcp://{{ .Release.Name }}-api:9092
+        {{- if .Values.poet.enabled }}
+        - http://{{ .Release.Name }}-poet-api:10010/v1/info
+        {{- end }}

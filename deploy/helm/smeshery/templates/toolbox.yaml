@@ -1,0 +1,45 @@
+{{- $split := eq .Values.shape "split" }}
+{{- if and .Values.toolbox (or $split .Values.stopped) }}
+{{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" }}
+{{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" }}
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  strategy: {type: Recreate}
+  selector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+  template:
+    {{- include "smeshery.pod" $c | nindent 4 }}
+      terminationGracePeriodSeconds: 1
+      affinity: {{- include "smeshery.keysAffinity" $c | nindent 8 }}
+      containers:
+        - name: toolbox
+          {{- include "smeshery.container" $c | nindent 10 }}
+          {{- if not $split }}
+          command: [sleep, infinity]
+          {{- else }}
+          {{- /* psql refuses a password file that the group can read. */}}
+          command: [sh, -ec, install -m 600 /secrets/pgpass /tmp; exec sleep infinity]
+          env:
+            - {name: DATABASE, value: {{ include "smeshery.database" . | replace "/secrets/pgpass" "/tmp/pgpass" | quote }}}
+            - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
+          {{- end }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: config, mountPath: /config, readOnly: true}
+            {{- if $split }}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: data, persistentVolumeClaim: {claimName: {{ printf (ternary "%s-keys" "data-%s-node-0" $split) .Release.Name }}}}
+        - {name: tmp, emptyDir: {}}
+        - {name: config, configMap: {name: {{ .Release.Name }}-{{ ternary "activation" "node" $split }}}}
+        {{- if $split }}
+        - name: secrets
+          projected:
+            defaultMode: 0440
+            sources: {{- include "smeshery.ownerSecrets" . | indent 14 }}
+        {{- end }}
+{{- end }}

@@ -1,0 +1,45 @@
+{{- /* Rules between values, which the schema could not explain. */}}
+{{- $v := .Values }}{{ $split := eq $v.shape "split" }}
+
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,23}$" .Release.Name) }}
+  {{- fail "the release's name is part of host names: expected a letter, and at most 23 more letters, digits and dashes" }}
+{{- end }}
+{{- $hrp := dig "main" "network-hrp" (get (dict "mainnet" "sm" "standalone" "standalone") $v.network | default "stest") $v.config }}
+{{- if not (hasPrefix (print $hrp "1") $v.coinbase) }}
+  {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one" $v.coinbase $v.network $hrp) }}
+{{- end }}
+{{- if and (or (eq $v.network "fastnet") (and $split (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
+  {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none" $v.network) }}
+{{- end }}
+{{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools) }}
+  {{- fail "postgres.url, nats.url and workerPools require shape: split" }}
+{{- end }}
+{{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
+  {{- fail "postgres.url and nats.url must have no user or password: each service has its own login" }}
+{{- end }}
+{{- if ne (empty $v.postgres.url) (empty $v.postgres.ownerSecret) }}
+  {{- fail "postgres.url and postgres.ownerSecret require each other" }}
+{{- end }}
+{{- if ne (empty $v.nats.url) (empty $v.nats.keySecret) }}
+  {{- fail "nats.url and nats.keySecret require each other" }}
+{{- end }}
+{{- if and $v.postgres.caSecret (not $v.postgres.url) }}
+  {{- fail "postgres.caSecret requires postgres.url: the chart's own server has no TLS" }}
+{{- end }}
+{{- if and (or $v.nats.caSecret (gt (int $v.nats.streamReplicas) 1)) (not $v.nats.url) }}
+  {{- fail "nats.caSecret and nats.streamReplicas require nats.url: the chart runs one server, without TLS" }}
+{{- end }}
+{{- if and (or $v.postServices.caSecret $v.privateAPI.caSecret) (not $v.certificateSecret) }}
+  {{- fail "certificateSecret is missing: postServices.caSecret and privateAPI.caSecret require it" }}
+{{- end }}
+{{- if and $v.privateAPI.caSecret (eq $v.privateAPI.caSecret $v.postServices.caSecret) }}
+  {{- fail "privateAPI.caSecret must differ from postServices.caSecret: post-services could change the coinbase" }}
+{{- end }}
+{{- $peers := ternary (int $v.services.gossip.replicas) 1 $split }}
+{{- if and $v.p2p.advertise (ne (len $v.p2p.advertise) $peers) }}
+  {{- fail (printf "p2p.advertise: %d addresses, expected %d, one for each peer" (len $v.p2p.advertise) $peers) }}
+{{- end }}
+{{- $other := printf (ternary "data-%s-node-0" "%s-keys" $split) .Release.Name }}
+{{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $other }}
+  {{- fail (printf "shape: %s, but the volume %s has this node's keys in the other shape; install another release, and move the identities" $v.shape $other) }}
+{{- end }}

@@ -1,0 +1,137 @@
+{{- $v := .Values }}{{ $release := .Release.Name }}
+{{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
+{{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
+{{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
+{{- $stateful := and $w.storage (ne $name "activation") }}
+{{- $oneMachine := eq ($w.accessMode | default "") "ReadWriteOnce" }}
+{{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
+{{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
+{{- $files := dict "config.json" (include "smeshery.config" $c) }}
+{{- range $i, $address := $advertise }}
+  {{- $_ := set $files (printf "%s-%s-%d.json" $release $name $i) (include "smeshery.config" (dict "root" $ "w" $w "advertise" $address)) }}
+{{- end }}
+{{- $_ := set $c "checksum" (toJson $files | sha256sum) }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+data: {{- toYaml $files | nindent 2 }}
+---
+apiVersion: apps/v1
+kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  replicas: {{ ternary 0 (int $w.replicas) $v.stopped }}
+  selector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+  {{- if eq $name "gossip" }}
+  {{- /* A replica is ready before it has peers. */}}
+  minReadySeconds: 10
+  {{- end }}
+  {{- if $stateful }}
+  {{- include "smeshery.stateful" $c | nindent 2 }}
+  {{- else }}
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  {{- end }}
+  template:
+    {{- include "smeshery.pod" $c | nindent 4 }}
+      {{- /* Activation finishes accepted requests for up to 30 s. */}}
+      terminationGracePeriodSeconds: 45
+      affinity:
+        {{- if $oneMachine }}
+        {{- include "smeshery.keysAffinity" $c | nindent 8 }}
+        {{- else }}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "smeshery.selector" $c | nindent 20 }}
+        {{- end }}
+      initContainers:
+        {{- if has $w.service (list "all" "activation") }}
+        - name: keys
+          {{- include "smeshery.container" $c | nindent 10 }}
+          args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node]
+          volumeMounts:
+            - {name: data, mountPath: /data}
+        {{- end }}
+        {{- if eq $v.shape "split" }}
+        - name: wait
+          {{- include "smeshery.container" $c | nindent 10 }}
+          args:
+            - wait
+            - {{ include "smeshery.database" $ | quote }}
+            {{- if not $v.nats.url }}
+            - tcp://{{ $release }}-nats:4222
+            {{- end }}
+          volumeMounts:
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+        {{- end }}
+      containers:
+        - name: smeshery
+          {{- include "smeshery.container" $c | nindent 10 }}
+          args:
+            - run
+            - --config=/config/{{ if $advertise }}$(POD){{ else }}config{{ end }}.json
+            {{- if eq $v.shape "split" }}
+            - --name=$(POD)
+            {{- end }}
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+          ports:
+            - {name: metrics, containerPort: 9090}
+            {{- range $port, $number := $w.ports }}
+            - {name: {{ $port }}, containerPort: {{ $number }}}
+            {{- end }}
+          {{- /* The port opens after a database's crash recovery, or the restore of a checkpoint. */}}
+          startupProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1800}
+          livenessProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 20, timeoutSeconds: 10}
+          readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 4}
+          {{- if eq $name "api-gateway" }}
+          {{- /* Until Services send no more connections. */}}
+          lifecycle: {preStop: {sleep: {seconds: 3}}}
+          {{- end }}
+          volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            {{- if eq $w.service "all" }}
+            - {name: shm, mountPath: /dev/shm}
+            {{- end }}
+            {{- if $peerKeys }}
+            - {name: peer-keys, mountPath: /tmp/p2p.key, subPathExpr: $(POD).key, readOnly: true}
+            {{- end }}
+      volumes:
+        - {name: config, configMap: {name: {{ $release }}-{{ $name }}}}
+        - {name: tmp, emptyDir: {}}
+        - name: secrets
+          projected:
+            defaultMode: 0440
+            sources: {{ include "smeshery.secrets" $c | fromYamlArray | toJson }}
+        {{- if eq $w.service "all" }}
+        - {name: shm, emptyDir: {medium: Memory}}
+        {{- else if eq $name "activation" }}
+        - {name: data, persistentVolumeClaim: {claimName: {{ $release }}-keys}}
+        {{- else if not $stateful }}
+        - {name: data, emptyDir: {}}
+        {{- end }}
+        {{- if $peerKeys }}
+        - {name: peer-keys, secret: {secretName: {{ $peerKeys }}, defaultMode: 0440}}
+        {{- end }}
+{{- /* Pods that must share a machine can only leave it together. */}}
+{{- if and (gt (int $w.replicas) 1) (not $oneMachine) }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+{{- end }}
+{{- end }}

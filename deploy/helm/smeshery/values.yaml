@@ -1,0 +1,153 @@
+# One release is one Spacemesh node. The guide is docs/operations/kubernetes.md.
+
+# single: one pod with all services, Postgres and NATS. split: pods for each service.
+# It cannot be changed later.
+shape: single
+# The preset: mainnet, testnet, fastnet or standalone.
+network: mainnet
+# Required: the address that receives the rewards of all identities.
+coinbase: ""
+# More settings, by section, as `smeshery config print` lists them. Those that the chart sets are refused.
+config: {}
+
+identities:
+  # Keys are created until there are this many. A lower number removes none.
+  count: 1
+  # Size of new PoST data for each; on mainnet a unit has 64 GiB.
+  units: 4
+  # Key files whose data this node initialises. The others wait for remote post-services.
+  initialize: ["*"]
+
+image:
+  # Where the images of deploy/images are, such as registry.example/spacemesh.
+  registry: ""
+  # Default: the chart's appVersion.
+  tag: ""
+  # Always, IfNotPresent or Never.
+  pullPolicy: IfNotPresent
+  # Names of Secrets for the registry.
+  pullSecrets: []
+
+# Stops all services, but not Postgres and NATS of shape split: for restores and imports.
+stopped: false
+# Starts a pod with a shell, the keys and the login of the database's owner, for `smeshery identity`.
+# Shape single has it only while it is stopped: its own pod has all of that.
+toolbox: false
+
+# For all pods. single, each of services and workerPools, postgres.server and nats.server can override them.
+pods:
+  # As in a pod's spec.
+  nodeSelector: {}
+  # As in a pod's spec.
+  tolerations: []
+  # Of the pods.
+  annotations: {}
+  # Of their volumes; empty is the cluster's default. Use block storage with a file system.
+  storageClass: ""
+
+# Of all pods but post-workers. Empty creates a class with the value 1000, so that workers are evicted first.
+priorityClassName: ""
+
+# The pod of shape single.
+single:
+  # For the database, the keys and all PoST data.
+  storage: 512Gi
+  # Requests are measured on a small network. Mainnet needs more: see "Sizing" in the guide.
+  resources: {requests: {cpu: 100m, memory: 640Mi}}
+
+# The pods of shape split.
+services:
+  # Each replica is a peer in the network; its volume has its key.
+  gossip: {replicas: 2, storage: 1Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  # One leader, and standbys.
+  consensus: {replicas: 2, resources: {requests: {cpu: 50m, memory: 64Mi}}}
+  # One leader, and standbys.
+  state: {replicas: 2, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  # Replicas share the identities and one volume with their keys. With ReadWriteOnce they run on
+  # one machine, with ReadWriteMany on several.
+  activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 50m, memory: 384Mi}}}
+  # Without state.
+  api-gateway: {replicas: 2, resources: {requests: {cpu: 10m, memory: 64Mi}}}
+  # Each replica has a volume, and proves the data that it initialised there: never remove one that has data.
+  # With openclProvider, an id of `smeshery post providers`, it initialises on that device.
+  post-worker: {replicas: 1, storage: 512Gi, resources: {requests: {cpu: 20m, memory: 384Mi}}}
+  # Only with poet.enabled. One replica does a round's work, which takes a whole core.
+  poet: {replicas: 1, storage: 4Gi, resources: {requests: {cpu: 100m, memory: 64Mi}}}
+
+# More post-workers of shape split, by name, with what differs from services.post-worker. See examples/datacenter.yaml.
+workerPools: {}
+
+p2p:
+  # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
+  # The public multiaddress of each peer, in their order.
+  advertise: []
+  # For known peer ids: a Secret with a p2p.key for each peer, as POD.key. Empty generates keys.
+  keySecret: ""
+
+api:
+  # RELEASE-api: the public API, gRPC on 9092 (nodePort) and JSON on 9070 (jsonNodePort).
+  service: {type: ClusterIP, nodePort: 0, jsonNodePort: 0, annotations: {}}
+
+poet:
+  # Runs a PoET, for a network of your own. Identities register there unless config names others.
+  enabled: false
+  # RELEASE-poet-api, on 10010.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
+
+# A Secret with the node's tls.crt and tls.key, such as cert-manager's, for postServices and privateAPI.
+certificateSecret: ""
+
+postServices:
+  # A Secret with the ca.crt of the certificates of remote post-services. Empty accepts none.
+  caSecret: ""
+  # RELEASE-post-services, on 9095.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
+
+privateAPI:
+  # A Secret with the ca.crt of the certificates of operators. Empty turns the private API off.
+  caSecret: ""
+  # RELEASE-private-api, on 9093.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
+
+# Of shape split. Roles belong to a whole server, so each node needs its own.
+postgres:
+  # An external database, without a user: postgres://HOST/NAME. Empty runs one server, without standby or backups.
+  url: ""
+  # The role that migrates; it must be allowed to create schemas and roles.
+  owner: smeshery
+  # With url: a Secret with the owner's password, as a line of a password file in the key pgpass.
+  ownerSecret: ""
+  # A Secret with the ca.crt of the server's certificate, which is then required and verified.
+  caSecret: ""
+  # The chart's own server. On a busy machine it needs the largest share: leases last only seconds.
+  server: {storage: 128Gi, resources: {requests: {cpu: 200m, memory: 256Mi}}}
+
+# Of shape split.
+nats:
+  # External servers, with commas between: nats://HOST:4222. Empty runs one server.
+  url: ""
+  # With url: a Secret with the files of `smeshery nats-accounts`.
+  keySecret: ""
+  # A Secret with the ca.crt of the servers' certificates, which are then required and verified.
+  caSecret: ""
+  # Servers of a cluster that store each stream.
+  streamReplicas: 1
+  # The chart's own server.
+  server: {storage: 4Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+
+# Generates the services' passwords and keys once, in the Secret RELEASE-credentials. Tools that render
+# without a cluster, such as Argo CD, would generate them each time: turn it off, and provide that Secret.
+generateCredentials: true
+
+networkPolicy:
+  # Closes all ports but those of the Services above to everything outside of the release.
+  enabled: true
+  # Who may read metrics, as `from` of a NetworkPolicy.
+  metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+
+serviceMonitor:
+  # For the Prometheus Operator. Alerts and dashboards are in the chart deploy/monitoring.
+  enabled: false
+  # By which Prometheus selects it.
+  labels: {}

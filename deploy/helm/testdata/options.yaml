@@ -1,0 +1,13 @@
+# Options of both shapes.
+image: {registry: registry.example, tag: "1.2", pullSecrets: [registry]}
+toolbox: true
+stopped: true
+pods: {nodeSelector: {rack: "7"}, tolerations: [{operator: Exists}], annotations: {team: a}, storageClass: fast}
+priorityClassName: high
+p2p: {keySecret: peers, service: {type: NodePort, nodePort: 31513}}
+poet: {enabled: true}
+certificateSecret: node
+postServices: {caSecret: post-services, service: {type: LoadBalancer, annotations: {pool: inner}}}
+privateAPI: {caSecret: operators}
+serviceMonitor: {enabled: true, labels: {release: prometheus}}
+config: {logging: {log-encoder: json}, p2p: {min-peers: 30}}
