@@ -13,6 +13,8 @@ export GOTOOLCHAIN := local
 GOLANGCI_VERSION := v2.15.0
 GOVULNCHECK_VERSION := v1.11.0
 DEADCODE_VERSION := v0.46.0
+HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
+KIND := sigs.k8s.io/kind@v0.33.0
 
 # What the program says of itself; without git, cmd/smeshery/internal/version finds out more.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -28,6 +30,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: images chart-test kind kind-status kind-test kind-down
 
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -51,6 +54,26 @@ run-split: build ## run it as one process a service
 
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
+
+images: build ## build the container images; see deploy/images
+	@deploy/images/build
+
+chart-test: build ## test the Helm charts without a cluster
+	@scripts/kubernetes-tools $(HELM)
+	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
+
+kind: build ## run a network of six nodes in Kubernetes; see deploy/kind
+	@scripts/kubernetes-tools $(HELM) $(KIND)
+	@deploy/kind/up
+
+kind-status: ## show and compare its nodes
+	@deploy/kind/status
+
+kind-test: kind ## kill its pods, upgrade and reinstall nodes
+	@deploy/kind/test
+
+kind-down: ## delete its cluster
+	@deploy/kind/down
 
 replay: build ## replay a recorded network through the node, with its own Postgres
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)

@@ -1,0 +1,68 @@
+# What the scripts of this directory share. They run in the repository's root.
+set -euo pipefail
+shopt -s inherit_errexit
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+cluster=smeshery
+machine=$cluster-control-plane
+state=$PWD/.build/kind
+network=$state/network
+# The user's own clusters are never touched.
+export KUBECONFIG=$state/kubeconfig HELM_NAMESPACE=smeshery PATH=$PATH:$PWD/.build/tools
+
+say() { printf 'kind: %(%T)T %s\n' -1 "$*"; }
+fail() { say "$*" >&2 && exit 1; }
+exists() { docker container inspect $machine &>/dev/null; }
+
+# That of the cluster's machine has the right version.
+kubectl() { docker exec -i $machine kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace $HELM_NAMESPACE "$@"; }
+testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </dev/null; }
+
+# install_node NODE TAG [FLAG...] installs or upgrades a release.
+install_node() {
+	local own=deploy/kind/values/$1.yaml
+	[[ -e $own ]] || own=/dev/null
+	helm upgrade --install "$1" deploy/helm/smeshery -f "$network/$1/values.json" -f deploy/kind/values/all.yaml -f $own \
+		--set-string "image.tag=$2" "${@:3}" >/dev/null
+}
+
+# eventually WHAT COMMAND... repeats a command until it succeeds, for at most ten minutes.
+eventually() {
+	local deadline=$((SECONDS + 600))
+	until "${@:2}"; do
+		((SECONDS < deadline)) || fail "timeout: expected that $1; see make kind-status"
+		sleep 5
+	done
+}
+
+# Sets before to the status, once every node has applied a layer after this one. Rewards after that
+# are for proposals that were signed after the call.
+caught_up() {
+	before=$(testnet status --json 2>/dev/null) || return
+	jq -e 'all(.state == "running" and .balance > 0)' <<<"$before" >/dev/null || return
+	: "${layer:=$(jq 'map(.layer) | max' <<<"$before")}"
+	jq -e "all(.applied > $layer)" <<<"$before" >/dev/null
+}
+
+rewarded() {
+	testnet status --json | jq -e --argjson before "$before" '[., $before] | transpose | all(.[0].synced and .[0].balance > .[1].balance)' >/dev/null &&
+		testnet compare >/dev/null
+}
+
+# shown COMMAND runs it after printing the table, if that has changed.
+shown() {
+	local table
+	if table=$(testnet status 2>/dev/null) && [[ $table != "${last_table:-}" ]]; then
+		[[ ! -t 1 || -z ${last_table:-} ]] || printf '\e[%dA\e[J' "$(wc -l <<<"$last_table")"
+		echo "$table"
+		last_table=$table
+	fi
+	"$@"
+}
+
+# await_rewards [shown] waits until every node earns a new reward, and all agree on every layer.
+await_rewards() {
+	local before layer=
+	eventually "all nodes apply new layers" "$@" caught_up
+	eventually "all nodes earn rewards and agree" "$@" rewarded
+}

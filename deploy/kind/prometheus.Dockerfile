@@ -1,0 +1,6 @@
+# The distribution's Prometheus, with which the alerts are tested, too.
+ARG BASE_IMAGE=debian:12-slim
+FROM $BASE_IMAGE
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends prometheus && rm -rf /var/lib/apt/lists/*
+USER 65532:65532
+ENTRYPOINT ["prometheus"]

@@ -1,0 +1,4 @@
+# As in a datacenter.
+shape: split
+api:
+  service: {type: NodePort, nodePort: 30092, jsonNodePort: 30070}
