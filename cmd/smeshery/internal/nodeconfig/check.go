@@ -84,6 +84,9 @@ func (c *Config) Check() error {
 	if err := c.CheckGenesis(); err != nil {
 		k.add("genesis.genesis-extra-data", "%s", err)
 	}
+	if d := c.Main.DBPruneInterval; d != 0 && d < time.Second {
+		k.add("main.db-prune-interval", "%s, expected at least 1s, or 0 to retain everything", d)
+	}
 	k.epochs()
 	k.hare()
 	k.beacon()
