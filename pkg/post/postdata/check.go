@@ -21,6 +21,7 @@ type CheckConfig struct {
 	Scrypt   post.Scrypt
 	From, To *uint64 // files, inclusive; nil is the first and the last
 	Percent  float64 // of the labels of each file; 100 is all of them
+	Last     bool    // also the last label of each file, which a truncated file lacks
 	Threads  int     // at least 1
 	Rand     *rand.Rand
 }
@@ -59,6 +60,11 @@ func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 		c := fileCheck{name: FileName(k), first: layout.FirstOf(k), commitment: commitment}
 		for positions := range sample(cfg.Rand, layout.InFile(k), cfg.Percent) {
 			if err := c.share(ctx, f, positions, labelers); err != nil {
+				return err
+			}
+		}
+		if cfg.Last {
+			if err := c.share(ctx, f, []uint64{layout.InFile(k) - 1}, labelers[:1]); err != nil {
 				return err
 			}
 		}

@@ -43,6 +43,9 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 	if err != nil {
 		return err
 	}
+	if cfg.Files[0] > min(cfg.Files[1], layout.Files-1) {
+		return fmt.Errorf("repair labels: no file is selected; the data has files 0 to %d", layout.Files-1)
+	}
 	unlock, err := f.lock()
 	if err != nil {
 		return err

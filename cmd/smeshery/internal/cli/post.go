@@ -95,10 +95,24 @@ func (f *postFlags) parse(args []string) (post.Params, error) {
 	if *f.labelsPerUnit > 0 {
 		p.LabelsPerUnit = *f.labelsPerUnit
 	}
+	if n := *f.scryptN; n == 1 || n&(n-1) != 0 {
+		return post.Params{}, usagef("--scrypt-n: %d, expected a power of two from 2 on", n)
+	}
 	if *f.scryptN > 0 {
 		p.Scrypt.N = *f.scryptN
 	}
 	return p, nil
+}
+
+// checkCost fails if the directory has labels of another network's cost: all would seem to be wrong.
+// Missing and damaged files are left to the command.
+func (f *postFlags) checkCost(params *post.Params) error {
+	if meta, _ := f.metadata(); meta != nil {
+		if cost, err := postdata.FindCost(postdata.At(*f.dir), meta); err == nil && cost.N != params.Scrypt.N {
+			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n", *f.dir, cost.N, params.Scrypt.N)
+		}
+	}
+	return nil
 }
 
 // isSet reports whether a flag is on the command line.

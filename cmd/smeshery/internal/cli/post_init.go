@@ -47,6 +47,9 @@ func postInit(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
+		if err := f.checkCost(&params); err != nil {
+			return exitError, err
+		}
 		opts, err := f.options(params)
 		if err != nil {
 			return exitError, err

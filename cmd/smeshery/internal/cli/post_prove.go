@@ -130,6 +130,9 @@ func postVerify(e *env) *cobra.Command {
 	f.jsonFlag()
 	// Proofs are verified without --dir, too.
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		if !(*percent > 0 && *percent <= 100) {
+			return exitError, usagef("--percent: %g, expected more than 0 and at most 100", *percent)
+		}
 		if params, err := f.parse(args); err == nil || *path == "" {
 			if err != nil {
 				return exitError, err
@@ -163,8 +166,11 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	if ok && key != meta.NodeID {
 		return exitDifferent, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID)
 	}
+	if err := f.checkCost(&params); err != nil {
+		return exitError, err
+	}
 	err = postdata.Check(ctx, postdata.At(*f.dir), postdata.CheckConfig{
-		Scrypt: params.Scrypt, Percent: percent, Threads: postThreads(),
+		Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads(),
 	})
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
 		return f.verified(e, altered, "")

@@ -25,6 +25,9 @@ func postRepair(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
+		if err := f.checkCost(&params); err != nil {
+			return exitError, err
+		}
 		var lock sync.Mutex
 		repaired := uint64(0)
 		cfg := postdata.RepairConfig{

@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/post/postdata"
+)
+
+// fourFiles returns a directory with the data of fastnet.
+func fourFiles(t *testing.T) string {
+	dir := filepath.Join(t.TempDir(), "data")
+	code, _, stderr := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment", strings.Repeat("ab", 32), "--max-file-size", "1024")
+	require.Equal(t, exitOK, code, stderr)
+	return dir
+}
+
+func TestPost_WrongFlagsChangeNoData(t *testing.T) {
+	dir := fourFiles(t)
+	for command, expected := range map[string]string{
+		"repair":                                            "scrypt N 2, not 8192",
+		"verify":                                            "scrypt N 2, not 8192",
+		"init --preset fastnet --scrypt-n 4":                "scrypt N 2, not 4",
+		"init --preset fastnet --scrypt-n 3":                "--scrypt-n",
+		"verify --preset fastnet --percent NaN":             "--percent",
+		"verify --preset fastnet --percent 0":               "--percent",
+		"repair --preset fastnet --from-file 4":             "files 0 to 3",
+		"repair --preset fastnet --from-file 2 --to-file 1": "files 0 to 3",
+	} {
+		code, _, stderr := postRun(t, append(strings.Fields(command), "--dir", dir)...)
+		require.Equal(t, exitError, code, command)
+		require.Contains(t, stderr, expected, command)
+	}
+	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet", "--percent", "100")
+	require.Equal(t, exitOK, code, stdout)
+}
+
+// The default percentage of a small file is less than a label.
+func TestPostVerify_FindsATruncatedFile(t *testing.T) {
+	dir := fourFiles(t)
+	require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(1)), 1000))
+	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
+	require.Equal(t, exitDifferent, code)
+	require.Contains(t, stdout, postdata.FileName(1))
+}
+
+func TestPostRepair_FindsTheCostWithoutTheFirstFiles(t *testing.T) {
+	dir := fourFiles(t)
+	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(0))))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), make([]byte, 1024), 0o600))
+	_, _, stderr := postRun(t, "repair", "--dir", dir)
+	require.Contains(t, stderr, "scrypt N 2, not 8192")
+}
