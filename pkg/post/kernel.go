@@ -16,7 +16,7 @@ type scratch []uint32
 
 func (s *scratch) lanes(count int, n uint64) []uint32 {
 	if need := count * laneWords(n); len(*s) < need {
-		*s = make([]uint32, need)
+		*s = newScratch(need)
 	}
 	return *s
 }

@@ -129,3 +129,121 @@ mix:
 	EIGHT(SAVEROW, 256, R8, R9)
 	VZEROUPPER
 	RET
+
+// Eight labels. A Y register holds one word of all of them, so that a round has no
+// shuffles and its four quarters are independent. The 32 words lie in the frame at BX.
+// During the rounds Yn is word n of a block.
+#define SPARE 1024(BX)
+#define BY16 1056(BX)
+#define BY8 1088(BX)
+
+#define FRAME8 LEAQ frame-1184(SP), BX; ADDQ $63, BX; ANDQ $~63, BX; \
+	VBROADCASTI128 rotations<>+0(SB), Y0; VMOVDQA Y0, BY16; \
+	VBROADCASTI128 rotations<>+16(SB), Y0; VMOVDQA Y0, BY8
+
+#define ROTATE(left, b, t) VPSLLD $left, b, t; VPSRLD $(32-left), b, b; VPOR t, b, b
+
+// Half of four quarter rounds, whose third words are 8 to 11. Rotating needs a 17th register,
+// so t waits in memory meanwhile. That delays its quarter: the quarters take turns.
+#define HALF8(bytes, left, t, a0, a1, a2, a3, b0, b1, b2, b3, d0, d1, d2, d3) \
+	VPADDD b0, a0, a0; VPADDD b1, a1, a1; VPADDD b2, a2, a2; VPADDD b3, a3, a3; \
+	VPXOR a0, d0, d0; VPXOR a1, d1, d1; VPXOR a2, d2, d2; VPXOR a3, d3, d3; \
+	VPSHUFB bytes, d0, d0; VPSHUFB bytes, d1, d1; VPSHUFB bytes, d2, d2; VPSHUFB bytes, d3, d3; \
+	VPADDD d0, Y8, Y8; VPADDD d1, Y9, Y9; VPADDD d2, Y10, Y10; VPADDD d3, Y11, Y11; \
+	VMOVDQA t, SPARE; \
+	VPXOR Y8, b0, b0; VPXOR Y9, b1, b1; VPXOR Y10, b2, b2; VPXOR Y11, b3, b3; \
+	ROTATE(left, b0, t); ROTATE(left, b1, t); ROTATE(left, b2, t); ROTATE(left, b3, t); \
+	VMOVDQA SPARE, t
+
+#define COLUMNS(bytes, left, t) HALF8(bytes, left, t, Y0, Y1, Y2, Y3, Y4, Y5, Y6, Y7, Y12, Y13, Y14, Y15)
+#define DIAGONALS(bytes, left, t) HALF8(bytes, left, t, Y2, Y3, Y0, Y1, Y7, Y4, Y5, Y6, Y13, Y14, Y15, Y12)
+
+// Word n of the block at x becomes its xor with the register, which has that of the other block.
+#define ENTER8(x, r) VPXOR x(BX), r, r; VMOVDQA r, x(BX)
+#define FETCH8(x, r) VMOVDQA x(BX), r
+
+#define SIXTEEN(OP, x) \
+	OP(x, Y0); OP(x+32, Y1); OP(x+64, Y2); OP(x+96, Y3); OP(x+128, Y4); OP(x+160, Y5); OP(x+192, Y6); OP(x+224, Y7); \
+	OP(x+256, Y8); OP(x+288, Y9); OP(x+320, Y10); OP(x+352, Y11); OP(x+384, Y12); OP(x+416, Y13); OP(x+448, Y14); OP(x+480, Y15)
+
+// The block at offset x, and the registers, become chacha8(x xor the registers).
+#define BLOCK8(x, rounds) \
+	SIXTEEN(ENTER8, x); \
+	MOVL $4, AX; \
+rounds: \
+	COLUMNS(BY16, 12, Y8); COLUMNS(BY8, 7, Y9); DIAGONALS(BY16, 12, Y10); DIAGONALS(BY8, 7, Y11); \
+	DECL AX; JNZ rounds; \
+	SIXTEEN(LEAVE, x)
+
+#define BLOCKS8 SIXTEEN(FETCH8, 512); BLOCK8(0, first); BLOCK8(512, second)
+
+// Y0 to Y3 are two matrices of 4 × 4 words.
+#define TRANSPOSE \
+	VPUNPCKLDQ Y1, Y0, Y4; VPUNPCKHDQ Y1, Y0, Y5; VPUNPCKLDQ Y3, Y2, Y6; VPUNPCKHDQ Y3, Y2, Y7; \
+	VPUNPCKLQDQ Y6, Y4, Y0; VPUNPCKHQDQ Y6, Y4, Y1; VPUNPCKLQDQ Y7, Y5, Y2; VPUNPCKHQDQ Y7, Y5, Y3
+
+#define FOUR(OP, off) OP(8*off, Y0); OP(8*off+32, Y1); OP(8*off+64, Y2); OP(8*off+96, Y3)
+#define STORE8(x, r) VMOVDQA r, x(BX)
+
+// Four words of each label, from an offset in its memory to the frame, and back.
+#define GATHER(off) \
+	VMOVDQU off(DI), X0; VINSERTI128 $1, off(R10), Y0, Y0; VMOVDQU off(SI), X1; VINSERTI128 $1, off(R11), Y1, Y1; \
+	VMOVDQU off(R8), X2; VINSERTI128 $1, off(R12), Y2, Y2; VMOVDQU off(R9), X3; VINSERTI128 $1, off(R13), Y3, Y3; \
+	TRANSPOSE
+
+#define LOADWORDS(off) GATHER(off); FOUR(STORE8, off)
+#define XORWORDS(off) GATHER(off); FOUR(ENTER8, off)
+
+#define SAVEWORDS(off) \
+	FOUR(FETCH8, off); TRANSPOSE; \
+	VMOVDQU X0, off(DI); VEXTRACTI128 $1, Y0, off(R10); VMOVDQU X1, off(SI); VEXTRACTI128 $1, Y1, off(R11); \
+	VMOVDQU X2, off(R8); VEXTRACTI128 $1, Y2, off(R12); VMOVDQU X3, off(R9); VEXTRACTI128 $1, Y3, off(R13)
+
+#define WORDS(OP) OP(0); OP(16); OP(32); OP(48); OP(64); OP(80); OP(96); OP(112)
+#define LABELS(OP) OP(0, DI); OP(1, SI); OP(2, R8); OP(3, R9); OP(4, R10); OP(5, R11); OP(6, R12); OP(7, R13)
+
+// p points to the memory of label l: its state, its lane, its next entry, or the entry that its state selects.
+#define STATE(l, p) MOVQ x+0(FP), p; ADDQ $(128*l), p
+#define LANE(l, p) MOVQ DX, p; ADDQ stride+16(FP), DX
+#define NEXT(l, p) ADDQ $128, p; PREFETCHT0 256(p); PREFETCHT0 320(p)
+#define ENTRY(l, p) \
+	MOVL (512+4*l)(BX), p; ANDL AX, p; SHLQ $7, p; ADDQ DX, p; ADDQ stride+16(FP), DX; \
+	PREFETCHT0 (p); PREFETCHT0 64(p)
+
+// func fill8avx2(x *mixState, v *uint32, stride, count uint64)
+TEXT ·fill8avx2(SB), 0, $1184-32
+	FRAME8
+	LABELS(STATE)
+	WORDS(LOADWORDS)
+	MOVQ v+8(FP), DX
+	LABELS(LANE)
+	MOVQ count+24(FP), CX
+fill:
+	WORDS(SAVEWORDS)
+	LABELS(NEXT)
+	BLOCKS8
+	DECQ CX
+	JNZ  fill
+	LABELS(STATE)
+	WORDS(SAVEWORDS)
+	VZEROUPPER
+	RET
+
+// func mix8avx2(x *mixState, v *uint32, stride, count, mask uint64)
+TEXT ·mix8avx2(SB), 0, $1184-40
+	FRAME8
+	LABELS(STATE)
+	WORDS(LOADWORDS)
+	MOVQ count+24(FP), CX
+mix:
+	MOVQ v+8(FP), DX
+	MOVQ mask+32(FP), AX
+	LABELS(ENTRY)
+	WORDS(XORWORDS)
+	BLOCKS8
+	DECQ CX
+	JNZ  mix
+	LABELS(STATE)
+	WORDS(SAVEWORDS)
+	VZEROUPPER
+	RET

@@ -13,17 +13,15 @@ type (
 	mixFunc  func(x *mixState, v *uint32, stride, count, mask uint64)
 )
 
-// fourLanes returns a kernel that mixes four labels at a time.
-func fourLanes(name string, fill fillFunc, mix mixFunc) labelKernel {
-	return labelKernel{name: name, lanes: 4, mix: func(states *[maxLanes]mixState, count int, memory *scratch, n uint64) {
-		if count == 1 {
-			mixPlain(states, count, memory, n)
-			return
-		}
-		for l := 0; l < count; l += 4 {
-			mixSteps(&states[l], memory.lanes(4, n), n, fill, mix)
-		}
-	}}
+// mixFours mixes states with a kernel of four lanes.
+func mixFours(states *[maxLanes]mixState, count int, memory *scratch, n uint64, fill fillFunc, mix mixFunc) {
+	if count == 1 {
+		mixPlain(states, count, memory, n)
+		return
+	}
+	for l := 0; l < count; l += 4 {
+		mixSteps(&states[l], memory.lanes(4, n), n, fill, mix)
+	}
 }
 
 // mixSteps runs both halves of a kernel in steps.

@@ -1,6 +1,7 @@
 package cpu
 
 import (
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -38,7 +39,7 @@ func TestEngine_RejectsInvalidCost(t *testing.T) {
 }
 
 func benchmarkInit(b *testing.B, n uint64, labels int) {
-	e := New(1)
+	e := New(runtime.GOMAXPROCS(0)) // compare with -cpu 1,2
 	out := make([]byte, labels*post.LabelSize)
 	var limit [32]byte
 	b.SetBytes(int64(len(out)))
@@ -49,5 +50,5 @@ func benchmarkInit(b *testing.B, n uint64, labels int) {
 	b.ReportMetric(float64(labels*b.N)/b.Elapsed().Seconds(), "labels/s")
 }
 
-func BenchmarkInitMainnet(b *testing.B) { benchmarkInit(b, 8192, 256) }
+func BenchmarkInitMainnet(b *testing.B) { benchmarkInit(b, 8192, 1024) }
 func BenchmarkInitFastnet(b *testing.B) { benchmarkInit(b, 2, 4096) }

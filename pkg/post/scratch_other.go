@@ -1,0 +1,5 @@
+//go:build !linux
+
+package post
+
+func newScratch(words int) scratch { return make(scratch, words) }
