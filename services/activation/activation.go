@@ -52,6 +52,9 @@ type Config struct {
 	Workers int
 	// MinWorkers replaces Workers while Deps.Proving; default 1.
 	MinWorkers int
+	// SkipPosts accepts the PoST proofs of ATXs unverified (spec 04 §11), so that anybody can claim
+	// any weight: for measurements, and with trusted peers only.
+	SkipPosts bool
 	// GossipQueue and SyncQueue bound the ATXs that wait for validation; default 4096 and 8192.
 	GossipQueue, SyncQueue int
 	// Batch is the largest number of ATXs that are validated together; default 1024.

@@ -145,13 +145,15 @@ func (s *Service) assemble() (*working, error) {
 	}
 	w.member = sharing.New(s.deps.DB, s.cfg.Replica, s.cfg.LeaseTTL)
 	validity := atx.ValidityUnknown
-	if s.cfg.Network.Post.K3 >= s.cfg.Network.Post.K2 {
+	if s.cfg.SkipPosts {
+		s.deps.Log.Warn("PoST proofs are not verified: any peer can claim any weight", "setting", "smeshing-opts-verifying-disable")
+	} else if s.cfg.Network.Post.K3 >= s.cfg.Network.Post.K2 {
 		validity = atx.ValidityValid
 	}
 	w.intake = intake.New(s.deps.DB, intake.Config{
 		Rules:        &atx.Rules{Params: atx.ParamsOf(&s.cfg.Network), Verifier: signing.NewVerifier(id[:])},
 		PostVerifier: s.postVerifier, IsLocal: w.guard.HasKey, Validity: validity, Metrics: s.metrics,
-		Received: s.deps.Received, Stored: s.notifyFollowers,
+		Received: s.deps.Received, Stored: s.notifyFollowers, SkipPosts: s.cfg.SkipPosts,
 	})
 	return w, w.assembleSmeshing()
 }

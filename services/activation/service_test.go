@@ -96,6 +96,25 @@ func TestATX_Gossiped(t *testing.T) {
 	require.Positive(t, w.metric(t, "smeshery_activation_verify_seconds_total", "kind", "post"))
 }
 
+func TestSkipPosts_LeavesValidityUnknown(t *testing.T) {
+	name := vectors.Recordings(t)[0]
+	a, poets := first(t, name)
+	params := paramsOf(t, name)
+	params.Post.K2++ // no recorded proof is valid
+	params.Post.K3 = params.Post.K2
+	for _, skip := range []bool{false, true} {
+		w := start(t, params, func(s *setup) { s.config.SkipPosts = skip })
+		w.clock.Set(time.Unix(0, a.Received))
+		for _, p := range poets {
+			w.sync(t, wire.HintPoet, p.Ref.Array32(), p.Blob)
+		}
+		require.Equal(t, skip, w.offer(t, contract.TopicATX, "peer", a.Blob).Action == validation.Accept)
+		if skip {
+			require.Zero(t, rowsOf(t, w, []recordedATX{a})[a.ID.Array32()].Validity, "so that it is verified before an identity builds on it")
+		}
+	}
+}
+
 // metric returns the value of a counter.
 func (w *world) metric(t testing.TB, name, label, value string) float64 {
 	families, err := w.registry.Gather()

@@ -78,7 +78,7 @@ func nodeConfig(cfg *nodeconfig.Config, log *slog.Logger) (node.Config, error) {
 			Prune:   consensus.PruneConfig{Interval: cfg.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(cfg.Main.PruneActiveSetsFrom)},
 			Replica: cfg.Smeshery.Name, Identities: identities, Coinbase: coinbase,
 			Smeshing: smeshingOf(cfg, identities), Worker: workerOf(cfg), LightPow: cfg.Smeshing.ProvingOpts.RandomXMode == "light",
-			Verifiers: verifiersOf(cfg), MinVerifiers: cfg.Smeshing.VerifyingOpts.MinWorkers,
+			Verifiers: verifiersOf(cfg), MinVerifiers: cfg.Smeshing.VerifyingOpts.MinWorkers, SkipPosts: cfg.Smeshing.VerifyingOpts.Disable,
 			PoETs: cfg.PoetURLs(), PoetListen: cfg.PoetListener(), PoetRPC: cfg.Smeshery.PoetRPCListener, PoetDir: poetDir, PostDir: postDir,
 			PoetPowDifficulty: cfg.Smeshery.PoetPowDifficulty, PoetRegistrations: cfg.Smeshery.PoetRegistrations,
 			Admission:    admissionLimits(cfg),

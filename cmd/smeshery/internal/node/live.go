@@ -56,6 +56,8 @@ type Live struct {
 	// Verifiers is how many PoST proofs are verified at a time, MinVerifiers that while the process
 	// proves; default one per core, and 1.
 	Verifiers, MinVerifiers int
+	// SkipPosts accepts the PoST proofs of ATXs unverified.
+	SkipPosts bool
 	// LightPow prevents the RandomX dataset of 2080 MiB.
 	LightPow bool
 	// PoETs are the URLs of the PoETs to register with.
@@ -296,5 +298,6 @@ func activationConfig(cfg *Config) activation.Config {
 		Replica: cfg.replica(contract.ActivationService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
 		PoETs: cfg.Live.PoETs, Coinbase: cfg.Live.Coinbase, PostServices: cfg.Live.PostServices,
 		WorkerTimeout: workerTimeout, Smeshing: smeshing, Workers: cfg.Live.Verifiers, MinWorkers: cfg.Live.MinVerifiers,
+		SkipPosts: cfg.Live.SkipPosts,
 	}
 }

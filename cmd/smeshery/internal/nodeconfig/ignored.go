@@ -12,7 +12,7 @@ var ignored = []string{
 	"cache.", "main.db-", "main.filelock", "main.profiler-", "main.pprof-listener", "main.pprof-block-profile", "main.pprof-mutex-profile", "main.no-main-override",
 	"postservice.", "public-metrics.", "vm.", "tortoise.tortoise-enable-tracer", "tortoise.tortoise-collect-details", "tortoise.layersize",
 	"hare3.log-stats", "hare4.log-stats", "smeshing.smeshing-opts.smeshing-opts-throttle",
-	"smeshing.smeshing-opts.smeshing-opts-compute-batch-size", "smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable",
+	"smeshing.smeshing-opts.smeshing-opts-compute-batch-size",
 	"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-powflags", "certificate.certifythreshold", "certificate.layerbuffer", "certificate.numlayerstokeep",
 	"fetch.servers-metrics", "fetch.log-peer-stats-interval", "bootstrap.interval", "bootstrap.datadir",
 }

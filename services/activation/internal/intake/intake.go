@@ -17,6 +17,8 @@ import (
 type Config struct {
 	Rules        *atx.Rules
 	PostVerifier PostVerifier
+	// SkipPosts accepts the PoST proofs of new ATXs unverified. VerifyChains still verifies them.
+	SkipPosts bool
 	// IsLocal reports whether this node has the identity's key.
 	IsLocal func(wire.NodeID) bool
 	// Validity is stored for ATXs whose proofs PostVerifier verified.
@@ -31,15 +33,16 @@ type Config struct {
 // Intake validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent
 // use; batches of ATXs take turns where they need state.
 type Intake struct {
-	db       *store.DB
-	rules    *atx.Rules
-	verifier PostVerifier
-	isLocal  func(wire.NodeID) bool
-	validity atx.Validity
-	metrics  *metrics.Metrics
-	received func(wire.ATXID) (time.Time, bool)
-	stored   func(atxs, malicious bool)
-	memo     *memo
+	db        *store.DB
+	rules     *atx.Rules
+	verifier  PostVerifier
+	skipPosts bool
+	isLocal   func(wire.NodeID) bool
+	validity  atx.Validity
+	metrics   *metrics.Metrics
+	received  func(wire.ATXID) (time.Time, bool)
+	stored    func(atxs, malicious bool)
+	memo      *memo
 
 	mu    sync.Mutex
 	poets map[wire.PoetProofRef]known[atx.PoetProof] // guarded by mu; rows that never change
@@ -53,7 +56,7 @@ const (
 // New returns an Intake on a database with activation's schema.
 func New(db *store.DB, cfg Config) *Intake {
 	in := &Intake{
-		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, isLocal: cfg.IsLocal, validity: cfg.Validity,
+		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts, isLocal: cfg.IsLocal, validity: cfg.Validity,
 		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
 		memo: newMemo(memoSize), poets: make(map[wire.PoetProofRef]known[atx.PoetProof]),
 	}

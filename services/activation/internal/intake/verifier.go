@@ -3,6 +3,7 @@ package intake
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -87,11 +88,7 @@ func priorityOf(entries []*entry) verifying.Priority {
 // resolve verifies the deferred proofs, and reports whether all are valid.
 func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *deferredProofs) (bool, error) {
 	start := time.Now()
-	posts := make([]checkResult, len(q.posts))
-	found, errs := in.verifier.Posts(ctx, priority, q.posts)
-	for i := range posts {
-		posts[i] = checkResult{post: found[i], err: errs[i]}
-	}
+	posts := in.posts(ctx, priority, q.posts)
 	middle := time.Now()
 	in.metrics.Waited(metrics.Post, middle.Sub(start))
 	nonces := make([]checkResult, len(q.nonces))
@@ -101,6 +98,18 @@ func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *d
 	in.metrics.Waited(metrics.VRFNonce, time.Since(middle))
 	all := q.store(q.postKeys, posts)
 	return q.store(q.nonceKeys, nonces) && all, nil
+}
+
+func (in *Intake) posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) []checkResult {
+	if in.skipPosts {
+		return slices.Repeat([]checkResult{{post: atx.PostFinding{Valid: true}}}, len(checks))
+	}
+	results := make([]checkResult, len(checks))
+	found, errs := in.verifier.Posts(ctx, priority, checks)
+	for i := range results {
+		results[i] = checkResult{post: found[i], err: errs[i]}
+	}
+	return results
 }
 
 func (in *Intake) nonce(claim *post.NonceClaim) checkResult {
