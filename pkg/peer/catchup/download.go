@@ -13,7 +13,7 @@ type DownloadParams struct {
 	InfoInterval  time.Duration // between requests for the epoch's list
 	RetryInterval time.Duration // while there is no list
 	RequestsLimit int           // attempts before an ATX is dropped
-	Batch         int
+	Batch         int           // ATXs that the caller fetches at a time
 }
 
 // DownloadRow is the stored progress of a download.
@@ -68,6 +68,9 @@ func NewDownload(params DownloadParams, until time.Time, row *DownloadRow, tries
 // Done reports whether all available ATXs are stored.
 func (d *Download) Done() bool { return d.done }
 
+// Len returns the number of listed ATXs.
+func (d *Download) Len() int { return len(d.ids) }
+
 // Wait returns the time before the next request for the list. The caller should vary it
 // randomly by ±10 %, so that nodes do not send requests at the same time.
 func (d *Download) Wait() time.Duration {
@@ -91,8 +94,8 @@ func (d *Download) Listed(now time.Time, ids []wire.ATXID) {
 	}
 }
 
-// Next returns a batch to fetch, in order of the ids. It is empty if the download is
-// done or a new list is required first.
+// Next returns all ATXs to fetch, in order of the ids: an epoch has too many to search them for
+// each batch. It is empty if the download is done or a new list is required first.
 func (d *Download) Next(stored func(wire.ATXID) bool) []wire.ATXID {
 	var open []wire.ATXID
 	for id, p := range d.ids {
@@ -110,7 +113,7 @@ func (d *Download) Next(stored func(wire.ATXID) bool) []wire.ATXID {
 		return nil
 	}
 	slices.SortFunc(open, func(a, b wire.ATXID) int { return bytes.Compare(a[:], b[:]) })
-	return open[:min(len(open), d.params.Batch)]
+	return open
 }
 
 // Failed counts a failed attempt; a rejected ATX is dropped.

@@ -3,9 +3,8 @@ package syncing
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -13,37 +12,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// epochsAhead is the number of epochs whose ATXs are fetched at a time: peers limit the rate of lists,
-// and ATXs of small networks take longer to request than to validate.
-const epochsAhead = 8
-
-// completeEpochs fetches the ATXs of all past epochs, each once (spec 08 §8.3 step 1).
-func (s *Syncer) completeEpochs(ctx context.Context, p catchup.Progress) error {
-	params := &s.cfg.Network
-	if s.epoch == 0 {
-		last, err := s.deps.Epochs.Last(ctx)
-		if err != nil {
-			return err
-		}
-		s.epoch = max(last+1, params.Epoch(params.EffectiveGenesis()))
-	}
-	for end := params.Epoch(p.Current); s.epoch < end; {
-		var group errgroup.Group
-		next := min(s.epoch+epochsAhead, end)
-		for epoch := s.epoch; epoch < next; epoch++ {
-			group.Go(func() error { return s.download(ctx, epoch, time.Time{}) }) // all lists are complete by now
-		}
-		if err := group.Wait(); err != nil {
-			return err
-		}
-		if err := s.deps.Epochs.Record(ctx, next-1); err != nil {
-			return err
-		}
-		s.epoch = next
-	}
-	return nil
-}
 
 // followATXs completes the ATXs of the current epoch while they are published, and those of the
 // last one, until ctx ends (spec 08 §8.3 step 2).
@@ -54,7 +22,7 @@ func (s *Syncer) followATXs(ctx context.Context) {
 		epoch, cancel := context.WithTimeout(ctx, clock.Until(s.deps.Now(), next))
 		err := error(nil)
 		if publish > 0 {
-			err = s.download(epoch, publish, clock.Start(s.cfg.Network.FirstLayer(publish+2)))
+			err = s.followEpoch(epoch, publish, clock.Start(s.cfg.Network.FirstLayer(publish+2)))
 		}
 		if err == nil {
 			<-epoch.Done()
@@ -78,35 +46,87 @@ func (s *Syncer) published(layer wire.LayerID) (publish wire.EpochID, next wire.
 	return publish, params.FirstLayer(publish+1) + offset
 }
 
-// download fetches the ATXs of an epoch, until a list from after the given time is complete (spec
-// 08 §8.4).
-func (s *Syncer) download(ctx context.Context, publish wire.EpochID, until time.Time) error {
-	d := catchup.NewDownload(s.cfg.ATXs, until, nil, nil)
+// download has the ATXs that were published in one epoch.
+type download struct {
+	*catchup.Download
+	publish wire.EpochID
+	stored  map[wire.ATXID]bool
+}
+
+// newDownload returns one that is complete with a list from after the given time.
+func (s *Syncer) newDownload(publish wire.EpochID, until time.Time) *download {
+	return &download{Download: catchup.NewDownload(s.cfg.ATXs, until, nil, nil), publish: publish}
+}
+
+func (d *download) missing() []wire.ATXID {
+	return d.Next(func(id wire.ATXID) bool { return d.stored[id] })
+}
+
+// record adds the outcomes of fetching some ATXs.
+func (d *download) record(ids []wire.ATXID, outcomes []contract.FetchOutcome) {
+	for i, id := range ids {
+		if outcomes[i] == contract.FetchStored {
+			d.stored[id] = true
+		} else {
+			d.Failed(id, outcomes[i] == contract.FetchRejected)
+		}
+	}
+}
+
+// followEpoch fetches the ATXs of an epoch, until a list from after the given time is complete.
+func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID, until time.Time) error {
+	d := s.newDownload(publish, until)
+	if err := s.listATXs(ctx, d); err != nil {
+		return err
+	}
+	return s.finish(ctx, d)
+}
+
+// finish fetches the listed ATXs, and further lists until the download is done (spec 08 §8.4).
+func (s *Syncer) finish(ctx context.Context, d *download) error {
 	for {
-		if err := s.listATXs(ctx, d, publish); err != nil {
-			return err
-		}
-		stored, err := s.storedATXs(ctx, publish)
-		if err != nil {
-			return err
-		}
-		for {
-			batch := d.Next(func(id wire.ATXID) bool { return stored[id] })
-			if len(batch) == 0 {
-				break
+		for missing := d.missing(); len(missing) > 0; missing = d.missing() {
+			for batch := range slices.Chunk(missing, max(s.cfg.ATXs.Batch, 1)) {
+				outcomes, err := s.fetchATXs(ctx, batch)
+				if err != nil {
+					return err
+				}
+				d.record(batch, outcomes)
 			}
-			if err := s.fetchATXs(ctx, d, batch, stored); err != nil {
-				return err
-			}
+			d.Persist() // drops the ATXs that cannot be fetched
 		}
 		if d.Done() {
-			s.deps.Log.Info("ATXs complete", telemetry.KeyEpoch, publish, "count", len(stored))
+			s.deps.Log.Info("ATXs complete", telemetry.KeyEpoch, d.publish, "count", len(d.stored))
 			return nil
 		}
 		if !sleep(ctx, vary(d.Wait())) {
 			return ctx.Err()
 		}
+		if err := s.listATXs(ctx, d); err != nil {
+			return err
+		}
 	}
+}
+
+// listATXs reads the lists of some peers, one after another because they are large, and the node's own.
+func (s *Syncer) listATXs(ctx context.Context, d *download) (err error) {
+	peers := s.deps.Peers.Best(s.cfg.ATXPeers)
+	if len(peers) == 0 {
+		return errNoPeers
+	}
+	for _, id := range peers {
+		ids, err := s.deps.Peers.EpochATXs(ctx, id, d.publish)
+		if ctx.Err() != nil {
+			return ctx.Err()
+		}
+		if err != nil {
+			s.deps.Log.Debug("listing ATXs failed", telemetry.KeyPeer, id, telemetry.KeyEpoch, d.publish, telemetry.KeyErr, err)
+			continue
+		}
+		d.Listed(s.deps.Now(), ids)
+	}
+	d.stored, err = s.storedATXs(ctx, d.publish)
+	return err
 }
 
 func (s *Syncer) storedATXs(ctx context.Context, publish wire.EpochID) (map[wire.ATXID]bool, error) {
@@ -118,39 +138,14 @@ func (s *Syncer) storedATXs(ctx context.Context, publish wire.EpochID) (map[wire
 	return stored, err
 }
 
-// listATXs reads the lists of some peers, one after another because they are large.
-func (s *Syncer) listATXs(ctx context.Context, d *catchup.Download, publish wire.EpochID) error {
-	peers := s.deps.Peers.Best(s.cfg.ATXPeers)
-	if len(peers) == 0 {
-		return errNoPeers
+func (s *Syncer) fetchATXs(ctx context.Context, ids []wire.ATXID) ([]contract.FetchOutcome, error) {
+	if len(ids) == 0 {
+		return nil, nil
 	}
-	for _, id := range peers {
-		ids, err := s.deps.Peers.EpochATXs(ctx, id, publish)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
-			s.deps.Log.Debug("listing ATXs failed", telemetry.KeyPeer, id, telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
-			continue
-		}
-		d.Listed(s.deps.Now(), ids)
-	}
-	return nil
-}
-
-func (s *Syncer) fetchATXs(ctx context.Context, d *catchup.Download, batch []wire.ATXID, stored map[wire.ATXID]bool) error {
-	hashes := store.Column(batch, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
+	hashes := store.Column(ids, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
 	reply := s.deps.Peers.Fetch(ctx, wire.HintATX, contract.FetchRequest{Hashes: hashes})
 	if ctx.Err() != nil {
-		return fmt.Errorf("fetch ATXs: %w", ctx.Err())
+		return nil, fmt.Errorf("fetch ATXs: %w", ctx.Err())
 	}
-	for i, outcome := range reply.Outcomes {
-		if outcome == contract.FetchStored {
-			stored[batch[i]] = true
-		} else {
-			d.Failed(batch[i], outcome == contract.FetchRejected)
-		}
-	}
-	d.Persist() // drops the ATXs that cannot be fetched
-	return nil
+	return reply.Outcomes, nil
 }

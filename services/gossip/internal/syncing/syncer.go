@@ -119,7 +119,7 @@ var (
 )
 
 // startInterval is the pause while consensus or peers are not available.
-const startInterval = time.Second
+const startInterval = 250 * time.Millisecond
 
 // Run syncs until ctx ends. It returns after all its goroutines.
 func (s *Syncer) Run(ctx context.Context) error {

@@ -382,3 +382,22 @@ func TestPublished_ChangesLateInTheEpoch(t *testing.T) {
 		require.Equal(t, c.next, next, "layer %d", c.layer)
 	}
 }
+
+// An ATX that arrives before what it builds on is validated twice.
+func TestSync_FetchesATXsInOrderOfEpochs(t *testing.T) {
+	w := &world{now: time.Unix(1_700_000_000, 0), processed: 7, atxs: make(map[wire.EpochID][]wire.ATXID)}
+	var first, rest []wire.Hash32
+	for epoch := wire.EpochID(2); epoch <= 4; epoch++ {
+		for i := range byte(3 * firstATXs) {
+			id := wire.Hash32{i, byte(epoch)}
+			w.atxs[epoch] = append(w.atxs[epoch], wire.ATXID(id))
+			if i < firstATXs {
+				first = append(first, id)
+			} else {
+				rest = append(rest, id)
+			}
+		}
+	}
+	require.NoError(t, start(t, w).sync(t.Context()))
+	require.Equal(t, append(first, rest...), w.stored)
+}

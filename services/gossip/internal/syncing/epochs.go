@@ -1,0 +1,106 @@
+package syncing
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/pkg/peer/catchup"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// epochsAhead is the number of small epochs that are fetched together: their ATXs take longer to
+	// request than to validate.
+	epochsAhead = 8
+	// largeEpoch is the number of ATXs from which epochs are fetched one by one, to limit the memory of lists.
+	largeEpoch = 1 << 15
+	// firstATXs of each epoch are fetched before the others. They bring the PoET proofs that the others
+	// would lack too, and be validated twice for.
+	firstATXs = 8
+)
+
+// completeEpochs fetches the ATXs of all past epochs, each once (spec 08 §8.3 step 1).
+func (s *Syncer) completeEpochs(ctx context.Context, p catchup.Progress) error {
+	params := &s.cfg.Network
+	if s.epoch == 0 {
+		last, err := s.deps.Epochs.Last(ctx)
+		if err != nil {
+			return err
+		}
+		s.epoch = max(last+1, params.Epoch(params.EffectiveGenesis()))
+	}
+	end := params.Epoch(p.Current)
+	listed, err := s.listEpochs(ctx, s.epoch, min(s.epoch+1, end))
+	for err == nil && len(listed) > 0 {
+		listed, err = s.fetchAndList(ctx, listed, end)
+	}
+	return err
+}
+
+// fetchAndList completes consecutive epochs, and meanwhile lists the next ones before end.
+func (s *Syncer) fetchAndList(ctx context.Context, listed []*download, end wire.EpochID) (next []*download, _ error) {
+	last, count := listed[len(listed)-1], wire.EpochID(epochsAhead)
+	if last.Len() >= largeEpoch {
+		count = 1
+	}
+	var listing errgroup.Group
+	listing.Go(func() (err error) {
+		next, err = s.listEpochs(ctx, last.publish+1, min(last.publish+1+count, end))
+		return err
+	})
+	err := s.fetchEpochs(ctx, listed)
+	if err == nil {
+		s.epoch = last.publish + 1
+		err = s.deps.Epochs.Record(ctx, last.publish)
+	}
+	err = errors.Join(err, listing.Wait())
+	return next, err
+}
+
+func (s *Syncer) listEpochs(ctx context.Context, first, end wire.EpochID) (downloads []*download, _ error) {
+	for publish := first; publish < end; publish++ {
+		downloads = append(downloads, s.newDownload(publish, time.Time{})) // all lists are complete by now
+	}
+	return downloads, forAll(ctx, downloads, s.listATXs)
+}
+
+func (s *Syncer) fetchEpochs(ctx context.Context, downloads []*download) error {
+	for _, limit := range []int{firstATXs, math.MaxInt} {
+		if err := s.fetchInOrder(ctx, downloads, limit); err != nil {
+			return err
+		}
+	}
+	return forAll(ctx, downloads, s.finish)
+}
+
+// fetchInOrder makes one attempt at up to limit ATXs of each epoch. ATXs arrive after those that they
+// build on, without a pause between epochs.
+func (s *Syncer) fetchInOrder(ctx context.Context, downloads []*download, limit int) error {
+	lists := make([][]wire.ATXID, len(downloads))
+	for i, d := range downloads {
+		missing := d.missing()
+		lists[i] = missing[:min(len(missing), limit)]
+	}
+	outcomes, err := s.fetchATXs(ctx, slices.Concat(lists...))
+	if err != nil {
+		return err
+	}
+	for i, d := range downloads {
+		d.record(lists[i], outcomes)
+		outcomes = outcomes[len(lists[i]):]
+	}
+	return nil
+}
+
+func forAll(ctx context.Context, downloads []*download, f func(context.Context, *download) error) error {
+	var group errgroup.Group
+	for _, d := range downloads {
+		group.Go(func() error { return f(ctx, d) })
+	}
+	return group.Wait()
+}
