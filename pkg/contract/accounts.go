@@ -103,7 +103,8 @@ func (a *Account) Subscribes(subject string) error {
 }
 
 func (a *Account) may(what, subject string, allowed []string) error {
-	if slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, subject) }) {
+	// Each request comes here, and most subjects are listed without wildcards.
+	if slices.Contains(allowed, subject) || slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, subject) }) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s may not %s %s", ErrNotInContract, a.Service, what, subject)

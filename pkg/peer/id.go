@@ -1,10 +1,11 @@
 package peer
 
 import (
-	"bytes"
 	"encoding/binary"
 	"fmt"
 	"slices"
+
+	"github.com/mr-tron/base58"
 )
 
 // ID is a peer's id: the bytes of its multihash, not text.
@@ -26,7 +27,7 @@ func ParseID(text string) (ID, error) {
 	return ID(raw), nil
 }
 
-func (id ID) String() string { return encodeBase58([]byte(id)) }
+func (id ID) String() string { return base58.Encode([]byte(id)) }
 
 // MarshalText implements encoding.TextMarshaler with base58.
 func (id ID) MarshalText() ([]byte, error) { return []byte(id.String()), nil }
@@ -47,56 +48,13 @@ func isMultihash(raw []byte) bool {
 	return m > 0 && size == uint64(len(raw)-n-m)
 }
 
-const base58Alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
-
 // maxBase58 limits the quadratic time of decoding; ids have at most 52 letters.
 const maxBase58 = 256
 
-func encodeBase58(raw []byte) string {
-	var digits []byte // little-endian
-	for _, b := range raw {
-		carry := int(b)
-		for i := range digits {
-			carry += int(digits[i]) << 8
-			digits[i] = byte(carry % 58)
-			carry /= 58
-		}
-		for ; carry > 0; carry /= 58 {
-			digits = append(digits, byte(carry%58))
-		}
-	}
-	zeros := len(raw) - len(bytes.TrimLeft(raw, "\x00"))
-	out := bytes.Repeat([]byte{base58Alphabet[0]}, zeros)
-	for _, d := range slices.Backward(digits) {
-		out = append(out, base58Alphabet[d])
-	}
-	return string(out)
-}
-
 func decodeBase58(text string) ([]byte, bool) {
-	if len(text) == 0 || len(text) > maxBase58 {
+	if len(text) > maxBase58 {
 		return nil, false
 	}
-	var value []byte // little-endian
-	zeros := 0
-	for i := range len(text) {
-		digit := bytes.IndexByte([]byte(base58Alphabet), text[i])
-		if digit < 0 {
-			return nil, false
-		}
-		if digit == 0 && zeros == i {
-			zeros++
-		}
-		carry := digit
-		for j := range value {
-			carry += int(value[j]) * 58
-			value[j] = byte(carry)
-			carry >>= 8
-		}
-		for ; carry > 0; carry >>= 8 {
-			value = append(value, byte(carry))
-		}
-	}
-	slices.Reverse(value)
-	return append(make([]byte, zeros), value...), true
+	raw, err := base58.Decode(text)
+	return raw, err == nil
 }

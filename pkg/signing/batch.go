@@ -26,7 +26,7 @@ type Batch struct {
 func (v Verifier) NewBatch(n int) *Batch {
 	return &Batch{
 		verifier: v,
-		entries:  ed25519.NewBatchVerifierWithCapacity(n),
+		entries:  ed25519.NewBatchVerifierWithCapacity(n).ForceNoPublicKeyExpansion(), // it only speeds up invalid batches
 		digest:   blake3.New(),
 		scratch:  make([]byte, 0, inlineBody),
 	}
@@ -69,7 +69,7 @@ func (b *Batch) Verify() []bool {
 
 // Reset empties the batch for another use.
 func (b *Batch) Reset() {
-	b.entries.Reset()
+	b.entries.Reset().ForceNoPublicKeyExpansion()
 	b.digest.Reset()
 	b.n = 0
 }
