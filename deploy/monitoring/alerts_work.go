@@ -145,9 +145,9 @@ func workAlerts() Group {
 		{
 			Name: "PostServiceUnknown", For: 10 * time.Minute, Severity: Warning,
 			Expr:       "sum by (network) (smeshery_activation_unknown_post_services) > 0",
-			Summary:    "{{ $value | humanize }} post-services are connected for identities without a key on this node",
+			Summary:    "{{ $value | humanize }} post-services are refused for identities without a key on this node",
 			Meaning:    "Their data earns no rewards, since ATXs require the key.",
-			Diagnosis:  "`smeshery identity list` shows the identities; logs `post-service connected for an identity without a key`.",
+			Diagnosis:  "`smeshery identity list` shows the identities; logs `post-service refused for an identity without a key`.",
 			Resolution: "Add the key files to the node's identities and restart activation, or connect the post-services to the node that has the keys.",
 		},
 	}}

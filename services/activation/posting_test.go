@@ -33,7 +33,7 @@ func connectPostService(t *testing.T, address string, id wire.NodeID) {
 	}}}))
 }
 
-const unknownMetric = `# HELP smeshery_activation_unknown_post_services Connected post-services of identities whose key no running activation has.
+const unknownMetric = `# HELP smeshery_activation_unknown_post_services Post-services of the last minute for identities whose key no running activation has.
 # TYPE smeshery_activation_unknown_post_services gauge
 smeshery_activation_unknown_post_services 1
 `

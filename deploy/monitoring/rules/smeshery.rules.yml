@@ -350,7 +350,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize }} post-services are connected for identities without a key on this node"
+          summary: "{{ $value | humanize }} post-services are refused for identities without a key on this node"
           runbook: "deploy/monitoring/runbook.md#postserviceunknown"
   - name: smeshery-poet
     rules:

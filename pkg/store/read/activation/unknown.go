@@ -35,7 +35,7 @@ func WithoutKey(ctx context.Context, q store.Querier, nodes []wire.NodeID) ([]wi
 	return out, nil
 }
 
-// UnknownPostService is connected for an identity whose key no running activation has, so that its
+// UnknownPostService has just connected for an identity whose key no running activation has, so that its
 // data earns no rewards.
 type UnknownPostService struct {
 	Node  wire.NodeID

@@ -13,8 +13,8 @@
 //     the first responds, and accepted as soon as that is dead.
 //   - Anybody may connect for an identity. So one that never proved prevents neither data
 //     on disks nor the next connection from proving (Config.UnprovenTimeout).
-//   - Connections for unknown identities displace each other, never those of the node's
-//     identities.
+//   - Identities whose key no running activation has are refused and reported; go-spacemesh
+//     accepts them silently (spec 04 §6.2).
 //   - On a connection one request has one response; they never overlap. The response to an
 //     abandoned request is read and dropped.
 //   - A result is stored only after verifying its proof, identity, challenge and VRF nonce.

@@ -28,10 +28,8 @@ func (l *connectionLimit) add(c *client) {
 	l.all = append(l.all, c)
 }
 
-func (l *connectionLimit) removeFunc(match func(*client) bool) {
+func (l *connectionLimit) remove(c *client) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.all = slices.DeleteFunc(l.all, match)
+	l.all = slices.DeleteFunc(l.all, func(o *client) bool { return o == c })
 }
-
-func (l *connectionLimit) remove(c *client) { l.removeFunc(func(o *client) bool { return o == c }) }

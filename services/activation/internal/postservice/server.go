@@ -51,9 +51,6 @@ type Config struct {
 	UnprovenTimeout time.Duration
 	// Admission limits connections; zero values are the defaults.
 	Admission admission.Limits
-	// UnknownConnections bounds the connections for identities without a key on this node; default
-	// 256.
-	UnknownConnections int
 }
 
 // Identity is an identity of this node, with the name of its key file.
@@ -122,7 +119,6 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	}
 	// The node sends first, and has its own timeout for the response.
 	cfg.Admission.ServerFirst, cfg.Admission.Request = true, 2*cfg.MetadataTimeout
-	or(&cfg.UnknownConnections, 256)
 	m, err := newMetrics(deps.Registry)
 	if err != nil {
 		return nil, err
@@ -132,7 +128,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	s := &Server{
 		cfg: cfg, deps: deps, holder: "post-services-" + hex.EncodeToString(b[:]), metrics: m,
 		unidentified: connectionLimit{max: maxUnidentified}, notified: make(chan struct{}, 1), clients: make(map[wire.NodeID]*client),
-		unknown: unknown{connected: connectionLimit{max: cfg.UnknownConnections}, reported: make(map[wire.NodeID]time.Time)},
+		unknown: unknown{refused: make(map[wire.NodeID]refusal), reported: make(map[wire.NodeID]time.Time)},
 	}
 	if err := s.listen(); err != nil {
 		s.close()
@@ -141,7 +137,7 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	return s, nil
 }
 
-func or[T int | time.Duration](v *T, def T) {
+func or(v *time.Duration, def time.Duration) {
 	if *v <= 0 {
 		*v = def
 	}
@@ -177,8 +173,7 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 	}
 	log := s.deps.Log.With("smesher", data.Node)
 	c.link = &tasks.Connection{Holder: s.holder, Number: c.number, Data: data}
-	defer s.unknown.connected.remove(c)
-	if err := s.admitUnknown(ctx, c, &data); err != nil {
+	if err := s.requireKey(ctx, c.link); err != nil {
 		log.Debug("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
@@ -329,10 +324,14 @@ func (s *Server) disconnect(c *client, link *tasks.Connection) {
 	c.close(errClosed)
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
+	s.unregister(ctx, link)
+	s.removeClient(c, link)
+}
+
+func (s *Server) unregister(ctx context.Context, link *tasks.Connection) {
 	if err := s.deps.Queue.Disconnect(ctx, link); err != nil {
 		s.deps.Log.Warn("deleting registration of post-service failed; it expires", "err", err)
 	}
-	s.removeClient(c, link)
 }
 
 func (s *Server) notify() {

@@ -338,9 +338,8 @@ func TestConnections_OnePerIdentity(t *testing.T) {
 	}, 20*time.Second, 5*time.Millisecond)
 }
 
-// Post-services of identities without a key never displace others.
-func TestUnknownIdentities_AreBounded(t *testing.T) {
-	w := start(t, func(c *Config) { c.UnknownConnections = 1 })
+func TestUnknownIdentities_AreRefused(t *testing.T) {
+	w := start(t, func(*Config) {})
 	connect := func(first byte) *caller {
 		s, meta := register(t, w.plain(t)), w.metadata()
 		meta.NodeId = append([]byte{first}, meta.NodeId[1:]...)
@@ -349,20 +348,30 @@ func TestUnknownIdentities_AreBounded(t *testing.T) {
 	}
 	connect(w.id[0])
 	w.connected(t)
-	first := connect(200)
-	require.Equal(t, wire.NodeID{200, 5}, <-w.reported)
-	for i := range byte(20) { // each makes room for the next
-		next := connect(201 + i)
-		require.Equal(t, wire.NodeID{201 + i, 5}, <-w.reported)
-		_, err := first.Recv()
-		require.ErrorContains(t, err, errTooManyUnknown.Error())
-		first = next
+	for range 2 {
+		_, err := connect(200).Recv()
+		require.ErrorContains(t, err, errNoKey.Error())
 	}
-	connect(200)
-	_, err := first.Recv()
-	require.ErrorContains(t, err, errTooManyUnknown.Error())
+	require.Equal(t, wire.NodeID{200, 5}, <-w.reported)
 	require.Empty(t, w.reported, "once an hour")
 	require.NotNil(t, w.client(w.id), "the node's own stays")
+}
+
+func TestUnknownIdentities_AreBounded(t *testing.T) {
+	u, now := unknown{refused: make(map[wire.NodeID]refusal)}, time.Now()
+	refuse := func(i int, at time.Time) bool {
+		link := new(tasks.Connection)
+		link.Data.Node = wire.NodeID{byte(i), byte(i >> 8)}
+		return u.add(refusal{link, at})
+	}
+	for i := range maxRefused + 1 {
+		require.Equal(t, i < maxRefused, refuse(i, now))
+	}
+	require.True(t, refuse(1, now.Add(time.Second)))
+	old, recent := u.expire(now.Add(refusedTTL))
+	require.Len(t, old, maxRefused-1)
+	require.Equal(t, []wire.NodeID{{1}}, recent)
+	require.True(t, refuse(maxRefused, now))
 }
 
 // Connections that do not respond are closed when others connect, and after a timeout.
