@@ -2,6 +2,9 @@ package post
 
 // Tally counts hits until a nonce has K2 of them (spec 02 §7.4).
 type Tally struct {
+	// Sound, if set, gets the K2 indices of a nonce before it wins, and returns those that still count.
+	Sound func(indices []uint64) []uint64
+
 	k2    int
 	first uint32
 	lists [][]uint64
@@ -18,7 +21,10 @@ func NewTally(s *Scanner, k2 uint32) *Tally {
 func (t *Tally) Add(hits []Hit) (nonce uint32, indices []uint64, won bool) {
 	for _, hit := range hits {
 		list := &t.lists[hit.Nonce-t.first]
-		if *list = append(*list, hit.Index); len(*list) >= t.k2 {
+		if *list = append(*list, hit.Index); len(*list) >= t.k2 && t.Sound != nil {
+			*list = t.Sound(*list)
+		}
+		if len(*list) >= t.k2 {
 			return hit.Nonce, *list, true
 		}
 	}

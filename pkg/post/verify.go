@@ -18,7 +18,7 @@ func (p *Params) prepare(t *Task, pow PowHasher) (*check, error) {
 	numUnits := t.Statement.NumUnits
 	switch {
 	case numUnits < p.MinNumUnits || numUnits == 0:
-		return nil, broken(RuleNumUnitsTooSmall, "%d, at least %d", numUnits, p.MinNumUnits)
+		return nil, broken(RuleNumUnitsTooSmall, "%d, at least %d", numUnits, max(p.MinNumUnits, 1))
 	case numUnits > p.MaxNumUnits:
 		return nil, broken(RuleNumUnitsTooLarge, "%d, at most %d", numUnits, p.MaxNumUnits)
 	case NonceGroup(t.Proof.Nonce) > MaxNonceGroup:

@@ -58,8 +58,8 @@ func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge
 		SaveFailed: func(err error) {
 			s.deps.Log.Warn("saving the work of a proof failed; it is lost if this worker restarts", "dir", dir, "err", err)
 		},
-		Unreadable: func(err error) {
-			s.deps.Log.Warn("sector unreadable; run smeshery post repair", "dir", dir, "err", err)
+		Damaged: func(err error) {
+			s.deps.Log.Warn("PoST data damaged; run smeshery post repair", "dir", dir, "err", err)
 		},
 	}
 	switch {

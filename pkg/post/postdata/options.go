@@ -31,6 +31,26 @@ type Options struct {
 	Progress func(position uint64)
 }
 
+// Validate fails with ErrConfig or ErrRange if a run would, without looking at the directory.
+func (o *Options) Validate() error {
+	layout, err := o.layout()
+	if err == nil {
+		_, _, err = o.files(layout)
+	}
+	return err
+}
+
+func (o *Options) layout() (post.Layout, error) {
+	if err := o.validate(); err != nil {
+		return post.Layout{}, err
+	}
+	layout, ok := post.NewLayout(o.Params.LabelsPerUnit, o.NumUnits, o.MaxFileSize)
+	if !ok {
+		return layout, fmt.Errorf("%w: sizes overflow", ErrConfig)
+	}
+	return layout, nil
+}
+
 // validate runs the checks of spec 02 §4.2 in order.
 func (o *Options) validate() error {
 	p := &o.Params

@@ -43,9 +43,9 @@ type ProveConfig struct {
 	// after a restart; default 30 s. SaveFailed, if set, is called when that fails.
 	SaveEvery  time.Duration
 	SaveFailed func(error)
-	// Unreadable, if set, is called for each sector whose labels were computed because it cannot be
-	// read. It must be safe for concurrent use.
-	Unreadable func(error)
+	// Damaged, if set, is called for each sector whose labels were computed because it cannot be
+	// read, and for each wrong label that is found. It must be safe for concurrent use.
+	Damaged func(error)
 }
 
 func (c *ProveConfig) setDefaults() {
@@ -72,7 +72,7 @@ type Pass struct {
 // pass by pass until a nonce has K2 labels (spec 02 §7), and resumes what an earlier call
 // for the same challenge saved. It fails with ErrNoProof if none of the 4096 nonces
 // has enough, with an *AlteredError if a file is missing or has a wrong size, with
-// ErrInvalidProof if labels are wrong, and with ErrCanceled when ctx ends.
+// ErrInvalidProof if most labels are wrong, and with ErrCanceled when ctx ends.
 func Prove(ctx context.Context, dir Dir, challenge wire.Hash32, cfg ProveConfig) (*post.Proof, *post.Metadata, error) {
 	if cfg.Nonces == 0 || cfg.Nonces%post.NoncesPerGroup != 0 || cfg.Nonces > post.NumNonces {
 		return nil, nil, post.ErrNonceRange
@@ -143,7 +143,7 @@ func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 		if p.work.Start >= post.NumNonces {
 			return nil, ErrNoProof
 		}
-		proof, err := p.pass(ctx)
+		proof, err := p.passWithPauses(ctx)
 		if err != nil {
 			p.save(min(saveAtEnd, p.cfg.SaveEvery))
 			return nil, err

@@ -120,6 +120,24 @@ func TestProve_ReturnsNoInvalidProof(t *testing.T) {
 	require.NoFileExists(t, filepath.Join(r.dir, provingFile))
 }
 
+func TestProve_LeavesOutRottenLabels(t *testing.T) {
+	r := newRestarts(t)
+	path := filepath.Join(r.dir, FileName(0))
+	labels, err := os.ReadFile(path)
+	require.NoError(t, err)
+	for at := 0; at < len(labels); at += 8 * post.LabelSize {
+		labels[at] ^= 1
+	}
+	require.NoError(t, os.WriteFile(path, labels, fileMode))
+	var damaged error
+	r.cfg.Damaged, r.cfg.SaveEvery = func(err error) { damaged = err }, time.Hour
+	for challenge := range byte(10) {
+		_, err := r.prove(t, challenge, 0)
+		require.NoError(t, err)
+	}
+	require.ErrorContains(t, damaged, FileName(0))
+}
+
 // wrongPow has no solutions.
 type wrongPow struct{}
 

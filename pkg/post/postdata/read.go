@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"syscall"
 
@@ -104,8 +103,8 @@ func (s *scan) read(f io.ReaderAt, b batch) error {
 	if !errors.Is(err, syscall.EIO) || s.unreadable.Add(1) > maxUnreadable {
 		return err
 	}
-	if s.cfg.Unreadable != nil {
-		s.cfg.Unreadable(err)
+	if s.cfg.Damaged != nil {
+		s.cfg.Damaged(err)
 	}
 	labeler, err := post.NewLabeler(s.cfg.Params.Scrypt)
 	if err == nil {
@@ -122,24 +121,4 @@ func (s *scan) readSectors(f io.ReaderAt, b batch) error {
 		}
 	}
 	return nil
-}
-
-// uncachedFile reads without the kernel's cache: labels are read once in a pass, and copying them
-// takes longer than scanning them for a nonce group.
-type uncachedFile struct{ file *os.File }
-
-func uncached(f *os.File) uncachedFile {
-	setDirect(f, true)
-	return uncachedFile{f}
-}
-
-// ReadAt implements io.ReaderAt.
-func (u uncachedFile) ReadAt(data []byte, off int64) (int, error) {
-	n, err := u.file.ReadAt(data, off)
-	if errors.Is(err, syscall.EINVAL) { // not aligned to the disk's blocks, like the end of some files
-		setDirect(u.file, false)
-		n, err = u.file.ReadAt(data, off)
-	}
-	dropCache(u.file, off, int64(len(data))) // where the filesystem has no direct reads
-	return n, err
 }

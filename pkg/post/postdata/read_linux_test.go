@@ -84,7 +84,7 @@ func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	const size = 2 * maxUnreadable * sectorSize
 	var reported []error
 	s := &scan{ctx: t.Context(), prover: &prover{
-		cfg:  ProveConfig{Params: smallParams(), Unreadable: func(err error) { reported = append(reported, err) }},
+		cfg:  ProveConfig{Params: smallParams(), Damaged: func(err error) { reported = append(reported, err) }},
 		meta: &post.Metadata{NodeID: wire.NodeID{1}}, layout: post.Layout{LabelsPerFile: size / post.LabelSize},
 	}}
 	labels := make([]byte, size)

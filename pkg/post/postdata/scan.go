@@ -53,6 +53,7 @@ func newScan(ctx context.Context, p *prover, scanner *post.Scanner) *scan {
 		tally: post.NewTally(scanner, p.cfg.Params.K2),
 	}
 	s.ctx, s.stop = context.WithCancelCause(ctx)
+	s.tally.Sound = p.sound
 	copy(s.scanned, p.work.Scanned)
 	for nonce, indices := range p.work.Good {
 		for _, index := range indices {

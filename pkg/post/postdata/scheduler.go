@@ -13,13 +13,14 @@ type Scheduler struct {
 	cores, pow resource
 	active     atomic.Int64
 
-	mu    sync.Mutex
-	disks map[uint64]*resource // by device number
+	mu     sync.Mutex
+	disks  map[uint64]*resource // by device number
+	period period
 }
 
 // NewScheduler returns a scheduler under which at most threads scan at a time.
 func NewScheduler(threads int) *Scheduler {
-	return &Scheduler{cores: resource{free: max(threads, 1)}, pow: resource{free: 1}, disks: make(map[uint64]*resource)}
+	return &Scheduler{cores: resource{free: max(threads, 1)}, pow: resource{free: 1}, disks: make(map[uint64]*resource), period: newPeriod(false)}
 }
 
 // Proving reports whether a proof is in progress.

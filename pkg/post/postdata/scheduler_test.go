@@ -3,6 +3,7 @@ package postdata
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,5 +85,49 @@ func TestProve_SolvesRemotelyInParallel(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, time.Minute, time.Since(began))
 		require.EqualValues(t, post.NonceGroup(proof.Nonce), proof.Pow, "solutions arrived in reverse order")
+	})
+}
+
+// hourSolver needs an hour without an interruption.
+type hourSolver struct{ solving atomic.Int32 }
+
+func (s *hourSolver) Solve(ctx context.Context, _ post.PowTask) (uint64, error) {
+	s.solving.Add(1)
+	defer s.solving.Add(-1)
+	select {
+	case <-time.After(time.Hour):
+	case <-ctx.Done():
+	}
+	return 0, ctx.Err()
+}
+
+func TestProve_PausesAndResumes(t *testing.T) {
+	dir, opts := initialized(t)
+	opts.Params.K2 = 20 // more than a batch has
+	synctest.Test(t, func(t *testing.T) {
+		solver, scheduler, result := new(hourSolver), NewScheduler(1), make(chan error, 1)
+		var scanning sync.Once
+		cfg := ProveConfig{Params: opts.Params, Nonces: 16, Solver: solver, Scheduler: scheduler, Progress: func(_ Pass, read uint64) {
+			if read > 0 {
+				scanning.Do(func() { scheduler.SetPaused(true) })
+			}
+		}}
+		go func() {
+			_, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, cfg)
+			result <- err
+		}()
+		for _, paused := range []bool{false, true, true, false} {
+			scheduler.SetPaused(paused)
+			synctest.Wait()
+			require.Equal(t, paused, solver.solving.Load() == 0)
+		}
+		time.Sleep(1000 * time.Hour)
+		require.Empty(t, result, "it was paused in the scan")
+		waiting, cancel := context.WithTimeout(t.Context(), 1000*time.Hour)
+		defer cancel()
+		_, _, err := Prove(waiting, At(dir), wire.Hash32{1}, cfg)
+		require.ErrorIs(t, err, ErrCanceled, "a new proof waits, too")
+		scheduler.SetPaused(false)
+		require.NoError(t, <-result)
 	})
 }

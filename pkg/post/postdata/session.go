@@ -35,12 +35,9 @@ type Session struct {
 // (spec 02 §5.2). It fails with ErrConfig, ErrMetadataMissing, a *MismatchError or
 // ErrLocked, and then writes nothing.
 func Open(opts Options) (*Session, error) {
-	if err := opts.validate(); err != nil {
+	layout, err := opts.layout()
+	if err != nil {
 		return nil, err
-	}
-	layout, ok := post.NewLayout(opts.Params.LabelsPerUnit, opts.NumUnits, opts.MaxFileSize)
-	if !ok {
-		return nil, fmt.Errorf("%w: sizes overflow", ErrConfig)
 	}
 	s := &Session{
 		opts: opts, layout: layout, commitment: post.Commitment(opts.NodeID, opts.CommitmentATX),
@@ -49,7 +46,6 @@ func Open(opts Options) (*Session, error) {
 			NumUnits: opts.NumUnits, MaxFileSize: opts.MaxFileSize,
 		},
 	}
-	var err error
 	if s.folder, err = opts.Dir.openOrCreate(); err != nil {
 		return nil, fmt.Errorf("open data directory: %w", diskError(err))
 	}

@@ -13,7 +13,7 @@ const maxUnsynced = 4 << 20
 // writer appends batches of labels to a file while the next one is computed. It has two buffers,
 // so an engine that is faster than the disk waits.
 type writer struct {
-	file     *os.File
+	uncachedFile
 	unsynced int
 	free     chan []byte
 	full     chan []byte
@@ -23,7 +23,7 @@ type writer struct {
 
 // newWriter returns a writer for batches of at most size bytes. The caller must close it.
 func newWriter(f *os.File, size uint64) *writer {
-	w := &writer{file: f, free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{})}
+	w := &writer{uncachedFile: uncached(f), free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{})}
 	for range cap(w.free) {
 		w.free <- make([]byte, size)
 	}
@@ -71,8 +71,7 @@ func (w *writer) write(labels []byte) error {
 		dropCache(w.file, 0, 0)
 		w.unsynced = len(labels)
 	}
-	_, err := w.file.Write(labels)
-	return err
+	return w.append(labels)
 }
 
 // intact returns how many of a file's labels a run may build on. After a power cut, a file can

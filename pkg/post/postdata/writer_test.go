@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"crypto/rand"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,4 +28,23 @@ func TestSession_ResumesAfterPowerCut(t *testing.T) {
 			require.Equal(t, expected, got)
 		})
 	}
+}
+
+// Only whole blocks are written directly.
+func TestWriter_AppendsBatchesOfAnySize(t *testing.T) {
+	f, err := os.Create(filepath.Join(t.TempDir(), FileName(0)))
+	require.NoError(t, err)
+	defer f.Close()
+	w := newWriter(f, 1<<16)
+	var expected []byte
+	for _, size := range []uint64{1 << 16, 4096, 4096 + 16, 1 << 16, 16} {
+		batch := w.buffer(size)
+		_, _ = rand.Read(batch)
+		expected = append(expected, batch...)
+		w.full <- batch
+	}
+	require.NoError(t, w.close())
+	got, err := os.ReadFile(f.Name())
+	require.NoError(t, err)
+	require.Equal(t, expected, got)
 }

@@ -1,6 +1,7 @@
 package postservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,7 +29,7 @@ type Config struct {
 	Reconnect time.Duration
 	// MaxRetries is how often in a row a failed connection is retried; negative is for ever.
 	MaxRetries int
-	// Prove configures proofs. The service sets LabelsPerUnit, the scheduler and the callbacks.
+	// Prove configures proofs. The service sets LabelsPerUnit and the callbacks.
 	Prove postdata.ProveConfig
 }
 
@@ -45,6 +46,8 @@ func New(cfg Config, log *slog.Logger) (*Service, error) {
 		return nil, errors.New("a directory of PoST data is required")
 	case n == 0 || n%post.NoncesPerGroup != 0 || n > post.NumNonces:
 		return nil, fmt.Errorf("%w, got %d", post.ErrNonceRange, n)
+	case cfg.Prove.Params.K1 == 0 || cfg.Prove.Params.K2 == 0:
+		return nil, errors.New("--k1 and --k2 must be at least 1")
 	case !cfg.Prove.Params.Scrypt.Valid():
 		return nil, post.ErrScryptParams
 	}
@@ -53,7 +56,7 @@ func New(cfg Config, log *slog.Logger) (*Service, error) {
 		return nil, err
 	}
 	s := &Service{node: node}
-	cfg.Prove.Scheduler = postdata.NewScheduler(cfg.Prove.Threads)
+	cfg.Prove.Scheduler = cmp.Or(cfg.Prove.Scheduler, postdata.NewScheduler(cfg.Prove.Threads))
 	dirs := make(map[wire.NodeID]string)
 	for _, dir := range cfg.Dirs {
 		id, err := newIdentity(postdata.At(dir), cfg.Prove, log)

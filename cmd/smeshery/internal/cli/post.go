@@ -83,6 +83,9 @@ func (f *postFlags) parse(args []string) (post.Params, error) {
 	if *f.dir == "" {
 		return post.Params{}, usagef("--dir is missing")
 	}
+	if threads, _ := f.set.GetInt("threads"); threads < 0 { // some commands have none
+		return post.Params{}, usagef("--threads: %d is negative", threads)
+	}
 	n, err := network.Preset(*f.preset)
 	if err != nil {
 		return post.Params{}, errUsage{err}

@@ -87,8 +87,11 @@ func (i *dataInfo) print(e *env) {
 		nonce = fmt.Sprint(*i.Nonce)
 	}
 	state := "complete"
-	if !i.Complete {
-		state = fmt.Sprintf("incomplete, %.1f %% on disk", 100*float64(i.OnDisk)/float64(max(i.Labels, 1)))
+	switch {
+	case i.OnDisk < i.Labels:
+		state = fmt.Sprintf("incomplete, %.1f %% on disk", min(100*float64(i.OnDisk)/float64(i.Labels), 99.9))
+	case !i.Complete:
+		state = "incomplete, although all labels are on disk; run post init"
 	}
 	for _, line := range [][2]string{
 		{"identity", i.Identity}, {"commitment", i.Commitment},

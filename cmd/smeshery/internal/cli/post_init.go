@@ -22,7 +22,7 @@ import (
 type initFlags struct {
 	*postFlags
 	id, commitment *string
-	units          *uint
+	units          *uint32
 	maxFileSize    *uint64
 	from           *uint64
 	to             *int64
@@ -35,7 +35,7 @@ func postInit(e *env) *cobra.Command {
 		"Initialises PoST data on the CPU, or on the devices of --provider. Existing data is resumed, so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\nIf labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n--num-units restore it, after they were verified against the labels.")}
 	f.id = f.set.String("id", "", "`identity`, in hex or base64")
 	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
-	f.units = f.set.Uint("num-units", 0, "`number` of units")
+	f.units = f.set.Uint32("num-units", 0, "`number` of units")
 	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "`bytes` of a label file")
 	f.from = f.set.Uint64("from-file", 0, "first `file` to initialise")
 	f.to = f.set.Int64("to-file", -1, "last `file` to initialise; -1 is the last one of the data")
@@ -60,7 +60,7 @@ func postInit(e *env) *cobra.Command {
 		}
 		defer engine.Close()
 		opts.Engine, opts.BatchSize = engine.Until(ctx.Done()), engine.BatchSize(opts.Params.Scrypt.N)
-		if err := f.restore(ctx, e, opts); err != nil {
+		if err := f.prepare(ctx, e, opts); err != nil {
 			return exitError, err
 		}
 		labels, _ := post.NumLabels(opts.NumUnits, opts.Params.LabelsPerUnit)
@@ -106,6 +106,18 @@ func (f *initFlags) report(e *env, session *postdata.Session) {
 	fmt.Fprintln(e.stdout, "VRF nonce not found yet: run post nonce, and if it finds none, post init without --from-file and --to-file")
 }
 
+// prepare sets the identity, and is the first to write to the directory.
+func (f *initFlags) prepare(ctx context.Context, e *env, opts *postdata.Options) (err error) {
+	if err := opts.Validate(); err != nil {
+		return err
+	}
+	meta, _ := f.metadata() // options has handled its errors
+	if opts.NodeID, err = f.identity(meta); err != nil {
+		return err
+	}
+	return f.restore(ctx, e, opts)
+}
+
 // restore restores a lost metadata file from the flags, if they match the labels.
 func (f *initFlags) restore(ctx context.Context, e *env, opts *postdata.Options) error {
 	labels, err := postdata.HasLabels(opts.Dir)
@@ -143,8 +155,11 @@ func (f *initFlags) lostMetadata() error {
 	return nil
 }
 
-// options combines the flags with existing metadata.
+// options combines the flags with existing metadata, except for the identity.
 func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
+	if *f.to < -1 {
+		return nil, usagef("--to-file: %d, expected the number of a file, or -1 for the last", *f.to)
+	}
 	meta, err := f.metadata()
 	if meta == nil && (err == nil || errors.Is(err, post.ErrMetadata)) {
 		err = f.lostMetadata()
@@ -156,7 +171,7 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 		return nil, err
 	}
 	o := &postdata.Options{
-		Dir: postdata.At(*f.dir), Params: params, NumUnits: uint32(*f.units), MaxFileSize: *f.maxFileSize,
+		Dir: postdata.At(*f.dir), Params: params, NumUnits: *f.units, MaxFileSize: *f.maxFileSize,
 		FromFile: *f.from,
 	}
 	if *f.to >= 0 {
@@ -176,9 +191,6 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 	}
 	if o.NumUnits == 0 {
 		return nil, usagef("--num-units is missing")
-	}
-	if o.NodeID, err = f.identity(meta); err != nil {
-		return nil, err
 	}
 	o.CommitmentATX, err = f.commitmentATX(meta)
 	return o, err

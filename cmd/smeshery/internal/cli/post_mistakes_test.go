@@ -1,13 +1,17 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 )
 
@@ -54,4 +58,27 @@ func TestPostRepair_FindsTheCostWithoutTheFirstFiles(t *testing.T) {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), make([]byte, 1024), 0o600))
 	_, _, stderr := postRun(t, "repair", "--dir", dir)
 	require.Contains(t, stderr, "scrypt N 2, not 8192")
+}
+
+func TestPostInit_RefusalLeavesNothing(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "data")
+	for _, wrong := range []string{"--from-file=9", "--to-file=-5", "--threads=-1", "--num-units=1", "--num-units=4294967298", "--commitment=ab"} {
+		code, _, _ := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment", strings.Repeat("ab", 32), wrong)
+		require.Equal(t, exitError, code, wrong)
+		require.NoDirExists(t, dir, wrong)
+	}
+}
+
+func TestPostVerify_FindsAWrongNonce(t *testing.T) {
+	dir := fourFiles(t)
+	labels, err := os.ReadFile(filepath.Join(dir, postdata.FileName(0)))
+	require.NoError(t, err)
+	large := slices.IndexFunc(slices.Collect(slices.Chunk(labels, post.LabelSize)), func(label []byte) bool { return label[0] > 0x40 })
+	path := filepath.Join(dir, post.MetadataFile)
+	meta, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(path, regexp.MustCompile(`"Nonce": ?\d+`).ReplaceAll(meta, fmt.Appendf(nil, `"Nonce":%d`, large)), 0o600))
+	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
+	require.Equal(t, exitDifferent, code)
+	require.Contains(t, stdout, "run post nonce")
 }

@@ -16,11 +16,13 @@ import (
 	"github.com/smeshery/smeshery/pkg/post/randomx"
 )
 
+const pauseText = "\nSIGUSR1 pauses proving, SIGUSR2 resumes it."
+
 func pinnedFlag(set *pflag.FlagSet, cores *cpu.Cores) {
 	set.IntSliceVar((*[]int)(cores), "pinned-cores", nil, "`cores` that get one thread each, such as 0,1,2, in place of --threads")
 }
 
-// openPow sets the threads of cfg, and a RandomX for them, which the caller must close.
+// openPow sets the threads of cfg, their scheduler, and a RandomX for them, which the caller must close.
 func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, error) {
 	modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light, "auto": randomx.ModeFor(cfg.Params.PowDifficulty)}
 	selected, ok := modes[mode]
@@ -35,7 +37,7 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
 		Pin: cfg.Cores.Pin, NoDataset: e.noDataset,
 	}, time.Minute)
-	cfg.Solver, cfg.Pow = pow, pow
+	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
 	return pow, nil
 }
 
@@ -49,6 +51,6 @@ func remotePow(cfg *postdata.ProveConfig, address string, jobs int, backoff time
 	if at, err := url.Parse(address); err != nil || at.Host == "" {
 		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
-	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: backoff}, max(jobs, 1)
+	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: max(backoff, time.Second/10)}, max(jobs, 1)
 	return nil
 }

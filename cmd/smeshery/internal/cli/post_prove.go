@@ -11,11 +11,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 	"github.com/smeshery/smeshery/pkg/post/powserver"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
+	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -27,13 +29,13 @@ type proofFile struct {
 
 func postProve(e *env) *cobra.Command {
 	f := newPostFlags("prove --dir DIR [flags]", "prove PoST data for a challenge",
-		"Proves PoST data for a challenge, verifies the proof, and prints it as JSON.")
+		"Proves PoST data for a challenge, verifies the proof, and prints it as JSON."+pauseText)
 	text := f.set.String("challenge", "", "`challenge`, in hex or base64; empty is 32 zero bytes")
 	nonces := f.set.Uint("nonces", 0, "`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
 	cfg := postdata.ProveConfig{
 		Nice:       cpu.ProvingNice,
 		SaveFailed: func(err error) { fmt.Fprintf(e.stderr, "work is lost if this is interrupted: %v\n", err) },
-		Unreadable: func(err error) { fmt.Fprintf(e.stderr, "%v; run post repair\n", err) },
+		Damaged:    func(err error) { fmt.Fprintf(e.stderr, "%v; run post repair\n", err) },
 	}
 	f.set.IntVar(&cfg.Threads, "threads", postThreads(), "`cores` to use")
 	pinnedFlag(f.set, &cfg.Cores)
@@ -62,6 +64,7 @@ func postProve(e *env) *cobra.Command {
 			return exitError, err
 		}
 		defer pow.Close()
+		defer node.PauseBySignals(cfg.Scheduler, telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()))()
 		labels, _ := post.NumLabels(meta.NumUnits, meta.LabelsPerUnit)
 		if *nonces == 0 {
 			if *nonces = 288; labels < 1<<20 {
@@ -124,7 +127,7 @@ func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
 
 func postVerify(e *env) *cobra.Command {
 	f := newPostFlags("verify --dir DIR [flags]", "verify PoST data or a proof",
-		"Recomputes some labels of each file, and checks that identity.key belongs to the data. With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
+		"Recomputes some labels of each file and the VRF nonce, and checks that identity.key belongs to the data. With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to recompute")
 	path := f.set.String("proof", "", "`file` with a proof, - is standard input")
 	f.jsonFlag()
@@ -178,7 +181,20 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	if err != nil {
 		return exitError, err
 	}
-	return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
+	return f.verified(e, verifyNonce(meta, params.Scrypt), fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
+}
+
+// verifyNonce verifies the VRF nonce, if there is one. With a wrong one the first ATX is invalid.
+func verifyNonce(m *post.Metadata, cost post.Scrypt) error {
+	labeler, err := post.NewLabeler(cost)
+	if err != nil || m.Nonce == nil {
+		return err
+	}
+	claim := post.NonceClaim{NodeID: m.NodeID, CommitmentATX: m.CommitmentATX, NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: *m.Nonce}
+	if err := labeler.CheckNonce(&claim); err != nil {
+		return fmt.Errorf("%s: %w; run post nonce", post.MetadataFile, err)
+	}
+	return nil
 }
 
 func verifyProof(e *env, f *postFlags, path string, params post.Params) (int, error) {

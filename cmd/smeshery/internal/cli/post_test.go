@@ -116,7 +116,7 @@ func TestPost_ReportsUsageErrors(t *testing.T) {
 		"unknown":                   {"init", "--dir", "x", "--preset", "unknown"},
 		"metadata file is missing":  {"prove", "--dir", "nowhere"},
 		"--num-units is missing":    {"init", "--dir", "nowhere"},
-		"not 32 bytes":              {"init", "--dir", "nowhere", "--num-units", "4", "--id", "zz"},
+		"not 32 bytes":              {"init", "--dir", "nowhere", "--num-units", "4", "--id", "zz", "--commitment", strings.Repeat("ab", 32)},
 	} {
 		code, _, stderr := postRun(t, args...)
 		require.Equal(t, exitError, code, message)

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/version"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post/powserver"
@@ -37,7 +38,7 @@ type serviceFlags struct {
 func postServiceCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: PostServiceName + " --dir DIR --address URL [flags]", Short: "prove PoST data for a node on another machine",
-		Long:    "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing post-service.\nRepeat --dir for more identities. Defaults are mainnet's; post flags prints those of other networks.",
+		Long:    "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing post-service.\nRepeat --dir for more identities. Defaults are mainnet's; post flags prints those of other networks." + pauseText,
 		Version: version.Get().Version,
 	}
 	f := new(serviceFlags)
@@ -107,7 +108,7 @@ func (f *serviceFlags) run(ctx context.Context, e *env) (err error) {
 	if err := remotePow(p, f.remote, int(f.parallelism), time.Duration(f.backoff)*time.Second); err != nil {
 		return err
 	}
-	f.cfg.Reconnect = time.Duration(f.reconnect) * time.Second
+	f.cfg.Reconnect = max(time.Duration(f.reconnect)*time.Second, time.Second/10)
 	logs := telemetry.DefaultLogConfig()
 	_ = logs.Level.UnmarshalText([]byte(os.Getenv("RUST_LOG"))) // filters other than a level leave the default
 	return f.serve(ctx, telemetry.NewLogger(e.stderr, logs))
@@ -118,6 +119,7 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
+	defer node.PauseBySignals(f.cfg.Prove.Scheduler, log)()
 	if f.operator != "" {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", f.operator)
 		if err != nil {

@@ -267,6 +267,7 @@ func (n *Node) startServer() (err error) {
 func (n *Node) startServices(ctx context.Context) error {
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	n.cancel = cancel
+	context.AfterFunc(running, PauseBySignals(n.proofs, n.log))
 	if n.database != nil {
 		n.runs.Go(func() { n.database.Supervise(running, n.fail) })
 	}

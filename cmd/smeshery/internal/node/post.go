@@ -1,7 +1,11 @@
 package node
 
 import (
+	"log/slog"
+	"os"
+	"os/signal"
 	"runtime"
+	"syscall"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/post"
@@ -25,4 +29,24 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 		}
 	}
 	return randomx.NewLazy(pow, time.Minute), postdata.NewScheduler(pow.Solvers)
+}
+
+// PauseBySignals has SIGUSR1 pause the scheduler's proofs and SIGUSR2 resume them, until stop is called.
+func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func()) {
+	signals := make(chan os.Signal, 8)
+	signal.Notify(signals, syscall.SIGUSR1, syscall.SIGUSR2)
+	go func() {
+		for s := range signals {
+			paused := s == syscall.SIGUSR1
+			if scheduler.SetPaused(paused); paused {
+				log.Warn("proving paused, also past deadlines; SIGUSR2 resumes it")
+			} else {
+				log.Info("proving resumed")
+			}
+		}
+	}()
+	return func() {
+		signal.Stop(signals)
+		close(signals)
+	}
 }
