@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -39,7 +38,7 @@ type Config struct {
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialised at a time; default 1.
 	Inits int
-	// Proofs is how many other tasks run at a time; default 2 for DataDir and each of DataRoots.
+	// Proofs is how many PoST proofs are made or verified at a time; default 2 for DataDir and each of DataRoots.
 	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
@@ -53,8 +52,8 @@ type Config struct {
 	MaxFileSize uint64
 	// Batch is how many labels the cores make between checks of the context; default 16384.
 	Batch uint64
-	// DelegatePow has other workers solve the proofs of work of this one's proofs. It then accepts
-	// no K2Pow tasks itself, so that workers cannot wait for each other.
+	// DelegatePow submits the proofs of work of this worker's proofs to the queue, for all workers that
+	// accept K2Pow tasks, this one included.
 	DelegatePow bool
 	// RemotePow is the URL of a server that solves the proofs of work of this worker's proofs (spec
 	// 02 §15); empty solves them here.
@@ -199,9 +198,6 @@ func (c *Config) setDefaults() {
 		if c.DataDir == "" {
 			c.Kinds = []contract.TaskKind{contract.K2Pow, contract.PostVerify}
 		}
-	}
-	if c.DelegatePow {
-		c.Kinds = slices.DeleteFunc(slices.Clone(c.Kinds), func(k contract.TaskKind) bool { return k == contract.K2Pow })
 	}
 }
 

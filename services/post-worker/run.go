@@ -74,7 +74,8 @@ func (s *Service) lanes() []*lane {
 		}
 	}
 	add(s.cfg.Inits, contract.PostInit, contract.PostDelete)
-	add(s.cfg.Proofs, contract.PostProve, contract.K2Pow, contract.PostVerify)
+	add(s.cfg.Proofs, contract.PostProve, contract.PostVerify)
+	add(1, contract.K2Pow) // proofs wait for these, and one uses all threads
 	return lanes
 }
 

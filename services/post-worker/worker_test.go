@@ -538,9 +538,9 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 	require.Len(t, asked, 2)
 	w.queue.mu.Lock()
 	defer w.queue.mu.Unlock()
-	for _, r := range w.queue.requests {
-		require.NotContains(t, r.Kinds, contract.K2Pow)
-	}
+	require.True(t, slices.ContainsFunc(w.queue.requests, func(r contract.AcquireRequest) bool {
+		return slices.Equal(r.Kinds, []contract.TaskKind{contract.K2Pow})
+	}), "if all workers delegate, they must solve while their proofs wait")
 }
 
 func TestRemotePow_AServerSolves(t *testing.T) {
