@@ -75,10 +75,8 @@ func newOuterServers(t *testing.T, args ...string) (*standalone, *outerNATS, *ou
 	url := db.server.URL(db.server.Database())
 	out, err := smeshery(t, "migrate", "--database", url).CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	args = append(args, "--identities", "3", "--database", storetest.Services(t, url),
-		"--nats", nats.client.URL, "--nats-credentials", nats.client.Credentials,
-		"--nats-tls-ca-cert", nats.client.RootCAs, "--nats-tls-cert", nats.client.CertFile, "--nats-tls-key", nats.client.KeyFile)
-	return newStandalone(t, args...), nats, db
+	args = append(args, "--identities", "3", "--database", storetest.Services(t, url))
+	return newStandalone(t, append(args, nats.flags()...)...), nats, db
 }
 
 // states returns the state roots of applied layers with ballots.
@@ -218,4 +216,33 @@ func (n *outerNATS) as(service string) *bus.Conn {
 func (n *outerNATS) stop() {
 	_ = n.cmd.Process.Kill()
 	_ = n.cmd.Wait()
+}
+
+// Kubernetes starts pods in any order, and restarts those that exit ever later.
+func TestServersUnavailable_AtStart(t *testing.T) {
+	nats := newOuterNATS(t, certtest.New(t))
+	nats.stop()
+	url := storetest.URL(t)
+	outputOf(t, smeshery(t, "migrate", "--database", url))
+	s := &standalone{t: t, dir: dataDir(t)}
+	log, err := os.Create(filepath.Join(s.dir, "smeshery.log"))
+	require.NoError(t, err)
+	defer log.Close()
+	cmd := smeshery(t, append([]string{
+		"run", "--target", "activation", "--preset", "fastnet", "--genesis-time", time.Now().UTC().Format(time.RFC3339), "--data-dir", s.dir,
+		"--database", storetest.Services(t, url), "--metrics-listener", "127.0.0.1:0", "--smeshing-start=false",
+	}, nats.flags()...)...)
+	cmd.Stderr = log
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() { _ = cmd.Wait(); s.end() }) // killed with the test's context
+	s.awaitLog(0, "connect to nats")
+	nats.start()
+	s.awaitLog(0, "activation ready")
+}
+
+func (n *outerNATS) flags() []string {
+	return []string{
+		"--nats", n.client.URL, "--nats-credentials", n.client.Credentials,
+		"--nats-tls-ca-cert", n.client.RootCAs, "--nats-tls-cert", n.client.CertFile, "--nats-tls-key", n.client.KeyFile,
+	}
 }

@@ -3,8 +3,10 @@ package bus
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
+	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -115,6 +117,12 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	return c, nil
+}
+
+// Unreachable reports whether Connect failed because no server runs, or its name is not known yet.
+func Unreachable(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial" || errors.Is(err, nats.ErrNoServers)
 }
 
 func (c *Conn) options(cfg Config) []nats.Option {

@@ -68,7 +68,7 @@ func nodeConfig(cfg *nodeconfig.Config, log *slog.Logger) (node.Config, error) {
 			URL: cfg.Smeshery.NATS, Credentials: cfg.Smeshery.NATSCredentials, Replicas: cfg.Smeshery.NATSReplicas,
 			RootCAs: cfg.Smeshery.NATSTLSCACert, CertFile: cfg.Smeshery.NATSTLSCert, KeyFile: cfg.Smeshery.NATSTLSKey,
 		},
-		Targets: nodeconfig.Unique(cfg.Smeshery.Targets), Network: params, Now: time.Now, Seed: seed, Log: log,
+		Targets: nodeconfig.Unique(cfg.Smeshery.Targets), Network: params, Now: time.Now, Seed: seed, Log: log, LeaseTTL: cfg.Smeshery.LeaseTTL,
 		Recovery: recovery.Config{
 			URI: cfg.Recovery.URI, Layer: wire.LayerID(cfg.Recovery.Layer),
 			PreserveOwn: cfg.Recovery.PreserveOwnATX,

@@ -137,14 +137,14 @@ func live() []module {
 			}
 			return gossip.New(gossip.Config{
 				Standalone: cfg.Live.Standalone, Sync: sync, Hare4: cfg.Network.Hare4.Enable,
-				Replica: cfg.replica(contract.GossipService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
+				Replica: cfg.replica(contract.GossipService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: cfg.LeaseTTL,
 			}, deps)
 		}},
 		{name: contract.PoetService, schema: poet.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return poet.New(poet.Config{
 				Network: cfg.Network, Listen: cfg.Live.PoetListen, ListenRPC: cfg.Live.PoetRPC, Dir: cfg.Live.PoetDir, Nice: 10,
 				PowDifficulty: cfg.Live.PoetPowDifficulty, Registrations: cfg.Live.PoetRegistrations, Admission: cfg.Live.Admission,
-				Replica: cfg.replica(contract.PoetService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
+				Replica: cfg.replica(contract.PoetService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: cfg.LeaseTTL,
 			}, poet.Deps{DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now})
 		}},
 		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
@@ -159,13 +159,13 @@ func live() []module {
 		}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return state.New(state.Config{
-				Network: cfg.Network, Replica: cfg.replica(contract.StateService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
+				Network: cfg.Network, Replica: cfg.replica(contract.StateService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: cfg.LeaseTTL,
 			}, state.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now})
 		}},
 		{name: contract.ConsensusService, schema: consensus.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return consensus.New(consensus.Config{
 				Network: cfg.Network, Live: true, Standalone: cfg.Live.Standalone, Bootstrap: cfg.Live.Bootstrap, Prune: cfg.Live.Prune,
-				Replica: cfg.replica(contract.ConsensusService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
+				Replica: cfg.replica(contract.ConsensusService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: cfg.LeaseTTL,
 			}, consensus.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now})
 		}},
 		{name: contract.APIService, build: func(cfg Config, w wiring) (service, error) {
@@ -295,7 +295,7 @@ func activationConfig(cfg *Config) activation.Config {
 	smeshing.DataRoots = append(postdata.Roots{cfg.Live.PostDir}, cfg.Live.Worker.DataRoots...)
 	return activation.Config{
 		Network: cfg.Network, Live: true, Identities: cfg.Live.Identities, Seed: cfg.Seed,
-		Replica: cfg.replica(contract.ActivationService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: leaseTTL,
+		Replica: cfg.replica(contract.ActivationService), ExclusiveID: cfg.exclusiveID(), LeaseTTL: cfg.LeaseTTL,
 		PoETs: cfg.Live.PoETs, Coinbase: cfg.Live.Coinbase, PostServices: cfg.Live.PostServices,
 		WorkerTimeout: workerTimeout, Smeshing: smeshing, Workers: cfg.Live.Verifiers, MinWorkers: cfg.Live.MinVerifiers,
 		SkipPosts: cfg.Live.SkipPosts,

@@ -50,20 +50,20 @@ type module struct {
 	build      func(cfg Config, w wiring) (service, error)
 }
 
-// leaseTTL is short, so that a restarted or a standby process takes over quickly.
-const leaseTTL = 3 * time.Second
+// defaultLeaseTTL is short, so that a restarted or a standby process takes over quickly.
+const defaultLeaseTTL = 3 * time.Second
 
 // followers are the services of a node that only validates and stores what it receives, in
 // the order of their start: each depends only on those before it.
 func followers() []module {
 	return []module{
 		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return activation.New(activation.Config{Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: leaseTTL}, activation.Deps{
+			return activation.New(activation.Config{Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: cfg.LeaseTTL}, activation.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Received: cfg.Received,
 			})
 		}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return state.New(state.Config{Network: cfg.Network, LeaseTTL: leaseTTL}, state.Deps{
+			return state.New(state.Config{Network: cfg.Network, LeaseTTL: cfg.LeaseTTL}, state.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 			})
 		}},

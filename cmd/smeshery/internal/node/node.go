@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,8 @@ type Config struct {
 	Network network.Params
 	// Recovery is a checkpoint to restore, if that was not done before.
 	Recovery recovery.Config
+	// LeaseTTL is how long a lease outlives the last renewal by its process; default 3 s.
+	LeaseTTL time.Duration
 	// Now is the clock of all services.
 	Now func() time.Time
 	// Seed selects which labels of PoST proofs are verified.
@@ -108,6 +111,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
+	cfg.LeaseTTL = cmp.Or(cfg.LeaseTTL, defaultLeaseTTL)
 	n := &Node{cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules, running: make(map[string]running), failed: make(chan struct{})}
 	n.supervisor = actor.NewSupervisor(actor.Backoff{Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute}, n.log, nil)
 	n.pow, n.proofs = sharedPost(&cfg)

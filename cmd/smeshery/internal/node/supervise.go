@@ -22,7 +22,7 @@ var errExited = errors.New("service exited unexpectedly")
 
 // supervise runs a service until ctx ends, and restarts it when it fails or panics. ready is
 // closed when the service is ready for the first time. An error before that stops the node,
-// unless the database is unavailable.
+// unless Postgres or NATS is unavailable.
 func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 	first := true
 	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
@@ -35,7 +35,7 @@ func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 		if err == nil {
 			err = errExited
 		}
-		if ctx.Err() == nil && (permanent(err) || first && !unavailable(err)) {
+		if ctx.Err() == nil && (permanent(err) || first && !unavailable(err) && !bus.Unreachable(err)) {
 			n.fail(fmt.Errorf("service %s: %w", m.name, err))
 			return nil
 		}

@@ -476,6 +476,7 @@ type Smeshery struct {
 	NATSTLSCert           string        `mapstructure:"nats-tls-cert"`
 	NATSTLSKey            string        `mapstructure:"nats-tls-key"`
 	NATSReplicas          int           `mapstructure:"nats-replicas"`
+	LeaseTTL              time.Duration `mapstructure:"lease-ttl"`
 	Database              string        `mapstructure:"database"`
 	DatabaseAdmin         string        `mapstructure:"database-admin"`
 	PoetListener          string        `mapstructure:"poet-listener"`
