@@ -13,7 +13,7 @@ import (
 // shell has the packages below pkg/ with I/O, clocks or goroutines. All others there are pure.
 var shell = []string{
 	"pkg/actor", "pkg/admission", "pkg/bus", "pkg/clock", "pkg/contract", "pkg/events", "pkg/store", "pkg/lease", "pkg/telemetry", "pkg/keyfile", "pkg/atomicfile", "pkg/dialer",
-	"pkg/mtls", "pkg/post/randomx", "pkg/post/postdata", "pkg/post/powserver", "pkg/poet/roundstore", "pkg/poet/poetclient",
+	"pkg/mtls", "pkg/platform", "pkg/post/randomx", "pkg/post/postdata", "pkg/post/powserver", "pkg/poet/roundstore", "pkg/poet/poetclient",
 }
 
 // impure has the packages that pure packages must not import.

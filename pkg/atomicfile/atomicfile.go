@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // Replace writes the file at path and replaces an existing one.
@@ -77,13 +79,5 @@ func write(dir *os.Root, name string, content []byte, mode fs.FileMode, publish 
 	if err := publish(temp, name); err != nil {
 		return err
 	}
-	return syncDir(dir)
-}
-
-func syncDir(dir *os.Root) error {
-	d, err := dir.Open(".")
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
+	return platform.SyncDir(dir)
 }

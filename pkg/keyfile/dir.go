@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -75,7 +76,7 @@ func private(path string) error {
 	if err != nil {
 		return fmt.Errorf("read identity: %w", err)
 	}
-	if mode := info.Mode().Perm(); mode&0o077 != 0 {
+	if mode := info.Mode().Perm(); platform.Shared(mode) {
 		return fmt.Errorf("%w (mode %04o): chmod 600 %s", ErrExposed, mode, path)
 	}
 	return nil

@@ -3,9 +3,10 @@ package telemetry
 import (
 	"maps"
 	"slices"
-	"syscall"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // disks collects the free space of file systems.
@@ -36,12 +37,11 @@ func (d *disks) Describe(ch chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (d *disks) Collect(ch chan<- prometheus.Metric) {
 	for _, name := range slices.Sorted(maps.Keys(d.paths)) {
-		var st syscall.Statfs_t
-		if d.paths[name] == "" || syscall.Statfs(d.paths[name], &st) != nil {
+		free, size, err := platform.Space(d.paths[name])
+		if d.paths[name] == "" || err != nil {
 			continue
 		}
-		block := float64(st.Bsize)
-		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(st.Bavail)*block, name)
-		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(st.Blocks)*block, name)
+		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(free), name)
+		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(size), name)
 	}
 }

@@ -3,7 +3,8 @@ package postdata
 import (
 	"errors"
 	"fmt"
-	"syscall"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // Errors about a directory, a configuration or the disk.
@@ -52,7 +53,7 @@ func (e *AlteredError) Error() string {
 
 // diskError wraps an error of a full disk in ErrDiskFull.
 func diskError(err error) error {
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+	if platform.Full(err) {
 		return fmt.Errorf("%w: %w", ErrDiskFull, err)
 	}
 	return err

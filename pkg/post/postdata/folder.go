@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -185,13 +186,13 @@ func (f *folder) saveMetadata(m *post.Metadata) error {
 // lock locks the directory until unlock is called. The kernel releases the lock when
 // the process ends.
 func (f *folder) lock() (unlock func(), err error) {
-	dir, err := f.root.Open(".")
+	dir, err := platform.OpenLock(f.root)
 	if err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
 	}
-	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := platform.Lock(dir); err != nil {
 		_ = dir.Close()
-		if errors.Is(err, syscall.EWOULDBLOCK) {
+		if errors.Is(err, platform.ErrLocked) {
 			return nil, fmt.Errorf("%w: %s", ErrLocked, f.path)
 		}
 		return nil, fmt.Errorf("lock %s: %w", f.path, err)
@@ -201,14 +202,8 @@ func (f *folder) lock() (unlock func(), err error) {
 
 // free returns the free space in bytes; ok is false if the filesystem does not report it.
 func (f *folder) free() (bytes uint64, ok bool) {
-	dir, err := f.root.Open(".")
-	if err != nil {
-		return 0, false
-	}
-	defer func() { _ = dir.Close() }()
-	var stat syscall.Statfs_t
-	err = syscall.Fstatfs(int(dir.Fd()), &stat)
-	return stat.Bavail * uint64(stat.Bsize), err == nil
+	bytes, _, err := platform.Space(f.path)
+	return bytes, err == nil
 }
 
 // writable fails with ErrRefused for a file with other hard links, which would be changed, too.
@@ -217,15 +212,15 @@ func writable(file *os.File) error {
 	if err != nil {
 		return err
 	}
-	if sys, ok := info.Sys().(*syscall.Stat_t); ok && sys.Nlink > 1 {
-		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy", ErrRefused, file.Name(), sys.Nlink)
+	if sys, ok := platform.InodeOf(info); ok && sys.Links > 1 {
+		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy", ErrRefused, file.Name(), sys.Links)
 	}
 	return nil
 }
 
 func owner(info fs.FileInfo) int {
-	if sys, ok := info.Sys().(*syscall.Stat_t); ok {
-		return int(sys.Uid)
+	if sys, ok := platform.InodeOf(info); ok {
+		return int(sys.UID)
 	}
 	return -1
 }

@@ -3,10 +3,13 @@ package postdata
 import (
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
+	"path/filepath"
 	"sync"
 	"syscall"
 
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -36,11 +39,11 @@ func (f *folder) filesByDisk(layout post.Layout) (map[uint64][]uint64, error) {
 		if err != nil {
 			return nil, err
 		}
-		var device uint64
-		if sys, ok := info.Sys().(*syscall.Stat_t); ok {
-			device = uint64(sys.Dev) //nolint:unconvert // its type depends on the system
+		inode, ok := platform.InodeOf(info)
+		if !ok { // Windows has drives
+			inode.Device = uint64(crc32.ChecksumIEEE([]byte(filepath.VolumeName(f.path))))
 		}
-		disks[device] = append(disks[device], k)
+		disks[inode.Device] = append(disks[inode.Device], k)
 	}
 	return disks, nil
 }

@@ -1,11 +1,19 @@
-//go:build cgo && linux
+//go:build cgo
 
 #include "library.h"
 
-#include <dlfcn.h>
 #include <fenv.h>
 #include <string.h>
+
+#ifdef _WIN32
+#include <windows.h>
+#define dlopen(name, flags) LoadLibraryExA(name, NULL, LOAD_LIBRARY_SEARCH_DEFAULT_DIRS)
+#define dlsym(library, symbol) (void *)GetProcAddress(library, symbol)
+#define dlerror() "it is not beside the program"
+#else
+#include <dlfcn.h>
 #include <sys/mman.h>
+#endif
 
 #define LOAD(field, symbol)                              \
 	do {                                             \
@@ -42,8 +50,10 @@ int rx_flags(rx_library *lib) { return lib->get_flags(); }
 
 // Transparent huge pages need no privileges, but many systems grant them only on request.
 static void advise_huge_pages(void *memory, size_t size) {
+#ifdef __linux__
 	const uintptr_t huge = 2 << 20;
 	(void)madvise((void *)(((uintptr_t)memory + huge - 1) & ~(huge - 1)), size - huge, MADV_HUGEPAGE);
+#endif
 }
 
 void *rx_cache(rx_library *lib, int flags, const void *key, size_t key_len) {

@@ -1,9 +1,9 @@
-//go:build cgo && linux
+//go:build cgo
 
 package randomx
 
 /*
-#cgo LDFLAGS: -ldl -lm
+#cgo linux LDFLAGS: -ldl -lm
 #include "library.h"
 #include <stdlib.h>
 */
@@ -12,6 +12,7 @@ import "C"
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"unsafe"
 )
@@ -22,9 +23,16 @@ type (
 	vmPtr      unsafe.Pointer
 )
 
-// names returns the file names of the library: that of Debian's run-time package, then of the
-// development package.
-func names() []string { return []string{"librandomx.so.0", "librandomx.so"} }
+// names returns the file names of the library.
+func names() []string {
+	switch runtime.GOOS {
+	case "windows":
+		return []string{"librandomx.dll", "randomx.dll"}
+	case "darwin":
+		return []string{"@executable_path/librandomx.dylib", "/usr/local/lib/librandomx.dylib"}
+	}
+	return []string{"librandomx.so.0", "librandomx.so"} // of Debian's run-time and development packages
+}
 
 type library struct{ c C.rx_library }
 

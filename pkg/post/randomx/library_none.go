@@ -1,4 +1,4 @@
-//go:build !cgo || !linux
+//go:build !cgo
 
 package randomx
 
@@ -12,7 +12,7 @@ type (
 )
 
 func loadOnce() (*library, error) {
-	return nil, fmt.Errorf("%w, and build with cgo on Linux", ErrUnavailable)
+	return nil, fmt.Errorf("%w, and build with cgo", ErrUnavailable)
 }
 
 func (*library) flags() Flags                              { return 0 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // lockDir locks the directory, or returns ErrInUse with the process that has locked it. The
@@ -24,8 +25,8 @@ func lockDir(path string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lock postgres directory: %w", err)
 	}
-	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if errors.Is(err, syscall.EWOULDBLOCK) {
+	err = platform.Lock(f)
+	if errors.Is(err, platform.ErrLocked) {
 		holder, _ := io.ReadAll(io.LimitReader(f, 32))
 		_ = f.Close()
 		return nil, fmt.Errorf("%s: %w (process %s)", filepath.Dir(path), ErrInUse, strings.TrimSpace(string(holder)))
@@ -79,7 +80,7 @@ func (s *Server) initialize(ctx context.Context, bin string) error {
 		return err
 	}
 	defer func() { _ = closer.Close() }()
-	cmd.SysProcAttr.Setsid, cmd.SysProcAttr.Setpgid = false, true
+	ownGroup(cmd)
 	out, err := runCommand(ctx, cmd)
 	if err != nil {
 		return fmt.Errorf("initdb: %w: %s", err, strings.TrimSpace(out))
@@ -183,7 +184,7 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 		}
 		log.Warn("stopping orphaned postgres", "pids", pids, "signal", step.signal.String())
 		for _, pid := range pids {
-			if err := syscall.Kill(pid, step.signal); errors.Is(err, syscall.EPERM) {
+			if err := platform.Kill(pid, step.signal); errors.Is(err, syscall.EPERM) {
 				return fmt.Errorf("orphaned postgres (process %d) belongs to another user; stop it first", pid)
 			}
 		}

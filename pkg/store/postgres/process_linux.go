@@ -49,3 +49,8 @@ func inside(dataDir string) []int {
 	}
 	return pids
 }
+
+// ownGroup leaves a prepared command in this session, with a process group of its own.
+func ownGroup(cmd *exec.Cmd) {
+	cmd.SysProcAttr.Setsid, cmd.SysProcAttr.Setpgid = false, true
+}

@@ -6,6 +6,8 @@ import (
 	"os/exec"
 	"runtime"
 	"syscall"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // runCommand runs cmd and returns its output. It terminates cmd when ctx ends. The thread is
@@ -18,7 +20,7 @@ func runCommand(ctx context.Context, cmd *exec.Cmd) (string, error) {
 		runtime.LockOSThread()
 		err := cmd.Start()
 		if err == nil {
-			stop := context.AfterFunc(ctx, func() { _ = syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) })
+			stop := context.AfterFunc(ctx, func() { _ = platform.Kill(-cmd.Process.Pid, syscall.SIGTERM) })
 			err = cmd.Wait()
 			stop()
 		}

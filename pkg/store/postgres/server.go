@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 )
 
@@ -237,15 +238,15 @@ func (s *Server) Stop(ctx context.Context) {
 		return
 	default:
 	}
-	_ = syscall.Kill(s.pid, syscall.SIGINT)
+	_ = platform.Kill(s.pid, syscall.SIGINT)
 	select {
 	case <-s.done:
 	case <-ctx.Done():
-		_ = syscall.Kill(s.pid, syscall.SIGQUIT)
+		_ = platform.Kill(s.pid, syscall.SIGQUIT)
 		select {
 		case <-s.done:
 		case <-time.After(10 * time.Second):
-			_ = syscall.Kill(s.pid, syscall.SIGKILL)
+			_ = platform.Kill(s.pid, syscall.SIGKILL)
 			<-s.done
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"os"
 	"os/user"
 	"strconv"
-	"syscall"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // runner is the user of the server programs. The zero value is that of this process.
@@ -21,8 +22,8 @@ func chooseRunner(cfg Config, dataDir string) (runner, error) {
 		return runner{}, nil
 	}
 	if st, err := os.Stat(dataDir); err == nil {
-		if sys, ok := st.Sys().(*syscall.Stat_t); ok && sys.Uid != 0 {
-			return runner{true, sys.Uid, sys.Gid}, nil
+		if sys, ok := platform.InodeOf(st); ok && sys.UID != 0 {
+			return runner{true, sys.UID, sys.GID}, nil
 		}
 	}
 	names := []string{"postgres", "nobody"}
@@ -71,15 +72,15 @@ func (r runner) hasAccess(dir string) bool {
 		if err != nil {
 			return false
 		}
-		sys, ok := st.Sys().(*syscall.Stat_t)
+		sys, ok := platform.InodeOf(st)
 		if !ok {
 			return false
 		}
 		bit := os.FileMode(0o001)
 		switch {
-		case sys.Uid == r.uid:
+		case sys.UID == r.uid:
 			bit = 0o100
-		case sys.Gid == r.gid:
+		case sys.GID == r.gid:
 			bit = 0o010
 		}
 		if st.Mode().Perm()&bit == 0 {

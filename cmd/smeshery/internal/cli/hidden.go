@@ -1,13 +1,11 @@
 package cli
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
 var errNoTerminal = errors.New("cannot ask for the password without a terminal; use --password-file")
@@ -15,23 +13,14 @@ var errNoTerminal = errors.New("cannot ask for the password without a terminal; 
 // askHidden reads a line from the terminal without echo.
 func askHidden(e *env, prompt string) (string, error) {
 	fd := int(os.Stdin.Fd())
-	before, err := unix.IoctlGetTermios(fd, unix.TCGETS)
-	if err != nil {
+	if !term.IsTerminal(fd) {
 		return "", errNoTerminal
 	}
-	silent := *before
-	silent.Lflag &^= unix.ECHO
-	if err := unix.IoctlSetTermios(fd, unix.TCSETS, &silent); err != nil {
-		return "", err
-	}
-	defer func() {
-		_ = unix.IoctlSetTermios(fd, unix.TCSETS, before)
-		fmt.Fprintln(e.stderr)
-	}()
 	fmt.Fprint(e.stderr, prompt)
-	line, err := bufio.NewReader(os.Stdin).ReadString('\n')
+	defer fmt.Fprintln(e.stderr)
+	line, err := term.ReadPassword(fd)
 	if err != nil {
 		return "", errNoTerminal
 	}
-	return strings.TrimRight(line, "\r\n"), nil
+	return string(line), nil
 }

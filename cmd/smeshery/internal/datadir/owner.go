@@ -10,7 +10,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
+
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // CheckOwner refuses root in the data directory of another user, who could not read the
@@ -29,11 +30,11 @@ func CheckOwner(dir string) error {
 	if err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	owner, ok := info.Sys().(*syscall.Stat_t)
-	if !ok || owner.Uid == 0 {
+	owner, ok := platform.InodeOf(info)
+	if !ok || owner.UID == 0 {
 		return nil
 	}
-	name := "#" + strconv.Itoa(int(owner.Uid))
+	name := "#" + strconv.Itoa(int(owner.UID))
 	if u, err := user.LookupId(name[1:]); err == nil {
 		name = cmp.Or(u.Username, name)
 	}

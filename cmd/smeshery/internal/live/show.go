@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
 // Screen is the output of the view.
@@ -21,11 +21,11 @@ type Screen struct {
 
 // size returns the size of the terminal, 80x24 if it is unknown.
 func (s *Screen) size() (width, height int) {
-	w, err := unix.IoctlGetWinsize(s.Terminal, unix.TIOCGWINSZ)
-	if err != nil || w.Col == 0 || w.Row == 0 {
+	width, height, err := term.GetSize(s.Terminal)
+	if err != nil || width == 0 || height == 0 {
 		return 80, 24
 	}
-	return int(w.Col), int(w.Row)
+	return width, height
 }
 
 // How often the state is read, and the delay after an event, to batch following ones.

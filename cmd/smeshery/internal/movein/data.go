@@ -6,8 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-
-	"golang.org/x/sys/unix"
+	"syscall"
 
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
@@ -50,7 +49,7 @@ func findData(dirs []string) (map[wire.NodeID]*Data, error) {
 
 func addData(found map[wire.NodeID]*Data, dir string) error {
 	m, err := postdata.LoadMetadata(postdata.At(dir))
-	if errors.Is(err, postdata.ErrMetadataMissing) || errors.Is(err, unix.ENOTDIR) {
+	if errors.Is(err, postdata.ErrMetadataMissing) || errors.Is(err, syscall.ENOTDIR) {
 		return nil
 	}
 	if err != nil {
@@ -109,7 +108,7 @@ func (d *Data) Use(dir string, move bool) error {
 		return postdata.Point(dir, id, there)
 	}
 	err = os.Rename(d.Dir, filepath.Join(dir, id.String()))
-	if errors.Is(err, unix.EXDEV) || errors.Is(err, unix.EBUSY) {
+	if errors.Is(err, syscall.EXDEV) || errors.Is(err, syscall.EBUSY) {
 		err = fmt.Errorf("%s is on another file system than %s, and data is never copied; use it in place", d.Dir, dir)
 	}
 	return err

@@ -10,9 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
+	"github.com/smeshery/smeshery/pkg/platform"
 )
 
 // Running lists evidence that a node still uses a data directory: processes that have its
@@ -42,22 +41,6 @@ func Running(dir string) ([]string, error) {
 		}
 	}
 	return append(found, openBy(files)...), nil
-}
-
-// lockedBy names the process that holds a lock on a file; empty if there is none. SQLite
-// locks the -shm file while a database is open.
-func lockedBy(path string) (string, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	lock := unix.Flock_t{Type: unix.F_WRLCK}
-	// File systems that do not support locks return an error.
-	if unix.FcntlFlock(f.Fd(), unix.F_GETLK, &lock) == nil && lock.Type != unix.F_UNLCK {
-		return process(int(lock.Pid)), nil
-	}
-	return "", nil
 }
 
 // openBy names the processes that have one of the files open.
@@ -97,5 +80,5 @@ func OnThisMachine() (path string, runs bool) {
 		return path, false
 	}
 	defer f.Close()
-	return path, errors.Is(unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK)
+	return path, errors.Is(platform.Lock(f), platform.ErrLocked)
 }

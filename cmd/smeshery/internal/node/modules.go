@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/store"
@@ -77,6 +78,11 @@ func followers() []module {
 
 // selectModules returns the services that a configuration requires.
 func selectModules(cfg *Config) ([]module, error) {
+	if !slices.Equal(cfg.Targets, []string{contract.PostWorkerService}) {
+		if err := platform.RequireLinux("every service but post-worker"); err != nil {
+			return nil, err
+		}
+	}
 	all := followers()
 	if cfg.Live != nil {
 		all = live()

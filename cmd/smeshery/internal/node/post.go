@@ -5,9 +5,9 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
-	"syscall"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
@@ -34,10 +34,10 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 // PauseBySignals has SIGUSR1 pause the scheduler's proofs and SIGUSR2 resume them, until stop is called.
 func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func()) {
 	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, syscall.SIGUSR1, syscall.SIGUSR2)
+	signal.Notify(signals, platform.Pause, platform.Resume)
 	go func() {
 		for s := range signals {
-			paused := s == syscall.SIGUSR1
+			paused := s == platform.Pause
 			if scheduler.SetPaused(paused); paused {
 				log.Warn("proving paused, also past deadlines; SIGUSR2 resumes it")
 			} else {

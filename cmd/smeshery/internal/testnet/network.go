@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/process"
 	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -188,7 +189,7 @@ func (m *member) stop(signal syscall.Signal) {
 		return
 	}
 	if pid := m.process.PID(); pid != 0 && signal != syscall.SIGTERM {
-		_ = syscall.Kill(pid, signal)
+		_ = platform.Kill(pid, signal)
 	}
 	m.cancel()
 	<-m.done

@@ -43,15 +43,18 @@ type library struct {
 // load opens the library once per process.
 var load = sync.OnceValues(func() (*library, error) {
 	names := []string{"libOpenCL.so.1", "libOpenCL.so"}
-	if runtime.GOOS == "darwin" {
+	switch runtime.GOOS {
+	case "windows":
+		names = []string{"OpenCL.dll"}
+	case "darwin":
 		names = []string{"/System/Library/Frameworks/OpenCL.framework/OpenCL"}
 	}
 	for _, name := range names {
-		if opened, err := purego.Dlopen(name, purego.RTLD_NOW|purego.RTLD_LOCAL); err == nil {
+		if opened, err := openLibrary(name); err == nil {
 			return bind(opened)
 		}
 	}
-	return nil, fmt.Errorf("%w: %s is missing; install ocl-icd-libopencl1 and the driver of the device", ErrUnavailable, names[0])
+	return nil, fmt.Errorf("%w: %s is missing; install the driver of the device, and on Debian ocl-icd-libopencl1", ErrUnavailable, names[0])
 })
 
 func bind(opened uintptr) (*library, error) {
@@ -70,7 +73,7 @@ func bind(opened uintptr) (*library, error) {
 		"clFlush":        &l.flush,
 		"clGetEventInfo": &l.eventInfo, "clReleaseEvent": &l.releaseEvent,
 	} {
-		symbol, err := purego.Dlsym(opened, name)
+		symbol, err := findSymbol(opened, name)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 		}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/pkg/atomicfile"
 )
@@ -67,7 +66,7 @@ func (n *note) write(dir string, announce func(file string) error) error {
 		return err
 	}
 	return atomicfile.ReplaceAfter(filepath.Join(dir, File), append(raw, '\n'), 0o600, func(temporary string) error {
-		place, err := placeOf(unix.AT_FDCWD, temporary)
+		place, err := placeOf(workingDir, temporary)
 		if err != nil {
 			return err
 		}
@@ -92,11 +91,11 @@ type location struct {
 
 // locate fails with fs.ErrNotExist where there is no directory.
 func locate(dir string) (location, error) {
-	place, err := placeOf(unix.AT_FDCWD, dir)
+	place, err := placeOf(workingDir, dir)
 	if err != nil {
 		return location{}, err
 	}
-	l := location{place: place, writable: unix.Access(dir, unix.W_OK) == nil}
+	l := location{place: place, writable: mayWrite(dir)}
 	if id, err := os.ReadFile("/etc/machine-id"); err == nil {
 		l.machine = strings.TrimSpace(string(id))
 	}
@@ -105,21 +104,6 @@ func locate(dir string) (location, error) {
 
 // born stands before the birth time in a place.
 const born = ", made "
-
-// placeOf is what a copy of a file or directory does not have in common with it. An empty
-// path is the open file itself. The time of the last change is no part of it: containers
-// change the owner at each start.
-func placeOf(fd int, path string) (string, error) {
-	var s unix.Statx_t
-	if err := unix.Statx(fd, path, unix.AT_EMPTY_PATH, unix.STATX_INO|unix.STATX_BTIME, &s); err != nil {
-		return "", fmt.Errorf("%s: %w", path, err)
-	}
-	place := fmt.Sprintf("inode %d", s.Ino)
-	if s.Mask&unix.STATX_BTIME != 0 {
-		place += born + time.Unix(s.Btime.Sec, int64(s.Btime.Nsec)).UTC().Format(time.RFC3339Nano)
-	}
-	return place, nil
-}
 
 // samePlace ignores a birth time that only one of them has: newer kernels know it of more
 // file systems.

@@ -3,8 +3,6 @@ package installation
 import (
 	"hash/fnv"
 	"os"
-
-	"golang.org/x/sys/unix"
 )
 
 // claim is a process's lock on a directory of keys. Those of processes with the same
@@ -29,22 +27,13 @@ func (c *claim) acquire(dir, server string) (bool, error) {
 	h := fnv.New64a()
 	_, _ = h.Write([]byte(server))
 	at := int64(h.Sum64()>>2) + 1
-	c.lock(unix.F_OFD_SETLK, unix.F_UNLCK, 0, 0)
-	c.lock(unix.F_OFD_SETLK, unix.F_RDLCK, at, 1)
-	if first && (c.lock(unix.F_OFD_GETLK, unix.F_WRLCK, 0, at) || c.lock(unix.F_OFD_GETLK, unix.F_WRLCK, at+1, 0)) {
+	c.moveTo(at)
+	if first && c.othersBeside(at) {
 		c.release()
 		return false, nil
 	}
 	c.server = server
 	return true, nil
-}
-
-// lock reports whether F_OFD_GETLK found a lock. Where a file system has none, the note
-// alone tells of others, a little later.
-func (c *claim) lock(command int, kind int16, from, length int64) bool {
-	l := unix.Flock_t{Type: kind, Start: from, Len: length}
-	err := unix.FcntlFlock(c.dir.Fd(), command, &l)
-	return err == nil && command == unix.F_OFD_GETLK && l.Type != unix.F_UNLCK
 }
 
 func (c *claim) release() {
