@@ -1,6 +1,7 @@
 package test
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/certtest"
 	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/store/postgres"
 	"github.com/smeshery/smeshery/pkg/store/storetest"
 )
@@ -238,6 +240,14 @@ func TestServersUnavailable_AtStart(t *testing.T) {
 	s.awaitLog(0, "connect to nats")
 	nats.start()
 	s.awaitLog(0, "activation ready")
+}
+
+// Activation creates the streams, and gossip starts before it.
+func TestServersUnavailable_StreamsAtStart(t *testing.T) {
+	gossip := newOuterNATS(t, nil).as(contract.GossipService)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	require.NoError(t, bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "test"}, nil))
 }
 
 func (n *outerNATS) flags() []string {

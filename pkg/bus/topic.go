@@ -113,10 +113,11 @@ type ConsumerConfig struct {
 // Consume calls h for the messages of a topic, at least once for each, until ctx ends. If h
 // returns nil, the message is acknowledged; with ErrPoison it is dropped, and with any other
 // error it is redelivered. Consume returns after all handlers. A lost consumer is created
-// again; an error is returned only if the first cannot be created.
+// again; an error is returned only if the first cannot be created. It waits for a stream that does
+// not exist yet.
 func Consume[M any](ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error) error {
 	consumer, err := c.consumer(ctx, t.Subject(), t.Stream(), &o)
-	if err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return err
 	}
 	for ctx.Err() == nil {
