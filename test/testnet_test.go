@@ -93,6 +93,9 @@ func (c *control) start(settings map[string]any, args ...string) {
 // stop stops all nodes in order.
 func (c *control) stop() {
 	c.t.Helper()
+	if c.cmd.ProcessState != nil {
+		return
+	}
 	require.NoError(c.t, c.cmd.Process.Signal(os.Interrupt))
 	_ = c.cmd.Wait()
 }
@@ -137,6 +140,10 @@ func TestTestnet_NodesAgree(t *testing.T) {
 	layer := c.agree(quickFirst+quickPerEpoch+4, "node-1", "node-2", "node-3")
 	require.NoError(t, c.call(http.MethodPost, "kill?node=node-3", nil))
 	c.agree(layer+quickPerEpoch, "node-1", "node-2")
+	refusal, _ := smeshery(t, "testnet", "--data-dir", c.dir).CombinedOutput()
+	require.Contains(t, string(refusal), "already runs")
+	outputOf(t, smeshery(t, "testnet", "stop", "--data-dir", c.dir))
+	require.NoError(t, c.cmd.Wait())
 }
 
 // comparison is what `smeshery testnet compare` reports.

@@ -34,7 +34,7 @@ func testnetCommand(e *env) *cobra.Command {
 	c.AddCommand(
 		testnetStatus(e, dir), testnetCompare(e, dir),
 		testnetControl(e, dir, "start NODE...", "start stopped nodes"),
-		testnetControl(e, dir, "stop NODE...", "stop nodes in order"),
+		testnetControl(e, dir, "stop [NODE...]", "stop nodes in order, or the whole network"),
 		testnetControl(e, dir, "kill NODE...", "kill nodes, as a power cut would"),
 		testnetControl(e, dir, "partition NODE...", "separate nodes from all others"),
 		testnetControl(e, dir, "heal", "end a partition"),
@@ -67,6 +67,9 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 	if err != nil {
 		return exitError, err
 	}
+	if _, err := testnet.StatusOf(ctx, dir); err == nil {
+		return exitError, fmt.Errorf("a testnet already runs in %s; smeshery testnet stop ends it", dir)
+	}
 	cfg, _, err := nodeconfig.Resolve(nodeconfig.Input{Optional: true, Args: []string{"--preset", o.Preset}})
 	if err != nil {
 		return exitError, errUsage{err}
@@ -95,7 +98,9 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n", dir, len(plan.Accounts), funds)
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	served := make(chan error, 1)
-	go func() { served <- n.Serve(ctx) }()
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	go func() { served <- n.Serve(ctx); end() }()
 	screen := e.screen()
 	err = live.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string { return testnet.Table(n.Status(ctx)) })
 	n.Stop()
@@ -163,6 +168,8 @@ func testnetControl(e *env, dir *string, usage, summary string) *cobra.Command {
 			nodes = append(nodes, strings.Split(a, ",")...)
 		}
 		switch {
+		case command == "stop" && len(nodes) == 0:
+			command = "shutdown"
 		case named && len(nodes) == 0:
 			return exitError, usagef("%s: expected %s, such as node-2", command, arguments)
 		case !named && len(nodes) > 0:

@@ -38,6 +38,6 @@ func TestCluster_OneNetwork(t *testing.T) {
 	}
 
 	reply := httptest.NewRecorder()
-	n.handler(t.Context()).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=1", http.NoBody))
+	n.handler(t.Context(), nil).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=1", http.NoBody))
 	require.Contains(t, reply.Body.String(), "kubectl")
 }

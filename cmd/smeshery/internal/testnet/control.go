@@ -21,17 +21,20 @@ import (
 
 const socketFile = "control.sock"
 
-// Serve accepts the commands of Control, and serves bootstrap documents, until ctx ends.
+// Serve accepts the commands of Control, and serves bootstrap documents, until ctx ends or the command
+// shutdown has stopped all nodes.
 func (n *Network) Serve(ctx context.Context) error {
+	ctx, end := context.WithCancel(ctx)
+	defer end()
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return n.serveControl(ctx) })
+	group.Go(func() error { return n.serveControl(ctx, end) })
 	if n.Plan.Bootstrap != "" {
 		group.Go(func() error { return n.documents.serve(ctx, n.Plan.Bootstrap) })
 	}
 	return group.Wait()
 }
 
-func (n *Network) serveControl(ctx context.Context) error {
+func (n *Network) serveControl(ctx context.Context, end func()) error {
 	path := filepath.Join(n.dir, socketFile)
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -40,7 +43,7 @@ func (n *Network) serveControl(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return serve(ctx, l, n.handler(ctx))
+	return serve(ctx, l, n.handler(ctx, end))
 }
 
 // serve serves HTTP until ctx ends.
@@ -53,7 +56,7 @@ func serve(ctx context.Context, l net.Listener, h http.Handler) error {
 	return nil
 }
 
-func (n *Network) handler(ctx context.Context) http.Handler {
+func (n *Network) handler(ctx context.Context, end func()) http.Handler {
 	mux := http.NewServeMux()
 	reply := func(w http.ResponseWriter, value any, err error) {
 		if err != nil {
@@ -71,6 +74,12 @@ func (n *Network) handler(ctx context.Context) http.Handler {
 		mux.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) { reply(w, nil, errAttached) })
 		return mux
 	}
+	mux.HandleFunc("POST /shutdown", func(w http.ResponseWriter, _ *http.Request) {
+		defer end()
+		n.Stop()
+		w.WriteHeader(http.StatusNoContent)
+		_ = http.NewResponseController(w).Flush() // before the server closes
+	})
 	for command, run := range map[string]func(names []string) (string, error){
 		"start":     n.each(func(m *member) { m.start(ctx) }),
 		"stop":      n.each(func(m *member) { m.stop(syscall.SIGTERM) }),
@@ -137,7 +146,7 @@ func call(ctx context.Context, dir, method, path string, out any) error {
 	}
 	defer func() { _ = reply.Body.Close() }()
 	raw, err := io.ReadAll(reply.Body)
-	if err != nil {
+	if err != nil || reply.StatusCode == http.StatusNoContent {
 		return err
 	}
 	if reply.StatusCode != http.StatusOK {
