@@ -66,7 +66,10 @@ func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge
 	case s.cfg.DelegatePow:
 		cfg.Solver, cfg.Pow, cfg.RemotePows = &delegated{s: s, timeout: j.task.Timeout}, s.pow, post.MaxNonceGroup+1
 	case s.cfg.RemotePow != "":
-		cfg.Solver, cfg.Pow, cfg.RemotePows = &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll}, s.pow, powserver.Parallelism
+		client := &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
+			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
+		}}
+		cfg.Solver, cfg.Pow, cfg.RemotePows = client, s.pow, powserver.Parallelism
 	}
 	proof, _, err := postdata.Prove(ctx, dir, challenge, cfg)
 	return proof, err

@@ -33,7 +33,7 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 		return 0, err
 	}
 	defer unlock()
-	if err := target.adopt(theirs); err != nil {
+	if err := target.adopt(theirs, func() error { return Belongs(into, theirs, cfg.Scrypt) }); err != nil {
 		return 0, err
 	}
 	files, err := source.list()
@@ -57,11 +57,12 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 	return added, nil
 }
 
-// adopt stores the metadata of a directory with other parts of the same data, with the better nonce.
-func (f *folder) adopt(theirs *post.Metadata) error {
+// adopt stores the metadata of a directory with other parts of the same data, with the better nonce, if
+// the labels that are here belong to it.
+func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	ours, err := f.metadata()
 	if errors.Is(err, ErrMetadataMissing) {
-		return f.saveMetadata(theirs)
+		ours, err = theirs, nil
 	}
 	if err != nil {
 		return err
@@ -78,10 +79,12 @@ func (f *folder) adopt(theirs *post.Metadata) error {
 			return &MismatchError{Param: p.name, Have: fmt.Sprint(p.have), Expected: fmt.Sprint(p.want)}
 		}
 	}
-	if theirs.Nonce == nil || !better(theirs.NonceValue, ours.NonceValue) {
-		return nil
+	if err := belong(); err != nil {
+		return fmt.Errorf("%s: %w; remove that file, or run post repair", f.path, err)
 	}
-	ours.Nonce, ours.NonceValue = theirs.Nonce, theirs.NonceValue
+	if theirs.Nonce != nil && better(theirs.NonceValue, ours.NonceValue) {
+		ours.Nonce, ours.NonceValue = theirs.Nonce, theirs.NonceValue
+	}
 	return f.saveMetadata(ours)
 }
 

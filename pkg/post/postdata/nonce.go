@@ -123,7 +123,7 @@ func (f *folder) search(ctx context.Context, file labelFile, best []byte) (place
 		case err != nil:
 			return 0, nil, err
 		}
-		if bytes.Compare(label[:], best) < 0 {
+		if bytes.Compare(label[:], best) < 0 && label != [post.LabelSize]byte{} { // zeros are a lost sector
 			place, value = i, bytes.Clone(label[:])
 			best = value
 		}

@@ -128,6 +128,7 @@ func TestProve_LeavesOutRottenLabels(t *testing.T) {
 	for at := 0; at < len(labels); at += 8 * post.LabelSize {
 		labels[at] ^= 1
 	}
+	clear(labels[:64*post.LabelSize])
 	require.NoError(t, os.WriteFile(path, labels, fileMode))
 	var damaged error
 	r.cfg.Damaged, r.cfg.SaveEvery = func(err error) { damaged = err }, time.Hour

@@ -7,7 +7,7 @@ import (
 )
 
 // sound returns the indices without those of wrong labels, so that the scan continues: some rotten
-// labels must not cost an epoch. If most are wrong, no proof is in reach; then it returns all, and
+// labels must not cost an epoch. If most of the data is wrong, no proof is in reach; then it returns all, and
 // verifying the proof ends the work.
 func (p *prover) sound(indices []uint64) []uint64 {
 	labeler, err := post.NewLabeler(p.cfg.Params.Scrypt)
@@ -30,10 +30,13 @@ func (p *prover) sound(indices []uint64) []uint64 {
 			p.cfg.Damaged(altered)
 		}
 	}
-	if 2*len(sound) < len(indices) {
+	if 2*len(sound) >= len(indices) {
+		return sound
+	}
+	if s, err := p.dir.survey(p.meta, p.cfg.Params.Scrypt); err != nil || s.right < s.wrong+s.lost {
 		return indices
 	}
-	return sound
+	return nil // lost labels are equal, and so all good for this nonce
 }
 
 func (p *prover) compare(index uint64, want *post.FullLabel) error {

@@ -23,6 +23,8 @@ type Client struct {
 	Backoff time.Duration
 	// HTTP is http.DefaultClient if nil.
 	HTTP *http.Client
+	// Unavailable, if set, is called with the first failed request for each task.
+	Unavailable func(error)
 }
 
 var _ Solver = (*Client)(nil)
@@ -33,11 +35,14 @@ const maxText = 1 << 10
 // Solve implements Solver. It waits as long as the server is busy or not available; the caller
 // verifies the solution. An error of the server, or any other status, is permanent.
 func (c *Client) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
-	for {
+	for report := c.Unavailable; ; {
 		status, text, err := c.get(ctx, strings.TrimSuffix(c.URL, "/")+path(&task))
 		switch {
 		case ctx.Err() != nil:
 			return 0, context.Cause(ctx)
+		case err != nil && report != nil:
+			report(err)
+			report = nil
 		case err != nil, status == http.StatusCreated, status == http.StatusTooManyRequests:
 		case status == http.StatusOK:
 			return strconv.ParseUint(text, 10, 64)

@@ -118,6 +118,15 @@ func (f *postFlags) checkCost(params *post.Params) error {
 	return nil
 }
 
+// checkLabels fails if a command would overwrite or continue labels that it only takes for wrong.
+func (f *postFlags) checkLabels(params *post.Params) error {
+	meta, _ := f.metadata()
+	if err := f.checkCost(params); err != nil || meta == nil {
+		return err
+	}
+	return postdata.Foreign(postdata.At(*f.dir), meta, params.Scrypt)
+}
+
 // isSet reports whether a flag is on the command line.
 func (f *postFlags) isSet(name string) bool { return f.set.Changed(name) }
 
@@ -178,6 +187,7 @@ func postNonce(e *env) *cobra.Command {
 		}
 		m, err := postdata.SearchNonce(ctx, postdata.At(*f.dir), nil, nil)
 		if errors.Is(err, postdata.ErrNonceNotFound) {
+			fmt.Fprintln(e.stdout, "no label on disk is a nonce; post init searches beyond them")
 			return exitDifferent, nil
 		}
 		if err != nil {

@@ -47,7 +47,7 @@ func postInit(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		if err := f.checkCost(&params); err != nil {
+		if err := f.checkLabels(&params); err != nil {
 			return exitError, err
 		}
 		opts, err := f.options(params)
@@ -73,6 +73,9 @@ func postInit(e *env) *cobra.Command {
 		}
 		err = session.Run(ctx)
 		bar.done()
+		if err == nil {
+			err = verifyNonce(new(session.Metadata()), params.Scrypt)
+		}
 		if errors.Is(err, postdata.ErrCanceled) {
 			return exitInterrupted, err
 		}

@@ -24,7 +24,7 @@ func postMerge(e *env) *cobra.Command {
 			return exitError, usagef("a directory to copy from is missing")
 		}
 		for _, from := range args {
-			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: *percent})
+			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: *percent, Last: true})
 			fmt.Fprintf(f.messages(e), "%s: %d files\n", from, added)
 			if errors.Is(err, postdata.ErrCanceled) {
 				return exitInterrupted, err

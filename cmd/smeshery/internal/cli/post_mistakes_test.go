@@ -44,12 +44,14 @@ func TestPost_WrongFlagsChangeNoData(t *testing.T) {
 }
 
 // The default percentage of a small file is less than a label.
-func TestPostVerify_FindsATruncatedFile(t *testing.T) {
-	dir := fourFiles(t)
-	require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(1)), 1000))
-	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, postdata.FileName(1))
+func TestPostVerify_FindsWrongSizes(t *testing.T) {
+	for _, size := range []int64{1000, 1027} {
+		dir := fourFiles(t)
+		require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(1)), size))
+		code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, postdata.FileName(1))
+	}
 }
 
 func TestPostRepair_FindsTheCostWithoutTheFirstFiles(t *testing.T) {
@@ -81,4 +83,42 @@ func TestPostVerify_FindsAWrongNonce(t *testing.T) {
 	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
 	require.Equal(t, exitDifferent, code)
 	require.Contains(t, stdout, "run post nonce")
+}
+
+func TestPost_ForeignFilesChangeNoLabels(t *testing.T) {
+	other := fourFiles(t)
+	for _, c := range []struct{ file, command, expected string }{
+		{post.MetadataFile, "repair", "no label in"},
+		{post.MetadataFile, "init", "no label in"},
+		{postdata.FileName(2), "merge", postdata.FileName(2)},
+	} {
+		dir, backup := fourFiles(t), t.TempDir()
+		require.NoError(t, os.CopyFS(backup, os.DirFS(dir)))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, c.file), contentOf(t, other, c.file), 0o600))
+		args := []string{c.command, "--dir", dir, "--preset", "fastnet"}
+		if c.command == "merge" {
+			args = append(args, backup)
+		}
+		code, _, stderr := postRun(t, args...)
+		require.Equal(t, exitError, code, c.command)
+		require.Contains(t, stderr, c.expected)
+		require.Equal(t, contentOf(t, backup, postdata.FileName(0)), contentOf(t, dir, postdata.FileName(0)))
+	}
+}
+
+func contentOf(t *testing.T, dir, name string) []byte {
+	content, err := os.ReadFile(filepath.Join(dir, name))
+	require.NoError(t, err)
+	return content
+}
+
+func TestPostNonce_IgnoresLostSectors(t *testing.T) {
+	dir := fourFiles(t)
+	before, err := postdata.LoadMetadata(postdata.At(dir))
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName((*before.Nonce/64+1)%4)), make([]byte, 1024), 0o600))
+	postRun(t, "nonce", "--dir", dir)
+	after, err := postdata.LoadMetadata(postdata.At(dir))
+	require.NoError(t, err)
+	require.Equal(t, before, after)
 }

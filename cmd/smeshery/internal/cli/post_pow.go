@@ -44,13 +44,14 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 func (e *env) noDataset(err error) { fmt.Fprintf(e.stderr, "%v; using the slower light mode\n", err) }
 
 // remotePow has a server solve the proofs of work of cfg, unless its address is empty.
-func remotePow(cfg *postdata.ProveConfig, address string, jobs int, backoff time.Duration) error {
+func (e *env) remotePow(cfg *postdata.ProveConfig, address string, jobs int, backoff time.Duration) error {
 	if address == "" {
 		return nil
 	}
 	if at, err := url.Parse(address); err != nil || at.Host == "" {
 		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
-	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: max(backoff, time.Second/10)}, max(jobs, 1)
+	unavailable := func(err error) { fmt.Fprintf(e.stderr, "k2pow server not available; retrying: %v\n", err) }
+	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable}, max(jobs, 1)
 	return nil
 }

@@ -71,7 +71,7 @@ func postProve(e *env) *cobra.Command {
 				*nonces = post.NoncesPerGroup
 			}
 		}
-		if err := remotePow(&cfg, *remote, powserver.Parallelism, time.Second); err != nil {
+		if err := e.remotePow(&cfg, *remote, powserver.Parallelism, time.Second); err != nil {
 			return exitError, err
 		}
 		bar := &provingBar{bar: newBar(e, "", 0), size: labels * post.LabelSize}
@@ -85,6 +85,8 @@ func postProve(e *env) *cobra.Command {
 			return exitDifferent, err
 		case err != nil:
 			return exitError, err
+		case bar.what == "":
+			fmt.Fprintln(e.stderr, "this proof was saved by an earlier run; to read the data, use another --challenge")
 		}
 		out := proofFile{*proof, post.Statement{
 			NodeID: meta.NodeID, CommitmentATX: meta.CommitmentATX, Challenge: challenge, NumUnits: meta.NumUnits,
@@ -149,7 +151,7 @@ func postVerify(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		return verifyProof(e, f, *path, params)
+		return verifyProof(e, f, *path, params, nil)
 	})
 }
 
@@ -160,21 +162,21 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	}
 	if path != "" {
 		params.LabelsPerUnit = meta.LabelsPerUnit
-		return verifyProof(e, f, path, params)
+		return verifyProof(e, f, path, params, meta)
 	}
 	key, ok, err := f.key()
 	if err != nil {
 		return exitError, err
 	}
 	if ok && key != meta.NodeID {
-		return exitDifferent, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID)
+		return f.verified(e, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID), "")
 	}
 	if err := f.checkCost(&params); err != nil {
 		return exitError, err
 	}
-	err = postdata.Check(ctx, postdata.At(*f.dir), postdata.CheckConfig{
-		Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads(),
-	})
+	if err = postdata.Inspect(postdata.At(*f.dir), meta); err == nil || errors.Is(err, postdata.ErrNonceMissing) {
+		err = postdata.Check(ctx, postdata.At(*f.dir), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads()})
+	}
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
 		return f.verified(e, altered, "")
 	}
@@ -197,7 +199,8 @@ func verifyNonce(m *post.Metadata, cost post.Scrypt) error {
 	return nil
 }
 
-func verifyProof(e *env, f *postFlags, path string, params post.Params) (int, error) {
+// verifyProof verifies a proof, and that it is of some data unless that is nil.
+func verifyProof(e *env, f *postFlags, path string, params post.Params, data *post.Metadata) (int, error) {
 	raw, err := readAll(path)
 	if err != nil {
 		return exitError, err
@@ -205,6 +208,9 @@ func verifyProof(e *env, f *postFlags, path string, params post.Params) (int, er
 	var in proofFile
 	if err := json.Unmarshal(raw, &in); err != nil {
 		return exitError, fmt.Errorf("proof: %w", err)
+	}
+	if data != nil && data.NodeID != in.Metadata.NodeID {
+		return f.verified(e, fmt.Errorf("the proof is of %s, but the data belongs to %s", in.Metadata.NodeID, data.NodeID), "")
 	}
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})
 	if err != nil {

@@ -25,7 +25,7 @@ func postRepair(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		if err := f.checkCost(&params); err != nil {
+		if err := f.checkLabels(&params); err != nil {
 			return exitError, err
 		}
 		var lock sync.Mutex

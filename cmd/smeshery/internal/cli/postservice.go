@@ -106,7 +106,7 @@ func (f *serviceFlags) run(ctx context.Context, e *env) (err error) {
 	if _, err := pow.Hash(nil); err != nil { // a missing library must not be noticed only in the cycle gap
 		return err
 	}
-	if err := remotePow(p, f.remote, int(f.parallelism), time.Duration(f.backoff)*time.Second); err != nil {
+	if err := e.remotePow(p, f.remote, int(f.parallelism), time.Duration(f.backoff)*time.Second); err != nil {
 		return err
 	}
 	f.cfg.Reconnect = max(time.Duration(f.reconnect)*time.Second, time.Second/10)

@@ -1,0 +1,65 @@
+package postdata
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// surveySize is about the number of files that a survey reads, and of labels in each.
+const surveySize = 16
+
+// survey counts labels from all over a directory. Lost ones are zero or unreadable.
+type survey struct{ right, wrong, lost int }
+
+// Foreign fails if the directory has labels, but none of a sample is that of the metadata. Then
+// the metadata is more likely wrong than the labels, and they must not be replaced or continued.
+func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
+	f, err := dir.open()
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	s, err := f.survey(m, cost)
+	if s.right == 0 && s.wrong > 0 {
+		return fmt.Errorf("%w: no label in %s is that of identity %s; restore the right %s, or delete the data with post reset",
+			ErrRefused, dir, m.NodeID, post.MetadataFile)
+	}
+	return err
+}
+
+func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) {
+	layout, e1 := m.Layout()
+	labeler, e2 := post.NewLabeler(cost)
+	files, e3 := f.list()
+	err := errors.Join(e1, e2, e3)
+	for i := 0; i < len(files) && err == nil; i += 1 + len(files)/surveySize {
+		file := files[i]
+		c := fileCheck{name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX), labeler: labeler}
+		err = s.add(f, &c, file.size/post.LabelSize)
+	}
+	return s, err
+}
+
+func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
+	f, err := dir.open(c.name)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	return c.compute(context.Background(), onePerBlock(0, labels, 1+labels/surveySize), func(pos uint64, want [post.LabelSize]byte) error {
+		var got [post.LabelSize]byte
+		_, _ = f.ReadAt(got[:], int64(pos*post.LabelSize))
+		switch got {
+		case want:
+			s.right++
+		case [post.LabelSize]byte{}:
+			s.lost++
+		default:
+			s.wrong++
+		}
+		return nil
+	})
+}
