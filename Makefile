@@ -10,7 +10,6 @@ export GOFLAGS
 export GOTOOLCHAIN := local
 
 # Versions of tools, pinned in this one place.
-CYCLONEDX := github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 GOLANGCI_VERSION := v2.15.0
 GOVULNCHECK_VERSION := v1.11.0
 DEADCODE_VERSION := v0.46.0
@@ -44,13 +43,10 @@ build: setup ## build bin/smeshery
 	@{ sleep 3 >/dev/null 2>&1; echo "build: compiling; the first time takes some minutes"; } & \
 	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
 
-.PHONY: cross sbom
+.PHONY: cross
 cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/platforms.md
 	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) $(GO) build -trimpath -ldflags "$(LDFLAGS)" \
 		-o $(BIN)/$$($(GO) env GOOS)-$$($(GO) env GOARCH)/ ./cmd/smeshery
-
-sbom: build ## list the modules of bin/smeshery in bin/smeshery.cdx.json
-	$(GO) run $(CYCLONEDX) bin -json -std -noserial -notimestamp -output $(BIN)/smeshery.cdx.json $(BIN)/smeshery
 
 libpost: setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
 	@scripts/libpost $(BIN)
