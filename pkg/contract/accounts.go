@@ -76,6 +76,7 @@ func contracts() map[string]contract {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),
 				AddIdentity("*"), ListIdentities("*"), ExportIdentity("*"), ImportIdentity("*"), Identities("*"), Smeshing("*"),
+				ConfigureIdentity("*"),
 			}),
 			subscribes: []subject{LayerTick()},
 			consumes:   []subject{AllEvents()},

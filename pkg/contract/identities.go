@@ -12,6 +12,8 @@ type AddIdentityRequest struct {
 	// Create creates the key file, which must not exist; otherwise it must. Keys are never sent
 	// over the bus.
 	Create bool `json:"create"`
+	// Options are stored before the identity starts; nil changes none.
+	Options *IdentityOptions `json:"options,omitempty"`
 }
 
 // IdentityReply names an identity.

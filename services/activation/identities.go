@@ -70,18 +70,16 @@ func (w *working) serveIdentities(ctx context.Context) error {
 	_, e3 := bus.Serve(ctx, w.deps.Bus, contract.ExportIdentity(w.cfg.Replica), queue, w.exportIdentity)
 	_, e4 := bus.Serve(ctx, w.deps.Bus, contract.ImportIdentity(w.cfg.Replica), queue, w.importIdentity)
 	_, e5 := bus.Serve(ctx, w.deps.Bus, contract.Smeshing(w.cfg.Replica), queue, w.smeshing)
-	return errors.Join(e1, e2, e3, e4, e5)
+	_, e6 := bus.Serve(ctx, w.deps.Bus, contract.ConfigureIdentity(w.cfg.Replica), queue, w.configureIdentity)
+	return errors.Join(e1, e2, e3, e4, e5, e6)
 }
 
 // addIdentity loads a key file, and creates it before if requested.
 func (w *working) addIdentity(ctx context.Context, r contract.AddIdentityRequest) (contract.IdentityReply, error) {
 	var reply contract.IdentityReply
 	dir := w.cfg.Identities
-	switch {
-	case dir == "":
-		return reply, bus.Errorf(bus.BadRequest, "no directory of identities configured")
-	case r.Name != filepath.Base(r.Name) || filepath.Ext(r.Name) != ".key" || r.Name == ".key":
-		return reply, bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", r.Name)
+	if err := cmp.Or(w.checkKeyName(r.Name), w.checkOptions(r.Options)); err != nil {
+		return reply, err
 	}
 	if r.Create {
 		if err := w.createKey(dir, r.Name); err != nil {
@@ -96,10 +94,23 @@ func (w *working) addIdentity(ctx context.Context, r contract.AddIdentityRequest
 	if i < 0 {
 		return reply, bus.Errorf(bus.BadRequest, "key file %q not found", r.Name)
 	}
+	if err := w.saveOptions(ctx, found[i].Key.NodeID(), r.Name, r.Options); err != nil {
+		return reply, err
+	}
 	w.names.add(found[i : i+1])
 	w.guard.Add(found[i].Key)
 	reply.Node = found[i].Key.NodeID()
 	return reply, w.share(ctx)
+}
+
+func (w *working) checkKeyName(name string) error {
+	switch {
+	case w.cfg.Identities == "":
+		return bus.Errorf(bus.BadRequest, "no directory of identities configured")
+	case name != filepath.Base(name) || filepath.Ext(name) != ".key" || name == ".key":
+		return bus.Errorf(bus.BadRequest, "key file name is %q, expected NAME.key without a directory", name)
+	}
+	return nil
 }
 
 // createKey validates the directory before it adds a key.

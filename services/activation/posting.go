@@ -15,6 +15,7 @@ import (
 	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/postservice"
+	"github.com/smeshery/smeshery/services/activation/internal/settings"
 	"github.com/smeshery/smeshery/services/activation/internal/smeshing"
 	"github.com/smeshery/smeshery/services/activation/internal/tasks"
 )
@@ -36,7 +37,11 @@ func (s *Service) usesQueue() bool {
 // cancelInits cancels initialisations that started under other settings: they would make data that
 // the identities' post-services have already.
 func (w *working) cancelInits(ctx context.Context) error {
-	remote := slices.DeleteFunc(w.guard.All(), func(id wire.NodeID) bool { return w.cfg.Smeshing.InitKeys.Match(w.names.of(id)) })
+	local, err := settings.WithUnits(ctx, w.deps.DB)
+	if err != nil {
+		return err
+	}
+	remote := slices.DeleteFunc(w.guard.All(), func(id wire.NodeID) bool { return local[id] || w.cfg.Smeshing.InitKeys.Match(w.names.of(id)) })
 	return w.tasks.CancelInit(ctx, remote...)
 }
 

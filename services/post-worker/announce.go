@@ -32,6 +32,9 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 	s.announced.Lock()
 	defer s.announced.Unlock()
 	r := contract.AnnounceRequest{Place: s.cfg.Place + ":" + s.disk.dir}
+	if s.cfg.Volume != "" {
+		r.Place = contract.VolumePlace + s.cfg.Volume
+	}
 	var err error
 	if r.Store, err = s.disk.readName(); err == nil {
 		r.Data, r.Damaged, err = s.disk.scan(&s.params)

@@ -71,6 +71,9 @@ type Config struct {
 	// Place names the machine. With the directory it identifies a mount point in the queue. Default
 	// is the host's name.
 	Place string
+	// Volume names the disk's mount point in place of machine and directory. The worker then
+	// initialises only identities with this volume in their options.
+	Volume string
 }
 
 // Pow solves and verifies proofs of work. randomx.Lazy and randomx.Hasher implement it.

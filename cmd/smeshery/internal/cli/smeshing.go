@@ -48,6 +48,7 @@ func supervised(identities string) bool {
 func workerOf(cfg *nodeconfig.Config) postworker.Config {
 	const proving = "smeshing.smeshing-proving-opts.smeshing-opts-proving-"
 	w := postworker.Config{MaxFileSize: cfg.Smeshing.Opts.MaxFileSize, DataRoots: nodeconfig.Unique(cfg.Smeshery.PostDataRoots), RemotePow: cfg.Smeshery.RemoteK2Pow}
+	w.Volume = cfg.Smeshery.PostVolume
 	if w.RemotePow == nodeconfig.ClusterPow {
 		w.RemotePow, w.DelegatePow = "", true
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/keyfile"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -187,6 +188,9 @@ func (c *checker) beacon() {
 func (c *checker) servers() {
 	if err := keyfile.Patterns(c.Smeshery.PostInitKeys).Check(); err != nil {
 		c.add("smeshery.post-init-keys", "%v; expected names of key files such as local.key or rack7-*.key", err)
+	}
+	if !contract.ValidVolume(c.Smeshery.PostVolume) {
+		c.add("smeshery.post-volume", "%q, expected a name of lower-case letters, digits, dots and dashes", c.Smeshery.PostVolume)
 	}
 	for path, text := range map[string]string{"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin} {
 		if text != "" {

@@ -467,6 +467,7 @@ type Smeshery struct {
 	Identities            int           `mapstructure:"identities"`
 	PostInitKeys          []string      `mapstructure:"post-init-keys"`
 	PostDataRoots         []string      `mapstructure:"post-data-roots"`
+	PostVolume            string        `mapstructure:"post-volume"`
 	RemoteK2Pow           string        `mapstructure:"remote-k2pow"`
 	Targets               []string      `mapstructure:"targets"`
 	Name                  string        `mapstructure:"name"`

@@ -4,4 +4,6 @@
 //
 // The newest change wins. Each setting is stored with the value that the configuration
 // had at that time; Expire deletes it at a start with another configuration.
+//
+// Options of single identities go before both, and never expire.
 package settings

@@ -23,8 +23,8 @@ import (
 // Config of a Smesher.
 type Config struct {
 	Network network.Params
-	// Coinbase receives the rewards of all identities. An ATX has the one that was set when its
-	// PoST proof was stored.
+	// Coinbase receives the rewards of identities without their own. An ATX has the one that was
+	// set when its PoST proof was stored.
 	Coinbase wire.Address
 	// InitKeys are the key files of identities whose PoST data post-workers initialise, with Units
 	// units. Others wait for their post-services.

@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,11 @@ import (
 // post-service only when there is something to prove: some are started when PostInfoService reports
 // that.
 func (w *worker) prepare(ctx context.Context) error {
+	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return err
+	}
+	w.hasUnits = options.Units > 0
 	if !w.remote() {
 		if err := w.data(ctx); err != nil {
 			return err
@@ -49,7 +55,7 @@ func (w *worker) prepare(ctx context.Context) error {
 }
 
 // remote reports whether the data is made by a post-service instead of the node's workers.
-func (w *worker) remote() bool { return !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
+func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
 
 // data initialises the identity's data unless there is some.
 func (w *worker) data(ctx context.Context) error {
@@ -98,7 +104,7 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	options := w.dataOptionsFor(w.id)
 	setup, complete, err := w.storedSetup(ctx)
 	setup.Dir, setup.MaxFileSize = options.Dir, options.MaxFileSize
-	if err == nil && options.Units > 0 && options.Units != setup.Units {
+	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
 		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
 			_, err := tx.Exec(ctx, `UPDATE initialisations SET units = $2, complete = false WHERE node_id = $1`, w.id[:], int64(setup.Units))
@@ -109,12 +115,14 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 		return setup, complete, err
 	}
 	setup = PostSetup{Node: w.id, DataOptions: options}
-	if setup.Units == 0 {
-		setup.Units = w.cfg.Units
-	}
 	if setup.Commitment, err = w.chooseCommitment(ctx); err != nil {
 		return setup, false, err
 	}
+	own, err := read.OptionsOf(ctx, w.deps.DB, w.id) // only now: syncing may have taken days
+	if err != nil {
+		return setup, false, err
+	}
+	setup.Units = cmp.Or(own.Units, options.Units, w.cfg.Units)
 	return setup, false, w.tx(ctx, "commitment", func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `INSERT INTO initialisations (node_id, commitment, units) VALUES ($1, $2, $3)`,
 			w.id[:], setup.Commitment[:], int64(setup.Units))

@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,9 +35,13 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 	if err != nil {
 		return nil, err
 	}
+	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return nil, err
+	}
 	n := &nipost{
 		Post: proof.Post, LabelsPerUnit: proof.Info.LabelsPerUnit, Units: proof.Info.Units,
-		VRFNonce: *proof.Info.Nonce, Coinbase: w.Coinbase(),
+		VRFNonce: *proof.Info.Nonce, Coinbase: *cmp.Or(options.Coinbase, w.coinbase.Load()),
 	}
 	err = w.tx(ctx, "nipost", func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, `INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)

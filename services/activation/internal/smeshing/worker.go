@@ -32,6 +32,8 @@ type worker struct {
 	term  lease.Term
 	lease string
 	log   *slog.Logger
+	// hasUnits is set if the identity's options have units.
+	hasUnits bool
 	// lastStep is the step that was stored last.
 	lastStep read.Step
 	position *atomic.Pointer[position]

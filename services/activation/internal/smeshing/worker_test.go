@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // An identity publishes one ATX in each epoch, of either version.
@@ -41,6 +42,18 @@ func TestWorker_PublishesInEveryEpoch(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestWorker_OwnCoinbase(t *testing.T) {
+	n := testNetwork()
+	w := newSite(t, n, 2, 300).start(t, newDB(t), nil, nil)
+	w.drive(t, func() bool { return w.published(t) >= 2 })
+	own := wire.Address{9: 1}
+	_, err := w.deps.DB.Exec(t.Context(), "INSERT INTO identity_options SELECT node_id, '', 0, $1, '' FROM atxs LIMIT 1", own[:])
+	require.NoError(t, err)
+	w.drive(t, func() bool { return w.published(t) >= 6 })
+	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (node_id, coinbase) WHERE publish_epoch = 3"))
+	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (coinbase) WHERE publish_epoch = 3"), "the other has that of the node")
 }
 
 // After a crash between any two steps, the next process makes the same ATXs, byte by byte.

@@ -4,12 +4,16 @@ WITH next AS (
 	SELECT t.id, t.state = 2 AS lost
 	FROM tasks AS t
 	LEFT JOIN spaces AS s ON s.node_id = t.node_id
+	LEFT JOIN identity_options AS o ON o.node_id = t.node_id
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		AND CASE t.kind
 			-- Missing or damaged data is initialised again only if an operator orders it.
 			WHEN 1 THEN $3::text <> '' AND coalesce(s.store, $3) = $3 AND coalesce(s.trouble, '') = ''
+				-- New data is made on the identity's volume, and a named volume has no other.
+				AND (s.store IS NOT NULL OR coalesce(o.volume, '') = (
+					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM stores WHERE name = $3 AND present))
 			-- A post-service that proved before is preferred for half of the time.
 			WHEN 2 THEN s.store = $3 AND s.complete AND NOT EXISTS (
 				SELECT FROM post_services AS p
@@ -23,7 +27,8 @@ WITH next AS (
 	LIMIT $4
 	FOR UPDATE OF t SKIP LOCKED
 ), taken AS (
-	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = ''
+	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
+		taken_at = clock_timestamp()
 	FROM next WHERE t.id = next.id
 	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost
 ), claimed AS (

@@ -1,0 +1,3 @@
+SELECT units, coinbase, volume
+FROM activation.identity_options
+WHERE node_id = $1

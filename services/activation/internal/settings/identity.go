@@ -1,0 +1,49 @@
+package settings
+
+import (
+	"context"
+	"embed"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed sql/*.sql
+var statements embed.FS
+
+// SaveIdentity replaces the options of an identity. restart is set if it has units now, but waits
+// for a post-service. The error is bus.Conflict if its initialisation began with other units.
+func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions) (restart bool, err error) {
+	var coinbase []byte
+	if o.Coinbase != nil {
+		coinbase = o.Coinbase[:]
+	}
+	var begun *int64
+	err = db.QueryRow(ctx, store.Statement(statements, "save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun, &restart)
+	switch {
+	case err != nil:
+		return false, fmt.Errorf("store options of identity: %w", err)
+	case begun != nil:
+		return false, bus.Errorf(bus.Conflict, "%d units, but the identity's PoST data was begun with %d", o.Units, *begun)
+	}
+	return restart, nil
+}
+
+// WithUnits returns the identities whose options have units.
+func WithUnits(ctx context.Context, db *store.DB) (map[wire.NodeID]bool, error) {
+	found := make(map[wire.NodeID]bool)
+	var id []byte
+	rows, err := db.Query(ctx, store.Statement(statements, "with_units"))
+	if err == nil {
+		_, err = pgx.ForEachRow(rows, []any{&id}, func() error { found[wire.NodeID(id)] = true; return nil })
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read options of identities: %w", err)
+	}
+	return found, nil
+}

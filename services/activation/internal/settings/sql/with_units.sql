@@ -1,0 +1,1 @@
+SELECT node_id FROM identity_options WHERE units > 0

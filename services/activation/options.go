@@ -1,0 +1,48 @@
+package activation
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/settings"
+)
+
+func (w *working) configureIdentity(ctx context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {
+	if !w.guard.HasKey(r.Node) {
+		return contract.None{}, bus.Errorf(bus.NotFound, "identity %s has no key on this node", r.Node)
+	}
+	if err := w.checkOptions(&r.Options); err != nil {
+		return contract.None{}, err
+	}
+	return contract.None{}, w.saveOptions(ctx, r.Node, w.names.of(r.Node), &r.Options)
+}
+
+// checkOptions accepts nil.
+func (w *working) checkOptions(o *contract.IdentityOptions) error {
+	switch {
+	case o == nil:
+		return nil
+	case o.Units > 0 && w.smesher == nil:
+		return bus.Errorf(bus.BadRequest, "no PoST provider configured: post-init-keys must not be empty")
+	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
+		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
+	case !contract.ValidVolume(o.Volume):
+		return bus.Errorf(bus.BadRequest, "volume %q, expected a name of lower-case letters, digits, dots and dashes", o.Volume)
+	}
+	return w.checkData(&contract.DataOptions{Units: o.Units})
+}
+
+// saveOptions changes nothing if o is nil.
+func (w *working) saveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error {
+	if o == nil {
+		return nil
+	}
+	restart, err := settings.SaveIdentity(ctx, w.deps.DB, id, keyFile, o)
+	if restart {
+		w.smesher.End([]wire.NodeID{id}) // its lease is held, so another worker starts
+	}
+	return err
+}

@@ -1,0 +1,80 @@
+package activation
+
+import (
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/pkg/network"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) (input []byte) {
+	require.Eventually(t, func() bool {
+		return w.db.QueryRow(t.Context(), "SELECT input FROM tasks WHERE kind = $1 AND node_id = $2", int16(kind), id[:]).Scan(&input) == nil
+	}, 20*time.Second, 10*time.Millisecond)
+	return input
+}
+
+func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
+	dir, keys := identities(t, 1)
+	params := network.Fastnet()
+	params.Genesis.Time = time.Unix(1_700_000_000, 0)
+	w := start(t, params, func(s *setup) {
+		s.config.Identities, s.config.Smeshing.InitKeys = dir, keyfile.Patterns{keyfile.LocalName}
+	})
+	add := func(o contract.IdentityOptions) (contract.IdentityReply, error) {
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica), contract.AddIdentityRequest{Name: "new.key", Create: true, Options: &o})
+	}
+	configure := func(id wire.NodeID, o contract.IdentityOptions) error {
+		_, err := bus.Request(t.Context(), w.supervisor, contract.ConfigureIdentity(w.cfg.Replica), contract.ConfigureIdentityRequest{Node: id, Options: o})
+		return err
+	}
+	units := func(id wire.NodeID) uint32 {
+		var in contract.PostInitInput
+		require.NoError(t, codec.Decode(w.awaitTask(t, contract.PostInit, id), &in))
+		return in.Units
+	}
+	old := keys[0].NodeID()
+	for _, bad := range []contract.IdentityOptions{{Units: 1 << 30}, {Coinbase: new(wire.Address)}, {Volume: "a/b"}} {
+		_, err := add(bad)
+		require.ErrorIs(t, err, bus.BadRequest)
+		require.NoFileExists(t, filepath.Join(dir, "new.key"))
+		require.ErrorIs(t, configure(old, bad), bus.BadRequest)
+	}
+	require.ErrorIs(t, configure(wire.NodeID{9}, contract.IdentityOptions{}), bus.NotFound)
+
+	options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Volume: "rack7"}
+	added, err := add(options)
+	require.NoError(t, err)
+	require.EqualValues(t, 3, units(added.Node))
+	require.ErrorIs(t, configure(added.Node, contract.IdentityOptions{Units: 4}), bus.Conflict)
+	stored, err := read.OptionsOf(t.Context(), w.db, added.Node)
+	require.NoError(t, err)
+	require.Equal(t, options, stored)
+
+	w.awaitTask(t, contract.PostProve, old) // for its post-service
+	require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
+	require.EqualValues(t, 4, units(old))
+
+	take := func(place string) (ids []wire.NodeID) {
+		_, err := w.tasks.Announce(t.Context(), contract.AnnounceRequest{Store: "at " + place, Place: place})
+		require.NoError(t, err)
+		tasks, err := w.tasks.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Store: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
+		require.NoError(t, err)
+		for _, task := range tasks {
+			ids = append(ids, task.Node)
+		}
+		return ids
+	}
+	require.Empty(t, take(contract.VolumePlace+"rack8"))
+	require.Equal(t, []wire.NodeID{old}, take("host:/data"))
+	require.Equal(t, []wire.NodeID{added.Node}, take(contract.VolumePlace+"rack7"))
+}
