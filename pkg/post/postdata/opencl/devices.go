@@ -5,6 +5,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"sync"
 	"unsafe"
 )
 
@@ -61,8 +62,14 @@ func Devices() ([]Device, error) {
 	if err != nil {
 		return nil, err
 	}
+	listing.Lock()
+	defer listing.Unlock()
 	return l.list()
 }
+
+// listing lets one caller at a time list devices. PoCL initialises them in the first call, and gives a
+// concurrent one devices that crash the process.
+var listing sync.Mutex
 
 func (l *library) list() (all []Device, err error) {
 	var platforms [64]handle
