@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/coins"
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/live"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -64,7 +64,7 @@ func walletBalance(e *env) *cobra.Command {
 			if account.Spawned {
 				spawned = "yes"
 			}
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), live.Coins(account.Balance), live.Coins(account.Pending), spawned)
+			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance), rewards.Coins(account.Pending), spawned)
 		}
 		return exitOK, table.Flush()
 	})
@@ -167,10 +167,10 @@ func (f *walletFlags) transact(
 		return exitError, err
 	}
 	if !r.Success {
-		fmt.Fprintf(e.stdout, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, live.Coins(r.Fee))
+		fmt.Fprintf(e.stdout, "failed in layer %d: %s; fee %s\n", r.Layer, r.Message, rewards.Coins(r.Fee))
 		return exitDifferent, nil
 	}
-	fmt.Fprintf(e.stdout, "executed in layer %d, fee %s\n", r.Layer, live.Coins(r.Fee))
+	fmt.Fprintf(e.stdout, "executed in layer %d, fee %s\n", r.Layer, rewards.Coins(r.Fee))
 	return exitOK, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -19,7 +20,7 @@ const barWidth = 20
 func Render(s *State, width, height int) []string {
 	out := head(s)
 	last := s.last()
-	foot := append(layerLines(&last), "coinbase   "+s.Coinbase, "balance    "+Coins(s.Balance))
+	foot := append(layerLines(&last), "coinbase   "+s.Coinbase, "balance    "+rewards.Coins(s.Balance))
 	for _, trouble := range []string{s.Stalled, s.Problem} {
 		if trouble != "" {
 			foot = append(foot, "!          "+trouble)
@@ -201,15 +202,6 @@ func hareWords(l *Layer) string {
 
 func short(id []byte) string { return fmt.Sprintf("%x", id[:5]) }
 
-// coin is one SMH in smidge.
-const coin = 1_000_000_000
-
-// Coins formats an amount of smidge as SMH.
-func Coins(smidge uint64) string {
-	text := fmt.Sprintf("%d.%09d", smidge/coin, smidge%coin)
-	return strings.TrimSuffix(strings.TrimRight(text, "0"), ".") + " SMH"
-}
-
 // Lines describes the changes between two states, one per line.
 func Lines(before, now *State) (out []string) {
 	if layer, started := now.layer(); started {
@@ -241,7 +233,7 @@ func settledLayers(before, now *State) (out []string) {
 		}
 	}
 	if len(out) > 0 {
-		out[len(out)-1] += ", coinbase " + Coins(now.Balance)
+		out[len(out)-1] += ", coinbase " + rewards.Coins(now.Balance)
 	}
 	return out
 }
