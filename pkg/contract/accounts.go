@@ -63,11 +63,15 @@ func contracts() map[string]contract {
 			measures:  []subject{AllEvents()},
 		},
 		PostWorkerService: {
-			calls:      []subject{AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), SubmitTask()},
+			calls:      []subject{AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), SubmitTask(), ReportWorker()},
 			subscribes: []subject{Work("*")},
 		},
 		APIService: {
-			calls:      []subject{SubmitTransaction(), Projected(), GossipStatus(), Host(), Smeshing("*")},
+			calls: []subject{
+				SubmitTransaction(), Projected(), GossipStatus(), Host(),
+				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), OrderData(), Audit(),
+			},
+			publishes:  []subject{LogLevels()},
 			subscribes: []subject{LayerTick()},
 			consumes:   []subject{AllEvents()},
 		},
@@ -166,7 +170,7 @@ func Accounts() []Account {
 		for _, s := range slices.Concat(c.calls, c.publishes) {
 			a.Publish = append(a.Publish, s.Subject())
 		}
-		for _, s := range c.subscribes {
+		for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
 			a.Subscribe = append(a.Subscribe, s.Subject())
 		}
 		for _, s := range c.consumes {

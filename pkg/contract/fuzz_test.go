@@ -19,7 +19,7 @@ func forms() []codec.Serializer {
 		new(contract.SelectRequest), new(contract.SelectReply), new(contract.LayerData), new(contract.ProcessRequest), new(contract.ProcessReply),
 		new(contract.AcquireRequest), new(contract.AcquireReply), new(contract.HeartbeatRequest), new(contract.HeartbeatReply), new(contract.FinishRequest),
 		new(contract.AnnounceRequest), new(contract.AnnounceReply), new(contract.SubmitRequest), new(contract.TaskReply),
-		new(contract.PostInitInput), new(contract.PostProveInput), new(contract.PostProveResult), new(contract.K2PowInput), new(contract.K2PowResult),
+		new(contract.PostInitInput), new(contract.PostProveInput), new(contract.PostProveResult), new(contract.K2PowInput), new(contract.K2PowResult), new(contract.PostCheckInput),
 		new(contract.PostVerifyInput), new(contract.PostVerifyResult), new(contract.BallotChain), new(contract.StoredBallots),
 	}
 }

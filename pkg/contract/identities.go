@@ -126,6 +126,8 @@ type SmeshingReply struct {
 	Supervised *wire.NodeID `json:"supervised,omitempty"`
 	// Data are the options that an operator gave last.
 	Data *DataOptions `json:"data,omitempty"`
+	// Suspended is why this process signs nothing; empty if it signs.
+	Suspended string `json:"suspended,omitempty"`
 }
 
 // Smeshing returns how an activation smeshes, and changes it if requested. A repeat changes

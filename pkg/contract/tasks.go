@@ -21,23 +21,30 @@ const (
 	// PostDelete permanently deletes an identity's PoST data: no input, PostData of what was
 	// deleted.
 	PostDelete
+	// PostCheck compares a sample of an identity's labels with computed ones, and fails at a wrong
+	// one: PostCheckInput, PostData.
+	PostCheck
 )
 
 // TaskKinds returns all kinds.
-func TaskKinds() []TaskKind { return []TaskKind{PostInit, PostProve, K2Pow, PostVerify, PostDelete} }
+func TaskKinds() []TaskKind {
+	return []TaskKind{PostInit, PostProve, K2Pow, PostVerify, PostDelete, PostCheck}
+}
 
 // Known reports whether this release has the kind.
-func (k TaskKind) Known() bool { return k >= PostInit && k <= PostDelete }
+func (k TaskKind) Known() bool { return k >= PostInit && k <= PostCheck }
 
 // OnDisk reports whether the task needs the identity's PoST data.
-func (k TaskKind) OnDisk() bool { return k == PostInit || k == PostProve || k == PostDelete }
+func (k TaskKind) OnDisk() bool {
+	return k == PostInit || k == PostProve || k == PostDelete || k == PostCheck
+}
 
 // String returns the kind's name, which is also in the subject of Work.
 func (k TaskKind) String() string {
 	if !k.Known() {
 		return "unknown"
 	}
-	return [...]string{PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow", PostVerify: "PostVerify", PostDelete: "PostDelete"}[k]
+	return [...]string{PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow", PostVerify: "PostVerify", PostDelete: "PostDelete", PostCheck: "PostCheck"}[k]
 }
 
 // FeedTasks is the feed of completed tasks.
@@ -240,6 +247,11 @@ type PostProveInput struct{ Challenge wire.Hash32 }
 type PostProveResult struct {
 	Post wire.PostV1
 	Data PostData
+}
+
+// PostCheckInput has the share of the labels to compare.
+type PostCheckInput struct {
+	PerMillion uint32 `json:"per_million"`
 }
 
 // K2PowInput is the proof of work of a nonce group.

@@ -160,3 +160,6 @@ func (r *PostVerifyResult) Serialize(c *codec.Coder) {
 	c.String(&r.Rule, maxTaskName)
 	c.U32(&r.Ordinal)
 }
+
+// Serialize implements codec.Serializer.
+func (i *PostCheckInput) Serialize(c *codec.Coder) { c.U32(&i.PerMillion) }

@@ -110,6 +110,9 @@ func (w *working) smeshing(ctx context.Context, r contract.SmeshingRequest) (con
 	if o := w.smesher.DataOptions(); o != (contract.DataOptions{}) {
 		reply.Data = &o
 	}
+	if mismatch := w.suspended.Load(); mismatch != nil {
+		reply.Suspended = mismatch.Error()
+	}
 	return reply, nil
 }
 

@@ -33,6 +33,9 @@ func (w *working) serve(ctx context.Context) error {
 	proving := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: gossipBytes, Batch: 64, Workers: 2}
 	// A round of hare must not wait for the transaction of proposals or certificates.
 	signing := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: gossipBytes, Batch: 64, Workers: 4}
+	if err := w.serveActs(ctx); err != nil {
+		return err
+	}
 	_, e1 := bus.ServeBatch(ctx, w.deps.Bus, contract.GossipIn(contract.TopicATX), gossip, validateATXs(w, w.gossiped))
 	_, e2 := bus.ServeBatch(ctx, w.deps.Bus, contract.SyncIn(wire.HintATX), sync, validateATXs(w, w.fetched))
 	_, e3 := bus.ServeBatch(ctx, w.deps.Bus, contract.SyncIn(wire.HintPoet), proofs, w.validatePoets)

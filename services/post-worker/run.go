@@ -46,6 +46,7 @@ func (s *Service) Run(ctx context.Context) error {
 	heartbeats.Go(func() { s.heartbeat(background) })
 	s.announceFirst(ctx)
 	work.Go(func() { s.watch(ctx) })
+	work.Go(func() { s.report(ctx) })
 	for _, l := range lanes {
 		work.Go(func() { s.work(ctx, background, l) })
 	}
@@ -76,6 +77,7 @@ func (s *Service) lanes() []*lane {
 	add(s.cfg.Inits, contract.PostInit, contract.PostDelete)
 	add(s.cfg.Proofs, contract.PostProve, contract.PostVerify)
 	add(1, contract.K2Pow) // proofs wait for these, and one uses all threads
+	add(1, contract.PostCheck)
 	return lanes
 }
 

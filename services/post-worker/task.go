@@ -219,6 +219,8 @@ func (s *Service) runTask(ctx context.Context, j *job) (result codec.Serializer,
 		return s.verify(j)
 	case contract.PostDelete:
 		return s.remove(j)
+	case contract.PostCheck:
+		return s.check(ctx, j)
 	}
 	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
 }

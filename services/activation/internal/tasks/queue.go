@@ -90,7 +90,7 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 // ever. With again, a completed task is repeated.
 func (q *Queue) Submit(ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool) (contract.TaskReply, error) {
 	key := input
-	if kind == contract.PostInit {
+	if kind == contract.PostInit || kind == contract.PostCheck {
 		key = []byte{}
 	}
 	var ms *int64
@@ -197,7 +197,7 @@ func (q *Queue) Heartbeat(ctx context.Context, heartbeats []contract.Heartbeat) 
 	return store.Column(stop, func(id *int64) uint64 { return uint64(*id) }), nil
 }
 
-// Cancel cancels the tasks of identities, except deletions. Workers learn of it with their next
+// Cancel cancels the tasks of identities, except deletions and checks. Workers learn of it with their next
 // heartbeat.
 func (q *Queue) Cancel(ctx context.Context, nodes ...wire.NodeID) error {
 	return q.cancel(ctx, nodes, contract.PostInit, contract.PostProve, contract.K2Pow, contract.PostVerify)
@@ -336,7 +336,7 @@ func check(kind contract.TaskKind, node wire.NodeID, result []byte) error {
 	var into codec.Serializer
 	var data *contract.PostData
 	switch kind {
-	case contract.PostInit:
+	case contract.PostInit, contract.PostCheck:
 		data = new(contract.PostData)
 		into = data
 	case contract.PostProve:

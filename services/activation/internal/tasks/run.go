@@ -38,7 +38,8 @@ func (q *Queue) Serve(ctx context.Context) error {
 	})
 	_, e6 := bus.Subscribe(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks), false,
 		bus.Queue{Length: 16, Full: actor.DropOldest}, func(context.Context, contract.None) { q.waiters.notify() })
-	return errors.Join(e1, e2, e3, e4, e5, e6)
+	_, e7 := bus.Serve(ctx, q.bus, contract.ReportWorker(), queue, q.ReportWorker)
+	return errors.Join(e1, e2, e3, e4, e5, e6, e7)
 }
 
 // OnWork calls f when there may be tasks of a kind, until ctx ends or the connection drains.

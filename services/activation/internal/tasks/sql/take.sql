@@ -21,6 +21,7 @@ WITH next AS (
 					AND CASE WHEN t.deadline = 'infinity' THEN true
 						ELSE clock_timestamp() < t.created_at + (t.deadline - t.created_at) / 2 END)
 			WHEN 5 THEN $3 <> '' AND coalesce(s.store, $3) = $3
+			WHEN 6 THEN s.store = $3
 			ELSE true
 		END
 	ORDER BY t.deadline, t.id
@@ -28,7 +29,7 @@ WITH next AS (
 	FOR UPDATE OF t SKIP LOCKED
 ), taken AS (
 	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
-		taken_at = clock_timestamp()
+		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0
 	FROM next WHERE t.id = next.id
 	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost
 ), claimed AS (

@@ -1,0 +1,13 @@
+-- The windows are those of the alerts. A failed check stays until another one replaces it.
+SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
+FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
+WHERE at > now() - interval '10 min'
+UNION ALL
+SELECT DISTINCT ON (node_id) 'expired', node_id, 0, failure FROM activation.step_history
+WHERE failed_at > now() - interval '1 hour' AND strpos(failure, $1) > 0
+UNION ALL
+SELECT 'task', node_id, kind, error FROM activation.tasks
+WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)
+UNION ALL
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, 'no process holds its lease' FROM activation.lease
+WHERE expires_at < now() - interval '10 s' AND name LIKE 'identity/%'

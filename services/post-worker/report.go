@@ -1,0 +1,71 @@
+package postworker
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/post/postdata/provider"
+)
+
+// report describes the worker to the queue, for operators, until ctx ends.
+func (s *Service) report(ctx context.Context) {
+	r := contract.WorkerReport{Name: s.name, Place: s.cfg.Place + ":" + s.cfg.DataDir, Devices: s.deviceNames()}
+	for !r.Stopped {
+		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
+		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
+		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), r); err != nil {
+			s.deps.Log.Debug("worker report failed", "err", err)
+		}
+		cancel()
+		sleep(ctx, contract.WorkerReportInterval)
+	}
+}
+
+// deviceNames returns what computes for this worker. It loads OpenCL only if devices are configured.
+func (s *Service) deviceNames() (names []string) {
+	for _, id := range s.cfg.Providers {
+		name := fmt.Sprintf("provider %d: not available", id)
+		all, _ := provider.List() // a task that needs the device logs the reason
+		if i := slices.IndexFunc(all, func(p provider.Provider) bool { return p.ID == id }); i >= 0 {
+			name = all[i].Name
+		}
+		names = append(names, name)
+	}
+	return append(names, fmt.Sprintf("[CPU] %d of %d cores", s.cfg.Threads, runtime.NumCPU()))
+}
+
+// sensors has the kinds of devices by the names of Linux's drivers. Hard disks are left out:
+// reading their sensor can keep them from spinning down.
+var sensors = map[string]string{
+	"coretemp": "CPU", "k10temp": "CPU", "cpu_thermal": "CPU", "amdgpu": "GPU", "nouveau": "GPU", "i915": "GPU", "nvme": "NVMe",
+}
+
+// temperatures reads the first sensor of each known device in Linux's hwmon, in degrees Celsius.
+func temperatures(hwmon fs.FS) map[string]float64 {
+	out, count := make(map[string]float64), make(map[string]int)
+	line := func(path string) string {
+		raw, _ := fs.ReadFile(hwmon, path) // a missing sensor is unknown
+		return strings.TrimSpace(string(raw))
+	}
+	devices, _ := fs.Glob(hwmon, "hwmon*")
+	for _, dir := range devices {
+		kind, ok := sensors[line(dir+"/name")]
+		if !ok {
+			continue
+		}
+		if milli, err := strconv.Atoi(line(dir + "/temp1_input")); err == nil {
+			out[fmt.Sprintf("%s %d", kind, count[kind])] = float64(milli) / 1000
+		}
+		count[kind]++
+	}
+	return out
+}
