@@ -89,6 +89,22 @@ func (l *Levels) Set(module, level string) error {
 	return nil
 }
 
+// All returns the level of each module: the lowest of its packages.
+func (l *Levels) All() map[string]slog.Level {
+	if l == nil {
+		return nil
+	}
+	out := make(map[string]slog.Level, len(l.modules))
+	for module, paths := range l.modules {
+		for i, path := range paths {
+			if level := l.packages[path].Level(); i == 0 || level < out[module] {
+				out[module] = level
+			}
+		}
+	}
+	return out
+}
+
 func (l *Levels) set(level slog.Level, paths []string) {
 	l.setting.Lock()
 	defer l.setting.Unlock()

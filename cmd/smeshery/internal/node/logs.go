@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/pkg/actor"
+	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -94,4 +96,17 @@ func (n *Node) api() *apigateway.Service {
 	defer n.mu.Unlock()
 	s, _ := n.running[contract.APIService].service.(*apigateway.Service)
 	return s
+}
+
+// followLogLevels applies the log levels that operators set at any gateway, until ctx ends.
+func followLogLevels(ctx context.Context, w wiring) error {
+	queue := bus.Queue{Length: 16, Full: actor.DropOldest}
+	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), false, queue, func(_ context.Context, l contract.LogLevel) {
+		if err := w.levels.Set(l.Module, l.Level); err != nil {
+			w.log.Warn("log level ignored", telemetry.KeyErr, err)
+			return
+		}
+		w.log.Info("log level changed", "module", l.Module, "to", l.Level)
+	})
+	return err
 }

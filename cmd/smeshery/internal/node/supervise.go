@@ -62,6 +62,11 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 		return err
 	}
 	defer w.bus.Close()
+	following, stop := context.WithCancel(ctx)
+	defer stop()
+	if err := followLogLevels(following, w); err != nil {
+		return err
+	}
 	s, err := m.build(n.cfg, w)
 	if err != nil {
 		return err
