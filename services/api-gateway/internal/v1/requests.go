@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"path/filepath"
 	"runtime"
@@ -38,7 +37,7 @@ type Requests struct {
 func (r Requests) Status(ctx context.Context) (SmeshingStatus, error) {
 	s := SmeshingStatus{Listens: true, State: pb.PostSetupStatus_STATE_NOT_STARTED}
 	var chosen *contract.DataOptions
-	err := r.all(ctx, contract.SmeshingRequest{}, func(reply contract.SmeshingReply) {
+	err := r.Smeshing(ctx, contract.SmeshingRequest{}, func(reply contract.SmeshingReply) {
 		s.Smeshing = s.Smeshing || reply.Smeshing
 		s.Stopped = s.Stopped || !reply.Smeshing
 		s.Coinbase = reply.Coinbase
@@ -46,7 +45,7 @@ func (r Requests) Status(ctx context.Context) (SmeshingStatus, error) {
 			s.Supervised, chosen = reply.Supervised, reply.Data
 		}
 	})
-	if errors.Is(err, errNoActivation) {
+	if errors.Is(err, node.ErrNoActivation) {
 		return s, nil
 	}
 	if err != nil {
@@ -100,44 +99,16 @@ func setupState(d *activation.Data) pb.PostSetupStatus_State {
 	return pb.PostSetupStatus_STATE_PREPARED
 }
 
-// errNoActivation means that there are no identities.
-var errNoActivation = errors.New("no activation runs")
-
-// all sends a request to every replica of the activation service. It succeeds if one
-// replies.
-func (r Requests) all(ctx context.Context, request contract.SmeshingRequest, receive func(contract.SmeshingReply)) error {
-	replicas, err := activation.Replicas(ctx, r.DB)
-	if err != nil {
-		return err
-	}
-	replied, failed := false, errNoActivation
-	for _, replica := range replicas {
-		resume := budget.Pause(ctx)
-		reply, err := bus.Request(ctx, r.Bus, contract.Smeshing(replica), request)
-		resume()
-		if err != nil {
-			failed = fmt.Errorf("%s: %w", replica, err)
-			continue
-		}
-		replied = true
-		receive(reply)
-	}
-	if replied {
-		return nil
-	}
-	return failed
-}
-
 // Start implements Smeshing.
 func (r Requests) Start(ctx context.Context, coinbase wire.Address, o contract.DataOptions) error {
 	on := true
-	return r.all(ctx, contract.SmeshingRequest{Smeshing: &on, Coinbase: &coinbase, Data: &o}, func(contract.SmeshingReply) {})
+	return r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &on, Coinbase: &coinbase, Data: &o}, func(contract.SmeshingReply) {})
 }
 
 // Stop implements Smeshing. It deletes only the data of a supervised identity.
 func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
 	off := false
-	if err := r.all(ctx, contract.SmeshingRequest{Smeshing: &off}, func(contract.SmeshingReply) {}); err != nil || !deleteFiles {
+	if err := r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &off}, func(contract.SmeshingReply) {}); err != nil || !deleteFiles {
 		return err
 	}
 	now, err := r.Status(ctx)
@@ -147,14 +118,14 @@ func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
 	if now.Supervised == nil {
 		return errFilesRetained
 	}
-	return r.all(ctx, contract.SmeshingRequest{Delete: now.Supervised}, func(contract.SmeshingReply) {})
+	return r.Smeshing(ctx, contract.SmeshingRequest{Delete: now.Supervised}, func(contract.SmeshingReply) {})
 }
 
 var errFilesRetained = errors.New("smeshing stopped, but no data is deleted: that is for the identity named " + keyfile.LocalName)
 
 // SetCoinbase implements Smeshing.
 func (r Requests) SetCoinbase(ctx context.Context, coinbase wire.Address) error {
-	return r.all(ctx, contract.SmeshingRequest{Coinbase: &coinbase}, func(contract.SmeshingReply) {})
+	return r.Smeshing(ctx, contract.SmeshingRequest{Coinbase: &coinbase}, func(contract.SmeshingReply) {})
 }
 
 // Providers implements Smeshing. It returns the CPU, which every node has, with its speed

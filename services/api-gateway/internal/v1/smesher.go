@@ -31,7 +31,7 @@ var (
 
 // unserved returns the gRPC error of requests to the activation service.
 func unserved(err error) error {
-	if errors.Is(err, errNoActivation) {
+	if errors.Is(err, node.ErrNoActivation) {
 		return errNotSupervised
 	}
 	return node.Failed(err)
@@ -101,7 +101,7 @@ func (s *smesherService) StopSmeshing(ctx context.Context, in *pb.StopSmeshingRe
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	if err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); err != nil {
-		if errors.Is(err, errNoActivation) {
+		if errors.Is(err, node.ErrNoActivation) {
 			return nil, errNotSupervised
 		}
 		if errors.Is(err, errFilesRetained) {

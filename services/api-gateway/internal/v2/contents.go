@@ -38,9 +38,9 @@ func (p *prelude) Serialize(c *codec.Coder) {
 	c.Compact64(&p.gasPrice)
 }
 
-// contents returns the type and contents of a transaction, from its bytes alone (spec 09
+// Contents returns the type and contents of a transaction, from its bytes alone (spec 09
 // §3.8).
-func contents(text func(wire.Address) string, raw []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
+func Contents(text func(wire.Address) string, raw []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
 	var p prelude
 	n, err := codec.DecodePrefix(raw, &p)
 	if err != nil {

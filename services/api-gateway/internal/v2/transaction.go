@@ -69,16 +69,16 @@ func (s *transactionService) read(ctx context.Context, r *pb.TransactionRequest,
 			return err
 		}
 		if s.ineffectual && r.IncludeState {
-			stale, err = overtaken(ctx, q, found)
+			stale, err = Overtaken(ctx, q, found)
 		}
 		return err
 	})
 	return found, stale, err
 }
 
-// overtaken returns the pending transactions whose nonce is lower than that of their
+// Overtaken returns the pending transactions whose nonce is lower than that of their
 // account.
-func overtaken(ctx context.Context, q store.Querier, found []state.Transaction) (map[wire.TransactionID]bool, error) {
+func Overtaken(ctx context.Context, q store.Querier, found []state.Transaction) (map[wire.TransactionID]bool, error) {
 	var principals []wire.Address
 	for i := range found {
 		if t := &found[i]; t.Header != nil && t.Result == nil {
@@ -125,7 +125,7 @@ func responseOf(text func(wire.Address) string, t *state.Transaction, withState,
 
 // fill adds the fields of the header and of the transaction's bytes.
 func fill(text func(wire.Address) string, tx *pb.Transaction, h *wire.TxHeader) (err error) {
-	if tx.Type, tx.Contents, err = contents(text, tx.Raw); err != nil {
+	if tx.Type, tx.Contents, err = Contents(text, tx.Raw); err != nil {
 		return err
 	}
 	tx.Principal, tx.Template = text(h.Principal), text(h.TemplateAddress)

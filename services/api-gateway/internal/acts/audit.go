@@ -1,0 +1,119 @@
+package acts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+	"net"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+const (
+	// actTimeout bounds an act, requestTimeout each of its requests.
+	actTimeout     = 5 * time.Minute
+	requestTimeout = 30 * time.Second
+	// PageSize is the length of a page of the audit.
+	PageSize = 50
+)
+
+// Server implements smeshery.v1.ActService. All exported fields but Levels are required.
+type Server struct {
+	pb.UnimplementedActServiceServer
+	Node    *node.Node
+	Monitor *monitor.Monitor
+	Levels  *telemetry.Levels
+	Log     *slog.Logger
+}
+
+type actorKey struct{}
+
+// WithActor names who requests the acts of a context. Without it, that is the client of gRPC.
+func WithActor(ctx context.Context, name string) context.Context {
+	return context.WithValue(ctx, actorKey{}, name)
+}
+
+func actorOf(ctx context.Context) string {
+	if name, ok := ctx.Value(actorKey{}).(string); ok {
+		return name
+	}
+	client, ok := peer.FromContext(ctx)
+	if !ok {
+		return "unknown"
+	}
+	name := "operator"
+	if info, ok := client.AuthInfo.(credentials.TLSInfo); ok && len(info.State.PeerCertificates) > 0 {
+		name = info.State.PeerCertificates[0].Subject.String()
+	}
+	host, _, _ := net.SplitHostPort(client.Addr.String())
+	return fmt.Sprintf("%s (API, %s)", name, host)
+}
+
+// audited does an act between its two entries in the audit.
+func (s *Server) audited(ctx context.Context, description string, do func(context.Context) error) (*pb.Act, error) {
+	ctx = context.WithoutCancel(ctx)
+	act := &pb.Act{Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description, Ended: true}
+	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{Actor: act.Actor, Description: description})
+	if err != nil {
+		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation did not write the audit: %v", err)
+	}
+	acting, cancel := context.WithTimeout(ctx, actTimeout)
+	defer cancel()
+	failure := statusOf(do(acting))
+	act.Id, act.Error = entry.ID, fmt.Sprintf("%.1000s", failure.Message())
+	s.Log.Info("act ended", "actor", act.Actor, "act", description, "code", failure.Code().String())
+	if _, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{ID: act.Id, Error: act.Error}); err != nil {
+		s.Log.Error("result of act not stored in the audit", "act", description, telemetry.KeyErr, err)
+	}
+	s.Monitor.Fresh(ctx) // so that the next page shows it
+	return act, failure.Err()
+}
+
+func request[Req, Rep any](ctx context.Context, n *node.Node, e contract.Endpoint[Req, Rep], r Req) (Rep, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	return bus.Request(ctx, n.Bus, e, r)
+}
+
+// statusOf returns a service's refusal without the subject of the request.
+func statusOf(err error) *status.Status {
+	if e, ok := errors.AsType[*bus.Error](err); ok && (e.Code == bus.BadRequest || e.Code == bus.Conflict || e.Code == bus.NotFound) {
+		return status.New(codes.FailedPrecondition, e.Text)
+	}
+	return status.Convert(node.Failed(err))
+}
+
+func invalid(format string, args ...any) error {
+	return status.Errorf(codes.InvalidArgument, format, args...)
+}
+
+// ListActs implements ActService.
+func (s *Server) ListActs(ctx context.Context, r *pb.ListActsRequest) (*pb.ListActsResponse, error) {
+	ctx, cancel := s.Node.Bound(ctx)
+	defer cancel()
+	rows, err := activation.Acts(ctx, s.Node.DB, cmp.Or(r.Before, math.MaxInt64), PageSize)
+	return &pb.ListActsResponse{Acts: store.Column(rows, func(a *activation.Act) *pb.Act {
+		out := &pb.Act{Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description}
+		if a.Result != nil {
+			out.Ended, out.Error = true, a.Result.Error
+		}
+		return out
+	})}, node.Failed(err)
+}

@@ -1,0 +1,51 @@
+package acts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/contract"
+)
+
+// InitializeData implements ActService.
+func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Act, error) {
+	identity, err := s.find(ctx, r.Identity)
+	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
+		return nil, err
+	}
+	description := "Make the PoST data of " + nameOf(identity)
+	switch isNew := identity.Remote && identity.Units == 0 && !identity.Unavailable; {
+	case isNew && r.Units == 0:
+		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
+	case isNew:
+		return s.audited(ctx, fmt.Sprintf("%s, units: %d", description, r.Units), func(ctx context.Context) error {
+			return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
+		})
+	case r.Units != 0:
+		return nil, invalid("units must be empty: the data of %s retains its size", identity.Name)
+	}
+	return s.order(ctx, description, contract.DataOrder{Node: identity.Node})
+}
+
+// CheckData implements ActService.
+func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act, error) {
+	if !(r.Percent >= 0.0001 && r.Percent <= 100) { // also NaN
+		return nil, invalid("percent is %v, expected 0.0001 to 100", r.Percent)
+	}
+	identity, err := s.find(ctx, r.Identity)
+	if err != nil {
+		return nil, err
+	}
+	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
+	return s.order(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)), contract.DataOrder{Node: identity.Node, Check: check})
+}
+
+func (s *Server) order(ctx context.Context, description string, order contract.DataOrder) (*pb.Act, error) {
+	return s.audited(ctx, description, func(ctx context.Context) error {
+		_, err := request(ctx, s.Node, contract.OrderData(), order)
+		return err
+	})
+}

@@ -1,0 +1,126 @@
+package acts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// maxAdded is how many identities an act adds at most.
+const maxAdded = 100
+
+var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
+
+// AddIdentities implements ActService.
+func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Act, error) {
+	if r.Count < 1 || r.Count > maxAdded {
+		return nil, invalid("count is %d, expected 1 to %d", r.Count, maxAdded)
+	}
+	if !validPrefix.MatchString(r.Prefix) {
+		return nil, invalid("prefix is %.60q, expected up to 40 letters, digits, - and _", r.Prefix)
+	}
+	coinbase, err := s.coinbase(r.Coinbase)
+	if err = cmp.Or(err, s.checkUnits(r.Units)); err != nil {
+		return nil, err
+	}
+	steps, err := activation.Steps(ctx, s.Node.DB)
+	if err != nil {
+		return nil, node.Failed(err)
+	}
+	names := nextNames(steps, r.Prefix, r.Count)
+	description := "Add identities " + strings.Join(slices.Compact([]string{names[0], names[len(names)-1]}), " to ")
+	if r.Units > 0 {
+		description += fmt.Sprintf(", units: %d", r.Units)
+	}
+	if coinbase != nil {
+		description += ", coinbase: " + r.Coinbase
+	}
+	return s.audited(ctx, description, func(ctx context.Context) error {
+		for i, name := range names {
+			if failure := statusOf(s.add(ctx, name, &contract.IdentityOptions{Units: r.Units, Coinbase: coinbase})); failure != nil {
+				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s", i, len(names), name, failure.Message())
+			}
+		}
+		return nil
+	})
+}
+
+// nextNames returns names of key files after the highest number with the prefix.
+func nextNames(existing []activation.IdentityStep, prefix string, count uint32) (names []string) {
+	var last uint64
+	for i := range existing {
+		if rest, ok := strings.CutPrefix(existing[i].Name, prefix+"-"); ok {
+			n, _ := strconv.ParseUint(strings.TrimSuffix(rest, ".key"), 10, 32) // other names count as 0
+			last = max(last, n)
+		}
+	}
+	for i := range uint64(count) {
+		names = append(names, fmt.Sprintf("%s-%04d.key", prefix, last+i+1))
+	}
+	return names
+}
+
+// add has one activation create a key, and the others load it, so that they can take over.
+func (s *Server) add(ctx context.Context, name string, options *contract.IdentityOptions) error {
+	replicas, err := activation.Replicas(ctx, s.Node.DB)
+	if err != nil || len(replicas) == 0 {
+		return cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
+	}
+	if _, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{Name: name, Create: true, Options: options}); err != nil {
+		return err
+	}
+	for _, replica := range replicas[1:] {
+		if _, err := request(ctx, s.Node, contract.AddIdentity(replica), contract.AddIdentityRequest{Name: name}); err != nil {
+			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err) // it may have another directory
+		}
+	}
+	return nil
+}
+
+func (s *Server) checkUnits(units uint32) error {
+	if p := &s.Node.Network.Post; units != 0 && (units < p.MinNumUnits || units > p.MaxNumUnits) {
+		return invalid("units is %d, expected %d to %d", units, p.MinNumUnits, p.MaxNumUnits)
+	}
+	return nil
+}
+
+func (s *Server) find(ctx context.Context, text string) (*activation.IdentityStep, error) {
+	now, err := s.Monitor.Complete(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return now.Find(text)
+}
+
+// nameOf names an identity in the audit, which outlasts the names of files.
+func nameOf(i *activation.IdentityStep) string { return fmt.Sprintf("%s (%x)", i.Name, i.Node[:5]) }
+
+// configure changes some options of an identity, at the activation that holds it.
+func (s *Server) configure(ctx context.Context, id wire.NodeID, change func(*contract.IdentityOptions)) error {
+	options, e1 := activation.OptionsOf(ctx, s.Node.DB, id)
+	held, e2 := activation.HeldIdentities(ctx, s.Node.DB)
+	if err := cmp.Or(e1, e2); err != nil {
+		return err
+	}
+	i := slices.IndexFunc(held, func(h activation.HeldIdentity) bool { return h.Node == id })
+	if i < 0 {
+		return status.Error(codes.Unavailable, "no activation holds the identity at present")
+	}
+	change(&options)
+	_, err := request(ctx, s.Node, contract.ConfigureIdentity(held[i].Replica), contract.ConfigureIdentityRequest{Node: id, Options: options})
+	return err
+}

@@ -1,0 +1,97 @@
+package acts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// StartSmeshing implements ActService.
+func (s *Server) StartSmeshing(ctx context.Context, _ *pb.StartSmeshingRequest) (*pb.Act, error) {
+	if _, err := s.coinbase(s.Monitor.Fresh(ctx).Status.Coinbase); err != nil {
+		return nil, status.Error(codes.FailedPrecondition, "the node has no coinbase, so rewards would be lost; set one first")
+	}
+	return s.set(ctx, "Start smeshing", contract.SmeshingRequest{Smeshing: new(true)})
+}
+
+// StopSmeshing implements ActService.
+func (s *Server) StopSmeshing(ctx context.Context, _ *pb.StopSmeshingRequest) (*pb.Act, error) {
+	return s.set(ctx, "Stop smeshing", contract.SmeshingRequest{Smeshing: new(false)})
+}
+
+func (s *Server) set(ctx context.Context, description string, r contract.SmeshingRequest) (*pb.Act, error) {
+	return s.audited(ctx, description, func(ctx context.Context) error {
+		ctx, cancel := s.Node.Bound(ctx)
+		defer cancel()
+		return s.Node.Smeshing(ctx, r, func(contract.SmeshingReply) {})
+	})
+}
+
+// SetCoinbase implements ActService.
+func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Act, error) {
+	coinbase, err := s.coinbase(r.Coinbase)
+	switch {
+	case err != nil:
+		return nil, err
+	case r.Identity == "" && coinbase == nil:
+		return nil, invalid("coinbase is missing")
+	case r.Identity == "":
+		return s.set(ctx, "Set the node's coinbase to "+r.Coinbase, contract.SmeshingRequest{Coinbase: coinbase})
+	}
+	identity, err := s.find(ctx, r.Identity)
+	if err != nil {
+		return nil, err
+	}
+	return s.audited(ctx, fmt.Sprintf("Set the coinbase of %s to %s", nameOf(identity), cmp.Or(r.Coinbase, "the node's")), func(ctx context.Context) error {
+		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Coinbase = coinbase })
+	})
+}
+
+// coinbase returns nil for the empty text.
+func (s *Server) coinbase(text string) (*wire.Address, error) {
+	if text == "" {
+		return nil, nil
+	}
+	a, err := address.Parse(s.Node.Network.HRP, text)
+	switch {
+	case err != nil:
+		return nil, invalid("coinbase is %.80q, expected an address that starts with %s1: %v", text, s.Node.Network.HRP, err)
+	case address.IsEmpty(a):
+		return nil, invalid("coinbase is the empty address, whose rewards are lost")
+	}
+	return &a, nil
+}
+
+// LogLevels returns the levels that SetLogLevel accepts.
+func LogLevels() []string { return []string{"debug", "info", "warn", "error"} }
+
+// SetLogLevel implements ActService.
+func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb.Act, error) {
+	if modules := s.LogModules(); !slices.Contains(modules, r.Module) {
+		return nil, invalid("module is %.40q, expected one of %s", r.Module, strings.Join(modules, ", "))
+	}
+	if !slices.Contains(LogLevels(), r.Level) {
+		return nil, invalid("level is %.40q, expected one of %s", r.Level, strings.Join(LogLevels(), ", "))
+	}
+	return s.audited(ctx, fmt.Sprintf("Set the log level of %s to %s", r.Module, r.Level), func(context.Context) error {
+		return errors.Join(s.Levels.Set(r.Module, r.Level), bus.Notify(s.Node.Bus, contract.LogLevels(), contract.LogLevel{Module: r.Module, Level: r.Level}))
+	})
+}
+
+// LogModules returns the modules that SetLogLevel accepts.
+func (s *Server) LogModules() []string {
+	return append([]string{"*"}, slices.Sorted(maps.Keys(s.Levels.All()))...)
+}

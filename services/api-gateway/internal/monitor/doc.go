@@ -1,0 +1,16 @@
+// Package monitor answers "is all well, and what do I do?" from the rows and replies of the
+// services. It implements smeshery.v1.NodeService; the console renders the same messages.
+//
+// All pages share one immutable Snapshot, so the cost of reading does not grow with their number.
+// It has three parts, which are read at intervals that grow with their cost:
+//
+//	status     services, layers, settings             every second
+//	inventory  steps, tasks, workers, incidents       1 s, and 1 s more for 1,000 identities
+//	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
+//
+// Without an open page the intervals are five times as long. Calls over gRPC and acts read all
+// parts at once.
+//
+// A part that cannot be read retains its last values, and the status names the service that is
+// unavailable. Problems have the texts of the alerts in deploy/monitoring (ADR 0024).
+package monitor

@@ -1,0 +1,177 @@
+package monitor
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/store/read/consensus"
+	"github.com/smeshery/smeshery/pkg/store/read/state"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+const (
+	// rewardEpochs is how many epochs of rewards are summed up.
+	rewardEpochs = 24
+	// settledLayers is the distance to the applied layer from which on sums are cached, for
+	// settledTTL: deeper reverts are rare.
+	settledLayers = 10
+	settledTTL    = time.Hour
+)
+
+// earnings is the part of a snapshot that changes with layers.
+type earnings struct {
+	epoch         wire.EpochID
+	weights       map[wire.NodeID]uint64
+	eligibilities map[wire.NodeID]*pb.Eligibilities
+	lastMissed    map[wire.NodeID]wire.LayerID
+	lastRewards   map[wire.NodeID]*pb.Reward
+	disks         []activation.Disk
+	epochs        []epochEarnings
+	// coinbases are sorted; their balances are not set.
+	coinbases []*pb.Coinbase
+}
+
+type epochEarnings struct {
+	epoch      wire.EpochID
+	byCoinbase []state.Earning
+	total      uint64
+	// The sums are valid for this many identities, until expires.
+	identities int
+	expires    time.Time
+}
+
+func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities int) (*earnings, error) {
+	layer := n.CurrentLayer()
+	e := &earnings{
+		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities), lastRewards: make(map[wire.NodeID]*pb.Reward, identities),
+		eligibilities: make(map[wire.NodeID]*pb.Eligibilities, identities), lastMissed: make(map[wire.NodeID]wire.LayerID),
+	}
+	weights, e1 := activation.LocalWeights(ctx, n.DB, e.epoch)
+	schedules, e2 := consensus.Schedules(ctx, n.DB, e.epoch, nil)
+	paid, e3 := state.LastRewards(ctx, n.DB)
+	disks, e4 := activation.Disks(ctx, n.DB)
+	configured, e5 := activation.Coinbases(ctx, n.DB)
+	if err := cmp.Or(e1, e2, e3, e4, e5, e.readEpochs(ctx, n, last.epochs, identities)); err != nil {
+		return nil, err
+	}
+	for _, w := range weights {
+		e.weights[w.Node] = w.Weight
+	}
+	for _, s := range schedules {
+		e.eligibilities[s.Node], e.lastMissed[s.Node] = eligibilitiesOf(&s, e.epoch, n.Network.LayersPerEpoch, layer)
+	}
+	for _, r := range paid {
+		e.lastRewards[r.SmesherID] = &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward}
+	}
+	e.disks, e.coinbases = disks, e.perCoinbase(n, configured)
+	return e, nil
+}
+
+func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochEarnings, identities int) error {
+	applied, _, err := state.LastApplied(ctx, n.DB)
+	if err != nil {
+		return err
+	}
+	for epoch := e.epoch - min(e.epoch, rewardEpochs-1); epoch <= e.epoch; epoch++ {
+		if i := slices.IndexFunc(cached, func(c epochEarnings) bool {
+			return c.epoch == epoch && c.identities == identities && time.Now().Before(c.expires)
+		}); i >= 0 {
+			e.epochs = append(e.epochs, cached[i])
+			continue
+		}
+		next, layers := epochEarnings{epoch: epoch, identities: identities}, layersOf(&n.Network, epoch)
+		if next.byCoinbase, err = state.LocalEarnings(ctx, n.DB, layers); err != nil {
+			return err
+		}
+		for _, c := range next.byCoinbase {
+			next.total += c.Amount
+		}
+		if layers.To+settledLayers < applied {
+			next.expires = time.Now().Add(settledTTL)
+		}
+		e.epochs = append(e.epochs, next)
+	}
+	return nil
+}
+
+func layersOf(n *network.Params, epoch wire.EpochID) state.Range {
+	return state.Range{From: n.FirstLayer(epoch), To: n.FirstLayer(epoch+1) - 1}
+}
+
+// eligibilitiesOf counts the slots of a schedule, and returns the last layer that was missed.
+func eligibilitiesOf(s *consensus.Schedule, epoch wire.EpochID, layersPerEpoch uint32, now wire.LayerID) (out *pb.Eligibilities, missed wire.LayerID) {
+	out = new(pb.Eligibilities)
+	for proof := range slices.Chunk(s.Proofs, len(wire.VrfSignature{})) {
+		out.Total++
+		switch layer := proposal.EligibleLayer((*wire.VrfSignature)(proof), epoch, layersPerEpoch); {
+		case slices.Contains(s.Ballots, int64(layer)):
+			out.Used++
+		case layer < now:
+			out.Missed++
+			missed = max(missed, layer)
+		}
+	}
+	return out, missed
+}
+
+func (e *earnings) perEpoch() []*pb.EpochRewards {
+	return store.Column(e.epochs, func(e *epochEarnings) *pb.EpochRewards {
+		return &pb.EpochRewards{Epoch: uint32(e.epoch), Amount: e.total}
+	})
+}
+
+func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Coinbase {
+	all := make(map[wire.Address]*pb.Coinbase)
+	of := func(a wire.Address) *pb.Coinbase {
+		if all[a] == nil {
+			all[a] = &pb.Coinbase{Address: n.Text(a)}
+		}
+		return all[a]
+	}
+	for _, a := range configured {
+		of(a)
+	}
+	for _, epoch := range e.epochs {
+		for _, earned := range epoch.byCoinbase {
+			c := of(earned.Coinbase)
+			if c.RecentRewards += earned.Amount; epoch.epoch == e.epoch {
+				c.EpochRewards = earned.Amount
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(all), func(a, b *pb.Coinbase) int {
+		return cmp.Or(cmp.Compare(b.RecentRewards, a.RecentRewards), cmp.Compare(a.Address, b.Address))
+	})
+}
+
+// Coinbases returns a page of the node's coinbases with their present balances.
+func (m *Monitor) Coinbases(ctx context.Context, s *Snapshot, offset uint32) (*pb.ListCoinbasesResponse, error) {
+	all := s.facts.earnings.coinbases
+	if i := slices.IndexFunc(all, func(c *pb.Coinbase) bool { return c.Address == s.Status.Coinbase }); i >= 0 {
+		all = slices.Concat(all[i:i+1], all[:i], all[i+1:])
+	} else if s.Status.Coinbase != "" {
+		all = append([]*pb.Coinbase{{Address: s.Status.Coinbase}}, all...)
+	}
+	out := &pb.ListCoinbasesResponse{Total: uint32(len(all))}
+	var addresses []wire.Address
+	for _, c := range Window(all, offset, PageSize) {
+		a, _ := m.node.Address(c.Address) // an address that does not parse has no account
+		addresses, out.Coinbases = append(addresses, a), append(out.Coinbases, proto.CloneOf(c))
+	}
+	accounts, err := state.AccountsAt(ctx, m.node.DB, addresses, state.Latest)
+	for _, a := range accounts {
+		out.Coinbases[slices.Index(addresses, a.Address)].Balance = a.Balance
+	}
+	return out, err
+}

@@ -1,0 +1,130 @@
+package monitor
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// noKey is the state of an identity whose key no running activation has.
+const noKey activation.Step = "no_key"
+
+// states are the states of identities, in the order of their steps.
+var states = []activation.Step{
+	activation.StepWaitData, activation.StepInit, activation.StepInitialPost, activation.StepWaitSync, activation.StepWaitWindow,
+	activation.StepRegister, activation.StepWaitPoet, activation.StepProve, activation.StepWaitPublish, activation.StepPublish,
+	activation.StepPublished, activation.StepStopped, activation.StepRetired, noKey,
+}
+
+// facts are the rows from which an Inventory follows.
+type facts struct {
+	network  *network.Params
+	calendar atx.Calendar
+	now      time.Time
+	earnings *earnings
+
+	steps     []activation.IdentityStep
+	keys      map[wire.NodeID]bool
+	tasks     []activation.Task
+	workers   []activation.Worker
+	incidents []activation.Incident
+}
+
+func (f *facts) read(ctx context.Context, q store.Querier) error {
+	var errs [5]error
+	f.steps, errs[0] = activation.Steps(ctx, q)
+	f.keys, errs[1] = activation.LocalIdentities(ctx, q)
+	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
+	f.workers, errs[3] = activation.Workers(ctx, q)
+	f.incidents, errs[4] = activation.Incidents(ctx, q)
+	return cmp.Or(errs[:]...)
+}
+
+func (f *facts) labels(units uint64) uint64 { return units * f.network.Post.LabelsPerUnit }
+
+// Inventory has the node's identities and their work.
+type Inventory struct {
+	facts *facts
+	// identities are in the order of facts.steps; index has their positions.
+	identities []*pb.Identity
+	index      map[wire.NodeID]int
+	sorted     sync.Map // []*pb.Identity by order
+	totals     *pb.Totals
+	// work has no Queue; its pages are from queue.
+	work     *pb.Work
+	queue    []*pb.Task
+	problems []*pb.Problem
+}
+
+// newInventory does no I/O.
+func newInventory(f *facts) *Inventory {
+	v := &Inventory{facts: f, identities: make([]*pb.Identity, len(f.steps)), index: make(map[wire.NodeID]int, len(f.steps))}
+	for i := range f.steps {
+		s := &f.steps[i]
+		if len(f.keys) > 0 && !f.keys[s.Node] { // without any, activation is unavailable or suspended
+			s.Step, s.Note, s.Unavailable = noKey, "", false
+		}
+		labels := f.labels(uint64(s.Units))
+		v.index[s.Node], v.identities[i] = i, &pb.Identity{
+			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: string(s.Step), Since: timestamppb.New(s.Since), Units: s.Units,
+			Data: &pb.Progress{Done: labels, Total: labels}, Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.eligibilities[s.Node],
+			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendar, s, f.now),
+		}
+	}
+	v.planWork()
+	v.findProblems()
+	v.sum()
+	return v
+}
+
+func (v *Inventory) sum() {
+	t := &pb.Totals{Identities: uint32(len(v.identities)), Eligibilities: new(pb.Eligibilities)}
+	counts := make(map[string]uint32)
+	for _, i := range v.identities {
+		counts[i.State]++
+		t.Units += uint64(i.Units)
+		t.Bytes += i.Data.Done * post.LabelSize
+		t.Eligibilities.Total += i.Eligibilities.GetTotal()
+		t.Eligibilities.Used += i.Eligibilities.GetUsed()
+		t.Eligibilities.Missed += i.Eligibilities.GetMissed()
+	}
+	for _, s := range states {
+		if n := counts[string(s)]; n > 0 {
+			t.States = append(t.States, &pb.StateCount{State: string(s), Identities: n})
+		}
+	}
+	v.totals = t
+}
+
+// Identity returns a local identity; nil for others.
+func (v *Inventory) Identity(id wire.NodeID) *pb.Identity {
+	if i, ok := v.index[id]; ok {
+		return v.identities[i]
+	}
+	return nil
+}
+
+// Find returns the identity with an id or the name of a key file, or NotFound.
+func (v *Inventory) Find(text string) (*activation.IdentityStep, error) {
+	file := text + ".key"
+	for i, identity := range v.identities {
+		if text != "" && (identity.Id == text || identity.Name == text || identity.Name == file) {
+			return &v.facts.steps[i], nil
+		}
+	}
+	return nil, status.Errorf(codes.NotFound, "identity %.80q is not on this node; expected the name of a key file, or an id", text)
+}

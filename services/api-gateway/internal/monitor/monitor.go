@@ -1,0 +1,147 @@
+package monitor
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+const (
+	// interval is how often the status is read while a page is open.
+	interval = time.Second
+	// idleFactor stretches all intervals once no page was shown for idleAfter.
+	idleFactor = 5
+	idleAfter  = time.Minute
+	// Each identity stretches the intervals of the parts that grow with their number.
+	inventoryPause = time.Millisecond
+	earningsPause  = 6 * time.Millisecond
+	// readTimeout bounds the reading of these parts.
+	readTimeout = time.Minute
+)
+
+// Snapshot is the state of the node at one time. Neither it nor its messages may be changed.
+type Snapshot struct {
+	Status *pb.Status
+	*Inventory
+}
+
+// Monitor reads snapshots. It is safe for concurrent use.
+type Monitor struct {
+	node     *node.Node
+	dataDir  string
+	calendar atx.Calendar
+	current  atomic.Pointer[Snapshot]
+	watched  atomic.Int64 // Unix seconds
+
+	// reading guards the fields below.
+	reading                 sync.Mutex
+	vitals                  vitals
+	earnings                *earnings
+	inventory               *Inventory
+	earningsAt, inventoryAt time.Time
+	unavailable             map[string]time.Time
+}
+
+// New returns a monitor. It does no I/O. dataDir is checked for free space, unless it is empty.
+func New(n *node.Node, dataDir string) *Monitor {
+	m := &Monitor{node: n, dataDir: dataDir, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings), unavailable: make(map[string]time.Time)}
+	m.inventory = newInventory(&facts{network: &n.Network, calendar: m.calendar, earnings: m.earnings})
+	return m
+}
+
+// Run updates the snapshot of Current until ctx ends.
+func (m *Monitor) Run(ctx context.Context) error {
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for n := 0; ; n++ {
+		if time.Since(time.Unix(m.watched.Load(), 0)) < idleAfter {
+			m.refresh(ctx, 1)
+		} else if n%idleFactor == 0 {
+			m.refresh(ctx, idleFactor)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+	}
+}
+
+// Current returns the last snapshot. It waits only for the first one.
+func (m *Monitor) Current(ctx context.Context) *Snapshot {
+	m.watched.Store(time.Now().Unix())
+	if s := m.current.Load(); s != nil {
+		return s
+	}
+	return m.refresh(context.WithoutCancel(ctx), 1)
+}
+
+// Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.
+func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
+	return m.refresh(context.WithoutCancel(ctx), 0)
+}
+
+// refresh reads the status, and the parts that are older than factor times their interval.
+func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
+	m.reading.Lock()
+	defer m.reading.Unlock()
+	m.vitals.read(ctx, m.node)
+	if free, size, err := platform.Space(m.dataDir); err == nil && m.dataDir != "" {
+		m.vitals.free, m.vitals.size = free, size
+	}
+	if m.vitals.database == nil {
+		m.vitals.database = m.readParts(ctx, factor)
+	}
+	s := &Snapshot{Status: m.status(m.node.Now()), Inventory: m.inventory}
+	m.current.Store(s)
+	return s
+}
+
+func (m *Monitor) readParts(ctx context.Context, factor int) error {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	identities := len(m.inventory.identities)
+	due := func(last time.Time, least, each time.Duration) bool {
+		return time.Since(last) >= time.Duration(factor)*(least+time.Duration(identities)*each)-interval/2
+	}
+	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
+	if !newEpoch && !due(m.inventoryAt, interval, inventoryPause) {
+		return nil
+	}
+	f := &facts{network: &m.node.Network, calendar: m.calendar, now: m.node.Now()}
+	if err := f.read(ctx, m.node.DB); err != nil {
+		return err
+	}
+	if newEpoch || due(m.earningsAt, 2*interval, earningsPause) {
+		next, err := readEarnings(ctx, m.node, m.earnings, len(f.steps))
+		if err != nil {
+			return err
+		}
+		m.earnings, m.earningsAt = next, time.Now()
+	}
+	f.earnings = m.earnings
+	m.inventory, m.inventoryAt = newInventory(f), time.Now()
+	return nil
+}
+
+// stamp returns nil for nil.
+func stamp(t *time.Time) *timestamppb.Timestamp {
+	if t == nil {
+		return nil
+	}
+	return timestamppb.New(*t)
+}
+
+// Window returns at most limit elements from offset on.
+func Window[T any](all []T, offset, limit uint32) []T {
+	all = all[min(len(all), int(offset)):]
+	return all[:min(len(all), int(limit))]
+}

@@ -1,0 +1,132 @@
+package monitor
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/store/read/consensus"
+	"github.com/smeshery/smeshery/pkg/store/read/health"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// healthy returns two identities of mainnet that prove on one disk, ten hours before the end of the
+// cycle gap. Each proof takes four hours.
+func healthy() *facts {
+	n := network.Mainnet()
+	f := &facts{network: &n, calendar: atx.CalendarOf(&n), earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true}}
+	f.now = f.calendar.RoundStart(31).Add(-10 * time.Hour)
+	for i := range byte(2) {
+		f.steps = append(f.steps, activation.IdentityStep{Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4})
+		f.tasks = append(f.tasks, activation.Task{
+			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i}, Store: "disk", Units: 4,
+			Created: f.now.Add(-time.Hour), Deadline: new(f.calendar.PublishEnds(30)),
+		})
+	}
+	first := &f.tasks[0]
+	first.State, first.Heartbeat, first.PerSecond = contract.TaskRunning, &f.now, (256<<30)/(4*time.Hour).Seconds()
+	return f
+}
+
+func TestForecast(t *testing.T) {
+	f := healthy()
+	v := newInventory(f)
+	require.Empty(t, v.problems)
+	require.WithinDuration(t, f.now.Add(8*time.Hour), v.queue[1].Progress.Eta.AsTime(), time.Second)
+	require.WithinDuration(t, f.now.Add(10*time.Hour), v.queue[1].Deadline.AsTime(), 0)
+
+	f.tasks[0].PerSecond /= 2
+	v = newInventory(f)
+	require.EqualValues(t, 1, v.work.Late)
+	require.Equal(t, "1.key", v.queue[0].IdentityName)
+
+	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Store, f.tasks[0].PerSecond = contract.PostInit, contract.PostInit, "", 1e-9
+	v = newInventory(f)
+	require.EqualValues(t, 2, v.work.Late)
+	require.Empty(t, v.problems, "new data only joins a later round")
+}
+
+func TestProblems_OfIdentities(t *testing.T) {
+	incident := func(event string, kind uint8) func(*facts) {
+		return func(f *facts) { f.incidents = []activation.Incident{{Event: event, Kind: kind}} }
+	}
+	for summary, change := range map[string]func(*facts){
+		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
+		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
+		"1 identity is not held":                    incident(activation.IncidentLease, 0),
+		"Tasks of kind PostCheck ended failed":      incident(activation.IncidentTask, uint8(contract.PostCheck)),
+
+		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Note = activation.StepRetired, "copied" },
+		"of 2 identities is missing":     func(f *facts) { f.steps[0].Unavailable, f.steps[1].Unavailable = true, true },
+		"Identities do not advance":      func(f *facts) { f.steps[0].Note = "PoET refused" },
+		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
+		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Store = "another" },
+		"has 9h0m0s left to publish":     func(f *facts) { f.now = f.calendar.PublishEnds(30).Add(-9 * time.Hour) },
+		"A worker was lost":              func(f *facts) { f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}} },
+		"longer than the cycle gap":      func(f *facts) { f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}} },
+		"make no progress":               func(f *facts) { f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created },
+		"Proposals were late": func(f *facts) {
+			f.earnings.lastMissed = map[wire.NodeID]wire.LayerID{{}: f.calendar.Clock.LayerAt(f.now) - 1}
+		},
+		"its round begins in 1m0s": func(f *facts) {
+			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, f.calendar.RoundStart(31).Add(-time.Minute), activation.StepRegister, 31
+		},
+	} {
+		f := healthy()
+		change(f)
+		found := newInventory(f).problems
+		require.Len(t, found, 1, summary)
+		require.Contains(t, found[0].Summary, summary)
+		require.NotEmpty(t, found[0].Resolution, summary)
+	}
+}
+
+func TestProblems_OfTheNode(t *testing.T) {
+	f := healthy()
+	for name, change := range map[string]func(*vitals){
+		"":                  func(*vitals) {},
+		"DatabaseDown":      func(v *vitals) { v.database = io.EOF },
+		"CallsFailing":      func(v *vitals) { v.bus = io.EOF },
+		"NoLeaseHeld":       func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
+		"SigningSuspended":  func(v *vitals) { v.settings = &contract.SmeshingReply{Smeshing: true, Suspended: "copied"} },
+		"NotSynced":         func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
+		"LayerNotProcessed": func(v *vitals) { v.layers.Processed -= 5 },
+		"LayerNotApplied":   func(v *vitals) { v.layers.Applied -= 5 },
+		"StateBehind":       func(v *vitals) { v.layers.Applied -= 13 },
+		"BeaconMissing":     func(v *vitals) { v.signs.Beacon = false },
+		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
+		"DiskLow":           func(v *vitals) { v.free, v.size = 9<<30, 100<<30 },
+		"DiskFull":          func(v *vitals) { v.free, v.size = 1<<20, 100<<30 },
+	} {
+		m := New(&node.Node{Network: *f.network}, "")
+		m.vitals = vitals{
+			signs:  health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
+			layers: node.Status{Current: 9000, Processed: 9000, Applied: 9000}, lastBlock: 9000, peers: contract.GossipReply{Synced: true},
+		}
+		change(&m.vitals)
+		first, later := m.status(f.now), m.status(f.now.Add(time.Hour))
+		require.Equal(t, name, strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
+		require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
+	}
+}
+
+func TestEligibilities_OneBallotUsesAllOfItsLayer(t *testing.T) {
+	s := consensus.Schedule{Ballots: []int64{21}}
+	for _, layer := range []byte{1, 1, 3, 5, 9} {
+		s.Proofs = append(s.Proofs, (&wire.VrfSignature{layer})[:]...)
+	}
+	e, missed := eligibilitiesOf(&s, 2, 10, 25)
+	require.Equal(t, []uint32{5, 2, 1, 23}, []uint32{e.Total, e.Used, e.Missed, uint32(missed)})
+}

@@ -1,0 +1,154 @@
+package monitor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/store/read/health"
+	"github.com/smeshery/smeshery/pkg/store/read/state"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// Names of the servers among the services of a status.
+const (
+	Postgres = "Postgres"
+	nats     = "NATS"
+)
+
+const (
+	// vitalsTimeout is how long a service may take to reply before it is unavailable.
+	vitalsTimeout = 3 * time.Second
+	// leaseGrace lets a standby take over without a report.
+	leaseGrace = 3 * time.Second
+	// workerTimeout is the age of its report from which on a worker is lost.
+	workerTimeout = 4 * contract.WorkerReportInterval
+)
+
+// vitals are the last values that could be read, and the errors of the last attempt.
+type vitals struct {
+	signs     health.Signs
+	layers    node.Status
+	lastBlock wire.LayerID
+	replicas  []string
+	peers     contract.GossipReply
+	settings  *contract.SmeshingReply
+	// Of the data directory, in bytes.
+	free, size uint64
+
+	database, bus, gossip error
+}
+
+func (v *vitals) read(ctx context.Context, n *node.Node) {
+	v.database = v.readRows(ctx, n)
+	if v.bus, v.gossip = n.Bus.Ready(), nil; v.bus != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
+	defer cancel()
+	var requests sync.WaitGroup
+	requests.Go(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
+	defer requests.Wait()
+	for _, replica := range v.replicas {
+		// Its row decides whether activation is available.
+		if reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), contract.SmeshingRequest{}); err == nil {
+			if v.settings = &reply; reply.Suspended != "" {
+				return
+			}
+		}
+	}
+}
+
+func (v *vitals) readRows(ctx context.Context, n *node.Node) error {
+	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
+	defer cancel()
+	signs, err := health.Read(ctx, n.DB, n.Network.Epoch(n.CurrentLayer()))
+	if err != nil {
+		return err
+	}
+	layers, e1 := n.Progress(ctx)
+	lastBlock, e2 := state.LastAppliedBlock(ctx, n.DB)
+	replicas, e3 := activation.Replicas(ctx, n.DB)
+	if err := cmp.Or(e1, e2, e3); err != nil {
+		return err
+	}
+	v.signs, v.layers, v.lastBlock, v.replicas = signs, layers, lastBlock, replicas
+	return nil
+}
+
+func (m *Monitor) status(now time.Time) *pb.Status {
+	v := &m.vitals
+	s := &pb.Status{
+		Time: timestamppb.New(now), Network: m.node.Network.Name,
+		Epoch: uint32(m.calendar.EpochAt(now)), Layer: uint32(m.calendar.Clock.LayerAt(now)),
+		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied), Synced: v.peers.Synced, Peers: v.peers.Peers,
+		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now), Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
+	}
+	if v.settings != nil {
+		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)
+	}
+	s.Problems = slices.Concat(v.diskProblems(), v.serviceProblems(s.Services), m.inventory.problems, v.layerProblems(&m.node.Network))
+	slices.SortStableFunc(s.Problems, func(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) })
+	return s
+}
+
+// services returns which services are available. The others are unavailable since their last sign
+// of life in rows, or without one since this gateway noticed it.
+func (m *Monitor) services(now time.Time) (out []*pb.Service) {
+	add := func(name string, available bool, last *time.Time, impact string) {
+		s := &pb.Service{Name: name, Impact: impact}
+		if out = append(out, s); available {
+			delete(m.unavailable, name)
+			return
+		}
+		if _, known := m.unavailable[name]; !known {
+			m.unavailable[name] = *cmp.Or(last, &now)
+		}
+		s.UnavailableSince = timestamppb.New(m.unavailable[name])
+	}
+	v, signs := &m.vitals, &m.vitals.signs
+	within := func(t *time.Time, d time.Duration) bool { return t != nil && signs.Now.Sub(*t) < d }
+	add(Postgres, v.database == nil, nil, "Figures are the last known ones; history and explorer are missing.")
+	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; acts fail.")
+	if v.bus == nil {
+		add(contract.GossipService, v.gossip == nil, nil, "Sync and peers are unknown; nothing is published.")
+	}
+	if v.database != nil {
+		return out
+	}
+	add(contract.ActivationService, within(signs.Activation, leaseGrace), signs.Activation, "Identities and tasks do not advance; acts fail.")
+	add(contract.ConsensusService, within(signs.Consensus, leaseGrace), signs.Consensus, "There are no proposals, votes and new layers.")
+	add(contract.StateService, within(signs.State, leaseGrace), signs.State, "Balances, rewards and transactions do not advance.")
+	// A node needs neither of these two.
+	if within(signs.PoET, 24*time.Hour) {
+		add(contract.PoetService, within(signs.PoET, leaseGrace), signs.PoET, "The node's PoET works on no round.")
+	}
+	if signs.Worker != nil {
+		add(contract.PostWorkerService, within(signs.Worker, workerTimeout), signs.Worker, "No PoST data and no proofs are made.")
+	}
+	return out
+}
+
+// Available reports whether a service is known to be available.
+func (s *Snapshot) Available(name string) bool {
+	return slices.ContainsFunc(s.Status.Services, func(s *pb.Service) bool { return s.Name == name && s.UnavailableSince == nil })
+}
+
+func trueFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return -1
+	}
+	return 1
+}

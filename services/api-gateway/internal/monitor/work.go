@@ -1,0 +1,149 @@
+package monitor
+
+import (
+	"cmp"
+	"encoding/hex"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+)
+
+// States of tasks.
+const (
+	waiting = "waiting"
+	running = "running"
+)
+
+// Work returns the node's work with a page of its queue.
+func (v *Inventory) Work(offset uint32) *pb.Work {
+	w := v.work
+	return &pb.Work{
+		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
+		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks, CycleGap: w.CycleGap,
+	}
+}
+
+// planWork describes tasks, workers and disks.
+func (v *Inventory) planWork() {
+	f := v.facts
+	v.work = &pb.Work{CycleGap: durationpb.New(f.network.Poet.CycleGap), Disks: store.Column(f.earnings.disks, f.disk)}
+	all := store.Column(f.tasks, v.task)
+	f.forecast(all)
+	late := make(map[lane]uint32)
+	for i, t := range all {
+		if t.Ended != nil {
+			v.work.Ended = append(v.work.Ended, t)
+			continue
+		}
+		if v.queue = append(v.queue, t); t.State == running {
+			v.work.Running++
+		}
+		if t.Late {
+			v.work.Late++
+			late[lane{f.tasks[i].Kind, f.tasks[i].Store}]++
+		}
+		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
+			identity.Units, identity.Data = f.tasks[i].Units, t.Progress
+		}
+	}
+	for i, d := range f.earnings.disks {
+		v.work.Disks[i].Late = late[lane{contract.PostProve, d.Name}]
+	}
+	v.work.Waiting = uint32(len(v.queue)) - v.work.Running
+	slices.SortStableFunc(v.queue, func(a, b *pb.Task) int {
+		return cmp.Or(trueFirst(atRisk(a), atRisk(b)), trueFirst(a.State == running, b.State == running))
+	})
+	v.work.Workers = store.Column(f.workers, v.worker)
+}
+
+// atRisk reports whether a late task costs rewards. New data that is late only joins a later round.
+func atRisk(t *pb.Task) bool { return t.Late && t.Kind != contract.PostInit.String() }
+
+func (v *Inventory) task(t *activation.Task) *pb.Task {
+	f := v.facts
+	out := &pb.Task{
+		Id: t.ID, Kind: t.Kind.String(), State: f.stateOf(t), Identity: hex.EncodeToString(t.Node[:]), IdentityName: v.Identity(t.Node).GetName(),
+		Progress: &pb.Progress{Done: t.Done, Total: t.Total}, Deadline: stamp(t.Deadline), Ended: stamp(t.Ended),
+	}
+	if !t.Cancelled() {
+		out.Error = t.Error
+	}
+	if out.State == running {
+		out.Worker, out.Progress.PerSecond = t.Worker, t.PerSecond
+	}
+	switch labels := f.labels(uint64(t.Units)); t.Kind {
+	case contract.PostInit:
+		out.Progress.Total = cmp.Or(t.Total, labels)
+		if t.Ended == nil {
+			out.Deadline = nextRegistration(f.calendar, f.now).Time
+		}
+	case contract.PostCheck:
+		out.Progress.Total = cmp.Or(t.Total, labels)
+	case contract.PostProve:
+		out.Progress.Total = cmp.Or(t.Total, labels*post.LabelSize)
+		if i, ok := v.index[t.Node]; ok && t.Deadline != nil && t.Ended == nil && f.steps[i].Publish > 0 {
+			out.Deadline = timestamppb.New(atxDue(f.calendar, f.steps[i].Publish, f.now))
+		}
+	}
+	if t.State == contract.TaskCompleted { // it may have ended before its first heartbeat
+		out.Progress.Done = out.Progress.Total
+	}
+	return out
+}
+
+// stateOf returns the state of a task. That of a lost worker stays assigned, but waits.
+func (f *facts) stateOf(t *activation.Task) string {
+	switch {
+	case t.State == contract.TaskCompleted:
+		return "done"
+	case t.Cancelled():
+		return "cancelled"
+	case t.State == contract.TaskRefused:
+		return "failed"
+	case t.Heartbeat != nil && f.now.Sub(*t.Heartbeat) < workerTimeout:
+		return running
+	}
+	return waiting
+}
+
+func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
+	out := &pb.Worker{Name: w.Name, Place: place(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
+	if v.facts.now.Sub(w.Seen) > workerTimeout {
+		out.UnavailableSince, out.Temperatures = timestamppb.New(w.Seen), nil
+	}
+	for _, t := range v.queue {
+		if t.Worker != w.Name {
+			continue
+		}
+		switch out.Running++; t.Kind {
+		case contract.PostInit.String():
+			out.LabelsPerSecond += t.Progress.PerSecond
+		case contract.PostProve.String():
+			out.BytesPerSecond += t.Progress.PerSecond
+		}
+	}
+	return out
+}
+
+func (f *facts) disk(d *activation.Disk) *pb.Disk {
+	out := &pb.Disk{
+		Place: place(d.Place), Mounted: d.Mounted, Identities: d.Identities, Bytes: f.labels(d.Units) * post.LabelSize,
+		BytesPerSecond: d.UnitsPerSecond * float64(f.labels(1)*post.LabelSize),
+	}
+	if out.BytesPerSecond > 0 {
+		takes := timeFor(float64(out.Bytes), out.BytesPerSecond)
+		out.Proving, out.TooSlow = durationpb.New(takes), takes > f.network.Poet.CycleGap
+	}
+	return out
+}
+
+// place leaves out the name that a node in one process has for its machine, and a missing directory.
+func place(text string) string { return strings.TrimSuffix(strings.TrimPrefix(text, "sole:"), ":") }

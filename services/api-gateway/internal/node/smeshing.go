@@ -1,0 +1,40 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
+)
+
+// ErrNoActivation means that there are no identities.
+var ErrNoActivation = errors.New("no activation runs")
+
+// Smeshing sends a request to every replica of the activation service. It succeeds if one
+// replies.
+func (n *Node) Smeshing(ctx context.Context, request contract.SmeshingRequest, receive func(contract.SmeshingReply)) error {
+	replicas, err := activation.Replicas(ctx, n.DB)
+	if err != nil {
+		return err
+	}
+	replied, failed := false, ErrNoActivation
+	for _, replica := range replicas {
+		resume := budget.Pause(ctx)
+		reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), request)
+		resume()
+		if err != nil {
+			failed = fmt.Errorf("%s: %w", replica, err)
+			continue
+		}
+		replied = true
+		receive(reply)
+	}
+	if replied {
+		return nil
+	}
+	return failed
+}
