@@ -13,12 +13,13 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	"github.com/smeshery/smeshery/services/consensus"
+	"github.com/smeshery/smeshery/services/poet"
 	"github.com/smeshery/smeshery/services/state"
 )
 
 // Schemas returns the schemas that the API reads.
 func Schemas() []store.Schema {
-	return []store.Schema{activation.Schema(), consensus.Schema(), state.Schema()}
+	return []store.Schema{activation.Schema(), consensus.Schema(), state.Schema(), poet.Schema()}
 }
 
 // Database creates a database with the rows of the seed, and returns its URL for the superuser. It is dropped
@@ -26,12 +27,12 @@ func Schemas() []store.Schema {
 func (s *Seed) Database(t testing.TB) string {
 	t.Helper()
 	url := storetest.URL(t, Schemas()...)
-	s.fill(t, url)
+	s.Fill(t, url)
 	return url
 }
 
-// fill writes the rows into migrated schemas.
-func (s *Seed) fill(t testing.TB, url string) {
+// Fill writes the rows into migrated schemas.
+func (s *Seed) Fill(t testing.TB, url string) {
 	t.Helper()
 	l := loader{TB: t, seed: s}
 	for _, part := range []struct {

@@ -42,7 +42,7 @@ func StartOn(t testing.TB, url string) *World {
 	t.Helper()
 	require.NoError(t, store.Migrate(t.Context(), url, Schemas()...))
 	seed := Read(t)
-	seed.fill(t, url)
+	seed.Fill(t, url)
 	return start(t, seed, url)
 }
 

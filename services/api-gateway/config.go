@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
 
@@ -82,7 +83,15 @@ type Config struct {
 
 	// CheckpointDir stores the checkpoints that operators request.
 	CheckpointDir string
+
+	// DataDir is the directory whose free space the node's status watches; optional.
+	DataDir string
+	// Console configures the operator's web page; it is off by default.
+	Console ConsoleConfig
 }
+
+// ConsoleConfig configures the console's listener, and how its users authenticate.
+type ConsoleConfig = console.Config
 
 // Budget limits all calls of all clients together. One client, which is an IP address or
 // a /64 of IPv6, gets no more of a resource than it leaves free for others.
@@ -99,7 +108,7 @@ var (
 		"transaction_v2beta1", "account_v2beta1", "malfeasance_v2beta1",
 	}
 	defaultPrivate = []string{
-		"admin", "smesher", "debug",
+		"admin", "smesher", "debug", ownAPI,
 		"activation_stream_v2alpha1", "reward_stream_v2alpha1", "layer_stream_v2alpha1",
 		"transaction_stream_v2alpha1", "malfeasance_stream_v2alpha1",
 		"activation_stream_v2beta1", "reward_stream_v2beta1", "layer_stream_v2beta1",
@@ -199,5 +208,6 @@ func (c *Config) Validate() error {
 		errs = append(errs, errors.New("start json server without public services"))
 	}
 	errs = append(errs, c.validatePrivate()...)
+	errs = append(errs, c.Console.Validate())
 	return errors.Join(errs...)
 }

@@ -11,6 +11,9 @@
 //	internal/node      queries that all API services share: status, addresses, transactions
 //	internal/v2        v2alpha1 and v2beta1, with the same handlers
 //	internal/v1        v1
+//	internal/monitor   the node's state and problems: smeshery.v1.NodeService
+//	internal/acts      audited changes: smeshery.v1.ActService
+//	internal/console   the operator's web page
 //	internal/live      subscriptions fed from the stream of events
 //
 // Invariants:

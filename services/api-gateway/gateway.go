@@ -11,11 +11,15 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/smeshery/smeshery/pkg/actor"
 	"github.com/smeshery/smeshery/pkg/admission"
 	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/jsongw"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 	v1 "github.com/smeshery/smeshery/services/api-gateway/internal/v1"
@@ -27,6 +31,8 @@ type Service struct {
 	deps    Deps
 	node    *node.Node
 	hub     *live.Hub
+	monitor *monitor.Monitor
+	acts    *acts.Server
 	metrics *serve.Metrics
 	json    *jsongw.Metrics
 	// connections counts the connections of all listeners.
@@ -40,8 +46,11 @@ type Service struct {
 	background []func(ctx context.Context) error
 }
 
-// JSON is the name of the JSON gateway among the listeners.
-const JSON = "json"
+// Names of the listeners for HTTP.
+const (
+	JSON    = "json"
+	Console = console.Name
+)
 
 // New returns a gateway. It validates the configuration and does no I/O.
 func New(cfg Config, deps Deps) (*Service, error) {
@@ -78,6 +87,12 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
+	s.monitor = monitor.New(s.node, cfg.DataDir)
+	s.acts = &acts.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
+	if cfg.Console.Listener != "" {
+		// A panic restarts the gateway, instead of ending the process of a whole node.
+		s.background = append(s.background, func(ctx context.Context) error { return actor.Safely(func() error { return s.monitor.Run(ctx) }) })
+	}
 	if s.catalogue, err = s.services(); err != nil {
 		return nil, err
 	}
@@ -128,7 +143,7 @@ func (s *Service) Ready() error {
 // NodeService.ErrorStream as well. Use it for the logs of all services in the process.
 func (s *Service) Log(next slog.Handler) slog.Handler { return s.hub.Log(next) }
 
-// Addr returns the address of a listener ("public", "private", "post", "tls", JSON); nil
+// Addr returns the address of a listener ("public", "private", "post", "tls", JSON, Console); nil
 // if it is off or not open yet.
 func (s *Service) Addr(listener string) net.Addr {
 	if addresses := s.addresses.Load(); addresses != nil {
@@ -215,6 +230,16 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 			return open, err
 		}
 		open[l.name] = server
+	}
+	if s.cfg.Console.Listener != "" {
+		pages, err := console.Listen(ctx, console.Options{
+			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Acts: s.acts, Log: s.deps.Log, Registry: s.deps.Registry,
+			Admission: s.cfg.Admission, Connections: s.connections,
+		})
+		if err != nil {
+			return open, err
+		}
+		open[Console] = pages
 	}
 	if s.cfg.JSONListener == "" {
 		return open, nil

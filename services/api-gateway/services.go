@@ -3,11 +3,18 @@ package apigateway
 import (
 	"slices"
 
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 	v1 "github.com/smeshery/smeshery/services/api-gateway/internal/v1"
 	v2 "github.com/smeshery/smeshery/services/api-gateway/internal/v2"
 )
+
+// ownAPI is the name of smeshery.v1 in lists of services.
+const ownAPI = "smeshery"
 
 // services returns all services that this process can serve, by their names in
 // configurations.
@@ -25,6 +32,10 @@ func (s *Service) services() (serve.Catalogue, error) {
 			Node: s.node, Live: s.hub, Smeshing: b.smeshing, Network: b.network, Logs: s.deps.Levels, Stop: s.deps.Stop,
 		}),
 		v2.Services(s.node, s.hub),
+		[]serve.Service{{Name: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
+			pb.RegisterNodeServiceServer(r, monitor.Server{Monitor: s.monitor})
+			pb.RegisterActServiceServer(r, s.acts)
+		}}},
 	), nil
 }
 

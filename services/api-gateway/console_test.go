@@ -1,0 +1,253 @@
+package apigateway_test
+
+import (
+	"cmp"
+	"encoding/csv"
+	"encoding/hex"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/seedtest"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/storetest"
+	"github.com/smeshery/smeshery/pkg/wire"
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+)
+
+const (
+	operatorToken = "0123456789abcdef0123456789abcdef-operator"
+	viewerToken   = "0123456789abcdef0123456789abcdef-viewer"
+)
+
+// visitor is a client of a console, with cookies. No activation runs, so acts that are allowed fail
+// with status 503.
+type visitor struct {
+	t testing.TB
+	*gateway
+	client *http.Client
+}
+
+func visit(t testing.TB, g *gateway, c apigateway.ConsoleConfig) *visitor {
+	dir := t.TempDir()
+	c.Listener, c.OperatorTokenFile, c.ViewerTokenFile = cmp.Or(c.Listener, "127.0.0.1:0"), filepath.Join(dir, "o"), filepath.Join(dir, "v")
+	require.NoError(t, errors.Join(os.WriteFile(c.OperatorTokenFile, []byte(operatorToken+"\n"), 0o600), os.WriteFile(c.ViewerTokenFile, []byte(viewerToken), 0o600)))
+	if g == nil {
+		g = &gateway{World: seedtest.Start(t)}
+	}
+	jar, _ := cookiejar.New(nil)
+	return &visitor{t, g.another(t, func(cfg *apigateway.Config) { cfg.Console = c }), &http.Client{
+		Jar: jar, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}}
+}
+
+// send takes "METHOD PATH [FORM]", and names and values of headers.
+func (v *visitor) send(line string, headers ...string) (*http.Response, string) {
+	parts := append(strings.Fields(line), "")
+	r, err := http.NewRequest(parts[0], "http://"+v.service.Addr(apigateway.Console).String()+parts[1], strings.NewReader(parts[2]))
+	require.NoError(v.t, err)
+	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	for h := range slices.Chunk(headers, 2) {
+		r.Header.Add(h[0], h[1])
+	}
+	r.Host = r.Header.Get("Host")
+	resp, err := v.client.Do(r)
+	require.NoError(v.t, err)
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	require.NoError(v.t, err)
+	return resp, string(body)
+}
+
+func (v *visitor) expect(code int, text, line string, headers ...string) http.Header {
+	v.t.Helper()
+	resp, body := v.send(line, headers...)
+	require.Equal(v.t, code, resp.StatusCode, "%.100s\n%s", line, body)
+	require.Contains(v.t, body, text, line)
+	require.Contains(v.t, resp.Header.Get("Content-Security-Policy"), "default-src 'none'")
+	return resp.Header
+}
+
+const unaudited = "nothing was done, because activation did not write the audit"
+
+func TestConsole_Sessions(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "session"})
+	for _, line := range []string{"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /acts/stop", "POST /login token=wrong", "POST /login"} {
+		v.expect(401, "Sign in", line, "X-Forwarded-Email", "root")
+	}
+	v.expect(401, "Sign in", "GET /", "Accept", "text/event-stream")
+	for next, expected := range map[string]string{"/work": "/work", "//evil.example": "/", `/\evil.example`: "/", "https://evil.example": "/", "/a/..//evil.example": "/evil.example"} {
+		require.Equal(t, expected, v.expect(303, "", "POST /login token="+viewerToken+"&next="+next).Get("Location"))
+	}
+	v.expect(200, "Rewards per epoch", "GET /")
+	for _, act := range []string{"start", "stop", "coinbase", "add-identities", "make-data", "check-data", "log-level"} {
+		v.expect(403, "acts need the operator", "POST /acts/"+act)
+	}
+	require.Contains(t, v.expect(303, "", "POST /login token="+operatorToken).Get("Set-Cookie"), "HttpOnly; SameSite=Lax")
+	v.expect(503, unaudited, "POST /acts/log-level module=hare&level=debug")
+	v.expect(200, "logs at <code>info</code>.", "GET /acts/log-level")
+	v.expect(403, "another site", "POST /acts/stop", "Sec-Fetch-Site", "same-site")
+	v.expect(403, "another site", "POST /acts/stop", "Origin", "http://127.0.0.1:1")
+	v.expect(200, `name="coinbase" value=""`, "GET /acts/coinbase?coinbase=thief")
+
+	replica := visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "session"})
+	replica.client = v.client
+	replica.expect(200, "Sign out", "GET /")
+	v.expect(303, "", "POST /logout")
+	v.expect(401, "Sign in", "GET /")
+}
+
+func TestConsole_Proxy(t *testing.T) {
+	t.Parallel()
+	c := apigateway.ConsoleConfig{Auth: "proxy", Proxies: []string{"127.0.0.0/8"}, UserHeader: "User", GroupsHeader: "Groups", Operators: []string{"ada", "group:ops"}}
+	v := visit(t, nil, c)
+	v.expect(401, "behind a proxy", "GET /")
+	v.expect(401, "behind a proxy", "POST /login token="+operatorToken)
+	v.expect(401, "behind a proxy", "GET /", "User", "ada", "User", "bob")
+	v.expect(200, "bob (viewer)", "GET /", "User", "bob")
+	v.expect(403, "console-operators", "POST /acts/stop", "User", "group:ops", "Groups", "ada")
+	v.expect(503, unaudited, "POST /acts/stop", "User", "ada")
+	v.expect(503, unaudited, "POST /acts/stop", "User", "bob", "Groups", "staff, ops")
+	c.Proxies = []string{"10.0.0.0/8"}
+	visit(t, v.gateway, c).expect(401, "behind a proxy", "GET /", "User", "ada", "X-Forwarded-For", "10.0.0.1")
+}
+
+func TestConsole_Local(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v.expect(200, "Sign in", "GET /", "Host", "localhost:1")
+	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
+	v.expect(403, "acts need the operator", "POST /acts/stop")
+	taken := v.service.Addr(apigateway.Console).String()
+	visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "local", Listener: taken, AnyPort: true}).expect(200, "Overview", "GET /")
+}
+
+func TestConsole_RefusesToBeOpen(t *testing.T) {
+	for expected, c := range map[string]apigateway.ConsoleConfig{
+		"everyone who reaches :80":        {Listener: ":80", Auth: "local"},
+		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
+		`not "none"`:                      {Listener: ":80", Auth: "none"},
+		"needs console-user-header":       {Listener: ":80", Auth: "proxy", UserHeader: "User"},
+		"expected a network":              {Listener: ":80", Auth: "proxy", UserHeader: "User", Proxies: []string{"proxy"}},
+	} {
+		cfg := apigateway.DefaultConfig()
+		cfg.Console = c
+		require.ErrorContains(t, cfg.Validate(), expected)
+	}
+	cfg := apigateway.DefaultConfig()
+	cfg.PublicServices = []string{"smeshery"}
+	require.ErrorContains(t, cfg.Validate(), "which is the operator's")
+}
+
+func TestConsole_BadInput(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v.expect(303, "", "POST /login token="+operatorToken)
+	for line, text := range map[string]string{
+		"GET /layers/-1": "expected a number", "GET /blocks/xyz": "40 hexadecimal digits", "GET /accounts/sm1": "an address of this network",
+		"GET /identities?sort=age": "expected one of data,", "GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
+		"GET /accounts?offset=999999999": "from 0 to 200000",
+
+		"POST /acts/add-identities count=101&prefix=a": "expected 1 to 100", "POST /acts/add-identities count=1&prefix=../a": "prefix is",
+		"POST /acts/coinbase": "coinbase is missing", "POST /acts/coinbase coinbase=sm1": "expected an address",
+		"POST /acts/check-data percent=NaN": "0.0001 to 100", "POST /acts/log-level module=x&level=info": "*, hare, mesh",
+		"POST /acts/stop identity=%zz": "invalid URL escape", "POST /acts/stop " + strings.Repeat("a", 65<<10): "too large",
+
+		"POST /acts/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the empty address",
+	} {
+		v.expect(400, text, line)
+	}
+	id := strings.Repeat("ab", 32)
+	for _, path := range []string{"/a/b", "/identities/a", "/layers/4294967295", "/blocks/" + id[:40], "/atxs/" + id, "/transactions/" + id, "/acts/a", "/search?q=" + id} {
+		v.expect(404, "The search above finds", "GET "+path)
+	}
+}
+
+func FuzzConsole_Addresses(f *testing.F) {
+	paths := []string{"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=", "/work?offset=", "/acts?before=", "/transactions.csv?account="}
+	for i := range paths {
+		f.Add(uint8(i), "<injected>\x00\xff")
+		f.Add(uint8(i), "200000")
+	}
+	v := visit(f, nil, apigateway.ConsoleConfig{Auth: "local"})
+	f.Fuzz(func(t *testing.T, path uint8, text string) {
+		resp, body := (&visitor{t, v.gateway, v.client}).send("GET " + paths[int(path)%len(paths)] + url.QueryEscape(text[:min(len(text), 1000)]))
+		require.Less(t, resp.StatusCode, 500, body)
+		require.NotContains(t, body, "<injected")
+	})
+}
+
+func TestConsole_SearchAndExport(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	db := storetest.Open(t, v.URL, "state")
+	var sender, id, block []byte
+	var touched int
+	require.NoError(t, db.QueryRow(t.Context(), `SELECT principal, id, block, (SELECT count(*) FROM results WHERE principal = ANY (addresses))
+		FROM transactions JOIN results USING (id) ORDER BY 4 DESC`).Scan(&sender, &id, &block, &touched))
+	account := address.Text(v.Seed.Network().HRP, wire.Address(sender))
+	for text, page := range map[string]string{"12": "/layers/", account: "/accounts/", hex.EncodeToString(id): "/transactions/", hex.EncodeToString(block): "/blocks/"} {
+		require.Equal(t, page+text, v.expect(303, "", "GET /search?q="+text).Get("Location"))
+		v.expect(200, text, "GET "+page+text)
+	}
+	rows := func(path string) [][]string {
+		_, body := v.send("GET " + path)
+		all, err := csv.NewReader(strings.NewReader(body)).ReadAll()
+		require.NoError(t, err)
+		return all[1:]
+	}
+	require.Len(t, rows("/transactions.csv?account="+account), touched)
+
+	// Pages of the export end within a layer.
+	coinbase := wire.Address{23: 7}
+	_, err := db.Exec(t.Context(), "INSERT INTO rewards SELECT sha256(int4send(n)), n / 700, $1, 1500000001, 1 FROM generate_series(1, 4001) AS n", coinbase[:])
+	require.NoError(t, err)
+	paid := rows("/rewards.csv?account=" + address.Text(v.Seed.Network().HRP, coinbase))
+	require.Len(t, paid, 4001)
+	require.Equal(t, []string{"5", "1.500000001"}, []string{paid[4000][1], paid[4000][5]})
+
+	v.addIdentity("=formula.key")
+	require.Equal(t, "'=formula.key", rows("/identities.csv")[0][0])
+}
+
+func (v *visitor) addIdentity(name string) {
+	_, err := storetest.Open(v.t, v.URL, "activation").Exec(v.t.Context(), "INSERT INTO steps (node_id, name, step) VALUES (sha256(''), $1, 'stopped')", name)
+	require.NoError(v.t, err)
+	require.Eventually(v.t, func() bool {
+		_, err := pb.NewNodeServiceClient(v.conn).GetIdentity(v.t.Context(), &pb.GetIdentityRequest{Identity: name})
+		return err == nil
+	}, timeout, 50*time.Millisecond)
+}
+
+func TestConsole_DatabaseUnavailable(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v.addIdentity("known.key")
+	owner, err := store.Connect(t.Context(), v.URL)
+	require.NoError(t, err)
+	defer owner.Close(t.Context())
+	_, err = owner.Exec(t.Context(), "REVOKE USAGE ON SCHEMA activation, consensus FROM "+store.ReaderRole)
+	require.NoError(t, err)
+
+	_, err = pb.NewNodeServiceClient(v.conn).GetWork(t.Context(), new(pb.GetWorkRequest))
+	require.Equal(t, codes.Unavailable, status.Code(err))
+	v.expect(200, "Services reconnect automatically", "GET /")
+	v.expect(200, "known.key", "GET /identities")
+	v.expect(200, "The history is unavailable", "GET /identities/known")
+	v.expect(503, "Postgres is unavailable</strong> since <time", "GET /layers")
+}

@@ -1,0 +1,90 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/http"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
+)
+
+type auditView struct {
+	Forms []form
+	Acts  []*pb.Act
+	// Done is the act that led here, Older the start of the next page; each may be 0.
+	Done, Older int64
+}
+
+func (c *Console) audit(ctx context.Context, r *request) (any, error) {
+	found, err := c.Acts.ListActs(ctx, &pb.ListActsRequest{Before: int64(r.upTo("before", math.MaxInt64))})
+	v := auditView{Forms: c.forms(r.now.Status), Acts: found.GetActs(), Done: int64(r.upTo("done", math.MaxInt64))}
+	if len(v.Acts) == acts.PageSize {
+		v.Older = v.Acts[len(v.Acts)-1].Id
+	}
+	return v, err
+}
+
+// formOf returns the form of an address, with what the user has entered. A link can fill in only
+// the identity: it must not suggest a coinbase.
+func (c *Console) formOf(r *request) (form, error) {
+	for _, f := range c.forms(r.now.Status) {
+		if f.Name != r.text("id") {
+			continue
+		}
+		for i, field := range f.Fields {
+			if r.Method == http.MethodPost || field.Name == "identity" {
+				f.Fields[i].Value = r.text(field.Name)
+			}
+		}
+		return f, nil
+	}
+	return form{}, notFound("There is no act %.40q.", r.text("id"))
+}
+
+type formView struct {
+	form
+	Failure string
+}
+
+// actPage returns the page of forms, with the failure of the last attempt if there is one.
+func (c *Console) actPage(failure error) page {
+	return page{"act", "Confirm", "Acts", func(_ context.Context, r *request) (any, error) {
+		f, err := c.formOf(r)
+		return formView{f, status.Convert(failure).Message()}, err
+	}}
+}
+
+// act leads to the audit, or shows the form again with the reason of the failure.
+func (c *Console) act(w http.ResponseWriter, r *request) {
+	done, err := c.perform(r)
+	if err == nil {
+		extendDeadline(w)
+		http.Redirect(w, r.Request, fmt.Sprintf("/acts?done=%d", done.Id), http.StatusSeeOther)
+		return
+	}
+	r.invalid = nil
+	f := c.load(r, c.actPage(err))
+	f.code, _ = describe(err)
+	c.write(w, f)
+}
+
+func (c *Console) perform(r *request) (*pb.Act, error) {
+	if !r.user.Operator() {
+		c.refused.WithLabelValues("role").Inc()
+		return nil, status.Error(codes.PermissionDenied, "nothing was done: acts need the operator's role")
+	}
+	// A field that was dropped would have its default, such as all identities instead of one.
+	if err := r.ParseForm(); err != nil {
+		return nil, status.Errorf(codes.InvalidArgument, "form: %v", err)
+	}
+	f, err := c.formOf(r)
+	if err != nil {
+		return nil, err
+	}
+	return f.do(acts.WithActor(r.Context(), fmt.Sprintf("%.200s (console, %s)", r.user.Name, remote(r.Request))), r)
+}

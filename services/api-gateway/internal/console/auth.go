@@ -1,0 +1,152 @@
+package console
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Roles.
+const (
+	viewer   = "viewer"
+	operator = "operator"
+)
+
+const (
+	sessionTTL = 12 * time.Hour
+	// minToken is the least length of a token, so that it cannot be guessed.
+	minToken = 32
+)
+
+// user is the sender of a request. Without a role, nothing may be read.
+type user struct {
+	Name, Role string
+	// Session is set if the user can sign out.
+	Session bool
+}
+
+// Operator reports whether the user may act.
+func (u user) Operator() bool { return u.Role == operator }
+
+// gate authenticates users. It stores no sessions: a cookie is signed with the token of its role, so
+// all gateways accept it, and a new token ends all sessions.
+type gate struct {
+	cfg     *Config
+	proxies []netip.Prefix
+	tokens  map[string]string // by role
+	// cookie differs between nodes, because the ports of a host share their cookies.
+	cookie string
+}
+
+func newGate(cfg *Config) (g *gate, err error) {
+	g = &gate{cfg: cfg, tokens: make(map[string]string)}
+	if cfg.Auth == AuthProxy {
+		g.proxies, err = cfg.proxies()
+		return g, err
+	}
+	for role, file := range map[string]string{operator: cfg.OperatorTokenFile, viewer: cfg.ViewerTokenFile} {
+		if file == "" && role == viewer {
+			continue
+		}
+		raw, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("console-%s-token-file: %w", role, err)
+		}
+		if g.tokens[role] = strings.TrimSpace(string(raw)); len(g.tokens[role]) < minToken {
+			return nil, fmt.Errorf("console-%s-token-file: %s must have at least %d characters; generate them with openssl rand -hex 32", role, file, minToken)
+		}
+	}
+	if g.tokens[viewer] == g.tokens[operator] {
+		return nil, errors.New("console-viewer-token-file has the operator's token; use another one")
+	}
+	g.cookie = "smeshery-" + g.sign(operator, "cookie")[:8]
+	return g, nil
+}
+
+func (g *gate) sign(role, text string) string {
+	mac := hmac.New(sha256.New, []byte(g.tokens[role]))
+	mac.Write([]byte("console " + text))
+	return hex.EncodeToString(mac.Sum(nil))
+}
+
+// session returns a cookie's value.
+func (g *gate) session(role string, expires int64) string {
+	text := fmt.Sprintf("%s.%d", role, expires)
+	return text + "." + g.sign(role, text)
+}
+
+// roleOfSession returns "" for a cookie that is not valid.
+func (g *gate) roleOfSession(value string, now time.Time) string {
+	role, rest, _ := strings.Cut(value, ".")
+	text, _, _ := strings.Cut(rest, ".")
+	expires, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || g.tokens[role] == "" || now.Unix() >= expires || !hmac.Equal([]byte(value), []byte(g.session(role, expires))) {
+		return ""
+	}
+	return role
+}
+
+// roleOfToken returns "" for an unknown token.
+func (g *gate) roleOfToken(token string) string {
+	for role, expected := range g.tokens {
+		if hmac.Equal([]byte(token), []byte(expected)) {
+			return role
+		}
+	}
+	return ""
+}
+
+func (g *gate) user(r *http.Request) user {
+	if g.cfg.Auth == AuthProxy {
+		return g.proxied(r)
+	}
+	if cookie, err := r.Cookie(g.cookie); err == nil {
+		if role := g.roleOfSession(cookie.Value, time.Now()); role != "" {
+			return user{Name: role, Role: role, Session: true}
+		}
+	}
+	if g.cfg.Auth == AuthLocal {
+		return user{Role: viewer}
+	}
+	return user{}
+}
+
+func (g *gate) proxied(r *http.Request) user {
+	from, names := remote(r), r.Header.Values(g.cfg.UserHeader)
+	// Of two headers, one is the client's.
+	if len(names) != 1 || names[0] == "" || !slices.ContainsFunc(g.proxies, func(p netip.Prefix) bool { return p.Contains(from) }) {
+		return user{}
+	}
+	u := user{Name: names[0], Role: viewer}
+	groups := strings.Split(strings.Join(r.Header.Values(g.cfg.GroupsHeader), ","), ",")
+	for _, entry := range g.cfg.Operators {
+		group, isGroup := strings.CutPrefix(entry, "group:")
+		member := slices.ContainsFunc(groups, func(g string) bool { return group != "" && strings.TrimSpace(g) == group })
+		if isGroup && member || !isGroup && entry == u.Name {
+			u.Role = operator
+		}
+	}
+	return u
+}
+
+func remote(r *http.Request) netip.Addr {
+	from, _ := netip.ParseAddrPort(r.RemoteAddr) // the zero address is in no network
+	return from.Addr().Unmap()
+}
+
+// setCookie deletes the cookie if ttl is negative.
+func (g *gate) setCookie(w http.ResponseWriter, r *http.Request, value string, ttl time.Duration) {
+	http.SetCookie(w, &http.Cookie{
+		Name: g.cookie, Value: value, Path: "/", MaxAge: int(ttl.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode,
+		Secure: strings.HasPrefix(r.Header.Get("Origin"), "https:"),
+	})
+}

@@ -1,0 +1,34 @@
+package console
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Only the exact cookie of a session gives a role, and only until it expires.
+func FuzzGate_Session(f *testing.F) {
+	g, now := &gate{tokens: map[string]string{operator: "o", viewer: "v"}}, time.Unix(100, 0)
+	valid := map[string]string{g.session(operator, 101): operator, g.session(viewer, 101): viewer}
+	for cookie := range valid {
+		f.Add(cookie)
+		f.Add(strings.Replace(cookie, viewer, operator, 1))
+		f.Add(strings.Replace(cookie, ".101.", ".999.", 1))
+	}
+	f.Add(g.session(operator, 100))
+	f.Add(g.session("a role without a token", 101))
+	f.Fuzz(func(t *testing.T, cookie string) { require.Equal(t, valid[cookie], g.roleOfSession(cookie, now)) })
+}
+
+func TestGate_RefusesWeakTokens(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "token")
+	for token, expected := range map[string]string{"\n": "at least 32 characters", strings.Repeat("a", minToken): "has the operator's token"} {
+		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
+		_, err := newGate(&Config{Auth: AuthSession, OperatorTokenFile: file, ViewerTokenFile: file})
+		require.ErrorContains(t, err, expected)
+	}
+}

@@ -1,0 +1,91 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+)
+
+// How users authenticate.
+const (
+	// AuthLocal lets the users of this machine read; acts need a session with the operator's token.
+	AuthLocal = "local"
+	// AuthSession requires a session, for which users enter a token.
+	AuthSession = "session"
+	// AuthProxy trusts the headers of a proxy that authenticates users, for example with OIDC.
+	AuthProxy = "proxy"
+)
+
+// Config configures the console.
+type Config struct {
+	// Listener is host:port; empty turns the console off. With AnyPort, a free port is used if that
+	// one is taken.
+	Listener string
+	AnyPort  bool
+	// Auth is AuthLocal, which requires a loopback address, AuthSession or AuthProxy.
+	Auth string
+	// The files have the tokens of the two roles; the viewer's is optional.
+	OperatorTokenFile, ViewerTokenFile string
+
+	// Proxies are the networks, as CIDR, whose headers are trusted with AuthProxy.
+	Proxies []string
+	// UserHeader has the user's name, the optional GroupsHeader groups separated by commas.
+	UserHeader, GroupsHeader string
+	// Operators are users, and groups as "group:NAME". All other users may read.
+	Operators []string
+}
+
+// NeedsToken reports whether OperatorTokenFile is required.
+func (c *Config) NeedsToken() bool { return c.Listener != "" && c.Auth != AuthProxy }
+
+// Validate returns the first problem. It reads no file.
+func (c *Config) Validate() error {
+	switch {
+	case c.Listener == "", c.Auth == AuthSession:
+		return nil
+	case c.Auth == AuthProxy:
+		if len(c.Proxies) == 0 || c.UserHeader == "" {
+			return errors.New("console-auth=proxy needs console-user-header and console-proxies, the networks that may send it")
+		}
+		_, err := c.proxies()
+		return err
+	case c.Auth != AuthLocal:
+		return fmt.Errorf("console-auth is local, session or proxy, not %q", c.Auth)
+	case !isLoopback(c.Listener):
+		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, --console-auth=session or --console-auth=proxy", c.Listener)
+	}
+	return nil
+}
+
+// Bind calls listen with the address, and again with port 0 if AnyPort applies.
+func (c *Config) Bind(listen func(address string) error) error {
+	err := listen(c.Listener)
+	if c.AnyPort && err != nil {
+		host, _, _ := net.SplitHostPort(c.Listener)
+		err = listen(net.JoinHostPort(host, "0"))
+	}
+	if err != nil {
+		return fmt.Errorf("console listener: %w", err)
+	}
+	return nil
+}
+
+func (c *Config) proxies() (out []netip.Prefix, err error) {
+	for _, text := range c.Proxies {
+		p, err := netip.ParsePrefix(text)
+		if err != nil {
+			return nil, fmt.Errorf("console-proxies: %q, expected a network such as 10.0.0.0/8", text)
+		}
+		out = append(out, p)
+	}
+	return out, nil
+}
+
+// isLoopback reports whether host[:port] names this machine. It resolves no name: others control
+// their addresses.
+func isLoopback(hostport string) bool {
+	host := (&url.URL{Host: hostport}).Hostname()
+	return host == "localhost" || net.ParseIP(host).IsLoopback()
+}

@@ -1,0 +1,138 @@
+package console
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/read/state"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// exportRows is how many rows an export reads at a time.
+	exportRows = 2000
+	// maxExports bounds the exports that run at a time.
+	maxExports = 2
+)
+
+// sheet is a download of CSV, which begins with its first rows.
+type sheet struct {
+	w      http.ResponseWriter
+	header []string
+	begun  bool
+}
+
+func (s *sheet) write(rows [][]string) error {
+	if extendDeadline(s.w); !s.begun {
+		s.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
+		s.w.Header().Set("Content-Disposition", "attachment")
+		s.begun, rows = true, append([][]string{s.header}, rows...)
+	}
+	return csv.NewWriter(s.w).WriteAll(rows)
+}
+
+// cells formats a row, so that spreadsheets run no text as a formula.
+func cells(values ...any) []string {
+	return store.Column(values, func(v *any) string {
+		text := fmt.Sprint(*v)
+		if strings.IndexAny(text, "=+-@\t\r\n") == 0 {
+			return "'" + text
+		}
+		return text
+	})
+}
+
+func (c *Console) export(fill func(*request, *sheet) error) func(http.ResponseWriter, *request) {
+	return func(w http.ResponseWriter, r *request) {
+		s, err := &sheet{w: w}, errors.New("other exports are running; try again when they have ended")
+		defer c.exports.Add(-1)
+		if c.exports.Add(1) <= maxExports {
+			err = fill(r, s)
+		}
+		if err != nil && s.begun {
+			panic(http.ErrAbortHandler) // so that the file does not look complete
+		}
+		if err != nil {
+			f := c.load(r, failedPage(err))
+			f.Still = true
+			c.write(w, f)
+		}
+	}
+}
+
+func exportIdentities(r *request, s *sheet) error {
+	all, err := r.now.Matching(r.identityFilter())
+	if err != nil {
+		return err
+	}
+	s.header = []string{"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "used", "missed", "last_reward_layer", "last_reward_smh", "note"}
+	return s.write(store.Column(all, func(row **pb.Identity) []string {
+		i, e := *row, (*row).Eligibilities
+		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(), e.GetUsed(), e.GetMissed(),
+			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note)
+	}))
+}
+
+func decimal(smidge uint64) string { return strings.TrimSuffix(rewards.Coins(smidge), " SMH") }
+
+func (c *Console) startOf(layer wire.LayerID) string {
+	return c.Node.Network.Clock().Start(layer).UTC().Format(time.RFC3339)
+}
+
+// exportRewards has all rewards of an identity or an account.
+func (c *Console) exportRewards(r *request, s *sheet) error {
+	f := state.RewardFilter{Layers: state.Everything()}
+	if r.text("identity") != "" {
+		f.Node = r.id("identity", len(wire.NodeID{}))
+	} else {
+		f.Coinbase = r.address("account", c.Node)[:]
+	}
+	s.header = []string{"time", "layer", "epoch", "identity", "coinbase", "total_smh", "subsidy_smh"}
+	for r.invalid == nil {
+		rows, err := state.ListRewards(r.Context(), c.Node.DB, f, state.Page{Limit: exportRows})
+		if err != nil {
+			return err
+		}
+		err = s.write(store.Column(rows, func(p *wire.Reward) []string {
+			return cells(c.startOf(p.Layer), p.Layer, c.Node.Network.Epoch(p.Layer), hexOf(p.SmesherID), c.Node.Text(p.Coinbase), decimal(p.TotalReward), decimal(p.LayerReward))
+		}))
+		if err != nil || len(rows) < exportRows {
+			return err
+		}
+		f.After = &rows[len(rows)-1]
+		f.Layers.From = f.After.Layer
+	}
+	return r.invalid
+}
+
+// exportTransactions has all executed transactions of an account.
+func (c *Console) exportTransactions(r *request, s *sheet) error {
+	ctx, account := r.Context(), r.address("account", c.Node)
+	s.header = []string{"time", "layer", "id", "kind", "state", "from", "to", "amount_smh", "fee_smh", "message"}
+	for last := (state.Transaction{Result: new(wire.TransactionResult)}); r.invalid == nil; {
+		var rows []state.Transaction
+		err := c.Node.Snapshot(ctx, func(q store.Querier) (err error) {
+			rows, err = state.ResultsPage(ctx, q, account, last.Result.Layer, state.Latest, last.ID, exportRows)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		err = s.write(store.Column(rows, func(t *state.Transaction) []string {
+			v := c.describeTransaction(t, false)
+			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To, decimal(v.Amount), decimal(t.Result.Fee), t.Result.Message)
+		}))
+		if err != nil || len(rows) < exportRows {
+			return err
+		}
+		last = rows[len(rows)-1]
+	}
+	return r.invalid
+}

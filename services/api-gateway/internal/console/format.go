@@ -1,0 +1,143 @@
+package console
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"html/template"
+	"math"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+// functions are those of all templates.
+func (c *Console) functions() template.FuncMap {
+	clock := c.Node.Network.Clock()
+	return template.FuncMap{
+		"asset":   func(name string) string { return "/static/" + name + "?" + assetVersion() },
+		"proxied": func() bool { return c.Config.Auth == AuthProxy },
+		"now":     func() int64 { return c.Node.Now().UnixMilli() },
+		"address": c.Node.Text,
+		"epochOf": c.Node.Network.Epoch,
+		"startOf": func(layer any) *timestamppb.Timestamp {
+			return timestamppb.New(clock.Start(wire.LayerID(unsigned(layer))))
+		},
+		"nanos": func(n int64) *timestamppb.Timestamp { return timestamppb.New(time.Unix(0, n)) },
+		"sizeOf": func(units uint32) string {
+			return humanize.IBytes(uint64(units) * c.Node.Network.Post.LabelsPerUnit * post.LabelSize)
+		},
+		"when": func(t *timestamppb.Timestamp) template.HTML {
+			return timeElement(t, "") + template.HTML(` <span class="layer">layer `+count(clock.LayerAt(t.AsTime()))+`</span>`)
+		},
+		"time":     func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, "") },
+		"relative": func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, ` class="relative"`) },
+		"count":    count, "coins": rewards.Coins, "smh": roundedCoins, "bytes": humanize.IBytes, "duration": duration, "speed": speed,
+		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
+		"list":  func(all ...any) []any { return all },
+		"spans": func(text string) []string { return strings.Split(text, "`") },
+		"odd":   func(i int) bool { return i%2 == 1 },
+	}
+}
+
+// timeElement shows UTC; the browser's script replaces that by the user's zone.
+func timeElement(t *timestamppb.Timestamp, class string) template.HTML {
+	at := t.AsTime()
+	return template.HTML(`<time` + class + ` datetime="` + at.Format(time.RFC3339) + `">` + at.Format("Jan 2 15:04 MST") + `</time>`)
+}
+
+// unsigned converts an integer of any type that is not negative.
+func unsigned(n any) uint64 {
+	v := reflect.ValueOf(n)
+	if v.CanInt() {
+		return uint64(v.Int())
+	}
+	return v.Uint()
+}
+
+func count(n any) string { return humanize.Comma(int64(min(unsigned(n), math.MaxInt64))) }
+
+// roundedCoins has three decimals, or all for amounts that these would hide.
+func roundedCoins(smidge uint64) string {
+	const milli = rewards.SMH / 1000
+	if smidge < milli {
+		return rewards.Coins(smidge)
+	}
+	return fmt.Sprintf("%s.%03d SMH", count(smidge/rewards.SMH), smidge%rewards.SMH/milli)
+}
+
+// duration has at most two units.
+func duration(of interface{ AsDuration() time.Duration }) string {
+	switch d := of.AsDuration(); {
+	case d < time.Minute:
+		return fmt.Sprintf("%.3g s", d.Seconds())
+	case d < time.Hour:
+		return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
+	default:
+		return strings.TrimSuffix(fmt.Sprintf("%d h %d min", d/time.Hour, d%time.Hour/time.Minute), " 0 min")
+	}
+}
+
+// speed is in the unit of a kind of tasks.
+func speed(kind string, perSecond float64) string {
+	if kind == contract.PostProve.String() {
+		return humanize.IBytes(uint64(perSecond)) + "/s"
+	}
+	return count(uint64(perSecond)) + " labels/s"
+}
+
+// percent rounds down, so that only what is complete has 100.
+func percent(part, whole any) int {
+	return int(min(1, float64(unsigned(part))/float64(max(1, unsigned(whole)))) * 100)
+}
+
+// hexOf formats an array of bytes; it is empty for the zero id.
+func hexOf(id any) string {
+	v := reflect.ValueOf(id)
+	if v.IsZero() {
+		return ""
+	}
+	raw := make([]byte, v.Len())
+	reflect.Copy(reflect.ValueOf(raw), v)
+	return hex.EncodeToString(raw)
+}
+
+// short abbreviates an id or an address.
+func short(text string) string {
+	if len(text) < 20 {
+		return text
+	}
+	return text[:8] + "…" + text[len(text)-6:]
+}
+
+var wording = map[string]string{
+	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register", "no_key": "key not loaded", monitor.Attention: "needs attention",
+	"PostInit": "Make data", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof", "PostDelete": "Delete data", "PostCheck": "Check data",
+}
+
+// words returns the name of a state or a kind for people.
+func words(name string) string { return cmp.Or(wording[name], strings.ReplaceAll(name, "_", " ")) }
+
+// tone returns the class that colours a state of an identity, a task or a transaction.
+func tone(name string) string {
+	switch name {
+	case "waiting_for_window", "waiting_for_poet", "waiting_to_publish", "published", "done", "executed":
+		return "good"
+	case "initialising", "initial_proof", "registering", "proving", "publishing", "running", "pending":
+		return "busy"
+	case "waiting_for_data", "waiting_for_sync", "stopped", "ineffectual":
+		return "warn"
+	case "failed":
+		return "bad"
+	}
+	return "idle"
+}

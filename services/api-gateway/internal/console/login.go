@@ -1,0 +1,61 @@
+package console
+
+import (
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+)
+
+type loginView struct {
+	Next string
+	// File has the token; only users of this machine are told.
+	File   string
+	Failed bool
+}
+
+// authenticated shows users without a role how to sign in, instead of the page.
+func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		u := c.gate.user(r)
+		if u.Role == "" {
+			c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: r.URL.RequestURI()})
+			return
+		}
+		next(w, &request{Request: r, user: u, now: c.Monitor.Current(r.Context())})
+	}
+}
+
+func (c *Console) showLogin(w http.ResponseWriter, r *http.Request, code int, v loginView) {
+	if c.Config.Auth == AuthLocal {
+		v.File = c.Config.OperatorTokenFile
+	}
+	c.write(w, &frame{template: "login", code: code, Title: "Sign in", URL: r.URL, Data: v})
+}
+
+func (c *Console) loginForm(w http.ResponseWriter, r *http.Request) {
+	c.showLogin(w, r, http.StatusOK, loginView{Next: r.FormValue("next")})
+}
+
+func (c *Console) login(w http.ResponseWriter, r *http.Request) {
+	role, next := c.gate.roleOfToken(strings.TrimSpace(r.PostFormValue("token"))), r.PostFormValue("next")
+	if role == "" {
+		c.refused.WithLabelValues("token").Inc()
+		c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: next, Failed: true})
+		return
+	}
+	c.Log.Info("console session started", "role", role, "address", r.RemoteAddr)
+	c.gate.setCookie(w, r, c.gate.session(role, time.Now().Add(sessionTTL).Unix()), sessionTTL)
+	if !localPath.MatchString(next) {
+		next = "/"
+	}
+	http.Redirect(w, r, next, http.StatusSeeOther)
+}
+
+// localPath matches addresses that no browser reads as those of another host.
+var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~-]*$`)
+
+func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
+	c.gate.setCookie(w, r, "", -time.Second)
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+}

@@ -1,0 +1,138 @@
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+// bound limits the queries of a page. It does not wait long for a database that is known to hang.
+func (c *Console) bound(r *request) (context.Context, context.CancelFunc) {
+	if !r.now.Available(monitor.Postgres) {
+		return context.WithTimeout(r.Context(), 3*time.Second)
+	}
+	return c.Node.Bound(r.Context())
+}
+
+// page is a view with an address. Errors of load may have a code of gRPC.
+type page struct {
+	template, title, section string
+	load                     func(context.Context, *request) (any, error)
+}
+
+func failedPage(err error) page {
+	return page{template: "error", load: func(context.Context, *request) (any, error) { return nil, err }}
+}
+
+// frame is the argument of all templates.
+type frame struct {
+	template string
+	code     int
+
+	Title, Section string
+	URL            *url.URL
+	User           user
+	// Snapshot is nil on the page for signing in.
+	*monitor.Snapshot
+	Data any
+	// Still is set if the address has no stream of updates.
+	Still bool
+}
+
+// With returns the page's address with other values, given as name and value. Zero values are removed.
+func (f *frame) With(pairs ...any) string {
+	query := f.URL.Query()
+	for pair := range slices.Chunk(pairs, 2) {
+		name, value := fmt.Sprint(pair[0]), fmt.Sprint(pair[1])
+		if query.Set(name, value); value == "" || value == "0" {
+			query.Del(name)
+		}
+	}
+	return (&url.URL{Path: f.URL.Path, RawQuery: query.Encode()}).String()
+}
+
+// Verdict returns the tone of the worst problem.
+func (f *frame) Verdict() string {
+	switch {
+	case len(f.Status.Problems) == 0:
+		return "good"
+	case f.Status.Problems[0].Critical:
+		return "bad"
+	}
+	return "warn"
+}
+
+// load returns a frame with the page's data, or with what is wrong.
+func (c *Console) load(r *request, p page) *frame {
+	ctx, cancel := c.bound(r)
+	defer cancel()
+	f := &frame{template: p.template, code: http.StatusOK, Title: p.title, Section: p.section, URL: r.URL, User: r.user, Snapshot: r.now}
+	data, err := p.load(ctx, r)
+	if f.Data, err = data, cmp.Or(r.invalid, err); err != nil {
+		f.template, f.Data = "error", status.Convert(err).Message()
+		f.code, f.Title = describe(err)
+	}
+	return f
+}
+
+// describe returns the status of HTTP and a title for an error.
+func describe(err error) (code int, title string) {
+	switch status.Code(err) {
+	case codes.NotFound:
+		return http.StatusNotFound, "Not found"
+	case codes.InvalidArgument:
+		return http.StatusBadRequest, "This address is not valid"
+	case codes.FailedPrecondition:
+		return http.StatusConflict, "Refused"
+	case codes.PermissionDenied:
+		return http.StatusForbidden, "Not allowed"
+	}
+	return http.StatusServiceUnavailable, "This view is unavailable at present"
+}
+
+func (c *Console) serve(w http.ResponseWriter, r *request, p page) {
+	if r.Header.Get("Accept") == eventStream {
+		c.stream(w, r, p)
+		return
+	}
+	defer prometheus.NewTimer(c.seconds.WithLabelValues(p.template)).ObserveDuration()
+	c.write(w, c.load(r, p))
+}
+
+func (c *Console) render(f *frame, part string) ([]byte, error) {
+	var out bytes.Buffer
+	err := c.templates[f.template].ExecuteTemplate(&out, part, f)
+	if err != nil {
+		c.Log.Error("console page failed", "page", f.template, telemetry.KeyErr, err)
+	}
+	return out.Bytes(), err
+}
+
+func (c *Console) write(w http.ResponseWriter, f *frame) {
+	html, err := c.render(f, "layout.html")
+	if err != nil {
+		http.Error(w, "The page failed; the node's log has the reason.", http.StatusInternalServerError)
+		return
+	}
+	extendDeadline(w)
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(f.code)
+	_, _ = w.Write(html) // the browser may have left
+}
+
+// extendDeadline gives the client time for the next write.
+func extendDeadline(w http.ResponseWriter) {
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(ioTimeout)) // the write reports a closed connection
+}

@@ -1,0 +1,97 @@
+package console
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// maxOffset bounds the rows that a list skips.
+const maxOffset = 200_000
+
+// request is that of an authenticated user. Its parsers return zero values for bad input, and retain
+// the first error, which replaces the page.
+type request struct {
+	*http.Request
+	user    user
+	now     *monitor.Snapshot
+	invalid error
+}
+
+func notFound(format string, args ...any) error {
+	return status.Errorf(codes.NotFound, format, args...)
+}
+
+// text returns a value of the path, the form or the query.
+func (r *request) text(name string) string {
+	return strings.TrimSpace(cmp.Or(r.PathValue(name), r.FormValue(name)))
+}
+
+func (r *request) reject(name, expected string) {
+	r.invalid = cmp.Or(r.invalid, status.Errorf(codes.InvalidArgument, "%s is %.100q, expected %s", name, r.text(name), expected))
+}
+
+// upTo returns 0 for a missing number.
+func (r *request) upTo(name string, most uint64) uint64 {
+	n, err := strconv.ParseUint(cmp.Or(r.text(name), "0"), 10, 64)
+	if err != nil || n > most {
+		r.reject(name, fmt.Sprintf("a number from 0 to %d", most))
+		return 0
+	}
+	return n
+}
+
+func (r *request) number(name string) uint32 { return uint32(r.upTo(name, math.MaxUint32)) }
+
+func (r *request) offset() uint32 { return uint32(r.upTo("offset", maxOffset)) }
+
+func (r *request) decimal(name string) float64 {
+	n, err := strconv.ParseFloat(r.text(name), 64)
+	if err != nil {
+		r.reject(name, "a number")
+	}
+	return n
+}
+
+// id returns size bytes.
+func (r *request) id(name string, size int) []byte {
+	raw, err := hex.DecodeString(r.text(name))
+	if err != nil || len(raw) != size {
+		r.reject(name, fmt.Sprintf("%d hexadecimal digits", 2*size))
+		return make([]byte, size)
+	}
+	return raw
+}
+
+func (r *request) address(name string, n *node.Node) *wire.Address {
+	a, err := n.Address(r.text(name))
+	if err != nil {
+		r.reject(name, fmt.Sprintf("an address of this network, which starts with %s1 and has a valid checksum", n.Network.HRP))
+	}
+	return &a
+}
+
+// pager has the offsets of the pages beside one.
+type pager struct {
+	Offset, Previous, Next uint32
+}
+
+// pagerOf returns a pager without Next unless there are more rows.
+func pagerOf(offset, size uint32, more bool) pager {
+	p := pager{Offset: offset, Previous: offset - min(offset, size)}
+	if more && offset+size <= maxOffset {
+		p.Next = offset + size
+	}
+	return p
+}

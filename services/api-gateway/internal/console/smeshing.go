@@ -1,0 +1,115 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/deploy/monitoring"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+type overviewView struct {
+	Timeline *timeline
+	// Chart has epochs and their rewards in SMH, as JSON for uPlot.
+	Chart             string
+	Present, Previous uint64
+}
+
+func (c *Console) overview(_ context.Context, r *request) (any, error) {
+	v := overviewView{Timeline: newTimeline(atx.CalendarOf(&c.Node.Network), r.now.Status.Time.AsTime())}
+	series := [2][]float64{{}, {}}
+	for _, e := range r.now.Status.Rewards {
+		series[0], series[1] = append(series[0], float64(e.Epoch)), append(series[1], float64(e.Amount)/rewards.SMH)
+		v.Previous, v.Present = v.Present, e.Amount
+	}
+	chart, err := json.Marshal(series)
+	v.Chart = string(chart)
+	return v, err
+}
+
+func (c *Console) peers(ctx context.Context, _ *request) (any, error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	host, err := bus.Request(ctx, c.Node.Bus, contract.Host(), contract.None{})
+	slices.SortFunc(host.Peers, func(a, b contract.HostPeer) int { return cmp.Compare(a.ID, b.ID) })
+	return host, err
+}
+
+func runbook(context.Context, *request) (any, error) { return monitoring.Groups(), nil }
+
+// The list of identities has only the rows around the visible ones, between two spacers.
+const (
+	windowRows = 50
+	// rowHeight is in pixels.
+	rowHeight = 56
+)
+
+type identitiesView struct {
+	pager
+	Request *pb.ListIdentitiesRequest
+	States  []string
+	Rows    []*pb.Identity
+	Total   uint32
+	// These are in pixels.
+	Above, Below, RowHeight uint32
+}
+
+// Position returns the number of a row in the whole table, for screen readers; the header is 1.
+func (v identitiesView) Position(i int) int { return int(v.Offset) + i + 2 }
+
+// RowCount returns the number of the table's last row.
+func (v identitiesView) RowCount() uint32 { return v.Total + 1 }
+
+func (r *request) identityFilter() *pb.ListIdentitiesRequest {
+	return &pb.ListIdentitiesRequest{Query: r.text("q"), State: r.text("state"), Sort: r.text("sort")}
+}
+
+func identities(_ context.Context, r *request) (any, error) {
+	filter := r.identityFilter()
+	all, err := r.now.Matching(filter)
+	total := uint32(len(all))
+	from := min(r.offset(), total-min(total, windowRows)) // the list may have become shorter
+	to := min(total, from+windowRows)
+	return identitiesView{
+		pager: pagerOf(from, windowRows, to < total), Request: filter, States: monitor.States(), Rows: all[from:to], Total: total,
+		Above: from * rowHeight, Below: (total - to) * rowHeight, RowHeight: rowHeight,
+	}, err
+}
+
+type identityView struct {
+	*pb.IdentityHistory
+	// Earlier is the last epoch of the page before; 0 without one.
+	Earlier uint32
+	// Missing is why the history is incomplete.
+	Missing error
+}
+
+func (c *Console) identity(ctx context.Context, r *request) (any, error) {
+	h, err := c.Monitor.History(ctx, r.now, &pb.GetIdentityRequest{Identity: r.text("id"), Epoch: r.number("epoch")})
+	if h == nil {
+		return nil, err
+	}
+	v := identityView{IdentityHistory: h, Missing: err}
+	if len(h.Epochs) > 0 && h.Epochs[0].Epoch > 2 {
+		v.Earlier = h.Epochs[0].Epoch - 1
+	}
+	return v, nil
+}
+
+type workView struct {
+	pager
+	*pb.Work
+}
+
+func work(_ context.Context, r *request) (any, error) {
+	w := r.now.Work(r.offset())
+	return workView{pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < w.Running+w.Waiting), w}, nil
+}

@@ -1,0 +1,67 @@
+package console
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"time"
+)
+
+const (
+	eventStream = "text/event-stream"
+	// maxStreams bounds the open pages.
+	maxStreams = 256
+	// A page is rendered every leastPause. With many open pages each waits longer, so that all
+	// together render at most one in pausePerStream.
+	leastPause     = time.Second
+	pausePerStream = 200 * time.Millisecond
+)
+
+// liveParts are the templates that are sent as events of the same name.
+var liveParts = [...]string{"view", "verdict", "outages"}
+
+// stream sends the parts of a page when they change, until the page is closed or its session ends.
+func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
+	defer c.streams.Add(-1)
+	if c.streams.Add(1) > maxStreams {
+		http.Error(w, "Too many pages are open.", http.StatusServiceUnavailable)
+		return
+	}
+	w.Header().Set("Content-Type", eventStream)
+	w.Header().Set("X-Accel-Buffering", "no") // for nginx
+	var sent [len(liveParts)][]byte
+	for c.gate.user(r.Request) == r.user {
+		f, events := c.load(r, p), []byte(":\n") // the comment keeps proxies from closing the stream
+		for i, part := range liveParts {
+			html, err := c.render(f, part)
+			if err != nil {
+				return
+			}
+			if !bytes.Equal(html, sent[i]) {
+				events, sent[i] = appendEvent(events, part, html), html
+			}
+		}
+		extendDeadline(w)
+		if _, err := w.Write(events); err != nil || http.NewResponseController(w).Flush() != nil {
+			return
+		}
+		select {
+		case <-r.Context().Done():
+			return
+		case <-time.After(max(leastPause, time.Duration(c.streams.Load())*pausePerStream)):
+		}
+		r.now = c.Monitor.Current(r.Context())
+	}
+}
+
+// appendEvent sends HTML as one line: a line break in a text must not begin another event.
+func appendEvent(out []byte, name string, html []byte) []byte {
+	out = fmt.Appendf(out, "event: %s\ndata: ", name)
+	for _, b := range html {
+		if b == '\n' || b == '\r' {
+			b = ' '
+		}
+		out = append(out, b)
+	}
+	return append(out, "\n\n"...)
+}
