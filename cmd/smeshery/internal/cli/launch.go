@@ -109,6 +109,10 @@ func apiOf(cfg *nodeconfig.Config, dir string) (api apigateway.Config, err error
 		api.TokenFile = filepath.Join(dir, datadir.TokenFile)
 		api.Token, err = datadir.Token(dir, rand.Reader)
 	}
+	if c := &api.Console; err == nil && runs(cfg, contract.APIService) && c.NeedsToken() && c.OperatorTokenFile == "" {
+		c.OperatorTokenFile = filepath.Join(dir, datadir.TokenFile)
+		_, err = datadir.Token(dir, rand.Reader)
+	}
 	return api, err
 }
 
@@ -162,6 +166,7 @@ func apiConfig(cfg *nodeconfig.Config) apigateway.Config {
 	api.SmesherStreamInterval = cfg.API.SmesherStreamInterval
 	api.Data.Throttle = cfg.Smeshing.Opts.Throttle
 	api.CheckpointDir = filepath.Join(cfg.Main.DataFolder, "checkpoint")
+	api.DataDir, api.Console = cfg.Main.DataFolder, consoleConfig(cfg)
 	return api
 }
 
@@ -248,6 +253,9 @@ func checkPorts(ctx context.Context, cfg *nodeconfig.Config, metrics ...string) 
 		{"api.grpc-json-listener", cfg.API.JSONListener},
 		{"smeshery.poet-listener", cfg.PoetListener()},
 		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoetRPCListener},
+	}
+	if c := consoleConfig(cfg); !c.AnyPort {
+		listeners = append(listeners, struct{ path, address string }{consoleListener, c.Listener})
 	}
 	for _, m := range metrics {
 		listeners = append(listeners, struct{ path, address string }{"smeshery.metrics-listener", m})

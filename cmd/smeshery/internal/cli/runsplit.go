@@ -94,6 +94,10 @@ func runSplit(ctx context.Context, e *env, dir *datadir.Dir, services []split.Se
 	if err := writeSplitConfig(dir); err != nil {
 		return exitError, err
 	}
+	console, err := consoleAddress(ctx, &nc.Live.API.Console)
+	if err != nil {
+		return exitError, err
+	}
 	printNetwork(e, dir, &nc, logPath)
 	first, others := metrics[0], len(metrics)-1
 	s, err := split.Start(ctx, split.Config{
@@ -104,13 +108,14 @@ func runSplit(ctx context.Context, e *env, dir *datadir.Dir, services []split.Se
 			return append(postListeners(dir.Config, name), "--metrics-listener", next)
 		},
 		Prepare: func(ctx context.Context, url string) error { return node.Recover(ctx, &nc, url) },
-		Args:    []string{"--config", dir.In(splitConfigFile), "--data-dir", dir.Path},
+		Args:    []string{"--config", dir.In(splitConfigFile), "--data-dir", dir.Path, "--console-listener=" + console},
 		Notify:  func(format string, args ...any) { fmt.Fprintf(e.stderr, "smeshery run-split: "+format+"\n", args...) },
 	})
 	if err != nil {
 		return exitError, err
 	}
 	defer s.Stop(context.WithoutCancel(ctx))
+	showConsole(e, console)
 	fmt.Fprintf(e.stdout, "metrics    http://%s/metrics and the next %d ports\n", first, others)
 	fmt.Fprintf(e.stdout, "API        %s\nPoET       %s\nNATS       %s\ndatabase   %s\n", nc.Live.API.PublicListener, strings.Join(nc.Live.PoETs, ", "), s.NATS.URL, s.URL)
 	showToken(e, &nc)

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
 	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
 const standaloneText = `Usage: smeshery standalone [flags]
@@ -41,6 +42,9 @@ The network:
   --config FILE, -c FILE    settings in go-spacemesh's format; Smeshery's are in the section "smeshery"
 
 Addresses:
+  --console-listener ADDRESS       web console (default 127.0.0.1:10088, or a free port if that is taken)
+  --console-auth MODE              local (default): users of this machine can read, acts need the token of
+                                   the private API; session or proxy: for other addresses than loopback
   --grpc-public-listener ADDRESS   public API (default 0.0.0.0:10092)
   --grpc-private-listener ADDRESS  private API (default 127.0.0.1:10093)
   --private-api-auth MODE          credentials of the private API: token (default), the line in
@@ -183,6 +187,9 @@ func printNetwork(e *env, dir *datadir.Dir, nc *node.Config, log string) {
 
 // printAddresses lists the addresses of the node's listeners.
 func printAddresses(ctx context.Context, e *env, n *node.Node, nc *node.Config) {
+	if a := n.APIAddr(apigateway.Console); a != nil {
+		showConsole(e, a.String())
+	}
 	var apis []string
 	for _, name := range []string{"public", "private", "tls", "json"} {
 		if a := n.APIAddr(name); a != nil {

@@ -295,7 +295,7 @@ func (c *checker) smeshing() {
 
 // services are the API services that a listener may serve.
 var services = []string{
-	"global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug", "post", "postInfo",
+	"smeshery", "global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug", "post", "postInfo",
 	"activation_v2alpha1", "reward_v2alpha1", "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1", "transaction_v2alpha1", "account_v2alpha1",
 	"malfeasance_v2alpha1", "activation_stream_v2alpha1", "reward_stream_v2alpha1", "layer_stream_v2alpha1", "transaction_stream_v2alpha1",
 	"malfeasance_stream_v2alpha1", "activation_v2beta1", "reward_v2beta1", "network_v2beta1", "node_v2beta1", "layer_v2beta1", "transaction_v2beta1",
@@ -312,6 +312,7 @@ func (c *checker) listeners() {
 		"api.grpc-public-listener": c.API.PublicListener, "api.grpc-private-listener": c.API.PrivateListener, "api.grpc-post-listener": c.API.PostListener,
 		"api.grpc-tls-listener": c.API.TLSListener, "api.grpc-json-listener": c.API.JSONListener,
 		"smeshery.poet-listener": s.PoetListener, "smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
+		"smeshery.console-listener": s.ConsoleListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)

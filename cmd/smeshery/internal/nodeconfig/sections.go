@@ -495,6 +495,14 @@ type Smeshery struct {
 	Connections           int           `mapstructure:"connections"`
 	ConnectionsPerAddress int           `mapstructure:"connections-per-address"`
 	RequestTimeout        time.Duration `mapstructure:"request-timeout"`
+	ConsoleListener       string        `mapstructure:"console-listener"`
+	ConsoleAuth           string        `mapstructure:"console-auth"`
+	ConsoleOperatorToken  string        `mapstructure:"console-operator-token-file"`
+	ConsoleViewerToken    string        `mapstructure:"console-viewer-token-file"`
+	ConsoleProxies        []string      `mapstructure:"console-proxies"`
+	ConsoleUserHeader     string        `mapstructure:"console-user-header"`
+	ConsoleGroupsHeader   string        `mapstructure:"console-groups-header"`
+	ConsoleOperators      []string      `mapstructure:"console-operators"`
 	MetricsListener       string        `mapstructure:"metrics-listener"`
 	LogFile               string        `mapstructure:"log-file"`
 	LogLevel              string        `mapstructure:"log-level"`

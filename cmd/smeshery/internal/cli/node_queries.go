@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/rewards"
+	"github.com/smeshery/smeshery/pkg/store"
+)
+
+func (n *nodeClient) queries() []*cobra.Command {
+	filter, queue, wallet, older := new(pb.ListIdentitiesRequest), new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActsRequest)
+	overview := nodeCall(n, "status", "show what needs attention; the exit code is 1 if anything does", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
+		return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
+	}, showStatus)
+	list := nodeCall(n, "identities [NAME]", "list identities", func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
+		filter.Query = args[0]
+		return pb.NewNodeServiceClient(c).ListIdentities(ctx, filter)
+	}, showIdentities)
+	list.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
+	list.Flags().StringVar(&filter.Sort, "sort", "name", "`order`: name, state, units, data, weight, eligibilities, reward or deadline; - before it reverses it")
+	one := nodeCall(n, "identity IDENTITY", "show the history of an identity", func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
+		return pb.NewNodeServiceClient(c).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
+	}, showHistory)
+	work := nodeCall(n, "work", "list PoST tasks and workers", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+		return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
+	}, showWork)
+	coinbases := nodeCall(n, "coinbases", "list coinbases with balances and rewards", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
+		return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
+	}, showCoinbases)
+	audit := nodeCall(n, "audit", "list the acts of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActsResponse, error) {
+		return pb.NewActServiceClient(c).ListActs(ctx, older)
+	}, showActs)
+	audit.Flags().Int64Var(&older.Before, "before", 0, "only acts before this `id`")
+	for c, offset := range map[*cobra.Command]*uint32{list: &filter.Offset, work: &queue.Offset, coinbases: &wallet.Offset} {
+		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
+	}
+	return []*cobra.Command{overview, list, one, work, coinbases, audit}
+}
+
+func localTime(t *timestamppb.Timestamp) string {
+	if t == nil {
+		return "-"
+	}
+	return t.AsTime().Local().Format(time.DateTime)
+}
+
+// printRow replaces control characters: notes can have texts of other machines.
+func printRow(w io.Writer, cells ...any) {
+	fmt.Fprintln(w, strings.Join(store.Column(cells, func(c *any) string {
+		return strings.Join(strings.FieldsFunc(fmt.Sprint(*c), unicode.IsControl), " ")
+	}), "\t"))
+}
+
+func progressText(p *pb.Progress) string {
+	return fmt.Sprintf("%d%%", 100*p.GetDone()/max(1, p.GetTotal()))
+}
+
+func showStatus(w io.Writer, s *pb.Status) {
+	fmt.Fprintf(w, "network\t%s, epoch %d, layer %d, applied %d\nsynced\t%t, %d peers\n", s.Network, s.Epoch, s.Layer, s.AppliedLayer, s.Synced, s.Peers)
+	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(), localTime(s.NextDeadline.GetTime()))
+	for _, c := range s.Totals.GetStates() {
+		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State)
+	}
+	for _, service := range s.Services {
+		if service.UnavailableSince != nil {
+			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, localTime(service.UnavailableSince))
+		}
+	}
+	if len(s.Problems) == 0 {
+		fmt.Fprintln(w, "\nall is well")
+	}
+	for _, p := range s.Problems {
+		fmt.Fprintln(w)
+		printRow(w, [...]string{"warning", "critical"}[bit(p.Critical)], p.Summary)
+		printRow(w, "", cmp.Or(p.Detail, p.Meaning))
+		printRow(w, "to do", p.Resolution)
+	}
+}
+
+func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
+	printRow(w, "name", "state", "units", "data", "weight", "eligibilities", "used", "last reward", "next deadline", "note")
+	for _, i := range r.Identities {
+		printRow(w, i.Name, i.State, i.Units, progressText(i.Data), i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetUsed(),
+			rewards.Coins(i.LastReward.GetAmount()), localTime(i.NextDeadline.GetTime()), i.Note)
+	}
+	fmt.Fprintf(w, "%d of %d\n", len(r.Identities), r.Total)
+}
+
+func showHistory(w io.Writer, h *pb.IdentityHistory) {
+	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase, h.DataLocation)
+	steps := func(title string, all []*pb.Step) {
+		fmt.Fprintf(w, "\n%s\n", title)
+		for _, s := range all {
+			printRow(w, "", localTime(s.Began), s.Name, s.Failure)
+		}
+	}
+	steps("setup", h.Setup)
+	for _, e := range h.Epochs {
+		steps(fmt.Sprintf("epoch %d: weight %d, rewards %s", e.Epoch, e.Weight, rewards.Coins(e.Rewards)), e.Steps)
+	}
+	showTasks(w, h.Tasks)
+}
+
+func showTasks(w io.Writer, all []*pb.Task) {
+	fmt.Fprintln(w)
+	printRow(w, "task", "identity", "state", "progress", "ends", "deadline", "late", "error")
+	for _, t := range all {
+		printRow(w, t.Kind, t.IdentityName, t.State, progressText(t.Progress), localTime(cmp.Or(t.Ended, t.Progress.GetEta())), localTime(t.Deadline), t.Late, t.Error)
+	}
+}
+
+func showWork(w io.Writer, r *pb.Work) {
+	fmt.Fprintf(w, "%d running, %d waiting, %d will be late\n\n", r.Running, r.Waiting, r.Late)
+	printRow(w, "worker", "place", "devices", "tasks", "lost since")
+	for _, k := range r.Workers {
+		printRow(w, k.Name, k.Place, strings.Join(k.Devices, ", "), k.Running, localTime(k.UnavailableSince))
+	}
+	showTasks(w, slices.Concat(r.Queue, r.Ended))
+}
+
+func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
+	printRow(w, "address", "balance", "this epoch", "last 24 epochs")
+	for _, c := range r.Coinbases {
+		printRow(w, c.Address, rewards.Coins(c.Balance), rewards.Coins(c.EpochRewards), rewards.Coins(c.RecentRewards))
+	}
+	fmt.Fprintf(w, "%d of %d\n", len(r.Coinbases), r.Total)
+}
+
+func showActs(w io.Writer, r *pb.ListActsResponse) {
+	printRow(w, "id", "time", "actor", "act", "result")
+	for _, a := range r.Acts {
+		printRow(w, a.Id, localTime(a.Time), a.Actor, a.Description, cmp.Or(a.Error, [...]string{"unknown", "done"}[bit(a.Ended)]))
+	}
+}
