@@ -104,6 +104,22 @@ postServices:
   # RELEASE-post-services, on 9095.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
+console:
+  # The host name of an Ingress for the web console; it requires tokenSecret or proxy. Empty: only kubectl port-forward reaches it.
+  host: ""
+  # Of the Ingress; empty is the cluster's default.
+  ingressClass: ""
+  # A Secret with the host's certificate; empty is the ingress controller's.
+  tlsSecret: ""
+  # Of the Ingress, such as those for cert-manager or oauth2-proxy.
+  annotations: {}
+  # A Secret with the tokens with which users sign in, in the keys operator and viewer.
+  tokenSecret: ""
+  # Instead of tokens: the networks of an ingress controller that signs users in, its headers, and who may act (users, or group:NAME).
+  proxy: {networks: [], userHeader: X-Auth-Request-Email, groupsHeader: "", operators: []}
+  # The pods that may connect, as peers of a NetworkPolicy; required with proxy. Empty is all.
+  from: []
+
 privateAPI:
   # A Secret with the ca.crt of the certificates of operators. Empty turns the private API off.
   caSecret: ""

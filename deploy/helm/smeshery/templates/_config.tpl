@@ -24,6 +24,7 @@
   {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
   {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
+{{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) }}
 {{- if $ports.poet }}{{ $_ := set $own "poet-listener" ":10010" }}{{ end }}
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
@@ -77,6 +78,7 @@
   {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
 {{- end }}
+{{- include "smeshery.consoleSecrets" . }}
 {{- if or .w.ports.post .w.ports.private }}
   {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.crt" "tls.crt") }}
   {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.key" "tls.key") }}

@@ -1,0 +1,34 @@
+//go:build helm
+
+package helm
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestChart_Console(t *testing.T) {
+	require.Empty(t, render(t, "smeshery", installations["split"]).kind("Ingress"))
+	for shape, gateway := range map[string]string{"single": "node", "split": "api-gateway"} {
+		m := render(t, "smeshery", "--set console.host=node.example,console.tokenSecret=tokens,shape="+shape)
+		checkSettings(t, m)
+		require.Contains(t, m["ConfigMap/n-"+gateway].at("data", "config.json"), `"console-auth":"session"`)
+		require.Equal(t, gateway, m["Service/n-console"].at("spec", "selector", component))
+		require.Equal(t, "n-console", m["Ingress/n-console"].list("spec", "rules")[0].list("http", "paths")[0].at("backend", "service", "name"))
+		for name, pod := range m.pods() {
+			require.Equal(t, name == gateway, secretFiles(pod)["console-operator"] != "", name)
+		}
+	}
+
+	const proxy = "--set console.host=node.example,console.proxy.networks={10.0.0.0/8}"
+	m := render(t, "smeshery", proxy+",console.from[0].podSelector.matchLabels.app=ingress")
+	checkSettings(t, m)
+	require.Contains(t, m["ConfigMap/n-node"].at("data", "config.json"), `"console-auth":"proxy"`)
+	require.Len(t, m["NetworkPolicy/n-console"].list("spec", "ingress")[0].list("from"), 1)
+	for flags, expected := range map[string]string{proxy: "requires console.from", "--set console.host=node.example": "requires either"} {
+		out, err := template("smeshery", flags).CombinedOutput()
+		require.Error(t, err)
+		require.Contains(t, string(out), expected)
+	}
+}

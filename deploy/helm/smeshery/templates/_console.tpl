@@ -1,0 +1,23 @@
+{{/* The console's settings, as JSON. Without a host it stays on the loopback address of its pod. */}}
+{{- define "smeshery.consoleSettings" -}}
+{{- $c := .root.Values.console }}{{ $out := dict }}
+{{- if and $c.host .w.ports.grpc }}
+  {{- $out = dict "console-listener" ":10088" }}
+  {{- if $c.proxy.networks }}
+    {{- $_ := merge $out (dict "console-auth" "proxy" "console-proxies" $c.proxy.networks "console-operators" $c.proxy.operators) }}
+    {{- $_ := merge $out (dict "console-user-header" $c.proxy.userHeader "console-groups-header" $c.proxy.groupsHeader) }}
+  {{- else }}
+    {{- $_ := merge $out (dict "console-auth" "session" "console-operator-token-file" "/secrets/console-operator" "console-viewer-token-file" "/secrets/console-viewer") }}
+  {{- end }}
+{{- end }}
+{{- toJson $out }}
+{{- end }}
+
+{{/* Its files in /secrets. */}}
+{{- define "smeshery.consoleSecrets" -}}
+{{- $c := .root.Values.console }}
+{{- if and $c.host .w.ports.grpc }}
+  {{- include "smeshery.secretFile" (list $c.tokenSecret "operator" "console-operator") }}
+  {{- include "smeshery.secretFile" (list $c.tokenSecret "viewer" "console-viewer") }}
+{{- end }}
+{{- end }}

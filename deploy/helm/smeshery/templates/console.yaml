@@ -1,0 +1,48 @@
+{{- $c := .Values.console }}
+{{- if $c.host }}
+{{- if eq (empty $c.tokenSecret) (empty $c.proxy.networks) }}
+  {{- fail "console.host requires either console.tokenSecret or console.proxy.networks" }}
+{{- end }}
+{{- if and $c.proxy.networks (not (and $c.from .Values.networkPolicy.enabled)) }}
+  {{- fail "console.proxy requires console.from and networkPolicy.enabled: otherwise any pod could send the proxy's headers" }}
+{{- end }}
+{{- $metadata := include "smeshery.metadata" (dict "root" . "name" "console") }}
+{{- $pods := include "smeshery.selector" (dict "root" . "name" (eq .Values.shape "single" | ternary "node" "api-gateway")) }}
+apiVersion: v1
+kind: Service
+metadata: {{- $metadata | nindent 2 }}
+spec:
+  {{- /* It is needed most while the node is not ready. */}}
+  publishNotReadyAddresses: true
+  selector: {{- $pods | nindent 4 }}
+  ports: [{name: console, port: 10088}]
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations: {{ toJson $c.annotations }}
+spec:
+  {{- with $c.ingressClass }}
+  ingressClassName: {{ . }}
+  {{- end }}
+  tls: [{hosts: [{{ quote $c.host }}]{{ with $c.tlsSecret }}, secretName: {{ . }}{{ end }}}]
+  rules:
+    - host: {{ quote $c.host }}
+      http:
+        paths:
+          - {path: /, pathType: Prefix, backend: {service: {name: {{ .Release.Name }}-console, port: {name: console}}}}
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- $metadata | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- $pods | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from: {{ toJson $c.from }}
+      ports: [{port: 10088}]
+{{- end }}
+{{- end }}
