@@ -29,7 +29,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run` and `make run-split`, such as RUNFLAGS='--identities 100'.
 RUNFLAGS  ?=
 
-.PHONY: help setup build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: help setup browser screenshots build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images chart-test kind kind-status kind-test kind-down
 
 help: ## show the targets
@@ -37,6 +37,9 @@ help: ## show the targets
 
 setup: ## install what is missing: Debian packages and Go modules
 	@scripts/setup
+
+browser: ## the same, and Chromium for the console's tests
+	@scripts/setup chromium fonts-inter fonts-dejavu-core
 
 build: setup ## build bin/smeshery
 	@mkdir -p $(BIN)
@@ -83,7 +86,7 @@ kind-down: ## delete its cluster
 replay: build ## replay a recorded network through the node, with its own Postgres
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
-test: setup ## run all tests
+test: browser ## run all tests
 	$(GO) test -timeout 20m ./...
 	cd test && $(GO) test -timeout 60m ./...
 
@@ -112,6 +115,9 @@ fmt: ## format the sources
 
 bench: setup ## run the benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
+
+screenshots: browser ## rewrite the console's pictures in docs/images
+	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
 
 generate: ## rewrite generated files
 	$(GO) generate ./...

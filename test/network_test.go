@@ -71,7 +71,7 @@ func newStandalone(t *testing.T, args ...string) *standalone {
 	s.args = append([]string{
 		"standalone", "--data-dir", s.dir, "--config", configFile(t, quick), "--poet-listener", port(t),
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0", "--grpc-json-listener", "127.0.0.1:0",
-		"--metrics-listener", "127.0.0.1:0",
+		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
 	}, args...)
 	t.Cleanup(s.end)
 	return s

@@ -1,0 +1,187 @@
+package test
+
+import (
+	"bytes"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// operated is a node with a process for each service, so that each has only its own permissions.
+type operated struct {
+	*standalone
+	b       *browser
+	private string
+}
+
+// Each kind of act is done in the browser. Nothing here waits for consensus.
+func TestConsole_Acts(t *testing.T) {
+	s, listener := newStandalone(t), port(t)
+	o := &operated{standalone: s, private: port(t)}
+	s.args = append([]string{"run-split"}, append(s.args[1:], "--identities", "2", "--post-init-keys", "local.key,b.key",
+		"--console-listener", listener, "--grpc-private-listener", o.private)...)
+	s.start()
+	o.prints("100%", "identities", "b.key")
+	o.b = newBrowser(t, "http://"+listener)
+	o.signIn()
+	o.addIdentities()
+	o.changeCoinbases()
+	o.repairData()
+	o.setLogLevel()
+	o.stopAndStart()
+	o.suspendService()
+	s.interrupt()
+	o.b.until(`!offline.hidden`)
+	require.Contains(t, s.out.String(), "console    http://"+listener+"\n")
+}
+
+func (o *operated) node(args ...string) (string, error) {
+	out, err := smeshery(o.t, slices.Concat([]string{"node"}, args, []string{"--api", o.private, "--data-dir", o.dir})...).CombinedOutput()
+	return string(out), err
+}
+
+// prints repeats a command until its output has a text.
+func (o *operated) prints(text string, args ...string) {
+	o.t.Helper()
+	require.EventuallyWithT(o.t, func(t *assert.CollectT) {
+		out, _ := o.node(args...)
+		require.Contains(t, out, text)
+	}, patience, 300*time.Millisecond)
+}
+
+// submit fills in a form with names and values, and confirms it.
+func (o *operated) submit(act string, fields ...string) {
+	o.t.Helper()
+	o.b.open("/acts/" + act)
+	o.b.shows("#act", "What this will do")
+	for f := range slices.Chunk(fields, 2) {
+		o.b.eval(fmt.Sprintf(`document.getElementById(%q).value = %q`, f[0], f[1]))
+	}
+	o.b.inspect("")
+	o.b.follow("#confirm")
+	// Leases move between the two activations, and expire on a busy machine.
+	for end := time.Now().Add(patience); time.Now().Before(end) && o.b.eval(`/no activation/i.test(window.failure?.innerText)`) == true; {
+		o.b.follow("#confirm")
+	}
+}
+
+func (o *operated) signIn() {
+	token, err := os.ReadFile(filepath.Join(o.dir, "private-api.token"))
+	require.NoError(o.t, err)
+	o.b.open("/acts/add-identities")
+	o.b.follow("#elevate")
+	o.b.shows("#help", o.dir)
+	o.b.eval(`help.lastChild.textContent = "cat DATA_DIR/private-api.token"`) // for the picture
+	o.b.inspect("login")
+	o.b.eval(fmt.Sprintf(`token.value = %q`, token))
+	o.b.follow("#confirm")
+	o.b.shows("#confirm", "Add identities")
+	o.b.inspect("act")
+}
+
+func (o *operated) addIdentities() {
+	o.submit("add-identities", "count", "many", "prefix", "rack")
+	o.b.shows("#failure", `is "many", expected a number`)
+	o.b.until(`document.getElementById("prefix").value === "rack"`)
+	o.submit("add-identities", "count", "1", "prefix", "rack")
+	o.b.shows("#done", "rack-0001.key")
+	require.FileExists(o.t, filepath.Join(o.dir, "identities", "rack-0001.key"))
+	o.prints("100%", "identities", "rack-0001")
+
+	o.prints("done: Add identities rack-0002.key", "add-identities", "rack")
+	o.prints("waiting_for_data", "identities", "rack-0002")
+	o.submit("make-data", "identity", "rack-0002", "units", "2")
+	o.b.shows("#done", "Make the PoST data of rack-0002.key")
+	o.b.open("/identities/rack-0002")
+	o.b.shows("#data", "100%")
+	o.b.shows("#data", "initialising")
+}
+
+func (o *operated) changeCoinbases() {
+	all, own := address.Text("standalone", wire.Address{4: 0x5e, 12: 0xa7, 23: 1}), address.Text("standalone", wire.Address{4: 0x91, 14: 0x3c, 23: 2})
+	o.submit("coinbase", "coinbase", all)
+	o.b.shows("#done", all)
+	o.prints("done: ", "coinbase", own, "rack-0001")
+	o.prints(own, "identity", "rack-0001")
+	o.prints(all, "identity", "rack-0002")
+	o.prints(own, "coinbases")
+}
+
+// repairData finds a wrong label, and has its file made again.
+func (o *operated) repairData() {
+	o.b.open("/identities/rack-0001")
+	o.b.until(`/Proof\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	file := filepath.Join(o.b.eval(`document.querySelector("#data .id").innerText.split(":").pop()`).(string), "postdata_0.bin")
+	o.submit("make-data", "identity", "rack-0001")
+	o.b.shows("#failure", "it is complete")
+	o.prints("it is complete", "audit")
+
+	labels, err := os.OpenFile(file, os.O_WRONLY, 0)
+	require.NoError(o.t, err)
+	_, err = labels.WriteAt([]byte("a label is wrong"), 5*16)
+	require.NoError(o.t, errors.Join(err, labels.Close()))
+	o.submit("check-data", "identity", "rack-0001")
+	o.b.shows("#done", "Check 100%")
+	o.b.open("/identities/rack-0001")
+	o.b.shows("#tasks", hex.EncodeToString([]byte("a label is wrong")))
+
+	require.NoError(o.t, os.Remove(file))
+	o.b.open("/")
+	o.b.shows("#problems", "is missing or damaged")
+	o.prints("done: ", "make-data", "rack-0001")
+	o.b.open("/identities/rack-0001")
+	o.b.until(`/Make data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.prints("done: ", "check-data", "rack-0001", "--percent", "100")
+	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.prints("[CPU]", "work")
+}
+
+func (o *operated) setLogLevel() {
+	o.submit("log-level", "module", "hare", "level", "error")
+	o.b.shows("#done", "Set the log level of hare to error")
+	for _, name := range processes {
+		require.Eventually(o.t, func() bool {
+			log, _ := os.ReadFile(filepath.Join(o.dir, "logs", name+".log"))
+			return bytes.Contains(log, []byte("log level changed"))
+		}, patience, 50*time.Millisecond, name)
+	}
+}
+
+func (o *operated) stopAndStart() {
+	o.submit("stop")
+	o.b.shows("#done", "Stop smeshing")
+	o.prints("Smeshing is stopped", "status")
+	o.prints("stopped", "identities")
+	_, err := o.node("status")
+	require.EqualError(o.t, err, "exit status 1")
+	o.submit("start")
+	o.b.shows("#done", "Start smeshing")
+	o.prints("0 of 0", "identities", "--state", "stopped")
+	o.b.shows("#audit", "operator (API, 127.0.0.1)")
+	o.prints("operator (console, 127.0.0.1)", "audit")
+	o.b.inspect("acts")
+}
+
+func (o *operated) suspendService() {
+	o.b.open("/")
+	pid := o.process("gossip")
+	require.NoError(o.t, syscall.Kill(pid, syscall.SIGSTOP))
+	defer syscall.Kill(pid, syscall.SIGCONT)
+	o.b.shows("#outages", "gossip is unavailable since")
+	o.b.until(fmt.Sprintf(`layer.innerText !== %q`, o.b.eval(`layer.innerText`)))
+	o.b.inspect("outage")
+	require.NoError(o.t, syscall.Kill(pid, syscall.SIGCONT))
+	o.b.until(`!outages.innerText.includes("gossip")`)
+}

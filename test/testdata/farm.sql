@@ -1,0 +1,71 @@
+-- 10,000 identities of mainnet in the cycle gap of epoch 30. {layer} is the present layer, {epochs} the
+-- length of their history, {rewards} the number of rewards of each. Heartbeats are in the future,
+-- so that the rows stay valid for any length of a test.
+CREATE TEMP TABLE farm AS
+SELECT n, sha256(int4send(n)) AS id, format('rack%s-%s.key', n / 1250 + 1, to_char(n % 1250 + 1, 'FM0000')) AS name,
+	'rack' || n / 1250 + 1 AS rack, 4 * (1 + n % 7 % 4) AS units,
+	'\x00000000'::bytea || substr(sha256(int4send(-(n / 4000))), 1, 20) AS coinbase,
+	CASE WHEN n % 1250 IN (3, 8) THEN 'initialising' WHEN n % 9 IN (1, 5) THEN 'proving' ELSE 'waiting_for_window' END AS step
+FROM generate_series(0, 9999) AS n;
+CREATE TEMP TABLE active AS SELECT * FROM farm WHERE step <> 'initialising';
+
+INSERT INTO consensus.lease VALUES ('leader', 1, 'consensus', now() + '1 day');
+INSERT INTO state.lease VALUES ('writer', 1, 'state', now() + '1 day');
+INSERT INTO activation.lease SELECT 'identity/' || encode(id, 'hex'), 1, 'activation', now() + '1 day' FROM farm;
+INSERT INTO activation.members SELECT 'activation', string_agg(id, ''), now() + '1 day' FROM farm;
+
+INSERT INTO activation.step_history
+SELECT id, e, s.step, now() - (30 - e) * interval '14 days' - s.ago::interval,
+	CASE WHEN n = 1 AND e = 29 AND s.step = 'registering' THEN 'register with poet.example: connection refused' ELSE '' END
+FROM active, generate_series(27, 30) AS e,
+	(VALUES ('waiting_for_window', '337 h'), ('registering', '329 h'), ('waiting_for_poet', '328 h 58 min'), ('proving', '4 h'), ('published', '1 h')) AS s (step, ago)
+WHERE (n < 10 OR {epochs} > 2) AND NOT (e = 30 AND s.step = 'published' AND active.step = 'proving')
+UNION ALL SELECT id, 0, s.step, now() - s.ago::interval, '' FROM active, (VALUES ('initialising', '400 days'), ('initial_proof', '398 days')) AS s (step, ago) WHERE n < 10;
+INSERT INTO activation.steps (node_id, name, step, publish_epoch, since)
+SELECT id, name, step, CASE step WHEN 'initialising' THEN 0 WHEN 'proving' THEN 30 ELSE 31 END, now() - interval '4 h' FROM farm;
+
+INSERT INTO activation.stores SELECT DISTINCT rack, rack || ':/srv/post', true FROM farm;
+INSERT INTO activation.spaces (node_id, store, commitment, units, labels_per_unit, nonce, complete)
+SELECT id, rack, sha256('commitment'), units, 1::bigint << 32, 1, step <> 'initialising' FROM farm;
+INSERT INTO activation.workers
+SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place', rack || ':/srv/post',
+	'devices', ARRAY['[GPU] AMD/gfx1100', '[CPU] 48 of 64 cores'], 'temperatures', jsonb_build_object('CPU 0', 55 + n % 11, 'GPU 0', 66 + n % 13)), now() + '1 day'
+FROM farm WHERE n % 1250 = 0;
+INSERT INTO activation.tasks (kind, node_id, key, input, deadline)
+SELECT CASE step WHEN 'proving' THEN 2 ELSE 1 END, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
+FROM farm WHERE step <> 'waiting_for_window' ORDER BY n;
+UPDATE activation.tasks SET state = 2, worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
+	total = units::bigint << 28 + 4 * kind, done = (units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
+FROM farm WHERE node_id = farm.id AND n % 1250 < 14;
+UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 1 THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 2;
+INSERT INTO activation.tasks (kind, node_id, key, input, state, result, taken_at, ended_at)
+SELECT 2, id, 'last', '', 3, '', now() - n % 1250 * interval '1 min' - units * (1.5 + n / 1250 % 3 * 0.3) * interval '1 s', now() - n % 1250 * interval '1 min'
+FROM active WHERE n % 1250 > 0;
+
+INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce, effective_units, received, validity, version)
+SELECT e * 10000 + n, sha256(id || int4send(e)), e, id, coinbase, units * (9400 + e), 9400 * e, 9400 + e, e, 1, units,
+	extract(epoch FROM now() - (30 - e) * interval '14 days') * 1e9, 1, 1
+FROM active, generate_series(31 - {epochs}, 30) AS e WHERE e < 30 OR step <> 'proving';
+INSERT INTO activation.signed_slots
+SELECT id, kind, {layer} - 211 * k - n % 200, 0, sha256(id || int4send(k * 7 + kind)), 1, now() - (211 * k + n % 200) * interval '5 min'
+FROM active, generate_series(2, 5) AS kind, generate_series(1, 2) AS k WHERE n < 10 OR {epochs} > 2;
+
+-- The first eight bytes of a proof, in little endian, select its layer.
+CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, (n * 37 + k * 1009) % 4032 AS at FROM active, generate_series(1, units / 4) AS k;
+INSERT INTO consensus.schedules
+SELECT 30, id, atx, 'beac', string_agg(set_byte(set_byte(decode(repeat('00', 80), 'hex'), 0, at % 256), 1, at / 256), '') FROM slots GROUP BY id, atx;
+INSERT INTO consensus.ballots
+SELECT substr(sha256(id || int4send(at)), 1, 20), id, 30 * 4032 + at, atx, id, id || id, NULL, '' FROM slots WHERE 30 * 4032 + at <= {layer} + 3;
+INSERT INTO consensus.beacons VALUES (30, 'beac');
+INSERT INTO consensus.layers (layer, processed) SELECT l, true FROM generate_series({layer} - 100, {layer}) AS l;
+INSERT INTO state.layers (layer, applied_block, state_root) SELECT l, substr(sha256(int4send(l)), 1, 20), sha256(int8send(l)) FROM generate_series({layer} - 100, {layer}) AS l;
+INSERT INTO state.rewards
+SELECT id, {layer} - k * 960 - n * 37 % 960, coinbase, units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000), units * 12000000
+FROM active, generate_series(0, {rewards} - 1) AS k ORDER BY 2;
+INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL, '' FROM state.rewards WHERE layer > 1000 GROUP BY coinbase;
+
+-- The only transaction of an account of the seed is pending again.
+CREATE TEMP TABLE single AS SELECT principal FROM state.transactions WHERE principal IS NOT NULL GROUP BY 1 HAVING count(*) = 1;
+DELETE FROM state.results WHERE id IN (SELECT id FROM state.transactions JOIN single USING (principal));
+UPDATE state.accounts SET next_nonce = 0 WHERE address IN (TABLE single);
+UPDATE state.transactions SET received = extract(epoch FROM now() - ({layer} - 9) * interval '5 min') * 1e9;
