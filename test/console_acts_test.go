@@ -30,7 +30,7 @@ type operated struct {
 func TestConsole_Acts(t *testing.T) {
 	s, listener := newStandalone(t), port(t)
 	o := &operated{standalone: s, private: port(t)}
-	s.args = append([]string{"run-split"}, append(s.args[1:], "--identities", "2", "--post-init-keys", "local.key,b.key",
+	s.args = append([]string{"run-split"}, append(s.args[1:], "--identities", "2", "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
 		"--console-listener", listener, "--grpc-private-listener", o.private)...)
 	s.start()
 	o.prints("100%", "identities", "b.key")
@@ -71,7 +71,7 @@ func (o *operated) submit(act string, fields ...string) {
 	}
 	o.b.inspect("")
 	o.b.follow("#confirm")
-	// Leases move between the two activations, and expire on a busy machine.
+	// The heartbeats of activations expire on a busy machine.
 	for end := time.Now().Add(patience); time.Now().Before(end) && o.b.eval(`/no activation/i.test(window.failure?.innerText)`) == true; {
 		o.b.follow("#confirm")
 	}

@@ -3,6 +3,7 @@ package acts
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/telemetry"
@@ -109,18 +111,21 @@ func (s *Server) find(ctx context.Context, text string) (*activation.IdentitySte
 // nameOf names an identity in the audit, which outlasts the names of files.
 func nameOf(i *activation.IdentityStep) string { return fmt.Sprintf("%s (%x)", i.Name, i.Node[:5]) }
 
-// configure changes some options of an identity, at the activation that holds it.
+// configure changes some options of an identity. It calls every activation, because the holder must
+// learn of them, and the lease may be moving.
 func (s *Server) configure(ctx context.Context, id wire.NodeID, change func(*contract.IdentityOptions)) error {
 	options, e1 := activation.OptionsOf(ctx, s.Node.DB, id)
-	held, e2 := activation.HeldIdentities(ctx, s.Node.DB)
+	replicas, e2 := activation.Replicas(ctx, s.Node.DB)
 	if err := cmp.Or(e1, e2); err != nil {
 		return err
 	}
-	i := slices.IndexFunc(held, func(h activation.HeldIdentity) bool { return h.Node == id })
-	if i < 0 {
-		return status.Error(codes.Unavailable, "no activation holds the identity at present")
-	}
 	change(&options)
-	_, err := request(ctx, s.Node, contract.ConfigureIdentity(held[i].Replica), contract.ConfigureIdentityRequest{Node: id, Options: options})
-	return err
+	failure := status.Error(codes.Unavailable, "no activation with the identity's key runs")
+	for _, replica := range replicas {
+		_, err := request(ctx, s.Node, contract.ConfigureIdentity(replica), contract.ConfigureIdentityRequest{Node: id, Options: options})
+		if failure != nil && !errors.Is(err, bus.NotFound) {
+			failure = err // nil from the first that stores them
+		}
+	}
+	return failure
 }
