@@ -117,7 +117,9 @@ const pollInterval = 2 * time.Second
 
 func (w *worker) waitSynced(ctx context.Context) error {
 	for !w.deps.Synced() {
-		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+		if w.lastStep != read.StepWaitSync { // thousands of identities may wait for days
+			w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+		}
 		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
 			return err
 		}
