@@ -81,3 +81,16 @@ func write(dir *os.Root, name string, content []byte, mode fs.FileMode, publish 
 	}
 	return platform.SyncDir(dir)
 }
+
+// Rename renames a file within a directory, durably.
+func Rename(dir, from, to string) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := root.Rename(from, to); err != nil {
+		return err
+	}
+	return platform.SyncDir(root)
+}

@@ -76,6 +76,9 @@ func contracts() map[string]contract {
 			consumes:   []subject{AllEvents()},
 		},
 		PoetService: {},
+		OperatorService: {
+			calls: []subject{Network(), AdmitIdentity("*"), RetireIdentity("*")},
+		},
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),

@@ -9,8 +9,7 @@ import (
 // AddIdentityRequest names a key file in the activation's directory.
 type AddIdentityRequest struct {
 	Name string `json:"name"`
-	// Create creates the key file, which must not exist; otherwise it must. Keys are never sent
-	// over the bus.
+	// Create creates the key file, which must not exist; otherwise it must.
 	Create bool `json:"create"`
 	// Options are stored before the identity starts; nil changes none.
 	Options *IdentityOptions `json:"options,omitempty"`

@@ -44,30 +44,39 @@ func Load(dir string) ([]Identity, error) {
 		if entry.IsDir() || filepath.Ext(entry.Name()) != extension {
 			continue
 		}
-		if err := private(filepath.Join(dir, entry.Name())); err != nil {
+		file, err := Read(dir, entry.Name())
+		if err != nil {
 			return nil, err
 		}
-		content, err := os.ReadFile(filepath.Join(dir, entry.Name()))
-		if err != nil {
-			return nil, fmt.Errorf("read identity: %w", err)
-		}
-		if len(content) == 0 {
-			return nil, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, entry.Name())
-		}
-		key, err := Parse(content)
-		if err != nil {
-			return nil, fmt.Errorf("identity file %s: %w", entry.Name(), err)
-		}
-		if other, ok := names[key.NodeID()]; ok {
+		if other, ok := names[file.Key.NodeID()]; ok {
 			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, entry.Name())
 		}
-		names[key.NodeID()] = entry.Name()
-		found = append(found, Identity{Name: entry.Name(), Key: key})
+		names[file.Key.NodeID()] = entry.Name()
+		found = append(found, file)
 	}
 	if len(found) == 0 {
 		return nil, ErrNoKeys
 	}
 	return found, nil
+}
+
+// Read reads one key file. It fails with fs.ErrNotExist if there is none.
+func Read(dir, name string) (Identity, error) {
+	if err := private(filepath.Join(dir, name)); err != nil {
+		return Identity{}, err
+	}
+	content, err := os.ReadFile(filepath.Join(dir, name))
+	if err != nil {
+		return Identity{}, fmt.Errorf("read identity: %w", err)
+	}
+	if len(content) == 0 {
+		return Identity{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
+	}
+	key, err := Parse(content)
+	if err != nil {
+		return Identity{}, fmt.Errorf("identity file %s: %w", name, err)
+	}
+	return Identity{Name: name, Key: key}, nil
 }
 
 // private returns ErrExposed for a file that other users may read or change.

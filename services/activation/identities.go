@@ -97,10 +97,16 @@ func (w *working) addIdentity(ctx context.Context, r contract.AddIdentityRequest
 	if err := w.saveOptions(ctx, found[i].Key.NodeID(), r.Name, r.Options); err != nil {
 		return reply, err
 	}
-	w.names.add(found[i : i+1])
-	w.guard.Add(found[i].Key)
+	w.loadKey(found[i])
 	reply.Node = found[i].Key.NodeID()
 	return reply, w.share(ctx)
+}
+
+func (w *working) loadKey(file keyfile.Identity) {
+	w.names.add([]keyfile.Identity{file})
+	if !w.guard.HasKey(file.Key.NodeID()) { // Add copies all keys
+		w.guard.Add(file.Key)
+	}
 }
 
 func (w *working) checkKeyName(name string) error {

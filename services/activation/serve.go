@@ -45,7 +45,7 @@ func (w *working) serve(ctx context.Context) error {
 	_, e6 := bus.ServeBatch(ctx, w.deps.Bus, contract.Sign(w.cfg.Replica), signing, w.sign)
 	_, e7 := bus.ServeBatch(ctx, w.deps.Bus, contract.ProveVRF(w.cfg.Replica), proving, w.prove)
 	_, e8 := bus.Serve(ctx, w.deps.Bus, contract.Identities(w.cfg.Replica), bus.Queue{Length: 64, Full: actor.Reject}, w.identities)
-	return errors.Join(e1, e2, e3, e4, e5, e6, e7, e8, e9, w.tasks.Serve(ctx), w.serveIdentities(ctx))
+	return errors.Join(e1, e2, e3, e4, e5, e6, e7, e8, e9, w.tasks.Serve(ctx), w.serveOperator(ctx), w.serveIdentities(ctx))
 }
 
 func (w *working) gossiped(m contract.PeerMessage, at time.Time) intake.Item {

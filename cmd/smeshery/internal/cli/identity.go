@@ -125,6 +125,10 @@ func identityCreate(e *env) *cobra.Command {
 				return exitError, fmt.Errorf("%s already exists; keys are never overwritten", name)
 			}
 		}
+		// Also without keys: replicas must agree on the directory's id before the operator asks for it.
+		if err := os.MkdirAll(f.keys(), 0o700); err != nil {
+			return exitError, err
+		}
 		for _, name := range names {
 			var seed [32]byte
 			if _, err := rand.Read(seed[:]); err != nil {

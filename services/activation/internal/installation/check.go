@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -80,6 +81,25 @@ func (c *Checker) Check(ctx context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.compareBoth(ctx)
+}
+
+// DirectoryID returns an id that no other directory has with which Check succeeds. It creates a
+// missing directory.
+func (c *Checker) DirectoryID(ctx context.Context) (string, error) {
+	if err := os.MkdirAll(c.dir, 0o700); err != nil {
+		return "", fmt.Errorf("create key directory: %w", err)
+	}
+	if err := c.Check(ctx); err != nil {
+		return "", err
+	}
+	n, _, err := readNote(c.dir)
+	switch {
+	case err != nil:
+		return "", err
+	case n == nil:
+		return "", fmt.Errorf("%s has no %s; it must be writable", c.dir, File)
+	}
+	return n.Directory.String(), nil
 }
 
 func (c *Checker) compareBoth(ctx context.Context) error {

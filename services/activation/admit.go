@@ -1,0 +1,192 @@
+package activation
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/smeshery/smeshery/pkg/actor"
+	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/services/activation/internal/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/records"
+)
+
+// admission accepts keys that are stored elsewhere, too (ADR 0025).
+type admission struct {
+	*working
+	recipient keyfile.Recipient
+}
+
+// retiredSuffix follows the name of a key file that no process loads: a database that is restored
+// from before a retirement must not make the identity sign again.
+const retiredSuffix = ".retired"
+
+// serveOperator subscribes to the subjects of the Kubernetes operator.
+func (w *working) serveOperator(ctx context.Context) error {
+	recipient, err := keyfile.NewRecipient()
+	if err != nil {
+		return err
+	}
+	a := admission{w, recipient}
+	// One at a time: a key must not be stored under two names.
+	queue := bus.Queue{Length: 64, Full: actor.Reject, Bytes: gossipBytes}
+	_, e1 := bus.Serve(ctx, w.deps.Bus, contract.AdmitIdentity(w.cfg.Replica), queue, a.admit)
+	_, e2 := bus.Serve(ctx, w.deps.Bus, contract.RetireIdentity(w.cfg.Replica), queue, a.retire)
+	_, e3 := bus.Serve(ctx, w.deps.Bus, contract.Network(), queue, w.describeNetwork)
+	return errors.Join(e1, e2, e3)
+}
+
+func (w *working) describeNetwork(context.Context, contract.None) (contract.NetworkReply, error) {
+	n := &w.cfg.Network
+	return contract.NetworkReply{HRP: n.HRP, LabelsPerUnit: n.Post.LabelsPerUnit, Clock: n.Clock(), LayersPerEpoch: n.LayersPerEpoch, Poet: n.Poet}, nil
+}
+
+// admit leaves leases to runSharing, which acquires those of many identities at once.
+func (a admission) admit(ctx context.Context, r contract.AdmitRequest) (reply contract.AdmitReply, err error) {
+	if err := cmp.Or(a.checkKeyName(r.Name), a.checkOptions(&r.Options)); err != nil {
+		return reply, err
+	}
+	history, err := records.HistoryOf(ctx, a.deps.DB, r.Node)
+	if err != nil {
+		return reply, err
+	}
+	file, err := a.keyFile(r.NamedIdentity, &history)
+	if err != nil {
+		return reply, err
+	}
+	if file != nil && file.Name == r.Name && history.Retired != guard.ReasonExported {
+		// Also while signing is suspended: a new database needs the options before it resumes.
+		if err := a.saveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
+			return reply, err
+		}
+		a.loadKey(*file)
+		return contract.AdmitReply{Admitted: true}, a.checkSigning()
+	}
+	if history.Retired != "" && history.Retired != guard.ReasonExported {
+		return reply, bus.Errorf(bus.Conflict, "the identity is retired: %s", history.Retired)
+	}
+	ticket, err := a.ticket(ctx, &history)
+	if err != nil || r.Handover == nil || r.Handover.Ticket != ticket {
+		return contract.AdmitReply{Ticket: ticket, Recipient: a.recipient.Public()}, err
+	}
+	return contract.AdmitReply{Admitted: true}, a.accept(ctx, &r, &history, file)
+}
+
+// keyFile returns the present or retired one, or nil. It fails if name or key belong to another file.
+func (a admission) keyFile(id contract.NamedIdentity, history *records.History) (*keyfile.Identity, error) {
+	if name := cmp.Or(a.names.of(id.Node), history.KeyFile, id.Name); name != id.Name {
+		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
+	}
+	file, err := keyfile.Read(a.cfg.Identities, id.Name)
+	if errors.Is(err, fs.ErrNotExist) {
+		file, err = keyfile.Read(a.cfg.Identities, id.Name+retiredSuffix)
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case file.Key.NodeID() != id.Node:
+		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name", id.Name, file.Key.NodeID())
+	}
+	return &file, nil
+}
+
+func (w *working) checkSigning() error {
+	if err := w.Stalled(); err != nil {
+		return bus.Errorf(bus.Conflict, "%v", err)
+	}
+	return nil
+}
+
+func (a admission) ticket(ctx context.Context, history *records.History) (string, error) {
+	if err := a.checkSigning(); err != nil {
+		return "", err
+	}
+	directory, err := a.installation.DirectoryID(ctx)
+	return history.Ticket(directory), err
+}
+
+// accept writes the key file last: a process that finds it signs.
+func (a admission) accept(ctx context.Context, r *contract.AdmitRequest, history *records.History, old *keyfile.Identity) error {
+	key, err := a.recipient.Open(r.Handover.Key)
+	if err != nil || key.NodeID() != r.Node {
+		return bus.Errorf(bus.BadRequest, "expected the key of %s, sealed for this process", r.Node)
+	}
+	doc, err := a.recordsOf(r, history)
+	if err != nil {
+		return err
+	}
+	if err := a.saveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
+		return err
+	}
+	if doc != nil {
+		if err := records.Import(ctx, a.deps.DB, doc); err != nil {
+			return err
+		}
+	}
+	file := keyfile.Identity{Name: r.Name, Key: key}
+	if old == nil {
+		err = keyfile.Store(a.cfg.Identities, file)
+	} else {
+		err = atomicfile.Rename(a.cfg.Identities, old.Name, file.Name)
+	}
+	if err == nil {
+		a.loadKey(file)
+	}
+	return err
+}
+
+// recordsOf returns what to import; nil for a new key, because imports delay all signatures.
+func (a admission) recordsOf(r *contract.AdmitRequest, history *records.History) (doc *records.Document, err error) {
+	doc = &records.Document{Identity: r.Node}
+	if raw, genesis := r.Handover.Records, a.cfg.Network.Genesis.ID(); len(raw) > 0 {
+		if doc, err = records.Parse(raw, genesis[:]); err != nil {
+			return nil, bus.Errorf(bus.BadRequest, "%v", err)
+		}
+	}
+	switch {
+	case doc.Identity != r.Node:
+		return nil, bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, r.Node)
+	case !r.Handover.Complete || history.NewerThan(doc):
+		layer := a.cfg.Network.Clock().LayerAt(a.deps.Now())
+		doc.AddQuarantine(guard.LostUntil(layer, a.cfg.Network.Epoch(layer)), "handed over without complete records")
+	case len(r.Handover.Records) == 0 && history.Retired == "":
+		return nil, nil
+	}
+	return doc, nil
+}
+
+func (a admission) retire(ctx context.Context, id contract.NamedIdentity) (reply contract.RetireReply, err error) {
+	history, err := records.HistoryOf(ctx, a.deps.DB, id.Node)
+	if err != nil {
+		return reply, err
+	}
+	if id.Name == "" || cmp.Or(a.names.of(id.Node), history.KeyFile) != id.Name {
+		return reply, bus.Errorf(bus.NotFound, "identity %s has no key file %s on this node", id.Node, id.Name)
+	}
+	if err := a.checkSigning(); err != nil {
+		return reply, err
+	}
+	genesis := a.cfg.Network.Genesis.ID()
+	raw, err := records.Export(ctx, a.deps.DB, genesis[:], id.Node, a.deps.Now())
+	if err != nil {
+		return reply, err
+	}
+	if history, err = records.HistoryOf(ctx, a.deps.DB, id.Node); err != nil {
+		return reply, err
+	}
+	reply.Since = history.RetiredSince
+	if reply.Records, err = records.Compact(raw, genesis[:], reply.Since); err != nil {
+		return reply, err
+	}
+	file, err := a.keyFile(id, &history)
+	if file != nil {
+		err = atomicfile.Rename(a.cfg.Identities, file.Name, id.Name+retiredSuffix)
+	}
+	return reply, cmp.Or(err, a.tasks.Cancel(ctx, id.Node))
+}

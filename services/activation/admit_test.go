@@ -1,0 +1,160 @@
+package activation
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// owner hands one key to a node.
+type owner struct {
+	*world
+	t    *testing.T
+	conn *bus.Conn
+	key  signing.Key
+	name string
+}
+
+// newOwner starts a node in layer 0; an empty url is a new database.
+func newOwner(t *testing.T, dir, url string) *owner {
+	params := network.Fastnet()
+	params.Genesis.Time = time.Unix(1_700_000_000, 0)
+	w := start(t, params, func(s *setup) {
+		s.url, s.config.Identities, s.config.LeaseTTL = url, filepath.Join(dir, keyfile.Dir), 5*time.Second
+	})
+	return &owner{w, t, connect(t, w.server, contract.OperatorService), signing.NewKey([32]byte{7}), "a.key"}
+}
+
+func (o *owner) id() contract.NamedIdentity {
+	return contract.NamedIdentity{Node: o.key.NodeID(), Name: o.name}
+}
+
+func (o *owner) admit(h *contract.Handover) (contract.AdmitReply, error) {
+	return bus.Request(o.t.Context(), o.conn, contract.AdmitIdentity(o.cfg.Replica), contract.AdmitRequest{NamedIdentity: o.id(), Handover: h})
+}
+
+// handover returns a valid one.
+func (o *owner) handover(records []byte, complete bool) *contract.Handover {
+	reply, err := o.admit(nil)
+	require.NoError(o.t, err)
+	require.False(o.t, reply.Admitted)
+	sealed, err := keyfile.Seal(o.key, reply.Recipient)
+	require.NoError(o.t, err)
+	return &contract.Handover{Ticket: reply.Ticket, Key: sealed, Records: records, Complete: complete}
+}
+
+func (o *owner) admitted(h *contract.Handover) bool {
+	reply, err := o.admit(h)
+	require.NoError(o.t, err)
+	return reply.Admitted
+}
+
+func (o *owner) accepts(ticket string) bool {
+	h := o.handover(nil, true)
+	h.Ticket = ticket
+	return o.admitted(h)
+}
+
+func (o *owner) retire() (contract.RetireReply, error) {
+	return bus.Request(o.t.Context(), o.conn, contract.RetireIdentity(o.cfg.Replica), o.id())
+}
+
+// signs waits until the identity is held, and requests the signature of a ballot.
+func (o *owner) signs(layer wire.LayerID) (signed bool) {
+	item := contract.SignItem{NodeID: o.key.NodeID(), Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{Layer: layer})}
+	require.Eventually(o.t, func() bool {
+		r, err := bus.Request(o.t.Context(), o.consensus, contract.Sign(o.cfg.Replica), contract.SignRequest{Items: []contract.SignItem{item}})
+		signed = err == nil && r.Results[0].Outcome == contract.Signed
+		return signed || err == nil && r.Results[0].Outcome == contract.SignRefused
+	}, 20*time.Second, 10*time.Millisecond)
+	return signed
+}
+
+func TestAdmit_TicketIsValidOnce(t *testing.T) {
+	dir := t.TempDir()
+	o := newOwner(t, dir, "")
+	first := o.handover(nil, true)
+	require.False(t, newOwner(t, t.TempDir(), "").accepts(first.Ticket), "another node")
+	o.stop()
+	empty := newOwner(t, t.TempDir(), o.url)
+	require.False(t, empty.accepts(first.Ticket), "a database from before the key, without its directory")
+	empty.stop()
+
+	o = newOwner(t, dir, o.url)
+	require.True(t, o.accepts(first.Ticket))
+	require.True(t, o.admitted(nil))
+	require.True(t, o.signs(1))
+	require.NoError(t, os.Remove(filepath.Join(o.cfg.Identities, o.name)))
+	require.False(t, o.accepts(first.Ticket), "the file was moved away")
+
+	second := o.handover(nil, true)
+	require.True(t, o.admitted(second))
+	_, err := o.retire()
+	require.NoError(t, err)
+	require.False(t, o.accepts(second.Ticket), "retired")
+	require.True(t, o.admitted(o.handover(nil, true)))
+	require.True(t, o.signs(2))
+
+	o.stop()
+	o = newOwner(t, dir, "")
+	_, err = o.admit(nil)
+	require.ErrorContains(t, err, "signing is suspended")
+	_, err = o.retire()
+	require.ErrorContains(t, err, "signing is suspended", "this database lacks the records")
+}
+
+func TestAdmit_GuardsWhatWasSigned(t *testing.T) {
+	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
+	require.True(t, from.admitted(from.handover(nil, false)))
+	require.False(t, from.signs(1), "its records were lost")
+	require.True(t, from.signs(5))
+	retired, err := from.retire()
+	require.NoError(t, err)
+	require.Contains(t, string(retired.Records), `"signed":[]`)
+	again, err := from.retire()
+	require.NoError(t, err)
+	require.Equal(t, retired, again)
+	_, err = keyfile.Load(from.cfg.Identities)
+	require.ErrorIs(t, err, keyfile.ErrNoKeys, "for a start with an older database")
+
+	require.True(t, to.admitted(to.handover(retired.Records, true)))
+	require.False(t, to.signs(5))
+	require.True(t, to.signs(6))
+
+	to.key, to.name = signing.NewKey([32]byte{8}), "b.key"
+	_, err = to.admit(to.handover(retired.Records, true))
+	require.ErrorContains(t, err, "the records are of")
+	id := to.key.NodeID()
+	_, err = to.db.Exec(t.Context(), "INSERT INTO posts VALUES ($1, $1, NULL, 0, 1, 0, 1, 0)", id[:])
+	require.NoError(t, err)
+	require.True(t, to.admitted(to.handover(nil, true)))
+	require.False(t, to.signs(1), "its ATX shows that it is not new")
+}
+
+func TestAdmit_OneNameForOneKey(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	h := o.handover(nil, true)
+	require.True(t, o.admitted(h))
+	o.name = "b.key"
+	_, err := o.admit(h)
+	require.ErrorIs(t, err, bus.Conflict)
+	_, err = o.retire()
+	require.ErrorIs(t, err, bus.NotFound)
+	o.key = signing.NewKey([32]byte{8})
+	_, err = o.admit(h)
+	require.ErrorContains(t, err, "expected the key of")
+	o.name = "a.key"
+	_, err = o.admit(nil)
+	require.ErrorIs(t, err, bus.Conflict)
+}
