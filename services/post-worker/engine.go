@@ -25,6 +25,7 @@ func (s *Service) engine(ctx context.Context) (engine post.Engine, batch uint64,
 	if len(s.cfg.Providers) > 0 {
 		pool, err := s.openDevices()
 		if err == nil {
+			s.deps.Log.Info("PoST providers opened", "providers", s.cfg.Providers)
 			return pool.Until(ctx.Done()), pool.BatchSize(s.params.Scrypt.N), pool.Close
 		}
 		s.deps.Log.Warn("PoST provider not available; using the CPU", "err", err)
