@@ -1,0 +1,115 @@
+package v1alpha1
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Identity is one smesher: a key in the Secret NAME-key, and PoST data in the PersistentVolumeClaim
+// NAME-data. Deleting it retires it, leaves both, and adds the Secret NAME-records.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:categories=smeshery
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
+// +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
+// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name=Init,type=string,JSONPath=.status.initialized
+// +kubebuilder:printcolumn:name=Labels/s,type=integer,JSONPath=.status.labelsPerSecond
+// +kubebuilder:printcolumn:name=ETA,type=string,JSONPath=.status.eta
+// +kubebuilder:printcolumn:name=Epoch,type=integer,JSONPath=.status.epoch
+// +kubebuilder:printcolumn:name=Weight,type=integer,JSONPath=.status.weight
+// +kubebuilder:printcolumn:name=Deadline,type=string,JSONPath=.status.deadline
+// +kubebuilder:printcolumn:name=Reward,type=date,JSONPath=.status.lastReward.time
+// +kubebuilder:printcolumn:name=Units,type=integer,JSONPath=.spec.units,priority=1
+// +kubebuilder:printcolumn:name=Machine,type=string,JSONPath=.status.machine,priority=1
+// +kubebuilder:printcolumn:name=ID,type=string,JSONPath=.status.id,priority=1
+type Identity struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// +kubebuilder:validation:XValidation:rule="self.units == oldSelf.units && self.volume == oldSelf.volume",message="units and volume cannot be changed: add another identity"
+	Spec   IdentitySpec   `json:"spec"`
+	Status IdentityStatus `json:"status,omitempty"`
+}
+
+// Release is the name of the Helm release in this namespace whose node and operator are used.
+//
+// +kubebuilder:validation:MinLength=1
+// +kubebuilder:validation:MaxLength=24
+// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the release cannot be changed"
+type Release string
+
+// IdentitySpec is what an identity should be.
+type IdentitySpec struct {
+	Release Release `json:"release"`
+	// The WorkerPool that initialises and proves the data.
+	// +kubebuilder:validation:MinLength=1
+	Pool string `json:"pool"`
+	// The size of the PoST data; on mainnet a unit has 64 GiB.
+	// +kubebuilder:validation:Minimum=1
+	Units int32 `json:"units"`
+	// The address for rewards, from the next proof on. The default is that of the node.
+	Coinbase string `json:"coinbase,omitempty"`
+	// Wait for the key's Secret, instead of generating a key if there is none.
+	ExistingKey bool `json:"existingKey,omitempty"`
+	// +kubebuilder:default={}
+	Volume Volume `json:"volume,omitempty"`
+}
+
+// Volume describes the claim that is created unless it exists.
+type Volume struct {
+	// The default is that of the cluster. It should have volumeBindingMode WaitForFirstConsumer.
+	StorageClass *string `json:"storageClass,omitempty"`
+	// +kubebuilder:validation:Enum=ReadWriteOnce;ReadWriteOncePod;ReadWriteMany
+	// +kubebuilder:default=ReadWriteOnce
+	AccessMode corev1.PersistentVolumeAccessMode `json:"accessMode,omitempty"`
+}
+
+// IdentityStatus is what the node and the cluster report of an identity.
+type IdentityStatus struct {
+	// The public key in hex, once the node has admitted it.
+	ID string `json:"id,omitempty"`
+	// Pending, Queued for initialisation, Retired, or the step towards the next ATX.
+	Phase string `json:"phase,omitempty"`
+	// The value for the annotation that confirms a handover, while one is required.
+	Ticket string `json:"ticket,omitempty"`
+	// The share of the labels that are written.
+	Initialized string `json:"initialized,omitempty"`
+	// The present speed of the initialisation.
+	LabelsPerSecond int64 `json:"labelsPerSecond,omitempty"`
+	// How long the initialisation still takes at that speed.
+	ETA string `json:"eta,omitempty"`
+	// The publish epoch of the last ATX.
+	Epoch int64 `json:"epoch,omitempty"`
+	// The weight of the last ATX.
+	Weight int64 `json:"weight,omitempty"`
+	// The start of the PoET round before which the next registration or proof must be done.
+	Deadline   *metav1.Time `json:"deadline,omitempty"`
+	LastReward *Reward      `json:"lastReward,omitempty"`
+	// The Kubernetes node of the last worker.
+	Machine string `json:"machine,omitempty"`
+	// Admitted and Ready.
+	// +listType=map
+	// +listMapKey=type
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// Reward is what an identity earned in a layer.
+type Reward struct {
+	Layer  int64       `json:"layer"`
+	Time   metav1.Time `json:"time"`
+	Smidge int64       `json:"smidge"`
+}
+
+// IdentityList is a list of identities.
+//
+// +kubebuilder:object:root=true
+type IdentityList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []Identity `json:"items"`
+}
+
+// Complete is IdentityStatus.Initialized of data that can be proved.
+const Complete = "100%"

@@ -1,0 +1,59 @@
+package v1alpha1
+
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+// IdentitySet is the identities NAME-0, NAME-1 and so on. Changes of units and volume apply only to
+// new ones.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:subresource:scale:specpath=.spec.replicas,statuspath=.status.replicas
+// +kubebuilder:resource:categories=smeshery
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 50",message="the name must have at most 50 characters"
+// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name=Desired,type=integer,JSONPath=.spec.replicas
+// +kubebuilder:printcolumn:name=Ready,type=integer,JSONPath=.status.ready
+// +kubebuilder:printcolumn:name=Initialized,type=integer,JSONPath=.status.initialized
+// +kubebuilder:printcolumn:name=Weight,type=integer,JSONPath=.status.weight
+// +kubebuilder:printcolumn:name=Age,type=date,JSONPath=.metadata.creationTimestamp
+type IdentitySet struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	Spec IdentitySetSpec `json:"spec"`
+	// +optional
+	Status IdentitySetStatus `json:"status,omitzero"`
+}
+
+// IdentitySetSpec is the spec of each identity, and their number.
+type IdentitySetSpec struct {
+	// A lower number retires the last identities.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=100000
+	Replicas     int32 `json:"replicas"`
+	IdentitySpec `json:",inline"`
+}
+
+// IdentitySetStatus sums up the identities.
+type IdentitySetStatus struct {
+	// Identities that exist, including those that are being retired.
+	Replicas int32 `json:"replicas"`
+	// Identities without a problem.
+	Ready int32 `json:"ready"`
+	// Identities with complete PoST data.
+	Initialized int32 `json:"initialized"`
+	// The sum of the weights of their last ATXs.
+	Weight int64 `json:"weight"`
+	// +listType=map
+	// +listMapKey=type
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// IdentitySetList is a list of sets.
+//
+// +kubebuilder:object:root=true
+type IdentitySetList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []IdentitySet `json:"items"`
+}

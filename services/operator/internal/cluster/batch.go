@@ -1,0 +1,23 @@
+package cluster
+
+import "golang.org/x/sync/errgroup"
+
+// Batch sends the writes of one reconciliation concurrently. It drops those above a limit, so that
+// the next one decides on fresh data.
+type Batch struct {
+	group  errgroup.Group
+	writes int
+}
+
+// Go starts a write.
+func (b *Batch) Go(write func() error) {
+	if b.writes == 0 {
+		b.group.SetLimit(8)
+	}
+	if b.writes++; b.writes <= 500 {
+		b.group.Go(write)
+	}
+}
+
+// Wait returns the first error, when all writes have ended.
+func (b *Batch) Wait() error { return b.group.Wait() }

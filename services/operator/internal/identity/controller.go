@@ -1,0 +1,118 @@
+package identity
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+)
+
+type reconciler struct {
+	*cluster.Client
+	node *node.Node
+}
+
+// Register adds the controller, which polls the node while it runs.
+func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
+	r := &reconciler{c, n}
+	spec := builder.WithPredicates(predicate.GenerationChangedPredicate{})
+	notCreated := builder.WithPredicates(predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }})
+	return builder.ControllerManagedBy(m).
+		For(&api.Identity{}, spec).
+		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
+		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+			return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
+		})).
+		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+			return []reconcile.Request{r.ofClaim(o.GetName())}
+		}), notCreated).
+		WatchesRawSource(source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+			go n.Poll(ctx, func(volume string) { q.Add(r.ofClaim(volume)) })
+			return nil
+		})).
+		WithOptions(controller.Options{MaxConcurrentReconciles: 16}).
+		Complete(reconcile.AsReconciler(c, r))
+}
+
+func (r *reconciler) ofClaim(name string) reconcile.Request {
+	return reconcile.Request{NamespacedName: r.Key(strings.TrimSuffix(name, api.ClaimSuffix))}
+}
+
+func (r *reconciler) ofPool(ctx context.Context, pool client.Object) (out []reconcile.Request) {
+	var all api.IdentityList
+	_ = r.List(ctx, &all, client.UnsafeDisableDeepCopy) // the cache fails only when the operator stops
+	for n := range all.Items {
+		if i := &all.Items[n]; i.Spec.Pool == pool.GetName() {
+			out = append(out, reconcile.Request{NamespacedName: r.Key(i.Name)})
+		}
+	}
+	return out
+}
+
+// Reconcile implements reconcile.ObjectReconciler.
+func (r *reconciler) Reconcile(ctx context.Context, i *api.Identity) (reconcile.Result, error) {
+	s := r.node.Latest()
+	switch {
+	case i.Spec.Release != r.Release:
+		return reconcile.Result{}, nil
+	case i.DeletionTimestamp != nil:
+		return r.finalize(ctx, i, s)
+	case errors.Is(s.Err, node.ErrStarting), s.Err != nil && admitted(i):
+		// Pools report an outage, instead of thousands of identities.
+		return reconcile.Result{RequeueAfter: r.node.Interval}, nil
+	case controllerutil.AddFinalizer(i, api.Finalizer):
+		if err := r.Update(ctx, i); err != nil {
+			return reconcile.Result{}, err
+		}
+	}
+	old := i.DeepCopy()
+	problem := r.admit(ctx, i, s)
+	cluster.Set(i, &i.Status.Conditions, api.Admitted, problem)
+	row := s.Identities[i.Status.ID]
+	describe(&i.Status, &row, s.Calendar())
+	var pod corev1.Pod
+	if err := r.Get(ctx, r.Key(i.Worker()), &pod); client.IgnoreNotFound(err) != nil {
+		return reconcile.Result{}, err
+	}
+	i.Status.Machine = cmp.Or(pod.Spec.NodeName, i.Status.Machine)
+	if problem == nil {
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), workerProblem(&pod, time.Now()), nodeProblem(&row))
+	}
+	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
+	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {
+		r.Events.Eventf(i, nil, corev1.EventTypeNormal, "ATXPublished", "Publish", "ATX published in epoch %d, with weight %d", i.Status.Epoch, i.Status.Weight)
+	}
+	if err == nil && result.IsZero() && pod.DeletionTimestamp != nil {
+		result.RequeueAfter = lostAfter // a lost machine causes no more events
+	}
+	return result, err
+}
+
+func (r *reconciler) checkPool(ctx context.Context, i *api.Identity) error {
+	var pool api.WorkerPool
+	if err := r.Get(ctx, r.Key(i.Spec.Pool), &pool); client.IgnoreNotFound(err) != nil {
+		return err
+	}
+	if pool.Spec.Release != r.Release {
+		return cluster.Problem("PoolNotFound", "release %s has no WorkerPool %s, so nothing is initialised or proved; create it, or change spec.pool", r.Release, i.Spec.Pool)
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package identity
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/pkg/signing"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+)
+
+var (
+	errNoSecret = errors.New("does not exist")
+	errNoKey    = errors.New(`has no valid entry "key"`)
+)
+
+// retained returns the metadata of an object that outlives its identity.
+func retained(i *api.Identity, name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: i.Namespace, Name: name, Labels: map[string]string{api.LabelIdentity: i.Name}}
+}
+
+// identify reads the Secret only until the identity is admitted. The name is set also with an error.
+func (r *reconciler) identify(ctx context.Context, i *api.Identity) (id contract.NamedIdentity, err error) {
+	id.Name = i.Name + ".key"
+	if i.Status.ID != "" {
+		err = id.Node.UnmarshalText([]byte(i.Status.ID))
+		return id, err
+	}
+	key, _, err := r.readKey(ctx, i)
+	if err == nil {
+		id.Node = key.NodeID()
+	}
+	return id, err
+}
+
+func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.Key, annotations map[string]string, err error) {
+	var secret corev1.Secret
+	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
+	case apierrors.IsNotFound(err):
+		return key, nil, errNoSecret
+	case err != nil:
+		return key, nil, fmt.Errorf("read key: %w", err)
+	}
+	if key, err = keyfile.Parse(bytes.TrimSpace(secret.Data[api.KeyEntry])); err != nil {
+		return key, nil, fmt.Errorf("%w: %w", errNoKey, err)
+	}
+	return key, secret.Annotations, nil
+}
+
+func keyMissing(err error) bool { return errors.Is(err, errNoSecret) || errors.Is(err, errNoKey) }
+
+func keyProblem(i *api.Identity, err error) error {
+	if keyMissing(err) {
+		return cluster.Problem("KeyMissing", "the Secret %s %v; create it with --from-file=%s=FILE.key", i.KeySecret(), err, api.KeyEntry)
+	}
+	return err
+}
+
+// readRecords returns nil only if there is no such Secret: records must not be overlooked.
+func (r *reconciler) readRecords(ctx context.Context, i *api.Identity) ([]byte, error) {
+	var secret corev1.Secret
+	if err := r.Get(ctx, r.Key(i.RecordsSecret()), &secret); err != nil {
+		return nil, client.IgnoreNotFound(err)
+	}
+	if len(secret.Data[api.RecordsEntry]) == 0 {
+		return nil, cluster.Problem("RecordsMissing", "the Secret %s has no records; create it with --from-file=%s=FILE", secret.Name, api.RecordsEntry)
+	}
+	return secret.Data[api.RecordsEntry], nil
+}

@@ -1,0 +1,44 @@
+package identity
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+)
+
+func TestDescribe(t *testing.T) {
+	calendar := atx.CalendarOf(new(network.Mainnet()))
+	progress := node.Progress{Done: 3600_000, Total: 14400_000, PerSecond: 1000, At: time.Unix(1, 0)}
+	for row, expected := range map[node.Identity]api.IdentityStatus{
+		{}:                    {Phase: "Pending"},
+		{Step: read.StepInit}: {Phase: "Queued"},
+		{Step: read.StepInit, Progress: progress}:             {Phase: "Initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h"},
+		{Step: read.StepWaitWindow, Publish: 9}:               {Phase: "WaitingForRound", Deadline: seconds(calendar.RoundStart(9))},
+		{Step: read.StepProve, Publish: 9, Complete: true}:    {Phase: "Proving", Initialized: "100%", Deadline: seconds(calendar.RoundEnds(9).Add(12 * time.Hour))},
+		{Step: read.StepProve, Publish: 9, Retired: "copied"}: {Phase: "Retired"},
+	} {
+		status := api.IdentityStatus{ETA: "outdated"}
+		describe(&status, &row, calendar)
+		require.Equal(t, expected, status)
+	}
+}
+
+func TestWorkerProblem(t *testing.T) {
+	var pod corev1.Pod
+	now, waiting := time.Unix(1, 0), &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: waiting}}}
+	require.NoError(t, workerProblem(&pod, now))
+	waiting.Reason = "ImagePullBackOff"
+	require.ErrorContains(t, workerProblem(&pod, now), waiting.Reason)
+	pod.DeletionTimestamp = seconds(now)
+	require.NoError(t, workerProblem(&pod, now))
+	require.ErrorContains(t, workerProblem(&pod, now.Add(lostAfter)), "out-of-service")
+}

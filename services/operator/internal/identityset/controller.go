@@ -1,0 +1,131 @@
+package identityset
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+)
+
+type reconciler struct {
+	*cluster.Client
+	interval time.Duration
+}
+
+// Register adds the controller. It runs at an interval, not for each change of an identity.
+func Register(m manager.Manager, c *cluster.Client, interval time.Duration) error {
+	return builder.ControllerManagedBy(m).
+		For(&api.IdentitySet{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Complete(reconcile.AsReconciler(c, &reconciler{c, interval}))
+}
+
+// Reconcile implements reconcile.ObjectReconciler.
+func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (reconcile.Result, error) {
+	if set.Spec.Release != r.Release || set.DeletionTimestamp != nil {
+		return reconcile.Result{}, nil
+	}
+	var list api.IdentityList
+	if err := r.List(ctx, &list, client.MatchingLabels{api.LabelSet: set.Name}, client.UnsafeDisableDeepCopy); err != nil {
+		return reconcile.Result{}, err
+	}
+	members := make(map[string]*api.Identity)
+	for n := range list.Items {
+		if i := &list.Items[n]; i.Spec.Release == r.Release {
+			members[i.Name] = i
+		}
+	}
+	old := set.DeepCopy()
+	problem := sum(set, members)
+	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(r.scale(ctx, set, members), problem)); err != nil {
+		return reconcile.Result{}, err
+	}
+	return reconcile.Result{RequeueAfter: r.interval}, nil
+}
+
+// scale consumes members, which belong to the cache.
+func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members map[string]*api.Identity) error {
+	var batch cluster.Batch
+	for n := range set.Spec.Replicas {
+		name := fmt.Sprintf("%s-%d", set.Name, n)
+		switch i := members[name]; {
+		case i == nil:
+			batch.Go(func() error { return r.create(ctx, set, name) })
+		case specOf(set, i) != i.Spec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
+			batch.Go(func() error {
+				changed := i.DeepCopy()
+				changed.Spec, changed.OwnerReferences = specOf(set, changed), owners(set)
+				return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
+			})
+		}
+		delete(members, name)
+	}
+	for _, i := range members {
+		if i.DeletionTimestamp == nil && metav1.IsControlledBy(i, set) {
+			batch.Go(func() error { return client.IgnoreNotFound(r.Delete(ctx, i.DeepCopy())) })
+		}
+	}
+	return batch.Wait()
+}
+
+// specOf returns the set's spec, except what cannot be changed.
+func specOf(set *api.IdentitySet, i *api.Identity) api.IdentitySpec {
+	spec := set.Spec.IdentitySpec
+	spec.Units, spec.Volume = i.Spec.Units, i.Spec.Volume
+	return spec
+}
+
+func owners(set *api.IdentitySet) []metav1.OwnerReference {
+	return []metav1.OwnerReference{{APIVersion: api.GroupVersion.String(), Kind: "IdentitySet", Name: set.Name, UID: set.UID, Controller: new(true)}}
+}
+
+func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name string) error {
+	if other := new(api.Identity); r.Get(ctx, r.Key(name), other) == nil && !metav1.IsControlledBy(other, set) {
+		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, or use another name for the set", name, api.LabelSet, set.Name)
+	}
+	return client.IgnoreAlreadyExists(r.Create(ctx, &api.Identity{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: set.Namespace, Name: name, Labels: map[string]string{api.LabelSet: set.Name},
+			OwnerReferences: owners(set), Finalizers: []string{api.Finalizer},
+		},
+		Spec: *set.Spec.IdentitySpec.DeepCopy(),
+	}))
+}
+
+// sum sets the status, and returns why the set is not ready.
+func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
+	s := &set.Status
+	*s = api.IdentitySetStatus{Replicas: int32(len(members)), Conditions: s.Conditions}
+	var first string
+	var why *metav1.Condition
+	for name, i := range members {
+		s.Weight += i.Status.Weight
+		if i.Status.Initialized == api.Complete {
+			s.Initialized++
+		}
+		switch c := meta.FindStatusCondition(i.Status.Conditions, api.Ready); {
+		case c == nil:
+		case c.Status == metav1.ConditionTrue:
+			s.Ready++
+		case why == nil || name < first:
+			first, why = name, c
+		}
+	}
+	switch {
+	case why != nil: // the identity has the event
+		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s", s.Replicas-s.Ready, s.Replicas, first, why.Message)
+	case s.Ready != set.Spec.Replicas || s.Replicas != set.Spec.Replicas:
+		return cluster.Progress("Scaling", "%d identities exist, and %d are ready", s.Replicas, s.Ready)
+	}
+	return nil
+}

@@ -1,0 +1,1 @@
+SELECT instance, identities FROM activation.members WHERE expires_at > clock_timestamp() ORDER BY instance

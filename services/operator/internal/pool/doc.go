@@ -1,0 +1,6 @@
+// Package pool is the controller of WorkerPool: it probes machines for OpenCL devices, and runs a
+// pod for each identity that package plan selects.
+//
+// Pods belong to the release's PodTemplate, so that an uninstall frees their devices. While the
+// node's database is unavailable, no worker is started or stopped.
+package pool

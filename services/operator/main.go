@@ -1,0 +1,95 @@
+// Command smeshery-operator runs the identities of one node as resources of Kubernetes; see README.md.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/klog/v2"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/healthz"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/telemetry"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/identity"
+	"github.com/smeshery/smeshery/services/operator/internal/identityset"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+	"github.com/smeshery/smeshery/services/operator/internal/pool"
+)
+
+func main() {
+	log := telemetry.ForService(telemetry.NewLogger(os.Stderr, telemetry.DefaultLogConfig()), contract.OperatorService)
+	ctrl.SetLogger(logr.FromSlogHandler(log.Handler()))
+	klog.SetSlogLogger(log)
+	cfg, err := parseFlags()
+	if err == nil {
+		err = run(ctrl.SetupSignalHandler(), cfg, log)
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "smeshery-operator:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context, cfg *config, log *slog.Logger) error {
+	db, err := store.Open(ctx, store.Config{URL: cfg.database, ReadOnly: true, MaxConns: 2})
+	if err != nil {
+		return fmt.Errorf("--database: %w", err)
+	}
+	defer db.Close()
+	conn, err := bus.Connect(cfg.bus, bus.Deps{Log: log, Registry: metrics.Registry})
+	if err != nil {
+		return fmt.Errorf("--nats: %w", err)
+	}
+	defer conn.Close()
+	m, err := newManager(cfg, func(r *http.Request) error { return errors.Join(conn.Ready(), db.Ping(r.Context())) })
+	if err != nil {
+		return fmt.Errorf("connect to Kubernetes: %w", err)
+	}
+	n := &node.Node{DB: db, Bus: conn, Interval: cfg.interval}
+	c := &cluster.Client{Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"), Namespace: cfg.namespace, Release: api.Release(cfg.release)}
+	if err := errors.Join(identity.Register(m, c, n), identityset.Register(m, c, cfg.interval/2), pool.Register(m, c, n, cfg.workers)); err != nil {
+		return err
+	}
+	return m.Start(ctx)
+}
+
+func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
+	rest, err := ctrl.GetConfig()
+	if err != nil {
+		return nil, err
+	}
+	workers, err := labels.Parse(api.LabelPool + ",app.kubernetes.io/instance=" + cfg.release)
+	if err != nil {
+		return nil, err
+	}
+	api.AddToScheme(scheme.Scheme)
+	return ctrl.NewManager(rest, ctrl.Options{
+		LeaderElection: true, LeaderElectionID: cfg.release + "-operator", LeaderElectionNamespace: cfg.namespace, LeaderElectionReleaseOnCancel: true,
+		Cache: cache.Options{
+			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
+			ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: workers}},
+		},
+		// Keys are read only for a handover.
+		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
+		Metrics: server.Options{BindAddress: cfg.listener, ExtraHandlers: map[string]http.Handler{
+			"/healthz": healthz.CheckHandler{Checker: healthz.Ping}, "/readyz": healthz.CheckHandler{Checker: ready},
+		}},
+	})
+}
