@@ -3,6 +3,8 @@
 package helm
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/base64"
 	"os"
 	"os/exec"
@@ -55,7 +57,7 @@ func checkSettings(t *testing.T, m manifests) {
 
 func checkPods(t *testing.T, m manifests) {
 	for name, pod := range m.pods() {
-		require.Equal(t, false, pod["automountServiceAccountToken"], name)
+		require.Equal(t, name == "operator", pod["automountServiceAccountToken"], name)
 		require.Equal(t, true, pod.at("securityContext", "runAsNonRoot"), name)
 		require.Equal(t, strings.HasPrefix(name, "post-worker"), pod["priorityClassName"] == nil, name)
 		for _, c := range slices.Concat(pod.list("initContainers"), pod.list("containers")) {
@@ -131,6 +133,34 @@ func TestChart_WorkerPools(t *testing.T) {
 	require.Nil(t, cpu.at("resources", "limits"))
 }
 
+func TestChart_HostPort(t *testing.T) {
+	for _, p := range render(t, "smeshery", "--set p2p.hostPort=7000").pods()["node"].list("containers")[0].list("ports") {
+		require.Equal(t, p["name"] == "p2p", p["hostPort"] == 7000, p)
+	}
+}
+
+func TestChart_GeneratesCertificates(t *testing.T) {
+	m := render(t, "smeshery", "--set certificateSecret=a,postServices.caSecret=a,postServices.generateFor={node.example,192.0.2.7}")
+	file := func(name string) []byte {
+		raw, err := base64.StdEncoding.DecodeString(m["Secret/a"].at("data", name).(string))
+		require.NoError(t, err)
+		return raw
+	}
+	roots := x509.NewCertPool()
+	require.True(t, roots.AppendCertsFromPEM(file("ca.crt")))
+	verify := func(name, host string, usage x509.ExtKeyUsage) error {
+		pair, err := tls.X509KeyPair(file(name+".crt"), file(name+".key"))
+		require.NoError(t, err)
+		_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, KeyUsages: []x509.ExtKeyUsage{usage}})
+		return err
+	}
+	require.NoError(t, verify("client", "", x509.ExtKeyUsageClientAuth))
+	for _, host := range []string{"node.example", "192.0.2.7"} {
+		require.NoError(t, verify("tls", host, x509.ExtKeyUsageServerAuth))
+		require.Error(t, verify("client", host, x509.ExtKeyUsageServerAuth))
+	}
+}
+
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
 		"shape=double":                          "split",
@@ -139,6 +169,7 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"identites.count=2":                     "identites",
 		"identities.count=0":                    "count",
 		"services.consensus.storage=1Gi":        "storage",
+		"operator.enabled=true":                 "require shape: split",
 		"single.replicas=2":                     "replicas",
 		"postgres.url=postgres://db/a":          "require shape: split",
 		"shape=split,nats.url=nats://a":         "nats.keySecret",

@@ -4,6 +4,7 @@ package helm
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"os/exec"
@@ -19,9 +20,9 @@ var installations = map[string]string{
 	"single":              "",
 	"split":               "--set shape=split",
 	"standalone":          "-f smeshery/examples/standalone.yaml",
-	"datacenter":          "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca",
+	"datacenter":          "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
 	"single with options": "-f testdata/options.yaml --set p2p.advertise={/dns4/a.example/tcp/1}",
-	"split with options":  "-f testdata/options.yaml --set shape=split,services.activation.accessMode=ReadWriteMany",
+	"split with options":  "-f testdata/options.yaml --set shape=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
 }
 
 // object is a manifest, or a part of one.
@@ -60,7 +61,7 @@ func (m manifests) kind(kind string) (out []object) {
 func (m manifests) pods() map[string]object {
 	out := make(map[string]object)
 	for _, o := range m {
-		if template, ok := o.at("spec", "template").(object); ok {
+		if template, ok := cmp.Or(o.at("spec", "template"), o["template"]).(object); ok {
 			o = template
 		}
 		if o.at("spec", "containers") != nil {

@@ -5,13 +5,13 @@
 shape: single
 # The preset: mainnet, testnet, fastnet or standalone.
 network: mainnet
-# Required: the address that receives the rewards of all identities.
+# Required: the address that receives the rewards of identities without their own.
 coinbase: ""
 # More settings, by section, as `smeshery config print` lists them. Those that the chart sets are refused.
 config: {}
 
 identities:
-  # Keys are created until there are this many. A lower number removes none.
+  # Keys are created until there are this many. A lower number removes none. With the operator it may be 0.
   count: 1
   # Size of new PoST data for each; on mainnet a unit has 64 GiB.
   units: 4
@@ -34,7 +34,7 @@ stopped: false
 # Shape single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
-# For all pods. single, each of services and workerPools, postgres.server and nats.server can override them.
+# For all pods. single, operator, each of services and workerPools, postgres.server and nats.server can override them.
 pods:
   # As in a pod's spec.
   nodeSelector: {}
@@ -77,9 +77,23 @@ services:
 # More post-workers of shape split, by name, with what differs from services.post-worker. See examples/datacenter.yaml.
 workerPools: {}
 
+# Of shape split: identities as resources, each with its own volume, and workers only while there is
+# work. See docs/operations/operator.md.
+operator:
+  # Runs it. It may read and write all Secrets of the namespace.
+  enabled: false
+  # One leader, and standbys.
+  replicas: 2
+  # How often it reads the node's identities.
+  interval: 5s
+  # For a thousand identities; see the guide.
+  resources: {requests: {cpu: 20m, memory: 96Mi}}
+
 p2p:
   # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
+  # Also a port of each peer's machine; 0 is none. It needs a machine for each peer, and the Pod Security level "privileged".
+  hostPort: 0
   # The public multiaddress of each peer, in their order.
   advertise: []
   # For known peer ids: a Secret with a p2p.key for each peer, as POD.key. Empty generates keys.
@@ -101,6 +115,9 @@ certificateSecret: ""
 postServices:
   # A Secret with the ca.crt of the certificates of remote post-services. Empty accepts none.
   caSecret: ""
+  # Host names and addresses of the node, for which the chart generates that Secret once: with the
+  # node's certificate, and client.crt and client.key for all post-services.
+  generateFor: []
   # RELEASE-post-services, on 9095.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
 

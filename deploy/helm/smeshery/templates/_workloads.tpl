@@ -59,7 +59,7 @@ spec:
 
 {{- define "smeshery.podSpec" -}}
 {{- $w := mergeOverwrite (deepCopy .root.Values.pods) (.w | default dict) -}}
-automountServiceAccountToken: false
+automountServiceAccountToken: {{ eq .name "operator" }}
 {{- /* Variables for a release "smeshery" would be read as settings. */}}
 enableServiceLinks: false
 securityContext:
@@ -129,4 +129,36 @@ podAffinity:
 
 {{- define "smeshery.priorityClass" -}}
 {{ .Values.priorityClassName | default (printf "smeshery.%s.%s" .Release.Namespace .Release.Name) }}
+{{- end }}
+
+{{/* Replicas prefer different machines. */}}
+{{- define "smeshery.spread" -}}
+podAntiAffinity:
+  preferredDuringSchedulingIgnoredDuringExecution:
+    - weight: 100
+      podAffinityTerm:
+        topologyKey: kubernetes.io/hostname
+        labelSelector:
+          matchLabels: {{- include "smeshery.selector" . | nindent 12 }}
+{{- end }}
+
+{{/* An init container that waits for the migration and the servers. */}}
+{{- define "smeshery.wait" -}}
+- name: wait
+  {{- include "smeshery.container" . | nindent 2 }}
+  args:
+    - wait
+    - {{ include "smeshery.database" .root | quote }}
+    {{- if not .root.Values.nats.url }}
+    - tcp://{{ .root.Release.Name }}-nats:4222
+    {{- end }}
+  volumeMounts:
+    - {name: secrets, mountPath: /secrets, readOnly: true}
+{{- end }}
+
+{{/* The port opens after a database's crash recovery, or the restore of a checkpoint. */}}
+{{- define "smeshery.probes" -}}
+startupProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1800}
+livenessProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 20, timeoutSeconds: 10}
+readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 4}
 {{- end }}

@@ -17,7 +17,7 @@ data:
   seed: {{ b64enc $seed }}
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
   services.pgpass: {{ values $lines | sortAlpha | join "" | b64enc }}
-  {{- range $service, $_ := .Values.services }}
+  {{- range $service := append (keys .Values.services) "operator" | sortAlpha }}
   {{ $service }}.pgpass: {{ print $lines.reader (get $lines $service) | b64enc }}
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
   {{- end }}

@@ -59,4 +59,7 @@ spec:
               {{- range $service, $_ := .Values.services }}
               - {key: {{ $service }}.nk, path: {{ $service }}.nk}
               {{- end }}
+              {{- if .Values.operator.enabled }}
+              - {key: operator.nk, path: operator.nk}
+              {{- end }}
 {{- end }}

@@ -19,6 +19,9 @@ spec:
         - http://{{ $.Release.Name }}-{{ $name }}:9090/readyz
         {{- end }}
         {{- end }}
+        {{- if .Values.operator.enabled }}
+        - http://{{ .Release.Name }}-operator:9090/readyz
+        {{- end }}
         - tcp://{{ .Release.Name }}-api:9092
         {{- if .Values.poet.enabled }}
         - http://{{ .Release.Name }}-poet-api:10010/v1/info

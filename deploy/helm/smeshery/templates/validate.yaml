@@ -11,8 +11,14 @@
 {{- if and (or (eq $v.network "fastnet") (and $split (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
   {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none" $v.network) }}
 {{- end }}
-{{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools) }}
-  {{- fail "postgres.url, nats.url and workerPools require shape: split" }}
+{{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools $v.operator.enabled) }}
+  {{- fail "postgres.url, nats.url, workerPools and operator.enabled require shape: split" }}
+{{- end }}
+{{- if not (or (int $v.identities.count) $v.operator.enabled) }}
+  {{- fail "identities.count: 0 requires operator.enabled" }}
+{{- end }}
+{{- if and $v.operator.enabled (not $v.identities.initialize) }}
+  {{- fail "operator.enabled requires a pattern in identities.initialize, even one that matches no key file" }}
 {{- end }}
 {{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
   {{- fail "postgres.url and nats.url must have no user or password: each service has its own login" }}

@@ -42,13 +42,7 @@ spec:
         {{- if $oneMachine }}
         {{- include "smeshery.keysAffinity" $c | nindent 8 }}
         {{- else }}
-        podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: {{- include "smeshery.selector" $c | nindent 20 }}
+        {{- include "smeshery.spread" $c | nindent 8 }}
         {{- end }}
       initContainers:
         {{- if has $w.service (list "all" "activation") }}
@@ -59,16 +53,7 @@ spec:
             - {name: data, mountPath: /data}
         {{- end }}
         {{- if eq $v.shape "split" }}
-        - name: wait
-          {{- include "smeshery.container" $c | nindent 10 }}
-          args:
-            - wait
-            - {{ include "smeshery.database" $ | quote }}
-            {{- if not $v.nats.url }}
-            - tcp://{{ $release }}-nats:4222
-            {{- end }}
-          volumeMounts:
-            - {name: secrets, mountPath: /secrets, readOnly: true}
+        {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
       containers:
         - name: smeshery
@@ -84,12 +69,9 @@ spec:
           ports:
             - {name: metrics, containerPort: 9090}
             {{- range $port, $number := $w.ports }}
-            - {name: {{ $port }}, containerPort: {{ $number }}}
+            - {name: {{ $port }}, containerPort: {{ $number }}{{ with and (eq $port "p2p") $v.p2p.hostPort }}, hostPort: {{ . }}{{ end }}}
             {{- end }}
-          {{- /* The port opens after a database's crash recovery, or the restore of a checkpoint. */}}
-          startupProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 1800}
-          livenessProbe: {httpGet: {path: /healthz, port: metrics}, periodSeconds: 20, timeoutSeconds: 10}
-          readinessProbe: {httpGet: {path: /readyz, port: metrics}, periodSeconds: 5, timeoutSeconds: 4}
+          {{- include "smeshery.probes" $c | nindent 10 }}
           {{- if eq $name "api-gateway" }}
           {{- /* Until Services send no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}

@@ -1,0 +1,265 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.22.0
+  name: identities.smeshery.io
+spec:
+  group: smeshery.io
+  names:
+    categories:
+    - smeshery
+    kind: Identity
+    listKind: IdentityList
+    plural: identities
+    singular: identity
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .status.phase
+      name: Phase
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].reason
+      name: Status
+      type: string
+    - jsonPath: .status.initialized
+      name: Init
+      type: string
+    - jsonPath: .status.labelsPerSecond
+      name: Labels/s
+      type: integer
+    - jsonPath: .status.eta
+      name: ETA
+      type: string
+    - jsonPath: .status.epoch
+      name: Epoch
+      type: integer
+    - jsonPath: .status.weight
+      name: Weight
+      type: integer
+    - jsonPath: .status.deadline
+      name: Deadline
+      type: string
+    - jsonPath: .status.lastReward.time
+      name: Reward
+      type: date
+    - jsonPath: .spec.units
+      name: Units
+      priority: 1
+      type: integer
+    - jsonPath: .status.machine
+      name: Machine
+      priority: 1
+      type: string
+    - jsonPath: .status.id
+      name: ID
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          Identity is one smesher: a key in the Secret NAME-key, and PoST data in the PersistentVolumeClaim
+          NAME-data. Deleting it retires it, leaves both, and adds the Secret NAME-records.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: IdentitySpec is what an identity should be.
+            properties:
+              coinbase:
+                description: The address for rewards, from the next proof on. The
+                  default is that of the node.
+                type: string
+              existingKey:
+                description: Wait for the key's Secret, instead of generating a key
+                  if there is none.
+                type: boolean
+              pool:
+                description: The WorkerPool that initialises and proves the data.
+                minLength: 1
+                type: string
+              release:
+                description: Release is the name of the Helm release in this namespace
+                  whose node and operator are used.
+                maxLength: 24
+                minLength: 1
+                type: string
+                x-kubernetes-validations:
+                - message: the release cannot be changed
+                  rule: self == oldSelf
+              units:
+                description: The size of the PoST data; on mainnet a unit has 64 GiB.
+                format: int32
+                minimum: 1
+                type: integer
+              volume:
+                default: {}
+                description: Volume describes the claim that is created unless it
+                  exists.
+                properties:
+                  accessMode:
+                    default: ReadWriteOnce
+                    enum:
+                    - ReadWriteOnce
+                    - ReadWriteOncePod
+                    - ReadWriteMany
+                    type: string
+                  storageClass:
+                    description: The default is that of the cluster. It should have
+                      volumeBindingMode WaitForFirstConsumer.
+                    type: string
+                type: object
+            required:
+            - pool
+            - release
+            - units
+            type: object
+            x-kubernetes-validations:
+            - message: 'units and volume cannot be changed: add another identity'
+              rule: self.units == oldSelf.units && self.volume == oldSelf.volume
+          status:
+            description: IdentityStatus is what the node and the cluster report of
+              an identity.
+            properties:
+              conditions:
+                description: Admitted and Ready.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              deadline:
+                description: The start of the PoET round before which the next registration
+                  or proof must be done.
+                format: date-time
+                type: string
+              epoch:
+                description: The publish epoch of the last ATX.
+                format: int64
+                type: integer
+              eta:
+                description: How long the initialisation still takes at that speed.
+                type: string
+              id:
+                description: The public key in hex, once the node has admitted it.
+                type: string
+              initialized:
+                description: The share of the labels that are written.
+                type: string
+              labelsPerSecond:
+                description: The present speed of the initialisation.
+                format: int64
+                type: integer
+              lastReward:
+                description: Reward is what an identity earned in a layer.
+                properties:
+                  layer:
+                    format: int64
+                    type: integer
+                  smidge:
+                    format: int64
+                    type: integer
+                  time:
+                    format: date-time
+                    type: string
+                required:
+                - layer
+                - smidge
+                - time
+                type: object
+              machine:
+                description: The Kubernetes node of the last worker.
+                type: string
+              phase:
+                description: Pending, Queued for initialisation, Retired, or the step
+                  towards the next ATX.
+                type: string
+              ticket:
+                description: The value for the annotation that confirms a handover,
+                  while one is required.
+                type: string
+              weight:
+                description: The weight of the last ATX.
+                format: int64
+                type: integer
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: the name must have at most 56 characters
+          rule: size(self.metadata.name) <= 56
+    served: true
+    storage: true
+    subresources:
+      status: {}

@@ -1,0 +1,32 @@
+{{- with .Values.postServices.generateFor }}
+{{- $name := $.Values.postServices.caSecret }}{{ $hosts := sortAlpha . | join "," }}
+{{- if or (not $name) (ne $name $.Values.certificateSecret) }}
+  {{- fail "postServices.generateFor creates one Secret: set postServices.caSecret and certificateSecret to its name" }}
+{{- end }}
+{{- $old := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- if and $old (ne (dig "metadata" "annotations" "smeshery.io/hosts" "" $old) $hosts) }}
+  {{- fail (printf "postServices.generateFor: the Secret %s is for other hosts; use another name, and give all post-services the new certificates" $name) }}
+{{- end }}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "smeshery.selector" (dict "root" $) | nindent 4 }}
+  annotations: {helm.sh/resource-policy: keep, smeshery.io/hosts: {{ quote $hosts }}}
+{{- if $old }}
+data: {{ toJson $old.data }}
+{{- else }}
+{{- $ips := list }}{{ $names := list }}
+{{- range . }}
+  {{- if regexMatch "^[0-9.]+$|:" . }}{{ $ips = append $ips . }}{{ else }}{{ $names = append $names . }}{{ end }}
+{{- end }}
+{{- /* The authority's key is not stored. */}}
+{{- $ca := genCA "authority of post-services" 3650 }}
+{{- $node := genSignedCert "node" $ips $names 3650 $ca }}{{ $client := genSignedCert "post-service" nil nil 3650 $ca }}
+data:
+  {{- range $file, $pem := dict "ca.crt" $ca.Cert "tls.crt" $node.Cert "tls.key" $node.Key "client.crt" $client.Cert "client.key" $client.Key }}
+  {{ $file }}: {{ b64enc $pem }}
+  {{- end }}
+{{- end }}
+{{- end }}
