@@ -1,4 +1,4 @@
-# The images of Smeshery, one target each; see README.md. The context is a directory with the program.
+# The images of Smeshery, one target each; see README.md. The context is a directory with the programs.
 ARG BASE_IMAGE=debian:12-slim
 
 FROM $BASE_IMAGE AS base
@@ -14,6 +14,9 @@ FROM base AS libraries
 RUN install -d -m 1777 /out/tmp && randomx=$(ls /usr/lib/*/librandomx.so.0) \
  && cp --parents --dereference -t /out "$randomx" $(ldd "$randomx" | grep -o '/[^ ]*') /lib/*/libresolv.so.2 \
       /etc/passwd /etc/group /etc/ssl/certs/ca-certificates.crt
+# Scanners find their versions here.
+RUN mkdir -p /out/var/lib/dpkg && cp /etc/os-release /out/etc \
+ && dpkg-query --status librandomx0 libc6 libstdc++6 libgcc-s1 ca-certificates > /out/var/lib/dpkg/status
 
 FROM scratch AS smeshery
 COPY --from=libraries /out /
@@ -23,6 +26,12 @@ USER 65532:65532
 # Fails if the program was built for a newer C library, or another architecture.
 RUN ["smeshery", "version"]
 ENTRYPOINT ["smeshery"]
+
+FROM scratch AS smeshery-operator
+COPY --from=libraries /out /
+COPY smeshery-operator /usr/local/bin/
+USER 65532:65532
+ENTRYPOINT ["smeshery-operator"]
 
 FROM base AS smeshery-full
 ARG DEBIAN_FRONTEND=noninteractive
