@@ -3,7 +3,7 @@ version: "2"
 run:
   timeout: 15m
   tests: true
-  build-tags: [helm]
+  build-tags: [helm, kubernetes]
   allow-parallel-runners: true
   modules-download-mode: readonly
 

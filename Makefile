@@ -14,7 +14,11 @@ GOLANGCI_VERSION := v2.15.0
 GOVULNCHECK_VERSION := v1.11.0
 DEADCODE_VERSION := v0.46.0
 HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
+CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
+KWOK := sigs.k8s.io/kwok/cmd/kwok@v0.8.0
 KIND := sigs.k8s.io/kind@v0.33.0
+CONTROL_PLANE := etcd:etcd kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34
+SYFT := syft:syft=1.44
 
 # What the program says of itself; without git, cmd/smeshery/internal/version finds out more.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -30,10 +34,10 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup browser screenshots build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
-.PHONY: images chart-test kind kind-status kind-test kind-down
+.PHONY: images sbom chart-test kind kind-status kind-test kind-operator kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-11s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 setup: ## install what is missing: Debian packages and Go modules
 	@scripts/setup
@@ -63,14 +67,37 @@ run-split: build ## run it as one process a service
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
-images: build ## build the container images; see deploy/images
+operator: setup ## build bin/smeshery-operator
+	$(GO) build -C services/operator -trimpath -o $(BIN)/smeshery-operator
+
+operator-generate: ## rewrite what is derived from the types of its resources
+	@scripts/kubernetes-tools $(CONTROLLER_GEN)
+	cd services/operator && PATH="$(BUILD)/tools:$$PATH" controller-gen object crd paths=./api/... output:crd:dir=../../deploy/helm/smeshery/crds
+
+OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
+
+operator-test: build operator ## test it with a real API server, node and workers
+	@scripts/kubernetes-tools $(HELM)
+	@scripts/conda-tools $(CONTROL_PLANE)
+	$(OPERATOR_TEST)
+
+operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated machines
+	@scripts/kubernetes-tools $(HELM) $(KWOK)
+	@scripts/conda-tools $(CONTROL_PLANE)
+	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
+
+images: build operator ## build the container images; see deploy/images
 	@deploy/images/build
+
+sbom: images ## list what they contain
+	@scripts/conda-tools $(SYFT)
+	@deploy/images/sbom
 
 chart-test: build ## test the Helm charts without a cluster
 	@scripts/kubernetes-tools $(HELM)
 	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
 
-kind: build ## run a network of six nodes in Kubernetes; see deploy/kind
+kind: build operator ## run a network of six nodes in Kubernetes; see deploy/kind
 	@scripts/kubernetes-tools $(HELM) $(KIND)
 	@deploy/kind/up
 
@@ -80,6 +107,10 @@ kind-status: ## show and compare its nodes
 kind-test: kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test
 
+kind-operator: build operator ## in a new cluster, follow an Identity of a single node to its reward
+	@scripts/kubernetes-tools $(HELM) $(KIND)
+	@deploy/kind/operator
+
 kind-down: ## delete its cluster
 	@deploy/kind/down
 
@@ -88,6 +119,7 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 
 test: browser ## run all tests
 	$(GO) test -timeout 20m ./...
+	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
 	cd test && $(GO) test -timeout 60m ./...
 
 check: fmt lint test ## what a commit must pass
@@ -123,7 +155,7 @@ generate: ## rewrite generated files
 	$(GO) generate ./...
 
 verify: generate ## fail if generated files are stale
-	@git diff --exit-code -- . ':!go.work.sum' # downloads extend that one
+	@git diff --exit-code -- . ':!*go.work.sum' # downloads extend those
 
 clean: ## remove what was built and run
 	rm -rf $(BIN) $(BUILD)

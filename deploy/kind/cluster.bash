@@ -18,6 +18,27 @@ exists() { docker container inspect $machine &>/dev/null; }
 kubectl() { docker exec -i $machine kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace $HELM_NAMESPACE "$@"; }
 testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </dev/null; }
 
+images=(smeshery{,-operator,-full,-opencl})
+
+# prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
+prepare_cluster() {
+	docker info >/dev/null || fail "Docker is required, and this user must be allowed to use it"
+	tag=$(cat bin/smeshery{,-operator} deploy/images/Dockerfile | sha256sum | cut -c-12)
+	REGISTRY='' TAG=$tag OPENCL_DRIVERS=pocl-opencl-icd deploy/images/build "${images[@]}"
+	if ! exists; then
+		rm -rf "$state"
+		kind create cluster --name $cluster --config deploy/kind/cluster.yaml --wait 5m ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
+	fi
+	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
+	say "loading images"
+	kind load docker-image --quiet --name $cluster "${images[@]/%/:$tag}"
+	kubectl apply -f - >/dev/null <<-END
+		{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "$HELM_NAMESPACE", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
+	END
+	# Helm does not upgrade them.
+	cat deploy/helm/smeshery/crds/* | kubectl apply -f - >/dev/null
+}
+
 # install_node NODE TAG [FLAG...] installs or upgrades a release.
 install_node() {
 	local own=deploy/kind/values/$1.yaml
@@ -31,7 +52,7 @@ eventually() {
 	local deadline=$((SECONDS + 600))
 	until "${@:2}"; do
 		((SECONDS < deadline)) || fail "timeout: expected that $1; see make kind-status"
-		sleep 5
+		sleep "${pause:-5}"
 	done
 }
 

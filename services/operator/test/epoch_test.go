@@ -1,0 +1,74 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/smeshery/smeshery/pkg/address"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+// An identity is initialised on the machine with an OpenCL device, and proved there in the gap.
+func TestEpoch(t *testing.T) {
+	w := newWorld(t)
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, free.Close())
+	w.configure(time.Now(), fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, free.Addr()))
+	w.startServices("activation", "keys")
+	w.awaitRows(1, "activation.members") // it creates the streams
+	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", free.Addr().String())
+	w.startOperator("300ms")
+	w.runMachines((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
+
+	pool, i := newPool(), newIdentity("one")
+	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8, address.Text("standalone", coinbase)
+	w.create(pool)
+	w.create(i)
+	w.awaitReason(pool, "NoMachine")
+	w.create(machine("cpu", 64, 0))
+	w.awaitReason(pool, "NoDevice")
+	w.awaitReason(i, "WaitingForMachine")
+	device := machine("opencl", 1, 0)
+	w.create(device)
+	w.awaitReason(pool, api.Ready)
+	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
+
+	worker := &corev1.Pod{ObjectMeta: named(i.Worker())}
+	w.await(i, func() bool { return i.Status.Phase == "Registered" })
+	require.Equal(t, api.Complete, i.Status.Initialized)
+	w.awaitGone(worker)
+
+	// An initialisation that never ends occupies the only core, and must give way.
+	w.await(pool, func() bool { return pool.Status.NextGap != nil })
+	w.file("two-data", nil) // in place of its directory
+	two := newIdentity("two")
+	w.create(two)
+	w.awaitEvent(two.Worker(), "Preempted")
+	w.remove(two)
+	w.await(worker, func() bool { return worker.Spec.NodeName == device.Name })
+	require.WithinRange(t, worker.CreationTimestamp.Time, pool.Status.NextGap.Add(-8*time.Second), pool.Status.NextGap.Add(-time.Second))
+	w.awaitEvent(i.Name, "ATXPublished")
+	require.Equal(t, 1, w.count("activation.atxs WHERE coinbase = $1 AND effective_units = 2", coinbase[:]))
+	w.awaitGone(worker)
+
+	// The next worker finds an empty volume, and stays until the data is back.
+	data := w.dir + "/" + i.Claim() + "/post"
+	require.NoError(t, os.Rename(data, data+".away"))
+	w.awaitReason(i, "DataUnavailable")
+	require.NoError(t, os.Rename(data+".away", data))
+	w.awaitRows(2, "activation.atxs WHERE coinbase = $1", coinbase[:])
+	w.awaitReason(i, api.Ready)
+
+	w.remove(pool)
+	w.await(device, func() bool { return len(device.Labels) == 1 })
+}

@@ -1,0 +1,211 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+var coinbase = wire.Address{9: 1}
+
+// Continuations for count, with an identity's ID.
+const (
+	held        = "activation.lease WHERE name = 'identity/' || $1 AND expires_at > clock_timestamp()"
+	loaded      = "activation.members WHERE position(decode($1, 'hex') IN identities) > 0"
+	retired     = "activation.retired WHERE node_id = decode($1, 'hex')"
+	quarantined = "activation.quarantine WHERE node_id = decode($1, 'hex')"
+)
+
+// The node never syncs, so that its identities need no workers.
+func TestIdentities(t *testing.T) {
+	w := newWorld(t)
+	w.configure(time.Now(), "")
+	w.run(bin+"smeshery", "identity", "create", "--count=0", "--data-dir", w.dir+"/keys")
+	a, b := w.startServices("activation", "keys", "--name=a"), w.startServices("activation", "keys", "--name=b")
+	w.awaitRows(2, "activation.members")
+	leader := w.startOperator("300ms")
+	w.create(newPool())
+	for _, c := range []struct {
+		name string
+		test func(*world)
+	}{
+		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Mistakes", testMistakes}, {"Permissions", testPermissions}, {"Upgrade", testUpgrade},
+		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			own := *w
+			own.t = t
+			c.test(&own)
+		})
+	}
+}
+
+func testSet(w *world) {
+	t, set, last := w.t, newSet("set", 3), newIdentity("set-2")
+	w.create(set)
+	w.awaitReason(set, api.Ready)
+	w.await(last, func() bool { return last.Status.Phase == "WaitingForSync" })
+	id := last.Status.ID
+	w.awaitRows(2, loaded, id)
+	require.Zero(t, w.count(quarantined, id))
+
+	w.patch(set, `{"spec": {"coinbase": %q, "units": 1}}`, address.Text("standalone", coinbase))
+	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 2", coinbase[:])
+
+	scale := func(n int) {
+		require.NoError(t, w.SubResource("scale").Patch(t.Context(), newSet("set", 0), merge(`{"spec": {"replicas": %d}}`, n), client.WithSubResourceBody(new(autoscalingv1.Scale))))
+	}
+	scale(2)
+	w.awaitGone(last)
+	require.Equal(t, 1, w.count(retired, id))
+	require.Contains(t, string(w.secret(last.RecordsSecret()).Data[api.RecordsEntry]), id)
+	for _, o := range []client.Object{w.secret(last.KeySecret()), w.secret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())}} {
+		w.await(o, func() bool { return o.GetOwnerReferences() == nil && o.GetDeletionTimestamp() == nil })
+	}
+	w.awaitRows(0, held, id)
+
+	scale(3)
+	require.Contains(t, w.awaitReason(set, "HandoverRequired"), "set-2")
+	require.Equal(t, 1, w.count(retired, id), "its key may have moved")
+	w.confirm(last, api.MovedTo)
+	w.awaitRows(1, held, id)
+
+	w.create(newIdentity("set-3"))
+	w.awaitReason(newIdentity("set-3"), api.Ready)
+	scale(4)
+	w.awaitReason(set, "NameInUse")
+	w.patch(newIdentity("set-3"), `{"metadata": {"labels": {%q: "set"}}}`, api.LabelSet)
+	w.awaitReason(set, api.Ready)
+}
+
+func testBroughtKey(w *world) {
+	t, i, k := w.t, newIdentity("brought"), signing.NewKey([32]byte{1})
+	i.Spec.ExistingKey = true
+	w.create(i)
+	w.awaitReason(i, "KeyMissing")
+	secret := &corev1.Secret{ObjectMeta: named(i.KeySecret())}
+	w.create(secret)
+	w.await(i, func() bool { return strings.Contains(i.Status.Conditions[0].Message, "no valid entry") })
+	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`, keyfile.Format(k), api.MovedTo)
+	w.awaitEvent(i.Name, "HandoverRequired")
+	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
+	w.confirm(i, api.RecoveredTo)
+	require.Equal(t, k.NodeID().String(), i.Status.ID)
+	require.NotZero(t, w.count(quarantined, i.Status.ID))
+
+	twin := newIdentity("twin")
+	w.create(&corev1.Secret{ObjectMeta: named(twin.KeySecret()), Data: secret.Data})
+	w.create(twin)
+	require.Contains(t, w.awaitReason(twin, "Refused"), "brought.key")
+	w.remove(twin)
+	w.awaitGone(twin)
+	require.Zero(t, w.count(retired, i.Status.ID))
+
+	w.remove(secret)
+	w.remove(i)
+	w.awaitGone(i)
+	require.Equal(t, 1, w.count(retired, k.NodeID().String()), "also without its Secret")
+	i = newIdentity(i.Name)
+	w.create(i)
+	require.Contains(t, w.awaitReason(i, "Refused"), k.NodeID().String(), "no new key for its volume")
+	w.awaitGone(secret)
+}
+
+func testMistakes(w *world) {
+	t, i, large, foreign := w.t, newIdentity("wrong"), newIdentity("large"), newIdentity("foreign")
+	i.Spec.Coinbase, i.Spec.Pool, large.Spec.Units, foreign.Spec.Release = address.Text("sm", coinbase), "none", 3, "other"
+	for _, o := range []client.Object{foreign, i, large} {
+		w.create(o)
+	}
+	require.Equal(t, "3 units, expected 1 to 2", w.awaitReason(large, "Refused"))
+	require.Contains(t, w.awaitReason(i, "InvalidCoinbase"), "standalone1")
+	w.patch(i, `{"spec": {"coinbase": null}}`)
+	w.awaitReason(i, "PoolNotFound")
+	w.patch(i, `{"spec": {"pool": "pool"}}`)
+	w.awaitReason(i, api.Ready)
+	w.remove(&corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())})
+	w.awaitReason(i, "VolumeLost")
+	for _, change := range []string{`"units": 1`, `"release": "other"`, `"volume": {"storageClass": "fast"}`} {
+		require.ErrorContains(t, w.Patch(t.Context(), i, merge(`{"spec": {%s}}`, change)), "cannot be changed")
+	}
+	w.await(foreign, func() bool { return foreign.Finalizers == nil && foreign.Status.Phase == "" })
+
+	examples, err := os.ReadFile(chart + "/examples/identities.yaml")
+	require.NoError(t, err)
+	for text := range strings.SplitSeq(string(examples), "---") {
+		var o unstructured.Unstructured
+		require.NoError(t, yaml.Unmarshal([]byte(text), &o))
+		o.SetNamespace(namespace)
+		require.NoError(t, w.Create(t.Context(), &o, client.DryRunAll, client.FieldValidation("Strict")))
+	}
+}
+
+func testPermissions(w *world) {
+	t, m := w.t, machine("m", 1, 0)
+	w.create(m)
+	operator, err := client.New(w.operatorUser().Config(), client.Options{})
+	require.NoError(t, err)
+	require.NoError(t, operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/devices": "1"}}}`)))
+	for _, change := range []string{
+		`"spec": {"unschedulable": true}`, `"metadata": {"annotations": {"a": "b"}}`,
+		`"metadata": {"labels": {"a": "b"}}`, `"metadata": {"labels": {"kubernetes.io/hostname": null}}`,
+	} {
+		require.ErrorContains(t, operator.Patch(t.Context(), m, merge("{%s}", change)), "only its own labels", change)
+	}
+	for _, o := range []client.Object{&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")}} {
+		require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), o)))
+	}
+}
+
+// What the chart generates stays the same.
+func testUpgrade(w *world) {
+	upgrade := func() map[string][]byte {
+		w.run("helm", "upgrade", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--reuse-values",
+			"--set", "certificateSecret=tls,postServices.caSecret=tls,postServices.generateFor={node.example}")
+		return w.secret("tls").Data
+	}
+	logins, certificates := w.secret(release+"-credentials").Data, upgrade()
+	require.Equal(w.t, certificates, upgrade())
+	require.Equal(w.t, logins, w.secret(release+"-credentials").Data)
+}
+
+// testLostKeys replaces the operator's leader, and the volume with the keys.
+func testLostKeys(w *world, leader *process, activations ...*process) {
+	stays, goes := newIdentity("stays"), newIdentity("goes")
+	w.startOperator("300ms")
+	leader.stop()
+	for _, i := range []*api.Identity{stays, goes} {
+		w.create(i)
+		w.awaitReason(i, api.Ready)
+	}
+	for _, p := range activations {
+		p.stop()
+	}
+	w.awaitReason(newPool(), "NodeUnavailable")
+	w.remove(goes)
+	w.awaitReason(goes, "NodeUnavailable")
+
+	w.startServices("activation", "empty")
+	w.awaitGone(goes)
+	w.awaitReason(stays, "HandoverRequired")
+	require.Zero(w.t, w.count(loaded, stays.Status.ID))
+	w.confirm(stays, api.RecoveredTo)
+	w.awaitRows(1, held, stays.Status.ID)
+}

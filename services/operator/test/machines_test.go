@@ -1,0 +1,129 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/config"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+const (
+	gpu          = "example.com/gpu"
+	selectedNode = "volume.kubernetes.io/selected-node"
+)
+
+func machine(name string, cores, gpus int64) *corev1.Node {
+	has := corev1.ResourceList{
+		"cpu": *resource.NewQuantity(cores, resource.DecimalSI), gpu: *resource.NewQuantity(gpus, resource.DecimalSI),
+		"memory": resource.MustParse("256Gi"), "pods": resource.MustParse("110"),
+	}
+	return &corev1.Node{
+		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}},
+		Status:     corev1.NodeStatus{Capacity: has, Allocatable: has},
+	}
+}
+
+// onChange is a controller that only needs the object.
+type onChange[T client.Object] func(context.Context, T) error
+
+func (f onChange[T]) Reconcile(ctx context.Context, o T) (reconcile.Result, error) {
+	return reconcile.Result{}, f(ctx, o)
+}
+
+// runMachines provisions local volumes, and calls pods for each change. It returns a cached client.
+func (w *world) runMachines(pods onChange[*corev1.Pod]) client.Client {
+	m, err := ctrl.NewManager(w.env.Config, ctrl.Options{
+		Metrics: server.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true), MaxConcurrentReconciles: 8},
+	})
+	require.NoError(w.t, err)
+	claims := onChange[*corev1.PersistentVolumeClaim](w.provision)
+	require.NoError(w.t, ctrl.NewControllerManagedBy(m).For(&corev1.PersistentVolumeClaim{}).Complete(reconcile.AsReconciler(m.GetClient(), claims)))
+	require.NoError(w.t, ctrl.NewControllerManagedBy(m).For(&corev1.Pod{}).Complete(reconcile.AsReconciler(m.GetClient(), pods)))
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(w.t, m.Start(w.t.Context())) })
+	w.t.Cleanup(running.Wait)
+	require.True(w.t, m.GetCache().WaitForCacheSync(w.t.Context()))
+	return m.GetClient()
+}
+
+// provision binds a claim to a volume on the machine that was selected for it.
+func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
+	at := claim.Annotations[selectedNode]
+	if at == "" || claim.Spec.VolumeName != "" {
+		return nil
+	}
+	err := w.Create(ctx, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name}, Spec: corev1.PersistentVolumeSpec{
+		Capacity: claim.Spec.Resources.Requests, AccessModes: claim.Spec.AccessModes, StorageClassName: "local",
+		ClaimRef:               &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID},
+		PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: "/" + claim.Name}},
+		NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{at}}},
+		}}}},
+	}})
+	if client.IgnoreAlreadyExists(err) != nil {
+		return err
+	}
+	claim.Spec.VolumeName, claim.Annotations["pv.kubernetes.io/bind-completed"] = claim.Name, "yes"
+	return w.Update(ctx, claim)
+}
+
+// kubelet runs the containers of pods as processes, with a directory for each claim. Only machines
+// whose names begin with "opencl" see the devices of this one.
+type kubelet struct {
+	*world
+	mu      sync.Mutex
+	workers map[types.UID]*process
+}
+
+func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	switch p := k.workers[pod.UID]; {
+	case pod.DeletionTimestamp != nil:
+		if p != nil {
+			p.stop()
+		}
+		return k.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
+	case pod.Spec.NodeName == "", pod.Status.Phase != corev1.PodPending:
+		return nil
+	case pod.Labels[api.LabelRole] == "probe":
+		cmd := exec.Command(filepath.Join(bin, "smeshery"), "post", "providers", "--json")
+		if !strings.HasPrefix(pod.Spec.NodeName, "opencl") {
+			cmd.Env = append(os.Environ(), "POST_OCL_PLATFORMS_BLACKLIST=.")
+		}
+		out, err := cmd.Output()
+		assert.NoError(k.t, err)
+		return k.succeed(ctx, pod, string(out))
+	case p == nil:
+		claim := pod.Spec.Volumes[len(pod.Spec.Volumes)-1].PersistentVolumeClaim.ClaimName
+		k.workers[pod.UID] = k.startServices("post-worker", claim, pod.Spec.Containers[0].Args[2:]...)
+	}
+	pod.Status.Phase = corev1.PodRunning
+	return k.Status().Update(ctx, pod)
+}
+
+func (w *world) succeed(ctx context.Context, pod *corev1.Pod, message string) error {
+	pod.Status.Phase = corev1.PodSucceeded
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}},
+	}}
+	return w.Status().Update(ctx, pod)
+}

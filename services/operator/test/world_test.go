@@ -1,0 +1,170 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+
+	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/storetest"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+const (
+	namespace = "farm"
+	release   = "node"
+	bin       = "../../../bin/"
+	chart     = "../../../deploy/helm/smeshery"
+)
+
+// world is a control plane with the chart installed, and the servers of a node.
+type world struct {
+	client.Client
+	t   testing.TB
+	env *envtest.Environment
+	// db is the superuser's; database is the URL for services.
+	db   *store.DB
+	nats *bus.Program
+
+	dir, database, kubeconfig, config string
+}
+
+func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
+
+func key(name string) client.ObjectKey { return client.ObjectKey{Namespace: namespace, Name: name} }
+
+func newWorld(t testing.TB) *world {
+	w := &world{t: t, dir: t.TempDir()}
+	w.startControlPlane()
+	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}})
+	w.create(&storagev1.StorageClass{
+		ObjectMeta:  metav1.ObjectMeta{Name: "local", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}},
+		Provisioner: "example.com/local", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
+	})
+	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
+		"--set", "shape=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
+
+	owner := storetest.URL(t)
+	w.run(bin+"smeshery", "migrate", "--database", owner)
+	w.db, w.database = storetest.Open(t, owner, ""), storetest.Services(t, owner)
+	var err error
+	w.nats, err = bus.NewProgram(t.Context(), filepath.Join(w.dir, "nats"), 0)
+	require.NoError(t, err)
+	w.start(w.nats.Path, w.nats.Args...)
+	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
+	return w
+}
+
+func (w *world) startControlPlane() {
+	ctrl.SetLogger(logr.Discard())
+	api.AddToScheme(scheme.Scheme)
+	for variable, program := range map[string]string{"TEST_ASSET_ETCD": "etcd", "TEST_ASSET_KUBE_APISERVER": "kube-apiserver"} {
+		path, err := exec.LookPath(program)
+		require.NoError(w.t, err, "make operator-test installs it")
+		w.t.Setenv(variable, path)
+	}
+	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}
+	// No controller would remove the taint of new machines.
+	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").Set("bind-address", "127.0.0.1")
+	cfg, err := w.env.Start()
+	require.NoError(w.t, err)
+	w.t.Cleanup(func() { require.NoError(w.t, w.env.Stop()) })
+	w.Client, err = client.New(cfg, client.Options{})
+	require.NoError(w.t, err)
+	w.kubeconfig = w.file("admin", w.env.KubeConfig)
+	w.start("kube-scheduler", "--kubeconfig", w.kubeconfig, "--leader-elect=false", "--secure-port=0")
+}
+
+// configure writes the settings of a standalone network; more are further sections.
+func (w *world) configure(genesis time.Time, more string) {
+	w.config = w.file("config.json", fmt.Appendf(nil, `{"preset": "standalone", "genesis": {"genesis-time": %q}, %s
+		"smeshing": {"smeshing-coinbase": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg"},
+		"smeshery": {"database": %q, "nats": %q, "nats-credentials": %q, "metrics-listener": "127.0.0.1:0"}}`,
+		genesis.UTC().Format(time.RFC3339), more, w.database, w.nats.URL, w.nats.Credentials))
+}
+
+// startServices starts a process of the node with a data directory of that name.
+func (w *world) startServices(targets, dir string, flags ...string) *process {
+	return w.start(bin+"smeshery", append([]string{"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir)}, flags...)...)
+}
+
+func (w *world) operatorUser() *envtest.AuthenticatedUser {
+	user, err := w.env.AddUser(envtest.User{Name: "system:serviceaccount:" + namespace + ":" + release + "-operator"}, nil)
+	require.NoError(w.t, err)
+	return user
+}
+
+// startOperator uses the arguments of its Deployment, except for addresses.
+func (w *world) startOperator(interval string) *process {
+	var d appsv1.Deployment
+	require.NoError(w.t, w.Get(w.t.Context(), key(release+"-operator"), &d))
+	kubeconfig, err := w.operatorUser().KubeConfig()
+	require.NoError(w.t, err)
+	return w.start(bin+"smeshery-operator", append(d.Spec.Template.Spec.Containers[0].Args, "--kubeconfig", w.file("operator", kubeconfig),
+		"--database", w.database, "--nats", w.nats.URL, "--nats-credentials", w.nats.Credentials, "--metrics-listener=127.0.0.1:0", "--interval", interval)...)
+}
+
+func (w *world) file(name string, content []byte) string {
+	path := filepath.Join(w.dir, name)
+	require.NoError(w.t, os.WriteFile(path, content, 0o600))
+	return path
+}
+
+func (w *world) run(program string, args ...string) {
+	out, err := exec.Command(program, args...).CombinedOutput()
+	require.NoError(w.t, err, "%s", out)
+}
+
+type process struct {
+	*exec.Cmd
+	stop func()
+}
+
+// start runs a program until the end of the test, which prints the end of its output if it fails.
+func (w *world) start(program string, args ...string) *process {
+	log, err := os.CreateTemp(w.dir, filepath.Base(program)+"-*.log")
+	assert.NoError(w.t, err)
+	ctx, cancel := context.WithCancel(context.Background())
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, 30*time.Second
+	assert.NoError(w.t, cmd.Start())
+	p := &process{cmd, sync.OnceFunc(func() { cancel(); cmd.Wait(); log.Close() })}
+	w.t.Cleanup(func() {
+		out, _ := os.ReadFile(log.Name())
+		if p.stop(); w.t.Failed() {
+			w.t.Logf("%s:\n%s", program, out[max(0, len(out)-1500):])
+		}
+	})
+	return p
+}
+
+func (w *world) create(o client.Object) { require.NoError(w.t, w.Create(w.t.Context(), o)) }
+
+// count returns the number of rows of "SELECT FROM" with this continuation.
+func (w *world) count(from string, args ...any) (n int) {
+	assert.NoError(w.t, w.db.QueryRow(w.t.Context(), "SELECT count(*) FROM "+from, args...).Scan(&n))
+	return n
+}
