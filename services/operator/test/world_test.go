@@ -66,7 +66,8 @@ func newWorld(t testing.TB) *world {
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
 		"--set", "shape=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
 
-	owner := storetest.URL(t)
+	server := storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
+	owner := server.URL(server.Database())
 	w.run(bin+"smeshery", "migrate", "--database", owner)
 	w.db, w.database = storetest.Open(t, owner, ""), storetest.Services(t, owner)
 	var err error
