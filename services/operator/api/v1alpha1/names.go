@@ -44,11 +44,14 @@ const Finalizer = "smeshery.io/retire"
 
 // Types of conditions.
 const (
-	// Ready is true while nothing needs a person; all resources have it.
+	// Ready is true while there is no problem; all resources have it.
 	Ready = "Ready"
 	// Admitted is true if the node has an identity's key and its present spec.
 	Admitted = "Admitted"
 )
+
+// WaitingForMachine is the reason of the identities that are initialised next.
+const WaitingForMachine = "WaitingForMachine"
 
 // ClaimSuffix follows the name of an identity in that of its PersistentVolumeClaim.
 const ClaimSuffix = "-data"

@@ -89,7 +89,7 @@ func workerProblem(pod *corev1.Pod, now time.Time) error {
 			continue
 		}
 		if cluster.LowPriority(pod) {
-			return cluster.Progress("WaitingForMachine", "pod %s is next when there is room: %s", pod.Name, c.Message)
+			return cluster.Progress(api.WaitingForMachine, "pod %s is next when there is room: %s", pod.Name, c.Message)
 		}
 		return cluster.Problem("Unschedulable", "the proof needs room for pod %s on a machine with its volume: %s", pod.Name, c.Message)
 	}

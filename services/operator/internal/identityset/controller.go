@@ -102,6 +102,9 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	}))
 }
 
+// rank puts a reason last that is normal for months, so that it hides no other.
+var rank = map[string]int{api.WaitingForMachine: 1}
+
 // sum sets the status, and returns why the set is not ready.
 func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 	s := &set.Status
@@ -117,7 +120,7 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 		case c == nil:
 		case c.Status == metav1.ConditionTrue:
 			s.Ready++
-		case why == nil || name < first:
+		case why == nil || cmp.Or(rank[c.Reason]-rank[why.Reason], cmp.Compare(name, first)) < 0:
 			first, why = name, c
 		}
 	}
