@@ -52,9 +52,8 @@ type farm struct {
 func BenchmarkScale(b *testing.B) {
 	f := &farm{world: newWorld(b), machines: *identities / 10, gpus: *identities / 100}
 	f.opens.Store(new(time.Now()))
-	// KWOK does not fall back from streamed lists, which need a recent etcd: it would only poll.
-	f.start("env", "KUBE_FEATURE_WatchListClient=false", "kwok",
-		"--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml", "--node-lease-duration-seconds=0")
+	// KWOK's watches need a recent etcd, such as 3.6; with 3.4.16 it sees pods late, and GPUs idle.
+	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml", "--node-lease-duration-seconds=0")
 	f.each(f.machines, func(n int) error {
 		return f.Create(b.Context(), machine(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))
 	})
