@@ -63,6 +63,9 @@ func nodeCall[T proto.Message](n *nodeClient, use, summary string, call func(con
 		if copy(all, args) < len(args) || len(args) < len(all)-strings.Count(use, "[") {
 			return exitError, usagef("%d arguments, expected %s", len(args), use)
 		}
+		if slices.Contains(args, "") { // an unset variable must not select the whole node
+			return exitError, usagef("an argument is empty, expected %s", use)
+		}
 		ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 		defer cancel()
 		ctx, conn, err := n.dial(ctx)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
@@ -95,8 +94,10 @@ func Coinbases(ctx context.Context, q store.Querier) ([]wire.Address, error) {
 const (
 	// IncidentRefused: the guard refused a signature; Kind is a signing.SlotKind.
 	IncidentRefused = "refused"
-	// IncidentExpired: the deadline of an ATX was missed.
+	// IncidentExpired: the deadline of a registration or an ATX was missed in the last hour.
 	IncidentExpired = "expired"
+	// IncidentMissed: it was missed earlier, and no ATX was published since.
+	IncidentMissed = "missed"
 	// IncidentTask: a task failed; Kind is a contract.TaskKind.
 	IncidentTask = "task"
 	// IncidentLease: the identity's lease has expired.
@@ -115,7 +116,7 @@ type Incident struct {
 func Incidents(ctx context.Context, q store.Querier) ([]Incident, error) {
 	return store.Collect(ctx, q, "incidents", func(i *Incident) []any {
 		return []any{&i.Event, store.Fixed(i.Node[:]), &i.Kind, &i.Text}
-	}, incidentsSQL, atx.ErrChallengeExpired.Error())
+	}, incidentsSQL)
 }
 
 // Act is an operator's act in the audit. Result is nil until it is stored.

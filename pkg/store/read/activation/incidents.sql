@@ -3,8 +3,8 @@ SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > now() - interval '10 min'
 UNION ALL
-SELECT DISTINCT ON (node_id) 'expired', node_id, 0, failure FROM activation.step_history
-WHERE failed_at > now() - interval '1 hour' AND strpos(failure, $1) > 0
+SELECT CASE WHEN noticed > now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, 'no ATX for epoch ' || epoch
+FROM activation.missed_epochs
 UNION ALL
 SELECT 'task', node_id, kind, error FROM activation.tasks
 WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)

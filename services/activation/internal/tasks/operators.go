@@ -19,8 +19,11 @@ func (q *Queue) ReportWorker(ctx context.Context, r contract.WorkerReport) (cont
 }
 
 // CheckData submits a PostCheck, which replaces the identity's last one. Conflict: no worker has
-// its complete data.
+// its complete data, or a larger check has failed.
 func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, in *contract.PostCheckInput) error {
+	if err := q.mayReplaceCheck(ctx, id, in); err != nil {
+		return err
+	}
 	_, ok, remote, err := q.info(ctx, id)
 	switch {
 	case err != nil:
@@ -32,4 +35,17 @@ func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, in *contract.Post
 	}
 	_, err = q.Submit(ctx, contract.PostCheck, id, codec.MustEncode(in), 0, true)
 	return err
+}
+
+// mayReplaceCheck refuses a sample that would miss damage which a larger one has found.
+func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, in *contract.PostCheckInput) error {
+	var input []byte
+	if err := q.db.QueryRow(ctx, text("failed_check"), id[:]).Scan(&input); err != nil {
+		return fmt.Errorf("read last check: %w", err)
+	}
+	var failed contract.PostCheckInput
+	if codec.Decode(input, &failed) == nil && failed.PerMillion > in.PerMillion {
+		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much", float64(failed.PerMillion)/1e4)
+	}
+	return nil
 }

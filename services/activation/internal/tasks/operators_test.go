@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/store"
 	read "github.com/smeshery/smeshery/pkg/store/read/activation"
@@ -53,4 +54,32 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 	steps, err := read.StepHistory(t.Context(), q.db, id, 3, 3)
 	require.NoError(t, err)
 	require.Equal(t, []string{"registering refused", "proving "}, store.Column(steps, func(s *read.PastStep) string { return string(s.Step) + " " + s.Failure }))
+}
+
+func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
+	q, half := queue(t, Config{}), &contract.PostCheckInput{PerMillion: 500_000}
+	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), codec.MustEncode(half), 0, true)
+	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = now()")
+	require.NoError(t, errors.Join(e1, e2))
+	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}), "50% has failed")
+	require.NoError(t, q.mayReplaceCheck(t.Context(), node(1), half))
+}
+
+func TestMissedEpoch_IsRecordedUntilTheNextATX(t *testing.T) {
+	q, id := queue(t, Config{}), node(1)
+	_, err := q.db.Exec(t.Context(), "INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 0)", id[:])
+	require.NoError(t, err)
+	workOn := func(publish int) (missed []int) {
+		_, e1 := q.db.Exec(t.Context(), "UPDATE steps SET publish_epoch = $1", publish)
+		e2 := q.db.QueryRow(t.Context(), "SELECT array_agg(epoch) FROM missed_epochs").Scan(&missed)
+		require.NoError(t, errors.Join(e1, e2))
+		return missed
+	}
+	require.Empty(t, workOn(3), "a new identity")
+	require.Equal(t, []int{4}, workOn(4))
+	_, err = q.db.Exec(t.Context(), "INSERT INTO posts VALUES ($1, $1, NULL, 0, 1, 4, 1, 0)", id[:])
+	require.NoError(t, err)
+	require.Empty(t, workOn(5))
+	require.Empty(t, workOn(0), "a restart")
+	require.Equal(t, []int{7}, workOn(7))
 }

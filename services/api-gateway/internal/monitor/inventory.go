@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"strings"
 	"sync"
 	"time"
 
@@ -75,7 +76,7 @@ func newInventory(f *facts) *Inventory {
 	v := &Inventory{facts: f, identities: make([]*pb.Identity, len(f.steps)), index: make(map[wire.NodeID]int, len(f.steps))}
 	for i := range f.steps {
 		s := &f.steps[i]
-		if len(f.keys) > 0 && !f.keys[s.Node] { // without any, activation is unavailable or suspended
+		if len(f.keys) > 0 && !f.keys[s.Node] && s.Step != activation.StepRetired { // without any, activation is unavailable or suspended
 			s.Step, s.Note, s.Unavailable = noKey, "", false
 		}
 		labels := f.labels(uint64(s.Units))
@@ -120,9 +121,9 @@ func (v *Inventory) Identity(id wire.NodeID) *pb.Identity {
 
 // Find returns the identity with an id or the name of a key file, or NotFound.
 func (v *Inventory) Find(text string) (*activation.IdentityStep, error) {
-	file := text + ".key"
+	file, id := text+".key", strings.TrimPrefix(strings.ToLower(text), "0x")
 	for i, identity := range v.identities {
-		if text != "" && (identity.Id == text || identity.Name == text || identity.Name == file) {
+		if text != "" && (identity.Id == id || identity.Name == text || identity.Name == file) {
 			return &v.facts.steps[i], nil
 		}
 	}

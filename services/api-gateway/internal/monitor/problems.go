@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,12 +17,14 @@ import (
 const (
 	causeLate    = "late"
 	causeFailing = "failing"
+	causeNoKey   = "no key"
+	causeMissed  = "missed earlier"
 )
 
 // causes are the problems of identities, the worst first.
 var causes = []string{
-	"GuardRefusal", "IdentityRetired", "IdentityWithoutLease", "PostDataUnavailable", "RegistrationMissing", "ATXNotPublished",
-	"TaskWithoutWorker", causeLate, "ATXMissed", "TaskFailed", "TaskStalled", causeFailing, "ProposalsMissed",
+	"GuardRefusal", "IdentityRetired", causeNoKey, "IdentityWithoutLease", "PostDataUnavailable", "RegistrationMissing", "ATXNotPublished",
+	"TaskWithoutWorker", causeLate, "ATXMissed", "TaskFailed", "TaskStalled", causeFailing, causeMissed, "ProposalsMissed",
 }
 
 // finding is the problem of one identity.
@@ -70,6 +73,15 @@ func problemOf(cause string, found []finding) (p *pb.Problem) {
 	case causeLate:
 		p = alert("TasksPileUp", 0, nil)
 		p.Summary, p.Critical = "Proofs will not be ready in time", true
+	case causeMissed:
+		p = alert("ATXMissed", value, nil)
+		p.Critical = false
+	case causeNoKey:
+		p = &pb.Problem{
+			Summary: "Keys are missing", Meaning: "These identities sign nothing, and earn nothing.",
+			Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key is removed.",
+			Critical:   slices.ContainsFunc(found, func(f finding) bool { return f.identity.Weight > 0 }),
+		}
 	case causeFailing:
 		p = &pb.Problem{
 			Summary: "Identities do not advance", Meaning: "A step towards the next ATX failed, and is retried.",
@@ -90,9 +102,7 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 	epoch := f.network.LayerDuration * time.Duration(f.network.LayersPerEpoch)
 	switch {
 	case s.Step == noKey:
-		if i.Weight > 0 {
-			all.add("IdentityWithoutLease", finding{identity: i, note: "it has weight, but no running activation has its key"})
-		}
+		all.add(causeNoKey, finding{identity: i, note: "no running activation has its key"})
 		return
 	case s.Step == activation.StepRetired:
 		if s.Note != "exported" {
@@ -127,6 +137,10 @@ func (v *Inventory) checkIncidents(all findings) {
 			all.add("GuardRefusal", f)
 		case activation.IncidentExpired:
 			all.add("ATXMissed", f)
+		case activation.IncidentMissed:
+			if f.identity.GetNextDeadline() != nil { // it still smeshes
+				all.add(causeMissed, f)
+			}
 		case activation.IncidentTask:
 			f.labels = labels{"kind": contract.TaskKind(in.Kind).String(), "event": "failed"}
 			all.add("TaskFailed", f)

@@ -65,11 +65,13 @@ func TestProblems_OfIdentities(t *testing.T) {
 	for summary, change := range map[string]func(*facts){
 		"The guard refused 1 signature of kind atx": incident(activation.IncidentRefused, uint8(signing.SlotATX)),
 		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
+		"missed the deadline of":                    incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck ended failed":      incident(activation.IncidentTask, uint8(contract.PostCheck)),
 
 		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Note = activation.StepRetired, "copied" },
 		"of 2 identities is missing":     func(f *facts) { f.steps[0].Unavailable, f.steps[1].Unavailable = true, true },
+		"Keys are missing":               func(f *facts) { delete(f.keys, wire.NodeID{1}) },
 		"Identities do not advance":      func(f *facts) { f.steps[0].Note = "PoET refused" },
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Store = "another" },

@@ -6,22 +6,45 @@ CREATE TABLE step_history (
 	step          text NOT NULL,
 	began         timestamptz NOT NULL,
 	failure       text NOT NULL,
-	failed_at     timestamptz,
 	PRIMARY KEY (node_id, publish_epoch, step)
 );
 COMMENT ON TABLE step_history IS 'When each step first began, and its last failure; retries add no rows. Maintained by a trigger on steps.';
-CREATE INDEX step_history_failed ON step_history (failed_at) WHERE failed_at IS NOT NULL;
 
 CREATE FUNCTION record_step() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO step_history AS h
-	VALUES (NEW.node_id, NEW.publish_epoch, NEW.step, NEW.since, NEW.note, CASE WHEN NEW.note <> '' THEN clock_timestamp() END)
-	ON CONFLICT (node_id, publish_epoch, step) DO UPDATE SET failure = excluded.failure, failed_at = excluded.failed_at
+	VALUES (NEW.node_id, NEW.publish_epoch, NEW.step, NEW.since, NEW.note)
+	ON CONFLICT (node_id, publish_epoch, step) DO UPDATE SET failure = excluded.failure
 	WHERE excluded.failure NOT IN ('', h.failure);
 	RETURN NULL;
 END
 $$;
 CREATE TRIGGER record_step AFTER INSERT OR UPDATE ON steps FOR EACH ROW EXECUTE FUNCTION record_step();
+
+CREATE TABLE missed_epochs (
+	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	epoch   bigint NOT NULL,
+	noticed timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+COMMENT ON TABLE missed_epochs IS 'Identities that work on an ATX without having published the one before, for whatever reason; epoch is the target of that one.';
+
+CREATE FUNCTION record_missed_epoch() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+DECLARE
+	published bigint := (SELECT max(publish_epoch) FROM posts WHERE node_id = NEW.node_id);
+BEGIN
+	IF coalesce(published < NEW.publish_epoch - 1, EXISTS (
+		SELECT FROM step_history WHERE node_id = NEW.node_id AND publish_epoch BETWEEN 1 AND NEW.publish_epoch - 1
+	)) THEN
+		INSERT INTO missed_epochs AS m VALUES (NEW.node_id, NEW.publish_epoch)
+		ON CONFLICT (node_id) DO UPDATE SET epoch = excluded.epoch, noticed = excluded.noticed WHERE m.epoch <> excluded.epoch;
+	ELSE
+		DELETE FROM missed_epochs WHERE node_id = NEW.node_id;
+	END IF;
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER record_missed_epoch AFTER UPDATE ON steps FOR EACH ROW
+	WHEN (NEW.publish_epoch NOT IN (0, OLD.publish_epoch)) EXECUTE FUNCTION record_missed_epoch();
 
 ALTER TABLE tasks
 	ADD COLUMN measured_at   timestamptz,
