@@ -81,55 +81,6 @@ GLOBL rotations<>(SB), RODATA|NOPTR, $32
 	MOVQ v+8(FP), DI; MOVQ stride+16(FP), AX; \
 	LEAQ (DI)(AX*1), SI; LEAQ (DI)(AX*2), R8; LEAQ (SI)(AX*2), R9
 
-// func fill4avx2(x *mixState, v *uint32, stride, count uint64)
-TEXT ·fill4avx2(SB), 0, $576-32
-	FRAME
-	STATES
-	EIGHT(LOADROW, 0, DI, SI)
-	EIGHT(LOADROW, 256, R8, R9)
-	LANES
-	MOVQ count+24(FP), CX
-fill:
-	EIGHT(SAVEROW, 0, DI, SI)
-	EIGHT(SAVEROW, 256, R8, R9)
-	ADDQ $128, DI
-	ADDQ $128, SI
-	ADDQ $128, R8
-	ADDQ $128, R9
-	BLOCK2(0, 128)
-	BLOCK2(128, 0)
-	DECQ CX
-	JNZ  fill
-	STATES
-	EIGHT(SAVEROW, 0, DI, SI)
-	EIGHT(SAVEROW, 256, R8, R9)
-	VZEROUPPER
-	RET
-
-// func mix4avx2(x *mixState, v *uint32, stride, count, mask uint64)
-TEXT ·mix4avx2(SB), 0, $576-40
-	FRAME
-	STATES
-	EIGHT(LOADROW, 0, DI, SI)
-	EIGHT(LOADROW, 256, R8, R9)
-	LANES
-	MOVQ count+24(FP), CX
-	MOVQ mask+32(FP), R10
-mix:
-	OFFSETS(0)
-	EIGHT(XORROW, 0, DI, SI)
-	OFFSETS(256)
-	EIGHT(XORROW, 256, R8, R9)
-	BLOCK2(0, 128)
-	BLOCK2(128, 0)
-	DECQ CX
-	JNZ  mix
-	STATES
-	EIGHT(SAVEROW, 0, DI, SI)
-	EIGHT(SAVEROW, 256, R8, R9)
-	VZEROUPPER
-	RET
-
 // Eight labels. A Y register holds one word of all of them, so that a round has no
 // shuffles and its four quarters are independent. The 32 words lie in the frame at BX.
 // During the rounds Yn is word n of a block.
@@ -209,6 +160,55 @@ rounds: \
 #define ENTRY(l, p) \
 	MOVL (512+4*l)(BX), p; ANDL AX, p; SHLQ $7, p; ADDQ DX, p; ADDQ stride+16(FP), DX; \
 	PREFETCHT0 (p); PREFETCHT0 64(p)
+
+// func fill4avx2(x *mixState, v *uint32, stride, count uint64)
+TEXT ·fill4avx2(SB), 0, $576-32
+	FRAME
+	STATES
+	EIGHT(LOADROW, 0, DI, SI)
+	EIGHT(LOADROW, 256, R8, R9)
+	LANES
+	MOVQ count+24(FP), CX
+fill:
+	EIGHT(SAVEROW, 0, DI, SI)
+	EIGHT(SAVEROW, 256, R8, R9)
+	ADDQ $128, DI
+	ADDQ $128, SI
+	ADDQ $128, R8
+	ADDQ $128, R9
+	BLOCK2(0, 128)
+	BLOCK2(128, 0)
+	DECQ CX
+	JNZ  fill
+	STATES
+	EIGHT(SAVEROW, 0, DI, SI)
+	EIGHT(SAVEROW, 256, R8, R9)
+	VZEROUPPER
+	RET
+
+// func mix4avx2(x *mixState, v *uint32, stride, count, mask uint64)
+TEXT ·mix4avx2(SB), 0, $576-40
+	FRAME
+	STATES
+	EIGHT(LOADROW, 0, DI, SI)
+	EIGHT(LOADROW, 256, R8, R9)
+	LANES
+	MOVQ count+24(FP), CX
+	MOVQ mask+32(FP), R10
+mix:
+	OFFSETS(0)
+	EIGHT(XORROW, 0, DI, SI)
+	OFFSETS(256)
+	EIGHT(XORROW, 256, R8, R9)
+	BLOCK2(0, 128)
+	BLOCK2(128, 0)
+	DECQ CX
+	JNZ  mix
+	STATES
+	EIGHT(SAVEROW, 0, DI, SI)
+	EIGHT(SAVEROW, 256, R8, R9)
+	VZEROUPPER
+	RET
 
 // func fill8avx2(x *mixState, v *uint32, stride, count uint64)
 TEXT ·fill8avx2(SB), 0, $1184-32
