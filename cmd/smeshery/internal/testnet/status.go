@@ -15,7 +15,9 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/status"
 )
 
 // Status is what a node reports.
@@ -44,21 +46,33 @@ type Status struct {
 
 // polled is the connection to a node.
 type polled struct {
-	once sync.Once
+	mu   sync.Mutex
 	conn *grpc.ClientConn
-	err  error
 }
 
 // dial returns the connection to the node's public API.
-func (m *member) dial() (*grpc.ClientConn, error) {
-	m.polled.once.Do(func() {
+func (m *member) dial() (_ *grpc.ClientConn, err error) {
+	m.polled.mu.Lock()
+	defer m.polled.mu.Unlock()
+	if m.polled.conn == nil {
 		// By default gRPC waits up to two minutes until it resolves and dials again.
 		redial := grpc.ConnectParams{Backoff: backoff.DefaultConfig, MinConnectTimeout: pollTimeout}
 		redial.Backoff.MaxDelay = pollTimeout
-		m.polled.conn, m.polled.err = grpc.NewClient("passthrough:///"+m.Public,
+		m.polled.conn, err = grpc.NewClient("passthrough:///"+m.Public,
 			grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithConnectParams(redial))
-	})
-	return m.polled.conn, m.polled.err
+	}
+	return m.polled.conn, err
+}
+
+// record drops a connection to a server that is not a node. Until Kubernetes routes a new
+// Service, its address leads out of the cluster, where a proxy may accept the connection.
+func (p *polled) record(err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if status.Code(err) == codes.Unimplemented && p.conn != nil {
+		_ = p.conn.Close()
+		p.conn = nil
+	}
 }
 
 const pollTimeout = 2 * time.Second
@@ -90,6 +104,7 @@ func (m *member) status(ctx context.Context) Status {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
 	reply, err := pb.NewNodeServiceClient(conn).Status(ctx, &pb.StatusRequest{})
+	m.polled.record(err)
 	if err != nil {
 		return s
 	}
