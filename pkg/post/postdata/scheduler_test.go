@@ -121,7 +121,7 @@ func TestProve_PausesAndResumes(t *testing.T) {
 			synctest.Wait()
 			require.Equal(t, paused, solver.solving.Load() == 0)
 		}
-		time.Sleep(1000 * time.Hour)
+		time.Sleep(1000 * time.Hour) // of virtual time
 		require.Empty(t, result, "it was paused in the scan")
 		waiting, cancel := context.WithTimeout(t.Context(), 1000*time.Hour)
 		defer cancel()
