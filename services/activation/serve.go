@@ -28,7 +28,7 @@ const (
 // serve subscribes to all subjects of the service.
 func (w *working) serve(ctx context.Context) error {
 	gossip := bus.Queue{Length: w.cfg.GossipQueue, Full: actor.DropOldest, Bytes: gossipBytes, Batch: w.cfg.Batch}
-	sync := bus.Queue{Length: w.cfg.SyncQueue, Full: actor.Reject, Bytes: syncBytes, Batch: w.cfg.Batch}
+	sync := bus.Queue{Length: w.cfg.SyncQueue, Full: actor.Reject, Bytes: syncBytes, Batch: w.cfg.Batch, Workers: intake.PipelineDepth}
 	proofs := bus.Queue{Length: 1024, Full: actor.Reject, Bytes: gossipBytes, Batch: 64}
 	proving := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: gossipBytes, Batch: 64, Workers: 2}
 	// A round of hare must not wait for the transaction of proposals or certificates.
@@ -76,6 +76,7 @@ func (w *working) listening() bool {
 
 // validateATXs handles a batch. A repeat finds the ATX stored, or validates it again.
 func validateATXs[Req any](w *working, item func(Req, time.Time) intake.Item) bus.BatchHandler[Req, validation.Result] {
+	pipeline := w.intake.Pipeline()
 	return func(ctx context.Context, calls []*bus.Call[Req, validation.Result]) {
 		now := w.deps.Now()
 		items := make([]intake.Item, len(calls))
@@ -87,7 +88,7 @@ func validateATXs[Req any](w *working, item func(Req, time.Time) intake.Item) bu
 			return
 		}
 		w.metrics.Batch("atx", len(items))
-		outcomes, err := w.intake.Handle(ctx, items, w.epoch(now))
+		outcomes, err := pipeline.Handle(ctx, items, w.epoch(now))
 		if err == nil {
 			err = w.checkCopied(ctx, items, outcomes)
 		}

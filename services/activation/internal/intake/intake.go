@@ -89,13 +89,23 @@ type entry struct {
 // an outcome for each item, in their order. After an error the outcomes are void, though part of
 // the batch may be stored.
 func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID) ([]atx.Outcome, error) {
+	entries, err := in.prepare(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	return in.finish(ctx, entries, current)
+}
+
+// prepare does the work that needs no state.
+func (in *Intake) prepare(ctx context.Context, items []Item) ([]entry, error) {
 	entries := make([]entry, len(items))
 	if err := in.decode(ctx, items, entries); err != nil {
 		return nil, err
 	}
-	if err := in.verifySignatures(ctx, entries); err != nil {
-		return nil, err
-	}
+	return entries, in.verifySignatures(ctx, entries)
+}
+
+func (in *Intake) finish(ctx context.Context, entries []entry, current wire.EpochID) ([]atx.Outcome, error) {
 	todo := arrange(entries, in.rules.Params.Golden)
 	if err := in.handle(ctx, todo, current); err != nil {
 		return nil, err
