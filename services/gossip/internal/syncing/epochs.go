@@ -3,7 +3,6 @@ package syncing
 import (
 	"context"
 	"errors"
-	"math"
 	"slices"
 	"time"
 
@@ -70,29 +69,46 @@ func (s *Syncer) listEpochs(ctx context.Context, first, end wire.EpochID) (downl
 }
 
 func (s *Syncer) fetchEpochs(ctx context.Context, downloads []*download) error {
-	for _, limit := range []int{firstATXs, math.MaxInt} {
-		if err := s.fetchInOrder(ctx, downloads, limit); err != nil {
-			return err
-		}
+	first := downloads[0].missing()
+	if err := s.fetchInOrder(ctx, []part{{downloads[0], first[:min(len(first), firstATXs)]}}); err != nil {
+		return err
+	}
+	if err := s.fetchInOrder(ctx, interleave(downloads)); err != nil {
+		return err
 	}
 	return forAll(ctx, downloads, s.finish)
 }
 
-// fetchInOrder makes one attempt at up to limit ATXs of each epoch. ATXs arrive after those that they
-// build on, without a pause between epochs.
-func (s *Syncer) fetchInOrder(ctx context.Context, downloads []*download, limit int) error {
-	lists := make([][]wire.ATXID, len(downloads))
-	for i, d := range downloads {
+// part has some ATXs of an epoch.
+type part struct {
+	of  *download
+	ids []wire.ATXID
+}
+
+// interleave orders the missing ATXs by epoch, with the firstATXs of each one epoch early.
+func interleave(downloads []*download) (parts []part) {
+	for _, d := range downloads {
 		missing := d.missing()
-		lists[i] = missing[:min(len(missing), limit)]
+		first := min(len(missing), firstATXs)
+		parts = slices.Insert(parts, max(len(parts)-1, 0), part{d, missing[:first]})
+		parts = append(parts, part{d, missing[first:]})
 	}
-	outcomes, err := s.fetchATXs(ctx, slices.Concat(lists...))
+	return parts
+}
+
+// fetchInOrder makes one attempt at each ATX, without a pause between parts.
+func (s *Syncer) fetchInOrder(ctx context.Context, parts []part) error {
+	var ids []wire.ATXID
+	for _, p := range parts {
+		ids = append(ids, p.ids...)
+	}
+	outcomes, err := s.fetchATXs(ctx, ids)
 	if err != nil {
 		return err
 	}
-	for i, d := range downloads {
-		d.record(lists[i], outcomes)
-		outcomes = outcomes[len(lists[i]):]
+	for _, p := range parts {
+		p.of.record(p.ids, outcomes)
+		outcomes = outcomes[len(p.ids):]
 	}
 	return nil
 }

@@ -386,18 +386,13 @@ func TestPublished_ChangesLateInTheEpoch(t *testing.T) {
 // An ATX that arrives before what it builds on is validated twice.
 func TestSync_FetchesATXsInOrderOfEpochs(t *testing.T) {
 	w := &world{now: time.Unix(1_700_000_000, 0), processed: 7, atxs: make(map[wire.EpochID][]wire.ATXID)}
-	var first, rest []wire.Hash32
-	for epoch := wire.EpochID(2); epoch <= 4; epoch++ {
-		for i := range byte(3 * firstATXs) {
-			id := wire.Hash32{i, byte(epoch)}
-			w.atxs[epoch] = append(w.atxs[epoch], wire.ATXID(id))
-			if i < firstATXs {
-				first = append(first, id)
-			} else {
-				rest = append(rest, id)
-			}
+	var expected []wire.Hash32
+	for _, epoch := range []wire.EpochID{2, 2, 3, 2, 4, 3, 3, 4, 4} { // the first of 3 and 4 come early
+		for range firstATXs {
+			id := wire.Hash32{byte(len(w.atxs[epoch])), byte(epoch)}
+			w.atxs[epoch], expected = append(w.atxs[epoch], wire.ATXID(id)), append(expected, id)
 		}
 	}
 	require.NoError(t, start(t, w).sync(t.Context()))
-	require.Equal(t, append(first, rest...), w.stored)
+	require.Equal(t, expected, w.stored)
 }
