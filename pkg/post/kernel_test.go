@@ -40,6 +40,7 @@ func compareWithDeriveKey(t *rapid.T) {
 		}
 		for _, l := range all {
 			got := make([]FullLabel, len(places))
+			l.SetLanes(rapid.SampledFrom([]int{8, 4, 3}).Draw(t, "lanes"))
 			l.Fill(places, got)
 			require.Equal(t, want, got, l.kernel.name)
 		}

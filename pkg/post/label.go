@@ -34,6 +34,7 @@ type Place struct {
 type Labeler struct {
 	cost    Scrypt
 	kernel  labelKernel
+	lanes   int
 	scratch scratch
 	keys    [maxLanes]keyedHash
 	states  [maxLanes]mixState
@@ -47,11 +48,15 @@ func NewLabeler(cost Scrypt) (*Labeler, error) {
 	if !cost.Valid() || cost.N > maxScryptMemory/128/cost.R || cost.P > maxScryptMemory/128/cost.R {
 		return nil, ErrScryptParams
 	}
-	return &Labeler{cost: cost, kernel: labelKernels()[0]}, nil
+	return &Labeler{cost: cost, kernel: labelKernels()[0], lanes: maxLanes}, nil
 }
 
 // Lanes returns the number of places for which Fill is most efficient.
 func (l *Labeler) Lanes() int { return l.kernel.lanes }
+
+// SetLanes limits the number of labels that are computed at once, from 1 to Lanes. Fewer
+// lanes need less of the processor's cache.
+func (l *Labeler) SetLanes(lanes int) { l.lanes = min(max(lanes, 1), maxLanes) }
 
 // Label computes one label.
 func (l *Labeler) Label(at Place) FullLabel {
@@ -64,7 +69,7 @@ func (l *Labeler) Label(at Place) FullLabel {
 // out must be at least as long as places.
 func (l *Labeler) Fill(places []Place, out []FullLabel) {
 	for len(places) > 0 {
-		n := min(len(places), maxLanes)
+		n := min(len(places), l.lanes)
 		l.fillLanes(places[:n], out[:n])
 		places, out = places[n:], out[n:]
 	}
@@ -107,7 +112,7 @@ func labelPassword(at Place) (password [keccakRate]byte) {
 // search, which may be nil. len(out) must be a multiple of 16.
 func (l *Labeler) Range(commitment [32]byte, start uint64, out []byte, search *NonceSearch) {
 	for len(out) > 0 {
-		n := min(len(out)/LabelSize, maxLanes)
+		n := min(len(out)/LabelSize, l.lanes)
 		if n == 0 {
 			return
 		}

@@ -3,6 +3,7 @@ package cpu
 import (
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -15,6 +16,7 @@ type Engine struct {
 	nice     int
 	cost     post.Scrypt
 	labelers []*post.Labeler
+	trial    laneTrial
 }
 
 var _ post.Engine = (*Engine)(nil)
@@ -31,7 +33,7 @@ func NewNice(workers, level int) *Engine {
 
 // runLabels is the number of labels per unit of work: enough to fill the lanes, but
 // small, so that all workers end at about the same time.
-const runLabels = 32
+const runLabels = 8
 
 // Labels implements post.Engine.
 func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
@@ -41,10 +43,15 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	searches := make([]post.NonceSearch, e.workers)
 	var next atomic.Uint64
 	var wg sync.WaitGroup
+	lanes, started := e.trial.lanes(), time.Now()
 	for w := range e.workers {
+		e.labelers[w].SetLanes(lanes)
 		wg.Go(func() { e.work(w, job, out, &next, &searches[w]) })
 	}
 	wg.Wait()
+	if len(out) >= e.workers*runLabels*post.LabelSize { // else some were idle
+		e.trial.record(float64(len(out)) / time.Since(started).Seconds())
+	}
 	if job.Difficulty == nil {
 		return post.NonceSearch{}, nil
 	}
@@ -67,7 +74,7 @@ func (e *Engine) prepare(cost post.Scrypt) error {
 		}
 		labelers[i] = l
 	}
-	e.cost, e.labelers = cost, labelers
+	e.cost, e.labelers, e.trial = cost, labelers, laneTrial{all: labelers[0].Lanes()}
 	return nil
 }
 

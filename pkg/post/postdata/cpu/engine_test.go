@@ -3,6 +3,7 @@ package cpu
 import (
 	"runtime"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
@@ -38,16 +39,48 @@ func TestEngine_RejectsInvalidCost(t *testing.T) {
 	require.ErrorIs(t, err, post.ErrScryptParams)
 }
 
+// steady returns a function that times a job of an engine that has chosen its lanes.
+func steady(b *testing.B, workers int, n uint64, labels int) func() time.Duration {
+	e, out := New(workers), make([]byte, labels*post.LabelSize)
+	run := func() time.Duration {
+		started := time.Now()
+		_, err := e.Labels(post.LabelJob{N: n, Difficulty: new([32]byte)}, out)
+		require.NoError(b, err)
+		return time.Since(started)
+	}
+	for range 2 * trialJobs {
+		run()
+	}
+	return run
+}
+
 func benchmarkInit(b *testing.B, n uint64, labels int) {
-	e := New(runtime.GOMAXPROCS(0)) // compare with -cpu 1,2
-	out := make([]byte, labels*post.LabelSize)
-	var limit [32]byte
-	b.SetBytes(int64(len(out)))
+	run := steady(b, runtime.GOMAXPROCS(0), n, labels)
+	b.SetBytes(int64(labels * post.LabelSize))
 	b.ReportAllocs()
 	for b.Loop() {
-		_, _ = e.Labels(post.LabelJob{N: n, Difficulty: &limit}, out)
+		run()
 	}
 	b.ReportMetric(float64(labels*b.N)/b.Elapsed().Seconds(), "labels/s")
+}
+
+// With N=128 the scratch memory fits a core's own cache: that speedup is the limit of the machine.
+func BenchmarkInitScaling(b *testing.B) {
+	b.Run("N=8192", func(b *testing.B) { benchmarkScaling(b, 8192, 1024) })
+	b.Run("N=128", func(b *testing.B) { benchmarkScaling(b, 128, 16384) })
+}
+
+// benchmarkScaling lets one core and all cores take turns, so that a disturbance slows both.
+func benchmarkScaling(b *testing.B, n uint64, labels int) {
+	cores := runtime.GOMAXPROCS(0)
+	runOne, runAll := steady(b, 1, n, labels), steady(b, cores, n, cores*labels)
+	var one, all time.Duration
+	for b.Loop() {
+		one += runOne()
+		all += runAll()
+	}
+	b.ReportMetric(float64(labels*b.N)/one.Seconds(), "labels/s/core")
+	b.ReportMetric(float64(cores)*one.Seconds()/all.Seconds(), "speedup")
 }
 
 func BenchmarkInitMainnet(b *testing.B) { benchmarkInit(b, 8192, 1024) }
