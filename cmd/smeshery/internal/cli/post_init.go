@@ -24,8 +24,7 @@ type initFlags struct {
 	id, commitment *string
 	units          *uint32
 	maxFileSize    *uint64
-	from           *uint64
-	to             *int64
+	files          fileFlags
 	threads        *int
 	providers      *[]uint
 }
@@ -37,8 +36,7 @@ func postInit(e *env) *cobra.Command {
 	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
 	f.units = f.set.Uint32("num-units", 0, "`number` of units")
 	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "`bytes` of a label file")
-	f.from = f.set.Uint64("from-file", 0, "first `file` to initialise")
-	f.to = f.set.Int64("to-file", -1, "last `file` to initialise; -1 is the last one of the data")
+	f.files = newFileFlags(f.set, "initialise")
 	f.threads = f.set.Int("threads", postThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
 	f.jsonFlag()
@@ -160,8 +158,9 @@ func (f *initFlags) lostMetadata() error {
 
 // options combines the flags with existing metadata, except for the identity.
 func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
-	if *f.to < -1 {
-		return nil, usagef("--to-file: %d, expected the number of a file, or -1 for the last", *f.to)
+	files, err := f.files.bounds()
+	if err != nil {
+		return nil, err
 	}
 	meta, err := f.metadata()
 	if meta == nil && (err == nil || errors.Is(err, post.ErrMetadata)) {
@@ -175,11 +174,10 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 	}
 	o := &postdata.Options{
 		Dir: postdata.At(*f.dir), Params: params, NumUnits: *f.units, MaxFileSize: *f.maxFileSize,
-		FromFile: *f.from,
+		FromFile: files[0],
 	}
-	if *f.to >= 0 {
-		to := uint64(*f.to)
-		o.ToFile = &to
+	if *f.files.to >= 0 {
+		o.ToFile = &files[1]
 	}
 	if meta != nil {
 		if !f.isSet("num-units") {

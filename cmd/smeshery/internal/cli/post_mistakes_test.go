@@ -32,6 +32,8 @@ func TestPost_WrongFlagsChangeNoData(t *testing.T) {
 		"init --preset fastnet --scrypt-n 3":                "--scrypt-n",
 		"verify --preset fastnet --percent NaN":             "--percent",
 		"verify --preset fastnet --percent 0":               "--percent",
+		"verify --preset fastnet --from-file 4":             "files 0 to 3",
+		"repair --preset fastnet --to-file -2":              "--to-file",
 		"repair --preset fastnet --from-file 4":             "files 0 to 3",
 		"repair --preset fastnet --from-file 2 --to-file 1": "files 0 to 3",
 	} {
@@ -121,4 +123,14 @@ func TestPostNonce_IgnoresLostSectors(t *testing.T) {
 	after, err := postdata.LoadMetadata(postdata.At(dir))
 	require.NoError(t, err)
 	require.Equal(t, before, after)
+}
+
+func TestPostVerify_ChecksAPart(t *testing.T) {
+	dir := fourFiles(t)
+	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(0))))
+	require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(3)), 1000))
+	for part, expected := range map[string]int{"": exitDifferent, "--from-file 1 --to-file 2": exitOK, "--from-file 1 --to-file -1": exitDifferent} {
+		code, _, _ := postRun(t, append([]string{"verify", "--dir", dir, "--preset", "fastnet"}, strings.Fields(part)...)...)
+		require.Equal(t, expected, code, part)
+	}
 }

@@ -132,6 +132,7 @@ func postVerify(e *env) *cobra.Command {
 		"Recomputes some labels of each file and the VRF nonce, and checks that identity.key belongs to the data. With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to recompute")
 	path := f.set.String("proof", "", "`file` with a proof, - is standard input")
+	part := newFileFlags(f.set, "check")
 	f.jsonFlag()
 	// Proofs are verified without --dir, too.
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
@@ -142,7 +143,7 @@ func postVerify(e *env) *cobra.Command {
 			if err != nil {
 				return exitError, err
 			}
-			return verifyData(ctx, e, f, params, *percent, *path)
+			return verifyData(ctx, e, f, params, part, *percent, *path)
 		}
 		if err := f.set.Set("dir", "."); err != nil {
 			return exitError, err
@@ -155,7 +156,7 @@ func postVerify(e *env) *cobra.Command {
 	})
 }
 
-func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, percent float64, path string) (int, error) {
+func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, part fileFlags, percent float64, path string) (int, error) {
 	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {
 		return exitError, err
@@ -174,16 +175,41 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	if err := f.checkCost(&params); err != nil {
 		return exitError, err
 	}
-	if err = postdata.Inspect(postdata.At(*f.dir), meta); err == nil || errors.Is(err, postdata.ErrNonceMissing) {
-		err = postdata.Check(ctx, postdata.At(*f.dir), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads()})
-	}
+	err = checkFiles(ctx, postdata.At(*f.dir), meta, part, postdata.CheckConfig{Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads()})
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
 		return f.verified(e, altered, "")
 	}
 	if err != nil {
 		return exitError, err
 	}
+	if !part.all() {
+		return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
+	}
 	return f.verified(e, verifyNonce(meta, params.Scrypt), fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
+}
+
+// checkFiles checks the sizes and labels of a part. Files outside it may be on other machines.
+func checkFiles(ctx context.Context, dir postdata.Dir, meta *post.Metadata, part fileFlags, cfg postdata.CheckConfig) error {
+	files, err := part.bounds()
+	if err != nil {
+		return err
+	}
+	layout, err := meta.Layout()
+	if err != nil {
+		return err
+	}
+	if files[0] > min(files[1], layout.Files-1) {
+		return usagef("no file is selected; the data has files 0 to %d", layout.Files-1)
+	}
+	sizes := postdata.Surplus
+	if part.all() {
+		sizes = postdata.Inspect
+	}
+	if err := sizes(dir, meta); err != nil && !errors.Is(err, postdata.ErrNonceMissing) {
+		return err
+	}
+	cfg.From, cfg.To = &files[0], &files[1]
+	return postdata.Check(ctx, dir, cfg)
 }
 
 // verifyNonce verifies the VRF nonce, if there is one. With a wrong one the first ATX is invalid.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -16,12 +15,15 @@ func postRepair(e *env) *cobra.Command {
 	f := newPostFlags("repair --dir DIR [flags]", "find wrong labels and rewrite them",
 		"Recomputes one label of each 4 KiB, which is what disks lose at once, and rewrites the labels around\nwrong ones. It takes 1/256 of the time that the data took. Nothing else may use the data meanwhile.")
 	all := f.set.Bool("all", false, "recompute all labels, which takes as long as new data")
-	from := f.set.Uint64("from-file", 0, "first `file` to check")
-	to := f.set.Uint64("to-file", math.MaxUint64, "last `file` to check")
+	part := newFileFlags(f.set, "check")
 	threads := f.set.Int("threads", postThreads(), "`cores` to use, one for each file")
 	f.jsonFlag()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		params, err := f.parse(args)
+		if err != nil {
+			return exitError, err
+		}
+		files, err := part.bounds()
 		if err != nil {
 			return exitError, err
 		}
@@ -31,7 +33,7 @@ func postRepair(e *env) *cobra.Command {
 		var lock sync.Mutex
 		repaired := uint64(0)
 		cfg := postdata.RepairConfig{
-			Scrypt: params.Scrypt, Block: postdata.SectorLabels, Files: [2]uint64{*from, *to}, Threads: *threads,
+			Scrypt: params.Scrypt, Block: postdata.SectorLabels, Files: files, Threads: *threads,
 			Repaired: func(file string, offset, labels uint64) {
 				lock.Lock()
 				defer lock.Unlock()
