@@ -51,10 +51,15 @@ func writePEM(t *testing.T, path, kind string, der []byte) {
 
 // Issue creates a certificate for clients and servers on this machine, and returns its files.
 func (a *Authority) Issue(t *testing.T) (certFile, keyFile string) {
+	return a.IssueUntil(t, time.Now().Add(time.Hour))
+}
+
+// IssueUntil is Issue with the time at which the certificate expires.
+func (a *Authority) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile string) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	cert := &x509.Certificate{
-		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "localhost"}, NotAfter: time.Now().Add(time.Hour),
+		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "localhost"}, NotAfter: end,
 		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync/atomic"
 )
 
 // Errors of Load. They wrap the error of the operating system or the parser.
@@ -22,8 +23,26 @@ type Files struct {
 	Cert, Key string
 }
 
-// Load returns the configuration of a server that requires client certificates of the CA.
+// Load returns the configuration of a server that requires client certificates of the CA. It reads
+// its own certificate for each connection, so that a renewal needs no restart.
 func (f Files) Load() (*tls.Config, error) {
+	c, err := f.read()
+	if err != nil {
+		return nil, err
+	}
+	var last atomic.Pointer[tls.Certificate]
+	last.Store(&c.Certificates[0])
+	c.Certificates, c.GetCertificate = nil, func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+		// It fails while only one of the files is replaced.
+		if pair, err := tls.LoadX509KeyPair(f.Cert, f.Key); err == nil {
+			last.Store(&pair)
+		}
+		return last.Load(), nil
+	}
+	return c, nil
+}
+
+func (f Files) read() (*tls.Config, error) {
 	pair, err := tls.LoadX509KeyPair(f.Cert, f.Key)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrPair, err)
@@ -40,7 +59,7 @@ func (f Files) Load() (*tls.Config, error) {
 
 // LoadClient returns the configuration of a client that requires a certificate of the CA for a name.
 func (f Files) LoadClient(serverName string) (*tls.Config, error) {
-	c, err := f.Load()
+	c, err := f.read()
 	if err != nil {
 		return nil, err
 	}
