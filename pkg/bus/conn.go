@@ -166,10 +166,14 @@ func (c *Conn) Service() string { return c.service }
 
 // Ready returns nil while the connection is up.
 func (c *Conn) Ready() error {
-	if s := c.nc.Status(); s != nats.CONNECTED {
-		return fmt.Errorf("nats is %s", s)
+	s := c.nc.Status()
+	if s == nats.CONNECTED {
+		return nil
 	}
-	return nil
+	if err := c.nc.LastError(); err != nil { // such as an expired certificate
+		return fmt.Errorf("nats is %s: %w", s, err)
+	}
+	return fmt.Errorf("nats is %s", s)
 }
 
 // Drain drains all subscriptions: see Subscription.Drain.
