@@ -38,7 +38,7 @@ type Group struct {
 
 // Groups returns all alerts.
 func Groups() []Group {
-	return []Group{leaseAlerts(), layerAlerts(), identityAlerts(), workAlerts(), poetAlerts(), busAlerts(), databaseAlerts(), processAlerts()}
+	return []Group{leaseAlerts(), layerAlerts(), identityAlerts(), workAlerts(), operatorAlerts(), poetAlerts(), busAlerts(), databaseAlerts(), processAlerts()}
 }
 
 // Rules returns the rule file.

@@ -275,3 +275,15 @@ tests:
             exp_annotations:
               summary: 25% of calls of /a/B fail
               runbook: deploy/monitoring/runbook.md#apierrors
+  - name: a machine is lost, and then the operator
+    interval: 1m
+    input_series:
+      - {series: 'smeshery_operator_resources{kind="Identity",reason="WaitingForMachine"}', values: '16x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="Identity",reason="MachineLost"}', values: '3x15 stale'}
+    promql_expr_test:
+      - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
+        eval_time: 12m
+        exp_samples: [{labels: '{alertname="ResourcesNotReady", reason="MachineLost"}', value: 1}]
+      - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
+        eval_time: 23m
+        exp_samples: [{labels: '{alertname="OperatorMissing"}', value: 1}]

@@ -352,6 +352,27 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} post-services are refused for identities without a key on this node"
           runbook: "deploy/monitoring/runbook.md#postserviceunknown"
+  - name: smeshery-operator
+    rules:
+      - alert: OperatorMissing
+        expr: |-
+          (max by (network) (last_over_time(smeshery_operator_resources[1d])) > 0)
+          unless on (network) smeshery_operator_resources
+        for: 300s
+        labels:
+          severity: critical
+        annotations:
+          summary: "No operator leads"
+          runbook: "deploy/monitoring/runbook.md#operatormissing"
+      - alert: ResourcesNotReady
+        expr: |-
+          max by (network, kind, reason) (smeshery_operator_resources{reason!~"Ready|Probing|WaitingForMachine"}) > 0
+        for: 600s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}"
+          runbook: "deploy/monitoring/runbook.md#resourcesnotready"
   - name: smeshery-poet
     rules:
       - alert: PoetWorkStalled
