@@ -105,6 +105,9 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
 			expected = append(expected, store.WriterRole(a.Service))
 		}
+		if a.Service == contract.OperatorService {
+			expected[1] = store.OperatorRole
+		}
 		var logins []string
 		for file, key := range secretFiles(m.pods()[a.Service]) {
 			text, generated := secret.at("data", key).(string)

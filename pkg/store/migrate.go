@@ -22,6 +22,8 @@ type Schema struct {
 	Parts []Part
 	// AppendOnly are tables without permissions to update or delete rows.
 	AppendOnly []string
+	// ForOperator are the tables that OperatorRole may read.
+	ForOperator []string
 }
 
 // Part is a set of tables with its own migrations: those of the service, or of a library such
@@ -134,7 +136,7 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 		if !validName(s.Name) {
 			return fmt.Errorf("schema name %q: expected lower-case letters, digits and _", s.Name)
 		}
-		if err := migrateRoles(ctx, conn, s.Name); err != nil {
+		if err := migrateRoles(ctx, conn, s); err != nil {
 			return fmt.Errorf("roles of schema %s: %w", s.Name, err)
 		}
 		if err := InTx(ctx, conn, func(tx pgx.Tx) error { return s.migrate(ctx, tx) }); err != nil {

@@ -9,18 +9,22 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// SetPasswords sets the passwords of the writer of each schema, and of the reader, to those in
+// SetPasswords sets the passwords of all roles of the schemas to those in
 // a file with the format of PGPASSFILE. Missing passwords are generated and appended. url is
 // that for Migrate. A repeat sets the same passwords.
 func SetPasswords(ctx context.Context, url, passfile string, schemas ...Schema) error {
 	roles := []string{ReaderRole}
 	for _, s := range schemas {
 		roles = append(roles, WriterRole(s.Name))
+	}
+	if slices.ContainsFunc(schemas, func(s Schema) bool { return len(s.ForOperator) > 0 }) {
+		roles = append(roles, OperatorRole)
 	}
 	passwords, err := readPasswords(passfile, roles)
 	if err != nil {

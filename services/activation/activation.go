@@ -127,7 +127,8 @@ type Service struct {
 func Schema() store.Schema {
 	return store.Schema{
 		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part(), db.ListsPart()},
-		AppendOnly: []string{"signed_slots", "audit"},
+		AppendOnly:  []string{"signed_slots", "audit"},
+		ForOperator: []string{"atxs", "identity_options", "members", "retired", "spaces", "steps", "tasks"},
 	}
 }
 

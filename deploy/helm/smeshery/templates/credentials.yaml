@@ -3,7 +3,7 @@
 {{- $old := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
 {{- $lines := dict }}
-{{- range list "reader" "activation" "consensus" "gossip" "poet" "state" }}
+{{- range list "reader" "activation" "consensus" "gossip" "operator" "poet" "state" }}
   {{- $_ := set $lines . (printf "*:*:*:smeshery_%s:%s\n" . (print "postgres/" . "/" $seed | sha256sum)) }}
 {{- end }}
 apiVersion: v1
@@ -18,7 +18,7 @@ data:
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
   services.pgpass: {{ values $lines | sortAlpha | join "" | b64enc }}
   {{- range $service := append (keys .Values.services) "operator" | sortAlpha }}
-  {{ $service }}.pgpass: {{ print $lines.reader (get $lines $service) | b64enc }}
+  {{ $service }}.pgpass: {{ print (ternary "" $lines.reader (eq $service "operator")) (get $lines $service) | b64enc }}
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
   {{- end }}
 {{- end }}
