@@ -17,7 +17,7 @@ HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
 KWOK := sigs.k8s.io/kwok/cmd/kwok@v0.8.0
 KIND := sigs.k8s.io/kind@v0.33.0
-CONTROL_PLANE := etcd:etcd kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34
+CONTROL_PLANE := etcd:etcd kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
 
 # What the program says of itself; without git, cmd/smeshery/internal/version finds out more.

@@ -39,6 +39,7 @@ func parseFlags() (*config, error) {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
 	flag.StringVar(&c.bus.RootCAs, "nats-tls-ca-cert", "", "authority of the NATS servers' certificates")
+	flag.StringVar(&c.workers.CertificateSecret, "certificate-secret", "", "Secret with the node's tls.crt, whose expiry pools report")
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
 	flag.DurationVar(&c.interval, "interval", 5*time.Second, "pause between reads of the node's identities")
 	flag.Parse()

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -48,11 +49,19 @@ func main() {
 }
 
 func run(ctx context.Context, cfg *config, log *slog.Logger) error {
-	db, err := store.Open(ctx, store.Config{URL: cfg.database, ReadOnly: true, MaxConns: 2})
+	db, err := await(ctx, log, func() (*store.DB, error) {
+		return store.Open(ctx, store.Config{URL: cfg.database, Operator: true, MaxConns: 2})
+	})
 	if err != nil {
 		return fmt.Errorf("--database: %w", err)
 	}
 	defer db.Close()
+	// Without metrics, which can be registered only once.
+	probe, err := await(ctx, log, func() (*bus.Conn, error) { return bus.Connect(cfg.bus, bus.Deps{}) })
+	if err != nil {
+		return fmt.Errorf("--nats: %w", err)
+	}
+	probe.Close()
 	conn, err := bus.Connect(cfg.bus, bus.Deps{Log: log, Registry: metrics.Registry})
 	if err != nil {
 		return fmt.Errorf("--nats: %w", err)
@@ -64,10 +73,29 @@ func run(ctx context.Context, cfg *config, log *slog.Logger) error {
 	}
 	n := &node.Node{DB: db, Bus: conn, Interval: cfg.interval}
 	c := &cluster.Client{Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"), Namespace: cfg.namespace, Release: api.Release(cfg.release)}
-	if err := errors.Join(identity.Register(m, c, n), identityset.Register(m, c, cfg.interval/2), pool.Register(m, c, n, cfg.workers)); err != nil {
+	if err := errors.Join(identity.Register(m, c, n), identityset.Register(m, c, cfg.interval/2), pool.Register(m, c, n, cfg.workers), m.Add(cluster.Metrics{Client: c})); err != nil {
 		return err
 	}
 	return m.Start(ctx)
+}
+
+// await connects for up to ten minutes: a new release starts its servers, and the migration that
+// creates the login, together with the operator.
+func await[T any](ctx context.Context, log *slog.Logger, connect func() (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
+	defer cancel()
+	for {
+		conn, err := connect()
+		if err == nil {
+			return conn, nil
+		}
+		log.Warn("waiting for a server", telemetry.KeyErr, err)
+		select {
+		case <-ctx.Done():
+			return conn, err
+		case <-time.After(2 * time.Second):
+		}
+	}
 }
 
 func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {

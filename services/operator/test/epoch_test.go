@@ -3,15 +3,12 @@
 package test
 
 import (
-	"fmt"
-	"net"
 	"os"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/smeshery/smeshery/pkg/address"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
@@ -20,15 +17,7 @@ import (
 // An identity is initialised on the machine with an OpenCL device, and proved there in the gap.
 func TestEpoch(t *testing.T) {
 	w := newWorld(t)
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	require.NoError(t, free.Close())
-	w.configure(time.Now(), fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, free.Addr()))
-	w.startServices("activation", "keys")
-	w.awaitRows(1, "activation.members") // it creates the streams
-	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", free.Addr().String())
-	w.startOperator("300ms")
-	w.runMachines((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
+	w.startNetwork()
 
 	pool, i := newPool(), newIdentity("one")
 	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8, address.Text("standalone", coinbase)

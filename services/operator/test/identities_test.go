@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -68,6 +69,9 @@ func testSet(w *world) {
 
 	w.patch(set, `{"spec": {"coinbase": %q, "units": 1}}`, address.Text("standalone", coinbase))
 	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 2", coinbase[:])
+	_, err := w.db.Exec(t.Context(), "UPDATE activation.identity_options SET coinbase = $1", (&wire.Address{9: 2})[:]) // as the console does
+	require.NoError(t, err)
+	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1", coinbase[:])
 
 	scale := func(n int) {
 		require.NoError(t, w.SubResource("scale").Patch(t.Context(), newSet("set", 0), merge(`{"spec": {"replicas": %d}}`, n), client.WithSubResourceBody(new(autoscalingv1.Scale))))
@@ -172,6 +176,11 @@ func testPermissions(w *world) {
 	for _, o := range []client.Object{&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")}} {
 		require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), o)))
 	}
+
+	require.Equal(t, 1, w.count("pg_roles WHERE rolname = $1 AND oid IN (SELECT usesysid FROM pg_stat_activity)", store.OperatorRole))
+	const allowed = "pg_stat_user_tables WHERE has_table_privilege($1::name, relid, $2::text)"
+	require.Equal(t, 8, w.count(allowed, store.OperatorRole, "SELECT"))
+	require.Zero(t, w.count(allowed, store.OperatorRole, "INSERT, UPDATE, DELETE, TRUNCATE"))
 }
 
 // What the chart generates stays the same.

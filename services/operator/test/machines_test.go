@@ -64,21 +64,24 @@ func (w *world) runMachines(pods onChange[*corev1.Pod]) client.Client {
 	return m.GetClient()
 }
 
-// provision binds a claim to a volume on the machine that was selected for it.
+// provision binds a claim to a volume on the machine that was selected for it, or to a shared one.
 func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	at := claim.Annotations[selectedNode]
 	if at == "" || claim.Spec.VolumeName != "" {
 		return nil
 	}
-	err := w.Create(ctx, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name}, Spec: corev1.PersistentVolumeSpec{
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name}, Spec: corev1.PersistentVolumeSpec{
 		Capacity: claim.Spec.Resources.Requests, AccessModes: claim.Spec.AccessModes, StorageClassName: "local",
 		ClaimRef:               &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID},
 		PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: "/" + claim.Name}},
 		NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
 			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{at}}},
 		}}}},
-	}})
-	if client.IgnoreAlreadyExists(err) != nil {
+	}}
+	if claim.Spec.AccessModes[0] == corev1.ReadWriteMany {
+		volume.Spec.Local, volume.Spec.NodeAffinity, volume.Spec.NFS = nil, nil, &corev1.NFSVolumeSource{Server: "example.com", Path: "/" + claim.Name}
+	}
+	if err := w.Create(ctx, volume); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
 	claim.Spec.VolumeName, claim.Annotations["pv.kubernetes.io/bind-completed"] = claim.Name, "yes"

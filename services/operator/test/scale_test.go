@@ -29,7 +29,8 @@ import (
 )
 
 var (
-	identities = flag.Int("scale-identities", 10_000, "identities; there is a machine for 10, and a GPU for 100")
+	identities = flag.Int("scale-identities", 10_000, "identities; there is a machine for 10")
+	gpus       = flag.Int("scale-gpus", 100, "machines with a GPU")
 	initTakes  = flag.Duration("scale-init", 2*time.Minute, "mean time of an initialisation")
 	proofTakes = flag.Duration("scale-proof", 15*time.Second, "time of a proof")
 )
@@ -50,9 +51,8 @@ type farm struct {
 
 // A real activation admits the identities. After that, the benchmark writes the node's rows.
 func BenchmarkScale(b *testing.B) {
-	f := &farm{world: newWorld(b), machines: *identities / 10, gpus: *identities / 100}
+	f := &farm{world: newWorld(b), machines: *identities / 10, gpus: *gpus}
 	f.opens.Store(new(time.Now()))
-	// KWOK's watches need a recent etcd, such as 3.6; with 3.4.16 it sees pods late, and GPUs idle.
 	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml", "--node-lease-duration-seconds=0")
 	f.each(f.machines, func(n int) error {
 		return f.Create(b.Context(), machine(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))

@@ -5,6 +5,7 @@ package test
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,13 +22,16 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/pkg/store/postgres"
 	"github.com/smeshery/smeshery/pkg/store/storetest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -45,8 +49,10 @@ type world struct {
 	t   testing.TB
 	env *envtest.Environment
 	// db is the superuser's; database is the URL for services.
-	db   *store.DB
-	nats *bus.Program
+	db         *store.DB
+	postgres   *postgres.Server
+	nats       *bus.Program
+	natsServer *process
 
 	dir, database, kubeconfig, config string
 }
@@ -66,14 +72,14 @@ func newWorld(t testing.TB) *world {
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
 		"--set", "shape=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
 
-	server := storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
-	owner := server.URL(server.Database())
+	w.postgres = storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
+	owner := w.postgres.URL(w.postgres.Database())
 	w.run(bin+"smeshery", "migrate", "--database", owner)
 	w.db, w.database = storetest.Open(t, owner, ""), storetest.Services(t, owner)
 	var err error
 	w.nats, err = bus.NewProgram(t.Context(), filepath.Join(w.dir, "nats"), 0)
 	require.NoError(t, err)
-	w.start(w.nats.Path, w.nats.Args...)
+	w.natsServer = w.start(w.nats.Path, w.nats.Args...)
 	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
 	return w
 }
@@ -89,6 +95,8 @@ func (w *world) startControlPlane() {
 	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}
 	// No controller would remove the taint of new machines.
 	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").Set("bind-address", "127.0.0.1")
+	// Streamed lists need etcd 3.4.31. With an older one KWOK's watches fail, and it sees pods up to a minute late.
+	w.env.ControlPlane.GetAPIServer().Configure().Set("feature-gates", "WatchList=false")
 	cfg, err := w.env.Start()
 	require.NoError(w.t, err)
 	w.t.Cleanup(func() { require.NoError(w.t, w.env.Stop()) })
@@ -111,6 +119,26 @@ func (w *world) startServices(targets, dir string, flags ...string) *process {
 	return w.start(bin+"smeshery", append([]string{"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir)}, flags...)...)
 }
 
+// startNetwork starts all services but post-workers, with a PoET, and the operator.
+func (w *world) startNetwork() network.Genesis {
+	poet, genesis := w.freeAddress(), network.Standalone().Genesis
+	genesis.Time = time.Now().UTC().Truncate(time.Second)
+	w.configure(genesis.Time, fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, poet))
+	w.startServices("activation", "keys")
+	w.awaitRows(1, "activation.members") // it creates the streams
+	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
+	w.startOperator("300ms")
+	w.runMachines((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
+	return genesis
+}
+
+func (w *world) freeAddress() string {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(w.t, err)
+	require.NoError(w.t, free.Close())
+	return free.Addr().String()
+}
+
 func (w *world) operatorUser() *envtest.AuthenticatedUser {
 	user, err := w.env.AddUser(envtest.User{Name: "system:serviceaccount:" + namespace + ":" + release + "-operator"}, nil)
 	require.NoError(w.t, err)
@@ -118,13 +146,14 @@ func (w *world) operatorUser() *envtest.AuthenticatedUser {
 }
 
 // startOperator uses the arguments of its Deployment, except for addresses.
-func (w *world) startOperator(interval string) *process {
+func (w *world) startOperator(interval string, flags ...string) *process {
 	var d appsv1.Deployment
 	require.NoError(w.t, w.Get(w.t.Context(), key(release+"-operator"), &d))
 	kubeconfig, err := w.operatorUser().KubeConfig()
 	require.NoError(w.t, err)
-	return w.start(bin+"smeshery-operator", append(d.Spec.Template.Spec.Containers[0].Args, "--kubeconfig", w.file("operator", kubeconfig),
-		"--database", w.database, "--nats", w.nats.URL, "--nats-credentials", w.nats.Credentials, "--metrics-listener=127.0.0.1:0", "--interval", interval)...)
+	args := append(d.Spec.Template.Spec.Containers[0].Args, "--kubeconfig", w.file("operator", kubeconfig),
+		"--database", w.database, "--nats", w.nats.URL, "--nats-credentials", w.nats.Credentials, "--metrics-listener=127.0.0.1:0", "--interval", interval)
+	return w.start(bin+"smeshery-operator", append(args, flags...)...)
 }
 
 func (w *world) file(name string, content []byte) string {

@@ -17,7 +17,6 @@ spec:
     {{- include "smeshery.pod" $c | nindent 4 }}
       serviceAccountName: {{ $release }}-operator
       affinity: {{- include "smeshery.spread" $c | nindent 8 }}
-      initContainers: {{- include "smeshery.wait" (merge (dict "image" "smeshery") $c) | nindent 8 }}
       containers:
         - name: operator
           {{- include "smeshery.container" $c | nindent 10 }}
@@ -29,6 +28,9 @@ spec:
             - --nats-credentials=/secrets
             {{- if $v.nats.caSecret }}
             - --nats-tls-ca-cert=/secrets/nats-ca.crt
+            {{- end }}
+            {{- with $v.certificateSecret }}
+            - --certificate-secret={{ . }}
             {{- end }}
             - --worker-template={{ $release }}-post-workers
             - --opencl-image={{ (include "smeshery.container" (dict "root" . "image" "smeshery-opencl") | fromYaml).image }}

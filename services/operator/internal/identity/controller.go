@@ -38,6 +38,7 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, spec).
 		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofMachine), builder.WithPredicates(lostOrBack)).
 		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
 			return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
 		})).
@@ -56,11 +57,19 @@ func (r *reconciler) ofClaim(name string) reconcile.Request {
 	return reconcile.Request{NamespacedName: r.Key(strings.TrimSuffix(name, api.ClaimSuffix))}
 }
 
-func (r *reconciler) ofPool(ctx context.Context, pool client.Object) (out []reconcile.Request) {
+func (r *reconciler) ofPool(ctx context.Context, pool client.Object) []reconcile.Request {
+	return r.matching(ctx, func(i *api.Identity) bool { return i.Spec.Pool == pool.GetName() })
+}
+
+func (r *reconciler) ofMachine(ctx context.Context, m client.Object) []reconcile.Request {
+	return r.matching(ctx, func(i *api.Identity) bool { return i.Status.Machine == m.GetName() })
+}
+
+func (r *reconciler) matching(ctx context.Context, match func(*api.Identity) bool) (out []reconcile.Request) {
 	var all api.IdentityList
 	_ = r.List(ctx, &all, client.UnsafeDisableDeepCopy) // the cache fails only when the operator stops
 	for n := range all.Items {
-		if i := &all.Items[n]; i.Spec.Pool == pool.GetName() {
+		if i := &all.Items[n]; match(i) {
 			out = append(out, reconcile.Request{NamespacedName: r.Key(i.Name)})
 		}
 	}
@@ -94,7 +103,7 @@ func (r *reconciler) Reconcile(ctx context.Context, i *api.Identity) (reconcile.
 	}
 	i.Status.Machine = cmp.Or(pod.Spec.NodeName, i.Status.Machine)
 	if problem == nil {
-		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), workerProblem(&pod, time.Now()), nodeProblem(&row))
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), workerProblem(&pod, time.Now()), nodeProblem(&row))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {

@@ -23,7 +23,7 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-// Config has what the chart provides for workers; all is required.
+// Config has what the chart provides.
 type Config struct {
 	// Template names a PodTemplate whose container mounts the volume "data".
 	Template string
@@ -31,6 +31,8 @@ type Config struct {
 	OpenCLImage string
 	// LowPriority is a PriorityClass below 0, for workers that give way to proofs.
 	LowPriority string
+	// CertificateSecret has the node's certificate for remote post-services; optional.
+	CertificateSecret string
 }
 
 type reconciler struct {
@@ -117,7 +119,7 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 	machines := p.checkMachines(ctx)
-	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), machines)
+	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), machines, p.checkCertificate(ctx))
 }
 
 // deleteUnneeded has a batch of its own: new pods may fail for a quota until these are gone.

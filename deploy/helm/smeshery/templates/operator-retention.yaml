@@ -1,0 +1,23 @@
+{{- if .Values.operator.enabled }}
+{{- $name := printf "smeshery.%s.%s.retain" .Release.Namespace .Release.Name }}
+{{- $labels := include "smeshery.selector" (dict "root" . "name" "operator") | fromYaml }}
+{{- /* It stays after an uninstall, like the keys and volumes. */}}
+{{- $metadata := dict "name" $name "labels" $labels "annotations" (dict "helm.sh/resource-policy" "keep") }}
+# A deleted namespace stays Terminating until somebody deletes its identities' keys and claims themselves.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {{ toJson $metadata }}
+spec:
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}}
+    objectSelector: {matchExpressions: [{key: smeshery.io/identity, operator: Exists}]}
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [secrets, persistentvolumeclaims], operations: [DELETE]}]
+  validations:
+    - message: "keys and PoST data are not deleted with their namespace; save them, then: kubectl -n {{ .Release.Namespace }} delete secrets,pvc -l smeshery.io/identity"
+      expression: "!(request.userInfo.username in ['system:serviceaccount:kube-system:namespace-controller', 'system:kube-controller-manager'])"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {{ toJson $metadata }}
+spec: {policyName: {{ $name }}, validationActions: [Deny]}
+{{- end }}

@@ -1,0 +1,53 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+var resources = prometheus.NewDesc("smeshery_operator_resources", "Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+
+// Metrics counts the resources of the release at each scrape.
+type Metrics struct{ *Client }
+
+// Start implements manager.Runnable, so that only the leader has the metrics.
+func (m Metrics) Start(context.Context) error { return metrics.Registry.Register(m) }
+
+// Describe implements prometheus.Collector.
+func (Metrics) Describe(out chan<- *prometheus.Desc) { out <- resources }
+
+// Collect implements prometheus.Collector.
+func (m Metrics) Collect(out chan<- prometheus.Metric) {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	var identities api.IdentityList
+	var pools api.WorkerPoolList
+	if err := errors.Join(m.List(ctx, &identities, client.UnsafeDisableDeepCopy), m.List(ctx, &pools)); err != nil {
+		out <- prometheus.NewInvalidMetric(resources, err)
+		return
+	}
+	counts := map[[2]string]float64{{"Identity", api.Ready}: 0} // a leader always has a series
+	count := func(kind string, release api.Release, conditions []metav1.Condition) {
+		if c := meta.FindStatusCondition(conditions, api.Ready); c != nil && release == m.Release {
+			counts[[2]string{kind, c.Reason}]++
+		}
+	}
+	for n := range identities.Items {
+		count("Identity", identities.Items[n].Spec.Release, identities.Items[n].Status.Conditions)
+	}
+	for n := range pools.Items {
+		count("WorkerPool", pools.Items[n].Spec.Release, pools.Items[n].Status.Conditions)
+	}
+	for labels, n := range counts {
+		out <- prometheus.MustNewConstMetric(resources, prometheus.GaugeValue, n, labels[:]...)
+	}
+}

@@ -1,0 +1,122 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/smeshery/smeshery/deploy/monitoring"
+	"github.com/smeshery/smeshery/internal/certtest"
+	"github.com/smeshery/smeshery/pkg/store/postgres"
+	"github.com/smeshery/smeshery/pkg/store/storetest"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+// Each fault is a condition, and ends without a restart of activation or the operator.
+func TestFaults(t *testing.T) {
+	w, ca, pool := newWorld(t), certtest.New(t), newPool()
+	t.Setenv("SSL_CERT_FILE", ca.File)
+	oldCert, oldKey := ca.IssueUntil(t, time.Now().Add(-time.Hour))
+	newCert, newKey := ca.Issue(t)
+	standby, metrics := w.startStandby(), w.freeAddress()
+	w.configure(time.Now(), "")
+	w.startServices("activation", "keys")
+	w.awaitRows(1, "activation.members")
+	w.startOperator("300ms", "--certificate-secret=tls", "--metrics-listener", metrics)
+	w.create(machine("m", 64, 0))
+	w.create(pool)
+
+	t.Log("the node's certificate")
+	w.create(&corev1.Secret{ObjectMeta: named("tls")})
+	w.awaitReason(pool, "InvalidCertificate")
+	w.setCertificate(oldCert, oldKey)
+	require.Contains(t, w.awaitReason(pool, "CertificateExpired"), "Secret tls")
+	w.awaitMetric(metrics, monitoring.OperatorResources+`{kind="WorkerPool",reason="CertificateExpired"} 1`)
+	w.setCertificate(newCert, newKey)
+	first := w.awaitHealed("first")
+
+	t.Log("NATS")
+	w.natsServer.stop()
+	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "NATS")
+	expired := w.start(w.nats.Path, append(w.nats.Args, "--tls", "--tlscert", oldCert, "--tlskey", oldKey)...)
+	require.Contains(t, w.awaitReason(pool, "CertificateExpired"), "NATS")
+	expired.stop()
+	w.start(w.nats.Path, append(w.nats.Args, "--tls", "--tlscert", newCert, "--tlskey", newKey)...)
+	w.awaitHealed("second")
+
+	t.Log("fail-over")
+	atOnce, cancel := context.WithCancel(t.Context())
+	cancel()
+	w.postgres.Stop(atOnce)
+	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "read from Postgres")
+	w.db = storetest.Open(t, standby.URL(standby.Database()), "")
+	require.Equal(t, 1, w.count("pg_promote() AS promoted WHERE promoted"))
+	w.awaitHealed("third")
+	w.awaitRows(1, held, first.Status.ID)
+	require.Zero(t, w.count(quarantined, first.Status.ID))
+	w.awaitMetric(metrics, monitoring.OperatorResources+`{kind="Identity",reason="Ready"} 3`)
+
+	t.Log("deletions")
+	testDeletions(w)
+}
+
+// awaitHealed returns a new identity when the node may sign for it.
+func (w *world) awaitHealed(name string) *api.Identity {
+	w.t.Helper()
+	i := newIdentity(name)
+	w.create(i)
+	w.awaitReason(newPool(), api.Ready)
+	w.awaitReason(i, api.Ready)
+	w.awaitRows(1, held, i.Status.ID)
+	return i
+}
+
+// startStandby starts a synchronous one, and adds it to the URL for services.
+func (w *world) startStandby() *postgres.Server {
+	t, dir := w.t, w.t.TempDir()
+	programs, err := postgres.FindBinDir(t.Context(), "")
+	require.NoError(t, err)
+	data := filepath.Join(dir, "data")
+	w.run(filepath.Join(programs, "pg_basebackup"), "--dbname", w.postgres.URL("postgres"), "--pgdata", data, "--write-recovery-conf", "--checkpoint=fast", "--no-sync")
+	w.run("chown", "--recursive", "--reference", w.postgres.SocketDir(), data)
+	standby := storetest.Server(t, dir, nil)
+	for _, sql := range []string{"ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()"} {
+		_, err = w.db.Exec(t.Context(), sql)
+		require.NoError(t, err)
+	}
+	w.awaitRows(1, "pg_stat_replication WHERE sync_state = 'sync'")
+	both := url.Values{"host": {w.postgres.SocketDir() + "," + standby.SocketDir()}, "target_session_attrs": {"primary"}}
+	w.database = "postgres:///" + standby.Database() + "?" + both.Encode()
+	return standby
+}
+
+func (w *world) setCertificate(certFile, keyFile string) {
+	cert, err := os.ReadFile(certFile)
+	require.NoError(w.t, err)
+	private, err := os.ReadFile(keyFile)
+	require.NoError(w.t, err)
+	w.patch(w.secret("tls"), `{"stringData": {"tls.crt": %q, "tls.key": %q}}`, cert, private)
+}
+
+func (w *world) awaitMetric(address, line string) {
+	w.t.Helper()
+	require.EventuallyWithT(w.t, func(c *assert.CollectT) {
+		reply, err := http.Get("http://" + address + "/metrics")
+		require.NoError(c, err)
+		defer reply.Body.Close()
+		text, err := io.ReadAll(reply.Body)
+		require.NoError(c, err)
+		require.Contains(c, string(text), line+"\n")
+	}, patience, tick)
+}
