@@ -4,6 +4,7 @@ package test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net"
 	"os"
@@ -81,7 +82,21 @@ func newWorld(t testing.TB) *world {
 	require.NoError(t, err)
 	w.natsServer = w.start(w.nats.Path, w.nats.Args...)
 	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
+	t.Cleanup(w.describeFailure)
 	return w
+}
+
+// describeFailure logs what a worker depends on.
+func (w *world) describeFailure() {
+	if !w.t.Failed() {
+		return
+	}
+	ctx := context.Background()
+	for _, list := range []client.ObjectList{new(api.WorkerPoolList), new(corev1.PodList), new(corev1.PersistentVolumeClaimList)} {
+		err := w.List(ctx, list, client.Limit(5))
+		text, _ := json.Marshal(list)
+		w.t.Logf("%T: %s %v", list, text, err)
+	}
 }
 
 func (w *world) startControlPlane() {
