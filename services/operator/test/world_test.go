@@ -83,6 +83,7 @@ func newWorld(t testing.TB) *world {
 	w.natsServer = w.start(w.nats.Path, w.nats.Args...)
 	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
 	t.Cleanup(w.describeFailure)
+	w.startScheduler()
 	return w
 }
 
@@ -118,7 +119,19 @@ func (w *world) startControlPlane() {
 	w.Client, err = client.New(cfg, client.Options{})
 	require.NoError(w.t, err)
 	w.kubeconfig = w.file("admin", w.env.KubeConfig)
-	w.start("kube-scheduler", "--kubeconfig", w.kubeconfig, "--leader-elect=false", "--secure-port=0")
+}
+
+// startScheduler returns when it has judged a pod. On a busy machine, one that was started together
+// with the API server sometimes never did.
+func (w *world) startScheduler() {
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: metav1.NamespaceDefault, Name: "first"},
+		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "none", Image: "none"}}},
+	}
+	w.start("kube-scheduler", "--kubeconfig", w.kubeconfig, "--leader-elect=false", "--secure-port=0", "-v=1")
+	w.create(pod)
+	w.await(pod, func() bool { return len(pod.Status.Conditions) > 0 })
+	w.remove(pod)
 }
 
 // configure writes the settings of a standalone network; more are further sections.
