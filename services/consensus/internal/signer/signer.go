@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
@@ -31,8 +32,7 @@ func New(db *store.DB, conn *bus.Conn, log *slog.Logger) *Signer {
 	return &Signer{db: db, bus: conn, log: log, holders: make(map[wire.NodeID]string)}
 }
 
-// Refresh reads the leases of the identities. Call it at the start of each layer, and
-// after a result SignNotHeld.
+// Refresh reads the leases of the identities. Call it at the start of each layer.
 func (s *Signer) Refresh(ctx context.Context) error {
 	rows, err := activation.HeldIdentities(ctx, s.db)
 	if err != nil {
@@ -63,7 +63,7 @@ func (s *Signer) Identities() []wire.NodeID {
 // Sign requests signatures. The result of an item has its index.
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
-	s.forEachHolder(store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
+	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
 		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
 		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 			return // the caller stopped waiting
@@ -75,14 +75,14 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 		for i, index := range at {
 			results[index] = reply.Results[i]
 		}
-	}, func(i int) { results[i].Outcome = contract.SignNotHeld })
+	}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 
 // Prove requests VRF proofs. The result of an item has its index.
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
-	s.forEachHolder(store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
+	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
 		reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder), contract.VRFRequest{Items: pick(items, at)})
 		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 			return // the caller stopped waiting
@@ -94,23 +94,55 @@ func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract
 		for i, index := range at {
 			results[index] = reply.Results[i]
 		}
-	}, func(i int) { results[i].Outcome = contract.SignNotHeld })
+	}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 
-// forEachHolder calls request for all holders in parallel, with the indices of their
-// items, and unheld for each item without a holder.
-func (s *Signer) forEachHolder(nodes []wire.NodeID, request func(holder string, at []int), unheld func(i int)) {
-	by := make(map[string][]int)
-	s.mu.RLock()
+// refreshTimeout limits how long the results of other holders wait for the database.
+const refreshTimeout = 250 * time.Millisecond
+
+// follow calls request for the holders of the items' identities. If items fail because their
+// identities have moved, it does so once more for their new holders.
+func (s *Signer) follow(ctx context.Context, nodes []wire.NodeID, request func(holder string, at []int), outcome func(i int) *contract.SignOutcome) {
+	before, by := s.snapshot(), make(map[string][]int)
 	for i, id := range nodes {
-		if holder, ok := s.holders[id]; ok {
+		if holder, ok := before[id]; ok {
 			by[holder] = append(by[holder], i)
 		} else {
-			unheld(i)
+			*outcome(i) = contract.SignNotHeld
 		}
 	}
-	s.mu.RUnlock()
+	forEachHolder(by, request)
+	var failed []int
+	for i := range nodes {
+		if o := *outcome(i); o == contract.SignNotHeld || o == contract.SignUnknown {
+			failed = append(failed, i)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
+	defer cancel()
+	if len(failed) == 0 || s.Refresh(ctx) != nil {
+		return
+	}
+	clear(by)
+	after := s.snapshot()
+	for _, i := range failed {
+		if holder, ok := after[nodes[i]]; ok && holder != before[nodes[i]] {
+			by[holder], *outcome(i) = append(by[holder], i), contract.SignUnknown
+		}
+	}
+	forEachHolder(by, request)
+}
+
+// snapshot returns the holders. Refresh replaces the map, and never changes it.
+func (s *Signer) snapshot() map[wire.NodeID]string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.holders
+}
+
+// forEachHolder calls request for all holders in parallel, with the indices of their items.
+func forEachHolder(by map[string][]int, request func(holder string, at []int)) {
 	var group sync.WaitGroup
 	for holder, at := range by {
 		group.Go(func() { request(holder, at) })
