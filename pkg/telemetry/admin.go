@@ -39,6 +39,8 @@ type Admin struct {
 	Metrics prometheus.Gatherer
 	// Ready has the readiness checks by name.
 	Ready map[string]func() error
+	// UntilHandover returns the time until a stop costs least; optional.
+	UntilHandover func() time.Duration
 	// Profiles enables /debug/pprof: clients can slow down the process and read parts of its
 	// memory.
 	Profiles bool
@@ -55,6 +57,9 @@ func (a Admin) Handler() http.Handler {
 	}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintln(w, "ok") })
 	mux.HandleFunc("GET /readyz", a.ready)
+	if a.UntilHandover != nil {
+		mux.HandleFunc("GET /handover", a.handover)
+	}
 	if a.Profiles {
 		mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 		mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)
@@ -78,6 +83,15 @@ func (a Admin) ready(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = fmt.Fprintln(w, strings.Join(lines, "\n"))
+}
+
+// handover only waits, so it needs no authentication.
+func (a Admin) handover(w http.ResponseWriter, r *http.Request) {
+	select {
+	case <-r.Context().Done():
+	case <-time.After(a.UntilHandover()):
+		_, _ = fmt.Fprintln(w, "now")
+	}
 }
 
 // Serve serves on a listener until ctx ends, and closes it. Running requests have two seconds

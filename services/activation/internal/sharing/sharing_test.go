@@ -22,7 +22,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	}
 	var members []*Member
 	for i := range 4 {
-		members = append(members, New(database, fmt.Sprint("process ", i), time.Hour))
+		members = append(members, New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
 		_, err := members[i].Heartbeat(t.Context(), keys)
 		require.NoError(t, err)
 	}
@@ -64,4 +64,27 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, append(first, second...), len(keys)-1)
 	require.NotContains(t, append(first, second...), keys[7])
+}
+
+func TestMember_WaitsForTheHandover(t *testing.T) {
+	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	keys := make([]wire.NodeID, 100)
+	for i := range keys {
+		keys[i][0] = byte(i)
+	}
+	share := func(m *Member) int {
+		ids, err := m.Heartbeat(t.Context(), keys)
+		require.NoError(t, err)
+		return len(ids)
+	}
+	old := New(database, "old", time.Hour, func() time.Duration { return 0 })
+	next := New(database, "new", time.Hour, func() time.Duration { return time.Hour })
+	require.Equal(t, 100, share(next), "alone")
+	require.Equal(t, 100, share(old))
+	require.Zero(t, share(next))
+
+	_, err := database.Exec(t.Context(), "UPDATE members SET waits_until = waits_until - interval '1 hour'")
+	require.NoError(t, err)
+	require.InDelta(t, 50, share(next), 20)
+	require.Equal(t, 100, share(old)+share(next))
 }

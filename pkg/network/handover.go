@@ -1,0 +1,30 @@
+package network
+
+import "time"
+
+// busyRounds: hare has its output 7 rounds after the preround if its first iteration succeeds
+// (spec 05 §6.2). One more is for the block and its certificate.
+const busyRounds = 8
+
+// UntilHandover returns the time until work can move to another process without missing a
+// proposal or hare's output; 0 if it can now. That is in the first quarter of what hare leaves of
+// a layer, so that the successor has the rest to recover (ADR 0027).
+func (p *Params) UntilHandover(now time.Time) time.Duration {
+	layer := p.Clock().LayerAt(now)
+	hare := &p.Hare3
+	if p.Hare4.Enable && layer >= p.Hare4.EnableLayer {
+		hare = &p.Hare4
+	}
+	opens := hare.PreroundDelay + busyRounds*hare.RoundDuration
+	closes := opens + (p.LayerDuration-opens)/4
+	switch at := now.Sub(p.Clock().Start(layer)); {
+	case layer < p.EffectiveGenesis() || opens >= p.LayerDuration:
+		return 0 // no moment is better than another
+	case at < opens:
+		return opens - at
+	case at < closes:
+		return 0
+	default:
+		return p.LayerDuration - at + opens
+	}
+}
