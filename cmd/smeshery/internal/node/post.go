@@ -28,7 +28,9 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 			pow.Mode = randomx.Light
 		}
 	}
-	return randomx.NewLazy(pow, time.Minute), postdata.NewScheduler(pow.Solvers)
+	// Longer than the epochs of test networks: all their nodes would fill RandomX's cache at once, during hare.
+	const idle = 3 * time.Minute
+	return randomx.NewLazy(pow, idle), postdata.NewScheduler(pow.Solvers)
 }
 
 // PauseBySignals has SIGUSR1 pause the scheduler's proofs and SIGUSR2 resume them, until stop is called.
