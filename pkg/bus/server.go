@@ -101,6 +101,25 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 	return s, nil
 }
 
+// RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
+// ends. It logs as the file says, and ends the process if it cannot listen or store.
+func RunServer(ctx context.Context, file string) error {
+	opts, err := natsd.ProcessConfigFile(file)
+	if err != nil {
+		return fmt.Errorf("configure nats: %w", err)
+	}
+	opts.NoSigs = true
+	ns, err := natsd.NewServer(opts)
+	if err != nil {
+		return fmt.Errorf("start nats: %w", err)
+	}
+	ns.ConfigureLogger()
+	ns.Start()
+	defer context.AfterFunc(ctx, ns.Shutdown)()
+	ns.WaitForShutdown()
+	return nil
+}
+
 func (s *Server) makeStreams() error {
 	c, err := Connect(Config{Service: contract.SupervisorAccount, Server: s}, Deps{})
 	if err != nil {

@@ -28,7 +28,7 @@ func rootCommand(e *env) *cobra.Command {
 	}{
 		{networks, []*cobra.Command{standaloneCommand(e), runSplitCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
 		{accounts, []*cobra.Command{walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e), k2powCommand(e), certifierCommand(e)}},
-		{operation, []*cobra.Command{nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), waitCommand(e), versionCommand(e)}},
+		{operation, []*cobra.Command{nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), versionCommand(e)}},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
 		for _, c := range g.commands {
