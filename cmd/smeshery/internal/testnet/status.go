@@ -13,6 +13,7 @@ import (
 	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
+	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
@@ -34,6 +35,8 @@ type Status struct {
 	Root    string `json:"root"`
 	// Balance of the account that receives the node's rewards, in smidge.
 	Balance uint64 `json:"balance"`
+	// Rewarded is the layer of its last reward; 0 if there is none.
+	Rewarded uint32 `json:"rewarded"`
 	// Separated: the node was separated from others by a partition.
 	Separated bool `json:"separated"`
 	// Differs: another node has another root after the same layer.
@@ -120,6 +123,12 @@ func (m *member) status(ctx context.Context) Status {
 	if err == nil {
 		s.Balance = account.GetAccountWrapper().GetStateCurrent().GetBalance().GetValue()
 	}
+	rewards, err := v2.NewRewardServiceClient(conn).List(ctx, &v2.RewardRequest{
+		FilterBy: &v2.RewardRequest_Coinbase{Coinbase: m.coinbase}, Limit: 1, SortOrder: v2.SortOrder_DESC,
+	})
+	if err == nil && len(rewards.GetRewards()) > 0 {
+		s.Rewarded = rewards.GetRewards()[0].GetLayer()
+	}
 	return s
 }
 
@@ -157,7 +166,7 @@ func usage(pid int) (memory int64, cpu float64) {
 func Table(all []Status) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tmemory\tCPU")
+	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast reward\tmemory\tCPU")
 	for _, s := range all {
 		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
 		if strings.Trim(root, "0") == "" { // before the first layer with a state
@@ -173,12 +182,16 @@ func Table(all []Status) string {
 		if s.Separated {
 			state += ", separated"
 		}
+		rewarded := "-"
+		if s.Rewarded > 0 {
+			rewarded = fmt.Sprint("layer ", s.Rewarded)
+		}
 		used := "-\t-" // no process on this machine
 		if s.Memory > 0 {
 			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\n",
-			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities, float64(s.Balance)/coin, used)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\t%s\n",
+			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities, float64(s.Balance)/coin, rewarded, used)
 	}
 	_ = w.Flush()
 	return b.String()
