@@ -164,6 +164,33 @@ func TestChart_GeneratesCertificates(t *testing.T) {
 	}
 }
 
+func TestChart_UsesCertManager(t *testing.T) {
+	m := render(t, "smeshery", installations["post-services"]+" --api-versions cert-manager.io/v1")
+	require.Nil(t, m["Secret/post"])
+	node := m["Certificate/n-post-node"]
+	require.Equal(t, "post", node.at("spec", "secretName"))
+	require.Equal(t, []any{"node.example"}, node.at("spec", "dnsNames"))
+	require.Equal(t, []any{"192.0.2.7"}, node.at("spec", "ipAddresses"))
+	for _, c := range []object{node, m["Certificate/n-post-client"]} {
+		issuer := m["Issuer/"+c.at("spec", "issuerRef", "name").(string)]
+		require.Equal(t, m["Certificate/n-post-authority"].at("spec", "secretName").(string), issuer.at("spec", "ca", "secretName"))
+	}
+}
+
+func TestChart_Egress(t *testing.T) {
+	for name, expected := range map[string][]any{"split": {53, 53}, "external-servers": {53, 53, 4222, 4223, 5432, 6432, 3000}} {
+		var anywhere []any
+		for _, rule := range render(t, "smeshery", installations[name])["NetworkPolicy/n-egress"].list("spec", "egress") {
+			for _, p := range rule.list("ports") {
+				if rule["to"] == nil {
+					anywhere = append(anywhere, p["port"])
+				}
+			}
+		}
+		require.Equal(t, expected, anywhere, name)
+	}
+}
+
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
 		"shape=double":                          "split",

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,15 +16,19 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// installations are flags of helm, by name.
-var installations = map[string]string{
-	"single":              "",
-	"split":               "--set shape=split",
-	"standalone":          "-f smeshery/examples/standalone.yaml",
-	"datacenter":          "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
-	"single with options": "-f testdata/options.yaml --set p2p.advertise={/dns4/a.example/tcp/1}",
-	"split with options":  "-f testdata/options.yaml --set shape=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
-}
+// installations are flags of helm, by name. deploy/kind/test has an API server validate the same files.
+var installations = func() map[string]string {
+	out := map[string]string{
+		"standalone":         "-f smeshery/examples/standalone.yaml",
+		"datacenter":         "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
+		"split with options": "-f testdata/options.yaml --set shape=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
+	}
+	files, _ := filepath.Glob("testdata/*.yaml") // the pattern is valid
+	for _, f := range files {
+		out[strings.TrimSuffix(filepath.Base(f), ".yaml")] = "-f " + f
+	}
+	return out
+}()
 
 // object is a manifest, or a part of one.
 type object map[string]any

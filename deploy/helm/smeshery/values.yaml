@@ -116,7 +116,8 @@ postServices:
   # A Secret with the ca.crt of the certificates of remote post-services. Empty accepts none.
   caSecret: ""
   # Host names and addresses of the node, for which the chart generates that Secret once: with the
-  # node's certificate, and client.crt and client.key for all post-services.
+  # node's certificate, and client.crt and client.key for all post-services. Where cert-manager is
+  # installed it issues them, and the post-services' certificate is in the Secret NAME-client.
   generateFor: []
   # RELEASE-post-services, on 9095.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
@@ -166,6 +167,9 @@ nats:
   caSecret: ""
   # Servers of a cluster that store each stream.
   streamReplicas: 1
+  # The chart's own server restarts with the permissions of a new release, which can cost a layer.
+  # Turn it off for releases with the same output of `smeshery nats-accounts`.
+  restartOnUpgrade: true
   # The chart's own server.
   server: {storage: 4Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
 
@@ -178,6 +182,9 @@ networkPolicy:
   enabled: true
   # Who may read metrics, as `from` of a NetworkPolicy.
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
+  # State, API gateways, post-workers and servers connect only to DNS, Postgres and NATS. These are
+  # more rules for them, as `egress` of a NetworkPolicy: for a k2pow service, or [{}] for everything.
+  egress: []
 
 serviceMonitor:
   # For the Prometheus Operator. Alerts and dashboards are in the chart deploy/monitoring.

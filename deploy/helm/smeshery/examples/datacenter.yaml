@@ -3,7 +3,7 @@ shape: split
 image: {registry: registry.example/spacemesh}
 identities: {count: 200, units: 16}
 
-# The names are those that CloudNativePG gives to a cluster "db".
+# The servers of cloudnative-pg.yaml and nats-values.yaml.
 postgres:
   url: postgres://db-rw:5432/smeshery
   ownerSecret: db-app

@@ -4,6 +4,14 @@
   {{- fail "postServices.generateFor creates one Secret: set postServices.caSecret and certificateSecret to its name" }}
 {{- end }}
 {{- $old := lookup "v1" "Secret" $.Release.Namespace $name }}
+{{- $ips := list }}{{ $names := list }}
+{{- range . }}
+  {{- if regexMatch "^[0-9.]+$|:" . }}{{ $ips = append $ips . }}{{ else }}{{ $names = append $names . }}{{ end }}
+{{- end }}
+{{- /* A Secret from before cert-manager stays: post-services trust its authority. */}}
+{{- if and ($.Capabilities.APIVersions.Has "cert-manager.io/v1") (or (not $old) (dig "metadata" "annotations" "cert-manager.io/certificate-name" "" $old)) }}
+{{- include "smeshery.certManager" (dict "root" $ "secret" $name "ips" $ips "names" $names) }}
+{{- else }}
 {{- if and $old (ne (dig "metadata" "annotations" "smeshery.io/hosts" "" $old) $hosts) }}
   {{- fail (printf "postServices.generateFor: the Secret %s is for other hosts; use another name, and give all post-services the new certificates" $name) }}
 {{- end }}
@@ -17,10 +25,6 @@ metadata:
 {{- if $old }}
 data: {{ toJson $old.data }}
 {{- else }}
-{{- $ips := list }}{{ $names := list }}
-{{- range . }}
-  {{- if regexMatch "^[0-9.]+$|:" . }}{{ $ips = append $ips . }}{{ else }}{{ $names = append $names . }}{{ end }}
-{{- end }}
 {{- /* The authority's key is not stored. */}}
 {{- $ca := genCA "authority of post-services" 3650 }}
 {{- $node := genSignedCert "node" $ips $names 3650 $ca }}{{ $client := genSignedCert "post-service" nil nil 3650 $ca }}
@@ -28,5 +32,6 @@ data:
   {{- range $file, $pem := dict "ca.crt" $ca.Cert "tls.crt" $node.Cert "tls.key" $node.Key "client.crt" $client.Cert "client.key" $client.Key }}
   {{ $file }}: {{ b64enc $pem }}
   {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -12,6 +12,7 @@ kind: StatefulSet
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
   {{- include "smeshery.stateful" $c | nindent 2 }}
+  updateStrategy: {type: {{ ternary "RollingUpdate" "OnDelete" .Values.nats.restartOnUpgrade }}}
   selector:
     matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   template:
@@ -41,7 +42,8 @@ spec:
       containers:
         - name: nats
           {{- include "smeshery.container" $c | nindent 10 }}
-          command: [nats-server, --config, /config/nats.conf]
+          {{- /* Debian's server never drops a lost machine's client while it has messages for it. */}}
+          args: [nats-server, /config/nats.conf]
           ports: [{name: nats, containerPort: 4222}]
           startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}
           livenessProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 20, timeoutSeconds: 10}

@@ -13,6 +13,35 @@ spec:
     - from: {{ toJson . }}
       ports: [{port: 9090}]
     {{- end }}
+{{- if eq .Values.shape "split" }}
+{{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap and API servers. */}}
+{{- $closed := list "state" "api-gateway" "post-worker" "postgres" "nats" "migrate" }}
+{{- range $pool, $_ := .Values.workerPools }}{{ $closed = append $closed (print "post-worker-" $pool) }}{{ end }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "smeshery.metadata" (dict "root" . "name" "egress") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{ $release }}
+    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $closed }}}]
+  policyTypes: [Egress]
+  egress:
+    - ports: [{port: 53, protocol: UDP}, {port: 53}]
+    {{- range $port, $url := dict "4222" .Values.nats.url "5432" .Values.postgres.url }}
+    - ports:
+        - port: {{ $port }}
+        {{- range without (regexFindAll ":[0-9]+" (regexReplaceAll `\[.*?\]` $url "") -1 | uniq) (print ":" $port) }}
+        - port: {{ trimPrefix ":" . }}
+        {{- end }}
+      {{- if not $url }}
+      to: [{podSelector: {matchLabels: {{ $release }}}}]
+      {{- end }}
+    {{- end }}
+    {{- range .Values.networkPolicy.egress }}
+    - {{ toJson . }}
+    {{- end }}
+{{- end }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- if $w.ports }}
 {{- $c := dict "root" $ "name" $name }}

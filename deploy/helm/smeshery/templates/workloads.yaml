@@ -4,6 +4,7 @@
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
 {{- $stateful := and $w.storage (ne $name "activation") }}
 {{- $oneMachine := eq ($w.accessMode | default "") "ReadWriteOnce" }}
+{{- $handsOver := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
 {{- $files := dict "config.json" (include "smeshery.config" $c) }}
@@ -36,8 +37,8 @@ spec:
   {{- end }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
-      {{- /* Activation finishes accepted requests for up to 30 s. */}}
-      terminationGracePeriodSeconds: 45
+      {{- /* The handover is within a layer of mainnet. */}}
+      terminationGracePeriodSeconds: {{ ternary 345 45 $handsOver }}
       affinity:
         {{- if $oneMachine }}
         {{- include "smeshery.keysAffinity" $c | nindent 8 }}
@@ -75,6 +76,8 @@ spec:
           {{- if eq $name "api-gateway" }}
           {{- /* Until Services send no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
+          {{- else if $handsOver }}
+          lifecycle: {preStop: {httpGet: {path: /handover, port: metrics}}}
           {{- end }}
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}

@@ -1,0 +1,19 @@
+# Postgres for datacenter.yaml, with CloudNativePG 1.25 or later: kubectl apply -f cloudnative-pg.yaml
+# It creates the Service db-rw, and the Secrets db-app and db-ca. This example has never run.
+apiVersion: postgresql.cnpg.io/v1
+kind: Cluster
+metadata: {name: db}
+spec:
+  instances: 3
+  storage: {size: 256Gi}
+  bootstrap:
+    initdb:
+      database: smeshery
+      owner: smeshery
+      dataChecksums: true
+  managed:
+    roles: [{name: smeshery, login: true, createrole: true}]
+  postgresql:
+    # A fail-over must not lose signing records: without a standby, commits wait.
+    synchronous: {method: any, number: 1, dataDurability: required}
+    parameters: {max_connections: "400", jit: "off"}

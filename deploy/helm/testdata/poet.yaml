@@ -1,0 +1,3 @@
+shape: split
+poet: {enabled: true, service: {type: NodePort}}
+nats: {restartOnUpgrade: false}

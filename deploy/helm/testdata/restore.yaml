@@ -1,0 +1,3 @@
+shape: split
+stopped: true
+toolbox: true
