@@ -34,7 +34,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup browser screenshots build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
-.PHONY: images sbom chart-test kind kind-status kind-test kind-operator kind-down operator operator-generate operator-test operator-scale
+.PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-operator kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -74,6 +74,10 @@ operator-generate: ## rewrite what is derived from the types of its resources
 	@scripts/kubernetes-tools $(CONTROLLER_GEN)
 	cd services/operator && PATH="$(BUILD)/tools:$$PATH" controller-gen object crd paths=./api/... output:crd:dir=../../deploy/helm/smeshery/crds
 
+.PHONY: operator-verify
+operator-verify: operator-generate ## fail if that was stale
+	@git diff --exit-code -- services/operator/api deploy/helm/smeshery/crds
+
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
 operator-test: build operator ## test it with a real API server, node and workers
@@ -104,8 +108,15 @@ kind: build operator ## run a network of six nodes in Kubernetes; see deploy/kin
 kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
-kind-test: kind ## kill its pods, upgrade and reinstall nodes
-	@deploy/kind/test
+# The release to which the tests upgrade.
+kind-next: setup
+	$(GO) build -trimpath -ldflags "$(LDFLAGS) -s -X $(VERSION).linkedRelease=next" -o $(BUILD)/next/smeshery ./cmd/smeshery
+
+kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
+	@deploy/kind/test $(SCENARIOS)
+
+kind-soak: kind ## take its machines and servers away, and connect from outside
+	@deploy/kind/test resources drain machine servers post-service peers
 
 kind-operator: build operator ## in a new cluster, follow an Identity of a single node to its reward
 	@scripts/kubernetes-tools $(HELM) $(KIND)

@@ -5,6 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 cluster=smeshery
 machine=$cluster-control-plane
+opencl_machine=$cluster-worker
 state=$PWD/.build/kind
 network=$state/network
 # The user's own clusters are never touched.
@@ -20,18 +21,28 @@ testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </
 
 images=(smeshery{,-operator,-full,-opencl})
 
+# load MACHINE IMAGE... copies images from Docker.
+load() { kind load docker-image --quiet --name $cluster --nodes "$@"; }
+
+# retag MACHINE IMAGE TAG NEW gives a loaded image another tag.
+retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/library/$2:"{"$3","$4"} >/dev/null; }
+
 # prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
 prepare_cluster() {
 	docker info >/dev/null || fail "Docker is required, and this user must be allowed to use it"
 	tag=$(cat bin/smeshery{,-operator} deploy/images/Dockerfile | sha256sum | cut -c-12)
-	REGISTRY='' TAG=$tag OPENCL_DRIVERS=pocl-opencl-icd deploy/images/build "${images[@]}"
+	REGISTRY='' TAG=$tag OPENCL_DRIVERS='' deploy/images/build "${images[@]}"
+	REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd deploy/images/build smeshery-opencl
 	if ! exists; then
 		rm -rf "$state"
 		kind create cluster --name $cluster --config deploy/kind/cluster.yaml --wait 5m ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
 	say "loading images"
-	kind load docker-image --quiet --name $cluster "${images[@]/%/:$tag}"
+	load $machine "${images[@]/%/:$tag}"
+	# A real machine's runtime adds its driver to the workers' image. Here one machine has another image by that name.
+	load $opencl_machine "smeshery:$tag" "smeshery-opencl:$tag-pocl"
+	retag $opencl_machine smeshery-opencl "$tag-pocl" "$tag"
 	kubectl apply -f - >/dev/null <<-END
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "$HELM_NAMESPACE", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
 	END
@@ -87,3 +98,14 @@ await_rewards() {
 	eventually "all nodes apply new layers" "$@" caught_up
 	eventually "all nodes earn rewards and agree" "$@" rewarded
 }
+
+# has FILTER tests the status of the operator's identity with jq, and prints its row when that has changed.
+has() {
+	local row
+	row=$(kubectl get identity farm-0 --no-headers 2>/dev/null) || return
+	[[ $row == "${last_row:-}" ]] || say "$row"
+	last_row=$row
+	kubectl get identity farm-0 -o json | jq -e ".status | $1" >/dev/null
+}
+
+no_pods() { kubectl get pods -l "$1" -o json | jq -e '.items == []' >/dev/null; }

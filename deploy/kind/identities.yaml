@@ -5,6 +5,7 @@ metadata: {name: pocl}
 spec:
   release: node-0
   openCL: {}
+  tolerations: [{key: opencl}]
   warmUpSeconds: 10
   initialize: {resources: {requests: {cpu: 10m, memory: 384Mi}}}
   prove: {resources: {requests: {cpu: 10m, memory: 384Mi}}}

@@ -2,5 +2,12 @@
 shape: split
 api:
   service: {type: NodePort, nodePort: 30092, jsonNodePort: 30070}
-config: {smeshery: {lease-ttl: 10s}}
 operator: {enabled: true, interval: 1s, resources: {requests: {cpu: 5m}}}
+identities: {units: 2}
+# As an external server, it outlives upgrades.
+nats: {restartOnUpgrade: false}
+# These have a replica on each machine.
+services:
+  consensus: {tolerations: [{key: opencl}]}
+  state: {tolerations: [{key: opencl}]}
+  gossip: {tolerations: [{key: opencl}]}

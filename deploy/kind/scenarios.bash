@@ -1,0 +1,89 @@
+# The scenarios of `make kind-test`, for the script test.
+
+# The API server accepts the chart with each file of values. Pod Security refuses only pods, and warns about their templates.
+scenario_values() {
+	local file
+	kubectl label namespace default --overwrite pod-security.kubernetes.io/{enforce,warn}=restricted >/dev/null
+	for file in deploy/helm/testdata/*.yaml deploy/helm/smeshery/examples/{standalone,datacenter}.yaml; do
+		# A dry run creates no class of priority, and the Prometheus Operator is not installed.
+		helm template values deploy/helm/smeshery --namespace default --kube-version 1.30.0 -f - -f "$file" \
+			--set priorityClassName=system-cluster-critical,serviceMonitor.enabled=false <<<'coinbase: sm1qqqqqq80we5pmwztmqgpxu6xasapgn65r4xjczqxu39a2' |
+			kubectl create --namespace default --dry-run=server --warnings-as-errors -f - >/dev/null || fail "the API server refuses $file"
+	done
+}
+
+# labelled MACHINE COUNT: the probe has found that many OpenCL devices.
+labelled() { [[ $(kubectl get nodes -l "pocl.smeshery.opencl.smeshery.io/devices=$2" -o name) == "node/$1" ]]; }
+
+scenario_placement() {
+	eventually "the probe finds PoCL" labelled $opencl_machine 1
+	eventually "the probe finds no device on the other machine" labelled $machine 0
+	# A volume is on the machine of its first worker, and all later ones follow it.
+	[[ $(kubectl get pvc farm-0-data -o json | jq -r '.metadata.annotations["volume.kubernetes.io/selected-node"]') == "$opencl_machine" ]] ||
+		fail "the identity was initialised on the machine without a device"
+}
+
+# upgrade NODE... to a new tag. The services of shape split get the program of `make kind-next`.
+upgrade() {
+	local next=next-$EPOCHSECONDS image node
+	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null
+	load $machine,$opencl_machine "smeshery:$next"
+	for image in "${images[@]:1}"; do retag $machine "$image" "$tag" "$next"; done
+	retag $opencl_machine smeshery-opencl "$tag" "$next"
+	tag=$next
+	for node; do install_node "$node" "$tag"; done
+	for node; do eventually "the services of $node are replaced" upgraded "$node"; done
+}
+
+upgraded() {
+	kubectl get pods -l "$lasting, app.kubernetes.io/instance = $1, app.kubernetes.io/component notin (postgres, nats)" -o json |
+		jq -e "all(.items[]; .spec.containers[0].image | endswith(\":$tag\"))" >/dev/null
+}
+
+scenario_upgrade() {
+	upgrade "${nodes[@]}"
+	recovers
+}
+
+# Unlike the others, it fails on a machine that is too busy.
+scenario_handover() {
+	upgrade node-0
+	recovers
+	holds "rewarded = layers FROM $(tally)" || fail "node-0 has missed a layer"
+}
+
+# Sets pods to one of each service and server; of those with standbys, the leader.
+victims() {
+	pods=$(
+		sql "SELECT split_part(holder, '/', 1) FROM (TABLE consensus.lease UNION TABLE state.lease UNION TABLE gossip.lease) AS l WHERE expires_at > now()"
+		kubectl get pods -l "$lasting, app.kubernetes.io/component in (activation, api-gateway, operator, post-worker, node, nats, postgres)" -o json |
+			jq -r '.items | unique_by(.metadata.labels["app.kubernetes.io/component"])[].metadata.name'
+	)
+	(($(wc -w <<<"$pods") == 10))
+}
+
+# signal POD SIGNAL sends it to the pod's program, which Kubernetes cannot.
+signal() {
+	local at
+	at=$(kubectl get pod "$1" -o 'jsonpath={.spec.nodeName} {.status.containerStatuses[0].containerID}') &&
+		docker exec "${at% *}" ctr --namespace k8s.io tasks kill --signal "$2" "${at##*/}"
+}
+
+scenario_kill() {
+	local pods pod
+	eventually "there are 10 pods to kill" victims
+	for pod in $pods; do
+		say "killing $pod"
+		eventually "$pod is killed" signal "$pod" SIGKILL
+		kubectl delete pod "$pod" --wait=false >/dev/null
+	done
+	recovers
+}
+
+scenario_reinstall() {
+	local node
+	helm uninstall "${nodes[@]}" >/dev/null
+	eventually "all pods are gone" no_pods "$lasting"
+	for node in "${nodes[@]}"; do install_node "$node" "$tag"; done
+	recovers
+}

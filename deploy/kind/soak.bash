@@ -1,0 +1,109 @@
+# The scenarios of `make kind-soak`, for the script test.
+
+# Prints the processor time and the memory of each pod's container.
+usage() {
+	local m
+	for m in $machine $opencl_machine; do docker exec "$m" crictl --timeout 1m stats -o json; done |
+		jq -s '[.[].stats[] | select(.cpu.usageCoreNanoSeconds and .memory.workingSetBytes) | {key: .attributes.labels["io.kubernetes.pod.name"],
+			value: {cpu: .cpu.usageCoreNanoSeconds.value, at: .cpu.timestamp, memory: .memory.workingSetBytes.value} | map_values(tonumber)}] | from_entries'
+}
+
+scenario_resources() {
+	local before
+	before=$(usage)
+	sleep 80 # an epoch
+	usage | jq -r --argjson before "$before" 'to_entries[] | $before[.key] as $b | select($b) |
+		"\(.key)\t\((.value.cpu - $b.cpu) * 1000 / (.value.at - $b.at) | round)m\t\(.value.memory / 1048576 | round) MiB"' | sort | expand -t 50,58
+}
+
+# A proof of this size takes a moment, so the worker is paused. Sets task once it has one.
+proving() {
+	local pod
+	pod=$(kubectl get pods -l smeshery.io/role=prove -o 'jsonpath={.items[*].metadata.name}')
+	[[ -n $pod ]] && signal "$pod" SIGUSR1 2>/dev/null || return
+	task=$(sql "SELECT id FROM activation.tasks WHERE ended_at IS NULL AND taken_at < now() - interval '3 s'
+		AND node_id IN (SELECT node_id FROM activation.identity_options)")
+	[[ -n $task ]]
+}
+
+scenario_drain() {
+	local task epoch
+	pause=1 eventually "a worker proves" proving
+	epoch=$(($(layer) / 4))
+	say "draining $opencl_machine in epoch $epoch"
+	kubectl drain $opencl_machine --ignore-daemonsets --delete-emptydir-data --timeout 5m
+	kubectl uncordon $opencl_machine # the volume is local
+	eventually "the identity publishes" has ".epoch >= $epoch"
+	has ".epoch == $epoch" || fail "the drain has cost the epoch"
+	holds "attempts > 1 FROM activation.tasks WHERE id = $task" || fail "the proof was not interrupted"
+	recovers
+}
+
+# leads_on MACHINE replaces the leader of consensus unless it is there.
+leads_on() {
+	local pod
+	pod=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease WHERE expires_at > now()")
+	[[ -n $pod ]] || return
+	[[ $(kubectl get pod "$pod" -o 'jsonpath={.spec.nodeName}') != "$1" ]] || return 0
+	kubectl delete pod "$pod" >/dev/null
+	return 1
+}
+
+# It freezes: connections stay open, and the leader wakes up after another has taken over.
+scenario_machine() {
+	local leader
+	eventually "consensus leads on $opencl_machine" leads_on $opencl_machine
+	first=$(layer)
+	trap 'docker unpause $opencl_machine' EXIT
+	docker pause $opencl_machine
+	kubectl wait node/$opencl_machine --for condition=Ready=Unknown --timeout 5m
+	# Not only by syncing: NATS must have stopped sending hare's messages to the lost leader.
+	leader=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease")
+	eventually "node-0 follows hare without the machine" logged "$leader" "hare output agreed" --since 15s
+	docker unpause $opencl_machine
+	trap - EXIT
+	eventually "the identity publishes again" has ".epoch >= $(($(layer) / 4))"
+	recovers
+}
+
+scenario_servers() {
+	local server
+	for server in postgres nats; do
+		first=$(layer)
+		kubectl scale statefulset node-0-$server --replicas 0
+		eventually "$server is gone" no_pods app.kubernetes.io/component=$server
+		eventually "a whole layer has passed" reached $(($(layer) + 2))
+		kubectl scale statefulset node-0-$server --replicas 1
+		recovers
+	done
+}
+
+# logged POD TEXT [FLAG...]
+logged() { [[ $(kubectl logs "$1" --all-containers "${@:3}" 2>/dev/null) == *"$2"* ]]; }
+
+# It has node-3's data, and the certificates that the chart has generated.
+scenario_post-service() {
+	sed "s/:TAG$/:$tag/" deploy/kind/post-service.yaml | kubectl create -f -
+	eventually "the post-service connects" logged node-3-node-0 "post-service connected"
+	kubectl delete pod post-service
+}
+
+# Two new nodes sync. Their only peer is the bootnode, at a hostPort and at a NodePort of its machine.
+scenario_peers() {
+	local address peer port
+	address=$(kubectl get pod node-1-node-0 -o 'jsonpath={.status.hostIP}')
+	peer=$(jq -r '.nodes[1].peer_id' "$network/plan.json")
+	kubectl label namespace $HELM_NAMESPACE --overwrite pod-security.kubernetes.io/enforce=privileged
+	install_node node-1 "$tag" --set p2p.hostPort=7513,p2p.service.type=NodePort,p2p.service.nodePort=30513
+	for port in 7513 30513; do
+		helm install via-$port deploy/helm/smeshery -f "$network/node-2/values.json" -f deploy/kind/values/all.yaml --set-string "image.tag=$tag" \
+			--set "identities.initialize={none},single.resources.requests.cpu=5m,config.p2p.disable-dht=true,config.p2p.bootnodes={/ip4/$address/tcp/$port/p2p/$peer}" >/dev/null
+	done
+	for port in 7513 30513; do eventually "a node syncs through port $port" logged via-$port-node-0 "to=synced"; done
+	helm uninstall via-{7513,30513}
+	kubectl delete pvc data-via-{7513,30513}-node-0 --wait=false
+	install_node node-1 "$tag"
+	kubectl rollout status statefulset node-1-node --timeout 5m
+	kubectl label namespace $HELM_NAMESPACE --overwrite pod-security.kubernetes.io/enforce=restricted
+	recovers
+}
