@@ -179,7 +179,8 @@ func (w *world) startOperator(interval string, flags ...string) *process {
 	require.NoError(w.t, w.Get(w.t.Context(), key(release+"-operator"), &d))
 	kubeconfig, err := w.operatorUser().KubeConfig()
 	require.NoError(w.t, err)
-	args := append(d.Spec.Template.Spec.Containers[0].Args, "--kubeconfig", w.file("operator", kubeconfig),
+	args := d.Spec.Template.Spec.Containers[0].Args
+	args = append(args, "--kubeconfig", w.file("operator", kubeconfig),
 		"--database", w.database, "--nats", w.nats.URL, "--nats-credentials", w.nats.Credentials, "--metrics-listener=127.0.0.1:0", "--interval", interval)
 	return w.start(bin+"smeshery-operator", append(args, flags...)...)
 }
