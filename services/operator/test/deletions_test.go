@@ -36,7 +36,7 @@ func testDeletions(w *world) {
 			w.awaitGone(i)
 		}
 	}
-	require.Zero(t, w.count(retired, all[0].Status.ID), "an orphan goes on")
+	require.Zero(t, w.count(retired, all[0].Status.ID), "an orphan is not retired")
 
 	w.remove(newPool())
 	definition := &metav1.PartialObjectMetadata{

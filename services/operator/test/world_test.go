@@ -121,7 +121,7 @@ func (w *world) startControlPlane() {
 	w.kubeconfig = w.file("admin", w.env.KubeConfig)
 }
 
-// startScheduler returns when it has judged a pod. On a busy machine, one that was started together
+// startScheduler returns when it has processed a pod. On a busy machine, one that was started together
 // with the API server sometimes never did.
 func (w *world) startScheduler() {
 	pod := &corev1.Pod{
