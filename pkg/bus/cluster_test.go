@@ -1,6 +1,7 @@
 package bus_test
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	natsd "github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -63,7 +65,7 @@ func TestConnect_RequiresTLS(t *testing.T) {
 	require.ErrorContains(t, err, "secure connection not available")
 }
 
-func TestEnsureStreams_Replicas(t *testing.T) {
+func TestReplicated_ServerLost(t *testing.T) {
 	t.Parallel()
 	keys, err := bus.NewKeys()
 	require.NoError(t, err)
@@ -78,9 +80,10 @@ func TestEnsureStreams_Replicas(t *testing.T) {
 		routes[i] = l.Addr().String()
 		require.NoError(t, l.Close())
 	}
+	var stop func()
 	for i, p := range servers {
 		configure(t, p, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }", i, routes[i], strings.Join(routes, ", nats://"))
-		startProgram(t, p)
+		stop = startProgram(t, p)
 	}
 	cfg := bus.Config{Service: contract.SupervisorAccount, URL: servers[0].URL, Credentials: servers[0].Credentials, Replicas: 3}
 	c, ctx := eventually(t, cfg), t.Context()
@@ -99,4 +102,43 @@ func TestEnsureStreams_Replicas(t *testing.T) {
 		require.Equal(t, 3, stream.CachedInfo().Config.Replicas)
 		require.Len(t, stream.CachedInfo().Cluster.Replicas, 2, "in addition to the leader")
 	}
+
+	cfg.Service, cfg.Timeout = contract.OperatorService, 2*time.Second
+	operator, state := eventually(t, cfg), connectTo(t, servers[0], contract.StateService)
+	await := func(check func(*assert.CollectT)) {
+		require.EventuallyWithT(t, check, 90*time.Second, 100*time.Millisecond)
+	}
+	whole := func(t *assert.CollectT) { require.NoError(t, operator.Replicated(ctx)) }
+	await(whole)
+	stop()
+	await(func(t *assert.CollectT) {
+		require.EqualError(t, operator.Replicated(ctx), `1 of 3 servers lost: ["server-2"]`)
+	})
+	messages := []bus.StreamMessage{event(t, 1)}
+	await(func(t *assert.CollectT) { require.NoError(t, state.Publish(ctx, messages)[0]) })
+	startProgram(t, servers[2])
+	await(whole)
+}
+
+// A lost server never acknowledges. Nor does this subscriber, on a server without streams.
+func TestPublish_AfterLostAcknowledgements(t *testing.T) {
+	t.Parallel()
+	ns, err := natsd.NewServer(&natsd.Options{Host: "127.0.0.1", Port: natsd.RANDOM_PORT, MaxPayload: bus.MaxPayload, NoSigs: true})
+	require.NoError(t, err)
+	ns.Start()
+	t.Cleanup(ns.Shutdown)
+	require.True(t, ns.ReadyForConnections(time.Minute))
+	cfg := bus.Config{Service: contract.StateService, URL: ns.ClientURL(), Timeout: 50 * time.Millisecond}
+	raw, err := bus.Raw(cfg)
+	require.NoError(t, err)
+	defer raw.Close()
+	_, err = raw.SubscribeSync(contract.AllEvents().Subject())
+	require.NoError(t, err)
+	require.NoError(t, raw.Flush())
+
+	c := eventually(t, cfg)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	defer cancel()
+	require.ErrorIs(t, c.Publish(ctx, []bus.StreamMessage{event(t, 1)})[0], bus.DeadlineExceeded)
+	require.Eventually(t, func() bool { return c.Unacknowledged() == 0 }, 20*time.Second, 10*time.Millisecond)
 }

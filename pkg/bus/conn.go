@@ -112,7 +112,8 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d", nc.MaxPayload(), MaxPayload)
 	}
 	c.nc = nc
-	if c.js, err = jetstream.New(nc); err != nil {
+	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
+	if c.js, err = jetstream.New(nc, jetstream.WithPublishAsyncTimeout(2*c.timeout)); err != nil {
 		nc.Close()
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}

@@ -28,3 +28,6 @@ func Raw(cfg Config) (*nats.Conn, error) {
 	}
 	return nats.Connect(cfg.URL, append(login, nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)))...)
 }
+
+// Unacknowledged returns the number of published messages that the client still awaits.
+func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }

@@ -107,6 +107,9 @@ func await(ctx context.Context, ack jetstream.PubAckFuture) error {
 		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
 			return &Error{Unavailable, "no stream has the subject"}
 		}
+		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) {
+			return &Error{DeadlineExceeded, err.Error()}
+		}
 		return err
 	case <-ctx.Done():
 	}
