@@ -189,6 +189,9 @@ func TestChart_Egress(t *testing.T) {
 		}
 		require.Equal(t, expected, anywhere, name)
 	}
+	objects := render(t, "smeshery", installations["operator"])
+	closed := objects["NetworkPolicy/n-egress"].list("spec", "podSelector", "matchExpressions")[0]["values"]
+	require.Contains(t, closed, objects["PodTemplate/n-post-workers"].at("template", "metadata", "labels", "app.kubernetes.io/component"))
 }
 
 func TestChart_RefusesWrongValues(t *testing.T) {

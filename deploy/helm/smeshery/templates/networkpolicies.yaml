@@ -15,7 +15,7 @@ spec:
     {{- end }}
 {{- if eq .Values.shape "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap and API servers. */}}
-{{- $closed := list "state" "api-gateway" "post-worker" "postgres" "nats" "migrate" }}
+{{- $closed := list "state" "api-gateway" "post-worker" "post-workers" "postgres" "nats" "migrate" }}
 {{- range $pool, $_ := .Values.workerPools }}{{ $closed = append $closed (print "post-worker-" $pool) }}{{ end }}
 ---
 apiVersion: networking.k8s.io/v1
