@@ -77,7 +77,8 @@ func contracts() map[string]contract {
 		},
 		PoetService: {},
 		OperatorService: {
-			calls: []subject{Network(), AdmitIdentity("*"), RetireIdentity("*")},
+			calls:    []subject{Network(), AdmitIdentity("*"), RetireIdentity("*")},
+			measures: []subject{AllEvents()},
 		},
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{

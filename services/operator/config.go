@@ -39,7 +39,10 @@ func parseFlags() (*config, error) {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
 	flag.StringVar(&c.bus.RootCAs, "nats-tls-ca-cert", "", "authority of the NATS servers' certificates")
-	flag.StringVar(&c.workers.CertificateSecret, "certificate-secret", "", "Secret with the node's tls.crt, whose expiry pools report")
+	flag.Func("certificate-secret", "Secret with certificates whose expiry pools report; may be repeated", func(name string) error {
+		c.workers.CertificateSecrets = append(c.workers.CertificateSecrets, name)
+		return nil
+	})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
 	flag.DurationVar(&c.interval, "interval", 5*time.Second, "pause between reads of the node's identities")
 	flag.Parse()

@@ -111,8 +111,6 @@ func (w *world) startControlPlane() {
 	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}
 	// No controller would remove the taint of new machines.
 	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").Set("bind-address", "127.0.0.1")
-	// Streamed lists need etcd 3.4.31. With an older one KWOK's watches fail, and it sees pods up to a minute late.
-	w.env.ControlPlane.GetAPIServer().Configure().Set("feature-gates", "WatchList=false")
 	cfg, err := w.env.Start()
 	require.NoError(w.t, err)
 	w.t.Cleanup(func() { require.NoError(w.t, w.env.Stop()) })

@@ -29,7 +29,7 @@ spec:
             {{- if $v.nats.caSecret }}
             - --nats-tls-ca-cert=/secrets/nats-ca.crt
             {{- end }}
-            {{- with $v.certificateSecret }}
+            {{- range list $v.certificateSecret $v.postServices.caSecret $v.privateAPI.caSecret | compact | uniq }}
             - --certificate-secret={{ . }}
             {{- end }}
             - --worker-template={{ $release }}-post-workers

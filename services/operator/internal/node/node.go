@@ -66,11 +66,13 @@ func (n *Node) read(ctx context.Context, last Snapshot) *Snapshot {
 			return &last
 		}
 	}
+	replication := n.Bus.Replicated(ctx) // first: it may wait, and rows get stale
 	next, err := last.next(ctx, n.DB)
 	if err != nil {
 		last.Err = fmt.Errorf("read from Postgres: %w", err)
 		return &last
 	}
+	next.Replication = replication
 	return next
 }
 

@@ -28,6 +28,8 @@ type Snapshot struct {
 	// Err is why the last poll failed; the rest is of the one before, or zero.
 	Err     error
 	Network contract.NetworkReply
+	// Replication is why NATS does not store messages on all of its servers.
+	Replication error
 	// Replicas are the running activations, sorted.
 	Replicas []string
 	// Identities are those with a volume, by their ids in hex.

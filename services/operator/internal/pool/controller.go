@@ -31,8 +31,8 @@ type Config struct {
 	OpenCLImage string
 	// LowPriority is a PriorityClass below 0, for workers that give way to proofs.
 	LowPriority string
-	// CertificateSecret has the node's certificate for remote post-services; optional.
-	CertificateSecret string
+	// CertificateSecrets have the node's certificate, or the authorities of its remote clients.
+	CertificateSecrets []string
 }
 
 type reconciler struct {
@@ -119,7 +119,14 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 	machines := p.checkMachines(ctx)
-	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), machines, p.checkCertificate(ctx))
+	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), machines, p.checkCertificates(ctx), p.checkNATS())
+}
+
+func (p *pass) checkNATS() error {
+	if err := p.snapshot.Replication; err != nil {
+		return cluster.Problem("NATSDegraded", "%v; restore the NATS servers: the node publishes only while more than half of them run", err)
+	}
+	return nil
 }
 
 // deleteUnneeded has a batch of its own: new pods may fail for a quota until these are gone.
