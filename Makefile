@@ -17,7 +17,9 @@ HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
 KWOK := sigs.k8s.io/kwok/cmd/kwok@v0.8.0
 KIND := sigs.k8s.io/kind@v0.33.0
-CONTROL_PLANE := etcd:etcd kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
+CLOUDNATIVE_PG := github.com/cloudnative-pg/cloudnative-pg@v1.30.2
+ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
+CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
 
 # What the program says of itself; without git, cmd/smeshery/internal/version finds out more.
@@ -34,7 +36,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup browser screenshots build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
-.PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-operator kind-down operator operator-generate operator-test operator-scale
+.PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -81,12 +83,12 @@ operator-verify: operator-generate ## fail if that was stale
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
 operator-test: build operator ## test it with a real API server, node and workers
-	@scripts/kubernetes-tools $(HELM)
+	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST)
 
 operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated machines
-	@scripts/kubernetes-tools $(HELM) $(KWOK)
+	@scripts/kubernetes-tools $(HELM) $(ETCD) $(KWOK)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
@@ -116,11 +118,11 @@ kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test $(SCENARIOS)
 
 kind-soak: kind ## take its machines and servers away, and connect from outside
-	@deploy/kind/test resources drain machine servers post-service peers
+	@deploy/kind/test isolation resources drain machine servers post-service peers
 
-kind-operator: build operator ## in a new cluster, follow an Identity of a single node to its reward
-	@scripts/kubernetes-tools $(HELM) $(KIND)
-	@deploy/kind/operator
+kind-datacenter: build operator ## in a new cluster, follow an Identity of a node with external servers
+	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))
+	@deploy/kind/datacenter $(CLOUDNATIVE_PG)
 
 kind-down: ## delete its cluster
 	@deploy/kind/down
@@ -131,7 +133,12 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 test: browser ## run all tests
 	$(GO) test -timeout 20m ./...
 	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
-	cd test && $(GO) test -timeout 60m ./...
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-run system-test-skip
+
+# System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in this one.
+HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
+system-test-%:
+	$(GO) test -C test -timeout 40m -$* '$(HALF)' ./...
 
 check: fmt lint test ## what a commit must pass
 

@@ -109,3 +109,10 @@ has() {
 }
 
 no_pods() { kubectl get pods -l "$1" -o json | jq -e '.items == []' >/dev/null; }
+
+# signal POD SIGNAL sends it to the pod's program, which Kubernetes cannot.
+signal() {
+	local at
+	at=$(kubectl get pod "$1" -o 'jsonpath={.spec.nodeName} {.status.containerStatuses[0].containerID}') &&
+		docker exec "${at% *}" ctr --namespace k8s.io tasks kill --signal "$2" "${at##*/}"
+}

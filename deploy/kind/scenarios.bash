@@ -23,6 +23,15 @@ scenario_placement() {
 		fail "the identity was initialised on the machine without a device"
 }
 
+# query EXPRESSION succeeds if Prometheus has a result. Like a user, it connects to the published port.
+query() { curl -sf http://127.0.0.1:30090/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result != []' >/dev/null; }
+
+scenario_addresses() {
+	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info
+	eventually "the API answers" curl -sfo /dev/null -d '{}' http://127.0.0.1:30070/v1/node/status
+	eventually "Prometheus scrapes all pods of all nodes" query "count(min by (network) (up) == 1) == $(jq '.nodes | length' "$network/plan.json")"
+}
+
 # upgrade NODE... to a new tag. The services of shape split get the program of `make kind-next`.
 upgrade() {
 	local next=next-$EPOCHSECONDS image node
@@ -60,13 +69,6 @@ victims() {
 			jq -r '.items | unique_by(.metadata.labels["app.kubernetes.io/component"])[].metadata.name'
 	)
 	(($(wc -w <<<"$pods") == 10))
-}
-
-# signal POD SIGNAL sends it to the pod's program, which Kubernetes cannot.
-signal() {
-	local at
-	at=$(kubectl get pod "$1" -o 'jsonpath={.spec.nodeName} {.status.containerStatuses[0].containerID}') &&
-		docker exec "${at% *}" ctr --namespace k8s.io tasks kill --signal "$2" "${at##*/}"
 }
 
 scenario_kill() {

@@ -107,3 +107,18 @@ scenario_peers() {
 	kubectl label namespace $HELM_NAMESPACE --overwrite pod-security.kubernetes.io/enforce=restricted
 	recovers
 }
+
+# connects POD ADDRESS
+connects() { kubectl exec "$1" -- smeshery wait --timeout 3s "tcp://$2" &>/dev/null; }
+
+# It needs a network plugin that enforces policies, as that of kind's own image does.
+scenario_isolation() {
+	local address
+	for address in node-0-api:9092 node-0-p2p-0:7513; do connects observer-0 $address || fail "$address is closed"; done
+	for address in node-0-postgres:5432 node-0-nats:4222 node-0-consensus:9090; do
+		connects node-0-gossip-0 $address || fail "$address is closed to its own node"
+		! connects node-2-node-0 $address || fail "$address is open to another node"
+	done
+	connects node-0-post-worker-0 node-0-nats:4222 || fail "a worker cannot reach NATS"
+	! connects node-0-post-worker-0 observer:8080 || fail "a worker can connect to anything"
+}

@@ -1,0 +1,28 @@
+# The external servers of `make kind-datacenter`.
+
+# install_postgres MODULE@VERSION installs that release of CloudNativePG, and the chart's example for it.
+install_postgres() {
+	local image=cloudnative-pg:15 flags module # it takes the tag for the version of Postgres
+	read -ra flags <<<"${DOCKER_BUILD_FLAGS:-}"
+	tar -c -C deploy/kind/servers Dockerfile -C "$PWD/.build/tools" cloudnative-pg |
+		docker build --quiet "${flags[@]}" --build-arg BASE_IMAGE --tag $image - >/dev/null
+	load $machine $image
+	module=$(cd / && go mod download -json "$1" | jq -r .Dir)
+	sed -E "s,ghcr.io/cloudnative-pg/cloudnative-pg:.*,$image,; /imagePullPolicy: Always/d" "$module/releases/cnpg-${1#*@v}.yaml" |
+		kubectl apply --namespace cnpg-system --server-side -f - >/dev/null
+	kubectl rollout status --namespace cnpg-system deployment/cnpg-controller-manager --timeout 5m
+	eventually "CloudNativePG accepts the example" create_database $image
+	kubectl wait cluster/db --for 'jsonpath={.status.readyInstances}=3' --timeout 10m
+}
+
+create_database() {
+	kubectl patch --local -f - -o json --type merge -p "{spec: {imageName: '$1', resources: {requests: {cpu: 80m}}}}" \
+		<deploy/helm/smeshery/examples/cloudnative-pg.yaml | kubectl apply -f -
+}
+
+install_nats() {
+	bin/smeshery nats-accounts "$state/nats-keys" | kubectl create configmap nats-accounts --from-file=accounts.conf=/dev/stdin
+	docker cp "$state/nats-keys" $machine:/root
+	kubectl create secret generic nats-keys --from-file=/root/nats-keys
+	sed "s/:TAG$/:$tag/" deploy/kind/servers/nats.yaml | kubectl apply -f -
+}
