@@ -3,7 +3,8 @@
 //
 // The library is loaded when the first Hasher is created, so programs that never check
 // a pow do not need it. If it is missing, New returns ErrUnavailable, which names the
-// Debian package.
+// Debian package. With the build tag static it is linked in instead, and the linker must be
+// given librandomx.a, as deploy/images/compile does.
 //
 // A Hasher has one cache (light, 256 MiB) or one dataset (fast, 2080 MiB) and a fixed
 // number of virtual machines of about 2 MiB. It is safe for concurrent use; callers

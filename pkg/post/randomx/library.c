@@ -15,34 +15,43 @@
 #include <sys/mman.h>
 #endif
 
-#define LOAD(field, symbol)                              \
-	do {                                             \
-		*(void **)&lib->field = dlsym(h, symbol); \
-		if (lib->field == NULL) {                \
-			return "symbol " symbol " is missing"; \
-		}                                        \
+#ifdef RX_STATIC
+// Declares the function with the type of its field; the linker finds it.
+#define LOAD(field)                                     \
+	extern __typeof__(*lib->field) randomx_##field; \
+	lib->field = randomx_##field
+#else
+#define LOAD(field)                                                    \
+	do {                                                           \
+		*(void **)&lib->field = dlsym(h, "randomx_" #field);   \
+		if (lib->field == NULL) {                              \
+			return "symbol randomx_" #field " is missing"; \
+		}                                                      \
 	} while (0)
+#endif
 
 const char *rx_load(rx_library *lib, const char *name) {
+#ifndef RX_STATIC
 	void *h = dlopen(name, RTLD_NOW | RTLD_LOCAL);
 	if (h == NULL) {
 		const char *why = dlerror();
 		return why != NULL ? why : "dlopen failed";
 	}
-	LOAD(get_flags, "randomx_get_flags");
-	LOAD(alloc_cache, "randomx_alloc_cache");
-	LOAD(init_cache, "randomx_init_cache");
-	LOAD(release_cache, "randomx_release_cache");
-	LOAD(alloc_dataset, "randomx_alloc_dataset");
-	LOAD(dataset_item_count, "randomx_dataset_item_count");
-	LOAD(init_dataset, "randomx_init_dataset");
-	LOAD(get_dataset_memory, "randomx_get_dataset_memory");
-	LOAD(release_dataset, "randomx_release_dataset");
-	LOAD(create_vm, "randomx_create_vm");
-	LOAD(destroy_vm, "randomx_destroy_vm");
-	LOAD(calculate_hash, "randomx_calculate_hash");
-	LOAD(calculate_hash_first, "randomx_calculate_hash_first");
-	LOAD(calculate_hash_next, "randomx_calculate_hash_next");
+#endif
+	LOAD(get_flags);
+	LOAD(alloc_cache);
+	LOAD(init_cache);
+	LOAD(release_cache);
+	LOAD(alloc_dataset);
+	LOAD(dataset_item_count);
+	LOAD(init_dataset);
+	LOAD(get_dataset_memory);
+	LOAD(release_dataset);
+	LOAD(create_vm);
+	LOAD(destroy_vm);
+	LOAD(calculate_hash);
+	LOAD(calculate_hash_first);
+	LOAD(calculate_hash_next);
 	return NULL;
 }
 

@@ -4,6 +4,7 @@ package randomx
 
 /*
 #cgo linux LDFLAGS: -ldl -lm
+#cgo static CFLAGS: -DRX_STATIC
 #include "library.h"
 #include <stdlib.h>
 */

@@ -42,6 +42,9 @@ type library struct {
 
 // load opens the library once per process.
 var load = sync.OnceValues(func() (*library, error) {
+	if static {
+		return nil, fmt.Errorf("%w: this program is static and cannot load drivers; use the image smeshery-opencl", ErrUnavailable)
+	}
 	names := []string{"libOpenCL.so.1", "libOpenCL.so"}
 	switch runtime.GOOS {
 	case "windows":

@@ -1,0 +1,5 @@
+//go:build !static
+
+package opencl
+
+const static = false
