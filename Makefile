@@ -92,8 +92,16 @@ operator-scale: build operator ## measure it with 10,000 identities on 1,000 sim
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
-images: build operator ## build the container images; see deploy/images
+.PHONY: image-programs images-test
+image-programs: setup
+	@deploy/images/compile "$(LDFLAGS)" static dynamic operator
+
+images: image-programs ## build the container images; see deploy/images
 	@deploy/images/build
+
+images-test: build images ## run them, those of another ARCH in an emulator
+	@deploy/images/compile "" tests
+	@deploy/images/test
 
 sbom: images ## list what they contain
 	@scripts/conda-tools $(SYFT)
@@ -103,7 +111,7 @@ chart-test: build ## test the Helm charts without a cluster
 	@scripts/kubernetes-tools $(HELM)
 	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
 
-kind: build operator ## run a network of six nodes in Kubernetes; see deploy/kind
+kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
 	@scripts/kubernetes-tools $(HELM) $(KIND)
 	@deploy/kind/up
 
@@ -111,8 +119,8 @@ kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
 # The release to which the tests upgrade.
-kind-next: setup
-	$(GO) build -trimpath -ldflags "$(LDFLAGS) -s -X $(VERSION).linkedRelease=next" -o $(BUILD)/next/smeshery ./cmd/smeshery
+kind-next: image-programs
+	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=next" next
 
 kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test $(SCENARIOS)
@@ -120,7 +128,7 @@ kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 kind-soak: kind ## take its machines and servers away, and connect from outside
 	@deploy/kind/test isolation resources drain machine servers post-service peers
 
-kind-datacenter: build operator ## in a new cluster, follow an Identity of a node with external servers
+kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))
 	@deploy/kind/datacenter $(CLOUDNATIVE_PG)
 

@@ -30,7 +30,7 @@ retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/
 # prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
 prepare_cluster() {
 	docker info >/dev/null || fail "Docker is required, and this user must be allowed to use it"
-	tag=$(cat bin/smeshery{,-operator} deploy/images/Dockerfile | sha256sum | cut -c-12)
+	tag=$(cat .build/images/*/*/usr/local/bin/* deploy/images/{build,rootfs} | sha256sum | cut -c-12)
 	REGISTRY='' TAG=$tag OPENCL_DRIVERS='' deploy/images/build "${images[@]}"
 	REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd deploy/images/build smeshery-opencl
 	if ! exists; then
