@@ -80,13 +80,16 @@ func TestReplicated_ServerLost(t *testing.T) {
 		routes[i] = l.Addr().String()
 		require.NoError(t, l.Close())
 	}
-	var stop func()
 	for i, p := range servers {
 		configure(t, p, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }", i, routes[i], strings.Join(routes, ", nats://"))
-		stop = startProgram(t, p)
 	}
+	startProgram(t, servers[0])
 	cfg := bus.Config{Service: contract.SupervisorAccount, URL: servers[0].URL, Credentials: servers[0].Credentials, Replicas: 3}
 	c, ctx := eventually(t, cfg), t.Context()
+	err = bus.EnsureStreams(ctx, c)
+	require.True(t, bus.Unreachable(err), "services must wait for a majority: %v", err)
+	startProgram(t, servers[1])
+	stop := startProgram(t, servers[2])
 	require.EventuallyWithT(t, func(t *assert.CollectT) {
 		require.NoError(t, bus.EnsureStreams(ctx, c))
 	}, 60*time.Second, 100*time.Millisecond, "the cluster has no leader")
@@ -103,7 +106,7 @@ func TestReplicated_ServerLost(t *testing.T) {
 		require.Len(t, stream.CachedInfo().Cluster.Replicas, 2, "in addition to the leader")
 	}
 
-	cfg.Service, cfg.Timeout = contract.OperatorService, 2*time.Second
+	cfg.Service = contract.OperatorService
 	operator, state := eventually(t, cfg), connectTo(t, servers[0], contract.StateService)
 	await := func(check func(*assert.CollectT)) {
 		require.EventuallyWithT(t, check, 90*time.Second, 100*time.Millisecond)

@@ -120,10 +120,11 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	return c, nil
 }
 
-// Unreachable reports whether Connect failed because no server runs, or its name is not known yet.
+// Unreachable reports whether Connect failed because no server runs, or its name is not known yet;
+// or EnsureStreams because a cluster has no leader.
 func Unreachable(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
-	return ok && op.Op == "dial" || errors.Is(err, nats.ErrNoServers)
+	return ok && op.Op == "dial" || errors.Is(err, nats.ErrNoServers) || errors.Is(err, errNoLeader)
 }
 
 func (c *Conn) options(cfg Config) []nats.Option {

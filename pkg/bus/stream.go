@@ -21,7 +21,7 @@ func EnsureStreams(ctx context.Context, c *Conn) error {
 	}
 	for _, cfg := range contract.Streams(c.replicas) {
 		if _, err := c.js.CreateOrUpdateStream(ctx, cfg); err != nil {
-			return fmt.Errorf("stream %s: %w", cfg.Name, err)
+			return fmt.Errorf("stream %s: %w", cfg.Name, leaderless(err))
 		}
 	}
 	c.ensured.Store(true)

@@ -114,10 +114,10 @@ type ConsumerConfig struct {
 // returns nil, the message is acknowledged; with ErrPoison it is dropped, and with any other
 // error it is redelivered. Consume returns after all handlers. A lost consumer is created
 // again; an error is returned only if the first cannot be created. It waits for a stream that does
-// not exist yet.
+// not exist yet, or has no leader.
 func Consume[M any](ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error) error {
 	consumer, err := c.consumer(ctx, t.Subject(), t.Stream(), &o)
-	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
+	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) && !errors.Is(err, errNoLeader) {
 		return err
 	}
 	for ctx.Err() == nil {
@@ -193,7 +193,7 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 		FilterSubject: o.Subject,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("consume %s: %w", subject, err)
+		return nil, fmt.Errorf("consume %s: %w", subject, leaderless(err))
 	}
 	return consumer, nil
 }

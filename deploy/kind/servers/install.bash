@@ -16,7 +16,7 @@ install_postgres() {
 }
 
 create_database() {
-	kubectl patch --local -f - -o json --type merge -p "{spec: {imageName: '$1', resources: {requests: {cpu: 80m}}}}" \
+	kubectl patch --local -f - -o json --type merge -p "spec: {imageName: '$1', resources: {requests: {cpu: 80m}}}" \
 		<deploy/helm/smeshery/examples/cloudnative-pg.yaml | kubectl apply -f -
 }
 
