@@ -1,5 +1,5 @@
 # Postgres for datacenter.yaml, with CloudNativePG 1.25 or later: kubectl apply -f cloudnative-pg.yaml
-# It creates the Service db-rw, and the Secrets db-app and db-ca. This example has never run.
+# It creates the Service db-rw, and the Secrets db-app and db-ca.
 apiVersion: postgresql.cnpg.io/v1
 kind: Cluster
 metadata: {name: db}

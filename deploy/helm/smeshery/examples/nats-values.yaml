@@ -1,4 +1,4 @@
-# NATS for datacenter.yaml, as values of the NATS chart. This example has never run.
+# NATS for datacenter.yaml, as values of the NATS chart. Servers with these settings have run, but not that chart.
 #   smeshery nats-accounts nats-keys > accounts.conf
 #   kubectl create secret generic nats-keys --from-file=nats-keys
 #   kubectl create configmap nats-accounts --from-file=accounts.conf
