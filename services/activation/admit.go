@@ -21,10 +21,6 @@ type admission struct {
 	recipient keyfile.Recipient
 }
 
-// retiredSuffix follows the name of a key file that no process loads: a database that is restored
-// from before a retirement must not make the identity sign again.
-const retiredSuffix = ".retired"
-
 // serveOperator subscribes to the subjects of the Kubernetes operator.
 func (w *working) serveOperator(ctx context.Context) error {
 	recipient, err := keyfile.NewRecipient()
@@ -82,8 +78,8 @@ func (a admission) keyFile(id contract.NamedIdentity, history *records.History) 
 		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
 	}
 	file, err := keyfile.Read(a.cfg.Identities, id.Name)
-	if errors.Is(err, fs.ErrNotExist) {
-		file, err = keyfile.Read(a.cfg.Identities, id.Name+retiredSuffix)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && keyfile.Retired(a.cfg.Identities, file) {
+		file, err = keyfile.Read(a.cfg.Identities, id.Name+keyfile.RetiredSuffix)
 	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -91,7 +87,7 @@ func (a admission) keyFile(id contract.NamedIdentity, history *records.History) 
 	case err != nil:
 		return nil, err
 	case file.Key.NodeID() != id.Node:
-		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name", id.Name, file.Key.NodeID())
+		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name", file.Name, file.Key.NodeID())
 	}
 	return &file, nil
 }
@@ -186,7 +182,7 @@ func (a admission) retire(ctx context.Context, id contract.NamedIdentity) (reply
 	}
 	file, err := a.keyFile(id, &history)
 	if file != nil {
-		err = atomicfile.Rename(a.cfg.Identities, file.Name, id.Name+retiredSuffix)
+		err = atomicfile.Rename(a.cfg.Identities, file.Name, id.Name+keyfile.RetiredSuffix)
 	}
 	return reply, cmp.Or(err, a.tasks.Cancel(ctx, id.Node))
 }

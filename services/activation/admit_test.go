@@ -114,6 +114,20 @@ func TestAdmit_TicketIsValidOnce(t *testing.T) {
 	require.ErrorContains(t, err, "signing is suspended", "this database lacks the records")
 }
 
+func TestAdmit_BackupDoesNotUndoRetirement(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	require.True(t, o.admitted(o.handover(nil, true)))
+	// Database and key file are from before the retirement.
+	require.NoError(t, keyfile.Store(o.cfg.Identities, keyfile.Identity{Name: o.name + keyfile.RetiredSuffix, Key: o.key}))
+	_, err := keyfile.Load(o.cfg.Identities)
+	require.ErrorIs(t, err, keyfile.ErrNoKeys)
+	require.False(t, o.admitted(nil))
+
+	require.True(t, o.admitted(o.handover(nil, false)))
+	_, err = keyfile.Load(o.cfg.Identities)
+	require.NoError(t, err)
+}
+
 func TestAdmit_GuardsWhatWasSigned(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
 	require.True(t, from.admitted(from.handover(nil, false)))
