@@ -107,12 +107,16 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
+	keys, err := labels.Parse(api.LabelIdentity)
+	if err != nil {
+		return nil, err
+	}
 	api.AddToScheme(scheme.Scheme)
 	return ctrl.NewManager(rest, ctrl.Options{
 		LeaderElection: true, LeaderElectionID: cfg.release + "-operator", LeaderElectionNamespace: cfg.namespace, LeaderElectionReleaseOnCancel: true,
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
-			ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: workers}},
+			ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: workers}, &corev1.Secret{}: {Label: keys}},
 		},
 		// Keys are read only for a handover.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},

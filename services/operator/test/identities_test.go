@@ -47,7 +47,7 @@ func TestIdentities(t *testing.T) {
 		name string
 		test func(*world)
 	}{
-		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Mistakes", testMistakes}, {"Permissions", testPermissions}, {"Upgrade", testUpgrade},
+		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes}, {"Permissions", testPermissions}, {"Upgrade", testUpgrade},
 		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -60,7 +60,10 @@ func TestIdentities(t *testing.T) {
 
 func testSet(w *world) {
 	t, set, last := w.t, newSet("set", 3), newIdentity("set-2")
+	set.Spec.Units = 16
 	w.create(set)
+	w.awaitReason(set, "Refused")
+	w.patch(set, `{"spec": {"units": 2}}`)
 	w.awaitReason(set, api.Ready)
 	w.await(last, func() bool { return last.Status.Phase == "WaitingForSync" })
 	id := last.Status.ID
@@ -122,7 +125,9 @@ func testBroughtKey(w *world) {
 	w.awaitGone(twin)
 	require.Zero(t, w.count(retired, i.Status.ID))
 
+	require.Equal(t, i.Name, w.secret(secret.Name).Labels[api.LabelIdentity])
 	w.remove(secret)
+	w.awaitReason(i, "KeyMissing")
 	w.remove(i)
 	w.awaitGone(i)
 	require.Equal(t, 1, w.count(retired, k.NodeID().String()), "also without its Secret")
@@ -130,6 +135,28 @@ func testBroughtKey(w *world) {
 	w.create(i)
 	require.Contains(t, w.awaitReason(i, "Refused"), k.NodeID().String(), "no new key for its volume")
 	w.awaitGone(secret)
+}
+
+// Database and keys are restored from before a deletion.
+func testStray(w *world) {
+	t, i := w.t, newIdentity("stray")
+	w.create(i)
+	w.awaitReason(i, api.Ready)
+	id, file := i.Status.ID, w.dir+"/keys/identities/stray.key"
+	w.remove(i)
+	w.awaitGone(i)
+	records := w.secret(i.RecordsSecret()).Data
+	// The operator has read the retirement when it reports a step of a later identity.
+	later := newIdentity("later")
+	w.create(later)
+	w.await(later, func() bool { return later.Status.Phase == "WaitingForSync" })
+
+	require.NoError(t, os.Rename(file+keyfile.RetiredSuffix, file))
+	_, err := w.db.Exec(t.Context(), "DELETE FROM "+retired, id)
+	require.NoError(t, err)
+	w.awaitRows(1, retired, id)
+	require.Eventually(t, func() bool { _, err := os.Stat(file); return os.IsNotExist(err) }, patience, tick)
+	require.Equal(t, records, w.secret(i.RecordsSecret()).Data)
 }
 
 func testMistakes(w *world) {

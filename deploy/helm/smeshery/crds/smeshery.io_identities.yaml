@@ -93,7 +93,7 @@ spec:
                 type: boolean
               pool:
                 description: The WorkerPool that initialises and proves the data.
-                minLength: 1
+                pattern: ^[a-z0-9][a-z0-9.-]*$
                 type: string
               release:
                 description: Release is the name of the Helm release in this namespace
@@ -132,8 +132,8 @@ spec:
             - units
             type: object
             x-kubernetes-validations:
-            - message: 'units and volume cannot be changed: add another identity'
-              rule: self.units == oldSelf.units && self.volume == oldSelf.volume
+            - message: 'the volume cannot be changed: add another identity'
+              rule: self.volume == oldSelf.volume
           status:
             description: IdentityStatus is what the node and the cluster report of
               an identity.
@@ -259,6 +259,8 @@ spec:
         x-kubernetes-validations:
         - message: the name must have at most 56 characters
           rule: size(self.metadata.name) <= 56
+        - message: 'units cannot be changed after the admission: add another identity'
+          rule: self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)
     served: true
     storage: true
     subresources:

@@ -72,7 +72,7 @@ spec:
                 type: boolean
               pool:
                 description: The WorkerPool that initialises and proves the data.
-                minLength: 1
+                pattern: ^[a-z0-9][a-z0-9.-]*$
                 type: string
               release:
                 description: Release is the name of the Helm release in this namespace

@@ -14,7 +14,7 @@ rules:
   - {apiGroups: [smeshery.io], resources: [identities], verbs: [list, watch, create, update, patch, delete]}
   - {apiGroups: [smeshery.io], resources: [identitysets, workerpools], verbs: [list, watch]}
   - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, workerpools/status], verbs: [update]}
-  - {apiGroups: [""], resources: [secrets], verbs: [get, create, update]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, list, watch, create, update]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch, create]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
   - {apiGroups: [""], resources: [podtemplates], verbs: [list, watch]}

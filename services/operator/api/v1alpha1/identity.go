@@ -12,6 +12,7 @@ import (
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
+// +kubebuilder:validation:XValidation:rule="self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)",message="units cannot be changed after the admission: add another identity"
 // +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Init,type=string,JSONPath=.status.initialized
@@ -28,7 +29,7 @@ type Identity struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// +kubebuilder:validation:XValidation:rule="self.units == oldSelf.units && self.volume == oldSelf.volume",message="units and volume cannot be changed: add another identity"
+	// +kubebuilder:validation:XValidation:rule="self.volume == oldSelf.volume",message="the volume cannot be changed: add another identity"
 	Spec   IdentitySpec   `json:"spec"`
 	Status IdentityStatus `json:"status,omitempty"`
 }
@@ -44,7 +45,7 @@ type Release string
 type IdentitySpec struct {
 	Release Release `json:"release"`
 	// The WorkerPool that initialises and proves the data.
-	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:Pattern=`^[a-z0-9][a-z0-9.-]*$`
 	Pool string `json:"pool"`
 	// The size of the PoST data; on mainnet a unit has 64 GiB.
 	// +kubebuilder:validation:Minimum=1

@@ -23,6 +23,8 @@ func Trim(o any) (any, error) {
 	switch o := o.(type) {
 	case *corev1.Pod:
 		o.Spec = corev1.PodSpec{NodeName: o.Spec.NodeName, Priority: o.Spec.Priority}
+	case *metav1.PartialObjectMetadata:
+		o.Annotations = nil // kubectl apply copies the key of a Secret there
 	case *corev1.Node:
 		o.Status.Images, o.Status.VolumesAttached, o.Status.VolumesInUse = nil, nil, nil
 	}

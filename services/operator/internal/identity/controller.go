@@ -28,20 +28,24 @@ import (
 type reconciler struct {
 	*cluster.Client
 	node *node.Node
+	// cache has the metadata of Secrets with api.LabelIdentity.
+	cache client.Reader
 }
 
 // Register adds the controller, which polls the node while it runs.
 func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
-	r := &reconciler{c, n}
+	r := &reconciler{c, n, m.GetCache()}
 	spec := builder.WithPredicates(predicate.GenerationChangedPredicate{})
 	notCreated := builder.WithPredicates(predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }})
+	byLabel := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+		return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
+	})
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, spec).
 		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofMachine), builder.WithPredicates(lostOrBack)).
-		Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-			return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
-		})).
+		Watches(&corev1.Pod{}, byLabel).
+		WatchesMetadata(&corev1.Secret{}, byLabel, notCreated).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
 			return []reconcile.Request{r.ofClaim(o.GetName())}
 		}), notCreated).
@@ -50,7 +54,7 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 			return nil
 		})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: 16}).
-		Complete(reconcile.AsReconciler(c, r))
+		Complete(r)
 }
 
 func (r *reconciler) ofClaim(name string) reconcile.Request {
@@ -76,12 +80,14 @@ func (r *reconciler) matching(ctx context.Context, match func(*api.Identity) boo
 	return out
 }
 
-// Reconcile implements reconcile.ObjectReconciler.
-func (r *reconciler) Reconcile(ctx context.Context, i *api.Identity) (reconcile.Result, error) {
-	s := r.node.Latest()
-	switch {
-	case i.Spec.Release != r.Release:
-		return reconcile.Result{}, nil
+// Reconcile implements reconcile.Reconciler.
+func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	i, s := new(api.Identity), r.node.Latest()
+	switch err := r.Get(ctx, request.NamespacedName, i); {
+	case client.IgnoreNotFound(err) != nil:
+		return reconcile.Result{}, err
+	case i.Spec.Release != r.Release: // or there is none
+		return r.retireStray(ctx, request.Name, s), nil
 	case i.DeletionTimestamp != nil:
 		return r.finalize(ctx, i, s)
 	case errors.Is(s.Err, node.ErrStarting), s.Err != nil && admitted(i):
@@ -92,6 +98,11 @@ func (r *reconciler) Reconcile(ctx context.Context, i *api.Identity) (reconcile.
 			return reconcile.Result{}, err
 		}
 	}
+	return r.maintain(ctx, i, s)
+}
+
+// maintain admits the identity, claims its volume, and writes its status.
+func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snapshot) (reconcile.Result, error) {
 	old := i.DeepCopy()
 	problem := r.admit(ctx, i, s)
 	cluster.Set(i, &i.Status.Conditions, api.Admitted, problem)
@@ -103,7 +114,7 @@ func (r *reconciler) Reconcile(ctx context.Context, i *api.Identity) (reconcile.
 	}
 	i.Status.Machine = cmp.Or(pod.Spec.NodeName, i.Status.Machine)
 	if problem == nil {
-		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), workerProblem(&pod, time.Now()), nodeProblem(&row))
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), workerProblem(&pod, time.Now()), nodeProblem(&row), r.retainKey(ctx, i))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {

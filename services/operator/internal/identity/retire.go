@@ -8,8 +8,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/smeshery/smeshery/pkg/bus"
@@ -33,27 +35,52 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 	return reconcile.Result{}, client.IgnoreNotFound(r.Update(ctx, i))
 }
 
-func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
+// requestRetirement returns nil for an identity that was never admitted.
+func (r *reconciler) requestRetirement(ctx context.Context, i *api.Identity, s *node.Snapshot) (*contract.RetireReply, error) {
 	if err := r.node.Available(s); err != nil {
-		return cluster.Unavailable(err)
+		return nil, cluster.Unavailable(err)
 	}
 	id, err := r.identify(ctx, i)
 	if keyMissing(err) {
-		return nil // it was never admitted
+		return nil, nil
 	} else if err != nil {
-		return err
+		return nil, err
 	}
 	reply, err := bus.Request(ctx, r.node.Bus, contract.RetireIdentity(s.Replicas[0]), id)
 	if errors.Is(err, bus.NotFound) {
-		return nil
-	} else if err != nil {
-		return requestProblem(err)
+		return nil, nil
 	}
-	if err := r.storeRecords(ctx, i, &reply); err != nil {
+	return &reply, requestProblem(err)
+}
+
+func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
+	reply, err := r.requestRetirement(ctx, i, s)
+	if err != nil || reply == nil {
+		return err
+	}
+	if err := r.storeRecords(ctx, i, reply); err != nil {
 		return fmt.Errorf("store records: %w", err)
 	}
-	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire", "signing ended; the Secrets %s and %s and the claim %s stay", i.KeySecret(), i.RecordsSecret(), i.Claim())
+	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire", "signing ended; no key or claim was deleted, and the Secret %s has the records", i.RecordsSecret())
 	return nil
+}
+
+// retireStray retires an identity of the node that has no resource. A restored backup has those that
+// were deleted after it, and may sign elsewhere by now. Its records are old, so they are not stored.
+func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snapshot) reconcile.Result {
+	i := &api.Identity{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	if i.Status.ID = s.Active[i.Claim()]; i.Status.ID == "" {
+		return reconcile.Result{}
+	}
+	reply, err := r.requestRetirement(ctx, i, s)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "retiring an identity without a resource failed; retrying")
+		return reconcile.Result{RequeueAfter: r.node.Interval}
+	}
+	if reply != nil {
+		log.FromContext(ctx).Info("identity without a resource retired", "since", reply.Since)
+	}
+	return reconcile.Result{}
 }
 
 // storeRecords retains newer ones that were brought from another node, but never handed over.

@@ -56,6 +56,23 @@ func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.
 	return key, secret.Annotations, nil
 }
 
+// retainKey gives the Secret of an admitted key the label by which backups find it.
+func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
+	if r.cache.Get(ctx, r.Key(i.KeySecret()), &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}) == nil {
+		return nil
+	}
+	var secret corev1.Secret
+	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
+	case apierrors.IsNotFound(err):
+		return cluster.Problem("KeyMissing", "the Secret %s was deleted, so backups lack the key; the node still signs. "+
+			"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox", i.KeySecret(), api.KeyEntry, i.Name)
+	case err != nil, secret.Labels[api.LabelIdentity] == i.Name:
+		return err
+	}
+	metav1.SetMetaDataLabel(&secret.ObjectMeta, api.LabelIdentity, i.Name)
+	return r.Update(ctx, &secret)
+}
+
 func keyMissing(err error) bool { return errors.Is(err, errNoSecret) || errors.Is(err, errNoKey) }
 
 func keyProblem(i *api.Identity, err error) error {

@@ -81,7 +81,10 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 // specOf returns the set's spec, except what cannot be changed.
 func specOf(set *api.IdentitySet, i *api.Identity) api.IdentitySpec {
 	spec := set.Spec.IdentitySpec
-	spec.Units, spec.Volume = i.Spec.Units, i.Spec.Volume
+	spec.Volume = i.Spec.Volume
+	if i.Status.ID != "" {
+		spec.Units = i.Spec.Units
+	}
 	return spec
 }
 

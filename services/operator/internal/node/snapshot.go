@@ -34,6 +34,8 @@ type Snapshot struct {
 	Replicas []string
 	// Identities are those with a volume, by their ids in hex.
 	Identities map[string]Identity
+	// Active has the ids of those that are not retired, by their volumes.
+	Active map[string]string
 }
 
 // Calendar returns that of the network.
@@ -125,7 +127,7 @@ func (s *Snapshot) next(ctx context.Context, db *store.DB) (*Snapshot, error) {
 		return nil, err
 	}
 	defer rows.Close()
-	next := &Snapshot{Network: s.Network, Replicas: replicas, Identities: make(map[string]Identity, len(s.Identities))}
+	next := &Snapshot{Network: s.Network, Replicas: replicas, Identities: make(map[string]Identity, len(s.Identities)), Active: make(map[string]string, len(s.Active))}
 	for rows.Next() {
 		id, i, err := scanIdentity(rows)
 		if err != nil {
@@ -133,6 +135,9 @@ func (s *Snapshot) next(ctx context.Context, db *store.DB) (*Snapshot, error) {
 		}
 		i.Loaded, i.Progress = loaded[id] == len(replicas), i.Progress.after(s.Identities[id].Progress)
 		next.Identities[id] = i
+		if i.Retired == "" {
+			next.Active[i.Volume] = id
+		}
 	}
 	return next, rows.Err()
 }
