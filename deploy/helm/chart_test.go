@@ -197,6 +197,7 @@ func TestChart_Egress(t *testing.T) {
 func TestChart_RefusesWrongValues(t *testing.T) {
 	for values, expected := range map[string]string{
 		"shape=double":                          "split",
+		"config.genesis.genesis-time=tomorrow":  "expected a time",
 		"coinbase=":                             "smeshery wallet create",
 		"network=testnet":                       "begins with stest1",
 		"identites.count=2":                     "identites",

@@ -117,7 +117,7 @@ postServices:
   caSecret: ""
   # Host names and addresses of the node, for which the chart generates that Secret once: with the
   # node's certificate, and client.crt and client.key for all post-services. Where cert-manager is
-  # installed it issues them, and the post-services' certificate is in the Secret NAME-client.
+  # installed it issues them, and the post-services' certificate is in the Secret CASECRET-client.
   generateFor: []
   # RELEASE-post-services, on 9095.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
