@@ -42,6 +42,13 @@ upgrade() {
 	tag=$next
 	for node; do install_node "$node" "$tag"; done
 	for node; do eventually "the services of $node are replaced" upgraded "$node"; done
+	separated
+}
+
+# Leader and standby are on different machines.
+separated() {
+	kubectl get pods -l app.kubernetes.io/component=consensus -o json |
+		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one machine"
 }
 
 upgraded() {

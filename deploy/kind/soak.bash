@@ -53,6 +53,7 @@ leads_on() {
 scenario_machine() {
 	local leader
 	eventually "consensus leads on $opencl_machine" leads_on $opencl_machine
+	separated
 	first=$(layer)
 	trap 'docker unpause $opencl_machine' EXIT
 	docker pause $opencl_machine

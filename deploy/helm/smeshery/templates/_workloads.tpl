@@ -142,6 +142,21 @@ podAntiAffinity:
           matchLabels: {{- include "smeshery.selector" . | nindent 12 }}
 {{- end }}
 
+{{/*
+Replicas of a Deployment use different machines if there are several. Anti-affinity alone counts the
+pods that are being replaced, and so can put leader and standby together.
+*/}}
+{{- define "smeshery.separate" -}}
+topologySpreadConstraints:
+  - topologyKey: kubernetes.io/hostname
+    maxSkew: 1
+    whenUnsatisfiable: DoNotSchedule
+    nodeTaintsPolicy: Honor
+    matchLabelKeys: [pod-template-hash]
+    labelSelector:
+      matchLabels: {{- include "smeshery.selector" . | nindent 8 }}
+{{- end }}
+
 {{/* An init container that waits for the migration and the servers. */}}
 {{- define "smeshery.wait" -}}
 - name: wait

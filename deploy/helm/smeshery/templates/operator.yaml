@@ -17,6 +17,7 @@ spec:
     {{- include "smeshery.pod" $c | nindent 4 }}
       serviceAccountName: {{ $release }}-operator
       affinity: {{- include "smeshery.spread" $c | nindent 8 }}
+      {{- include "smeshery.separate" $c | nindent 6 }}
       containers:
         - name: operator
           {{- include "smeshery.container" $c | nindent 10 }}

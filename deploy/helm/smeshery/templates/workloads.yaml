@@ -45,6 +45,9 @@ spec:
         {{- else }}
         {{- include "smeshery.spread" $c | nindent 8 }}
         {{- end }}
+      {{- if not (or $stateful $oneMachine) }}
+      {{- include "smeshery.separate" $c | nindent 6 }}
+      {{- end }}
       initContainers:
         {{- if has $w.service (list "all" "activation") }}
         - name: keys
