@@ -120,7 +120,7 @@ kind-status: ## show and compare its nodes
 
 # The release to which the tests upgrade.
 kind-next: image-programs
-	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=next" next
+	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=v99.0.0" next
 
 kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test $(SCENARIOS)
