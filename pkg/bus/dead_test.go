@@ -3,6 +3,7 @@ package bus_test
 import (
 	"context"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -52,4 +53,28 @@ func TestConn_DeadConnections(t *testing.T) {
 			return true
 		}, 20*time.Second, 10*time.Millisecond)
 	}
+}
+
+// A leader that wakes up has lost its connection and its lease at once. The server must not send it
+// half of its successor's requests.
+func TestDrain_WhileReconnecting(t *testing.T) {
+	t.Parallel()
+	p, err := bus.NewProgram(t.Context(), t.TempDir(), 0)
+	require.NoError(t, err)
+	stop := runProgram(t, p)
+	old := connectTo(t, p, contract.ActivationService)
+	sub, err := bus.Serve(t.Context(), old, contract.GossipIn(contract.TopicATX), queue, accept)
+	require.NoError(t, err)
+	stop()
+	require.Eventually(t, func() bool { return old.Ready() != nil }, 20*time.Second, time.Millisecond)
+
+	var draining sync.WaitGroup
+	draining.Go(func() { sub.Drain(t.Context()) })
+	runProgram(t, p)
+	draining.Wait()
+	// It returns when the server has all subscriptions.
+	_, err = bus.Serve(t.Context(), old, contract.GossipIn(contract.TopicMalfeasance), queue, accept)
+	require.NoError(t, err)
+	_, err = bus.Request(t.Context(), connectTo(t, p, contract.GossipService), contract.GossipIn(contract.TopicATX), contract.PeerMessage{Peer: "p"})
+	require.ErrorIs(t, err, bus.Unavailable)
 }

@@ -184,13 +184,7 @@ func (s *Subscription) Drain(ctx context.Context) {
 	stop := context.AfterFunc(ctx, s.abort)
 	defer stop()
 	s.drain.Do(func() {
-		if err := s.sub.Drain(); err == nil {
-			select {
-			case <-s.left:
-			case <-ctx.Done():
-				_ = s.sub.Unsubscribe()
-			}
-		}
+		s.leave(ctx)
 		s.box.Close()
 	})
 	s.workers.Wait()
@@ -198,6 +192,25 @@ func (s *Subscription) Drain(ctx context.Context) {
 	s.conn.mu.Lock()
 	delete(s.conn.subs, s)
 	s.conn.mu.Unlock()
+}
+
+// leave returns when NATS delivers no more. A client that reconnects during a drain subscribes again,
+// and then forgets the subscription: the server would send it requests for ever.
+func (s *Subscription) leave(ctx context.Context) {
+	nc := s.conn.nc
+	reconnects := nc.Stats().Reconnects
+	if !nc.IsConnected() || s.sub.Drain() != nil {
+		_ = s.sub.Unsubscribe()
+		return
+	}
+	select {
+	case <-s.left:
+	case <-ctx.Done():
+		_ = s.sub.Unsubscribe()
+	}
+	if nc.Stats().Reconnects != reconnects {
+		_ = nc.ForceReconnect() // fails only if it is closed
+	}
 }
 
 // fail sends an error reply, unless the message is a notification.
