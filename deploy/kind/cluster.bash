@@ -78,7 +78,13 @@ caught_up() {
 
 rewarded() {
 	testnet status --json | jq -e --argjson before "$before" '[., $before] | transpose | all(.[0].synced and .[0].balance > .[1].balance)' >/dev/null &&
-		testnet compare >/dev/null
+		agree
+}
+
+# Prints only differences.
+agree() {
+	local comparison
+	comparison=$(testnet compare 2>&1) || { say "the nodes do not agree yet: $comparison" && false; }
 }
 
 # shown COMMAND runs it after printing the table, if that has changed.
