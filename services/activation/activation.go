@@ -128,7 +128,7 @@ func Schema() store.Schema {
 	return store.Schema{
 		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part(), db.ListsPart()},
 		AppendOnly:  []string{"signed_slots", "audit"},
-		ForOperator: []string{"atxs", "identity_options", "members", "retired", "spaces", "steps", "tasks"},
+		ForOperator: []string{"atxs", "identity_options", "members", "quarantine", "retired", "spaces", "steps", "tasks"},
 	}
 }
 

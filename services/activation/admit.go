@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/bus"
 	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/keyfile"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/services/activation/internal/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/records"
 )
@@ -54,7 +55,7 @@ func (a admission) admit(ctx context.Context, r contract.AdmitRequest) (reply co
 	if err != nil {
 		return reply, err
 	}
-	if file != nil && file.Name == r.Name && history.Retired != guard.ReasonExported {
+	if file != nil && file.Name == r.Name && !read.AwaitsHandover(history.Retired) {
 		// Also while signing is suspended: a new database needs the options before it resumes.
 		if err := a.saveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
 			return reply, err
@@ -62,7 +63,7 @@ func (a admission) admit(ctx context.Context, r contract.AdmitRequest) (reply co
 		a.loadKey(*file)
 		return contract.AdmitReply{Admitted: true}, a.checkSigning()
 	}
-	if history.Retired != "" && history.Retired != guard.ReasonExported {
+	if history.Retired != "" && !read.AwaitsHandover(history.Retired) {
 		return reply, bus.Errorf(bus.Conflict, "the identity is retired: %s", history.Retired)
 	}
 	ticket, err := a.ticket(ctx, &history)

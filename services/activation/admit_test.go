@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/keyfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -41,7 +42,9 @@ func (o *owner) id() contract.NamedIdentity {
 }
 
 func (o *owner) admit(h *contract.Handover) (contract.AdmitReply, error) {
-	return bus.Request(o.t.Context(), o.conn, contract.AdmitIdentity(o.cfg.Replica), contract.AdmitRequest{NamedIdentity: o.id(), Handover: h})
+	return bus.Request(o.t.Context(), o.conn, contract.AdmitIdentity(o.cfg.Replica), contract.AdmitRequest{
+		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "data"}, Handover: h,
+	})
 }
 
 // handover returns a valid one.
@@ -126,6 +129,28 @@ func TestAdmit_BackupDoesNotUndoRetirement(t *testing.T) {
 	require.True(t, o.admitted(o.handover(nil, false)))
 	_, err = keyfile.Load(o.cfg.Identities)
 	require.NoError(t, err)
+}
+
+// The backup lacks a retirement, and no operator runs that could repeat it.
+func TestAdmit_RestoreRequiresHandover(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	require.True(t, o.admitted(o.handover(nil, true)))
+	require.True(t, o.signs(1))
+	restore := func() {
+		q, err := QuarantineRestored(t.Context(), o.db, &o.cfg.Network, o.cfg.Network.Genesis.Time, "restored")
+		require.NoError(t, err)
+		require.EqualValues(t, 1, q.Handovers)
+	}
+	restore()
+	retired, err := read.Retired(t.Context(), o.db)
+	require.NoError(t, err)
+	require.Equal(t, []wire.NodeID{o.key.NodeID()}, retired)
+
+	ticket := o.handover(nil, false).Ticket
+	restore()
+	require.False(t, o.accepts(ticket), "it may have been confirmed after the backup")
+	require.True(t, o.admitted(o.handover(nil, false)))
+	require.True(t, o.signs(2))
 }
 
 func TestAdmit_GuardsWhatWasSigned(t *testing.T) {

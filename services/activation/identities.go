@@ -39,21 +39,33 @@ func ImportRecords(ctx context.Context, db *store.DB, genesis [20]byte, document
 	return doc.Identity, records.Import(ctx, db, doc)
 }
 
+// Quarantine is the result of QuarantineRestored.
+type Quarantine struct {
+	// Layer and Epoch are the last ones in quarantine; Epoch is that of ATXs.
+	Layer wire.LayerID
+	Epoch wire.EpochID
+	// Handovers is how many identities of the Kubernetes operator require a new handover.
+	Handovers int64
+}
+
 // QuarantineRestored prevents all identities from signing in slots that may have been signed in
 // rows that a restored database lacks: all slots until now. Signing that was suspended because of a
-// copy or a restore resumes after that. It returns the last layer and the last ATX epoch in
-// quarantine. db connects as activation.
-func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string) (wire.LayerID, wire.EpochID, error) {
+// copy or a restore resumes after that. db connects as activation.
+func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string) (Quarantine, error) {
 	layer := params.Clock().LayerAt(now)
 	through := guard.LostUntil(layer, params.Epoch(layer))
+	q := Quarantine{Layer: wire.LayerID(through[signing.SlotBallot]), Epoch: wire.EpochID(through[signing.SlotATX])}
 	err := guard.Quarantine(ctx, db, nil, through, reason)
 	if err == nil {
 		err = guard.ReinstateCopied(ctx, db)
 	}
 	if err == nil {
+		q.Handovers, err = guard.RetireRestored(ctx, db)
+	}
+	if err == nil {
 		err = ConfirmMoved(ctx, db)
 	}
-	return wire.LayerID(through[signing.SlotBallot]), wire.EpochID(through[signing.SlotATX]), err
+	return q, err
 }
 
 // Reinitialize orders that missing PoST data of an identity is initialised again. Without it, the

@@ -186,7 +186,7 @@ func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
 	}
 	now := 3*wire.LayerID(params.LayersPerEpoch) + 1
 	for _, moved := range []wire.LayerID{now, now - 9, 0} { // a clock that was set back shortens no quarantine
-		_, _, err := QuarantineRestored(t.Context(), w.db, &params, at(moved), "restored")
+		_, err := QuarantineRestored(t.Context(), w.db, &params, at(moved), "restored")
 		require.NoError(t, err)
 		for _, k := range keys {
 			require.Equal(t, contract.SignRefused, ballot(k.NodeID(), now))
@@ -194,10 +194,9 @@ func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
 			require.Equal(t, contract.Signed, ballot(k.NodeID(), now+2))
 		}
 	}
-	layer, epoch, err := QuarantineRestored(t.Context(), w.db, &params, params.Genesis.Time.Add(-time.Hour), "before genesis")
+	q, err := QuarantineRestored(t.Context(), w.db, &params, params.Genesis.Time.Add(-time.Hour), "before genesis")
 	require.NoError(t, err)
-	require.Equal(t, wire.LayerID(1), layer)
-	require.Equal(t, wire.EpochID(1), epoch)
+	require.Equal(t, Quarantine{Layer: 1, Epoch: 1}, q)
 }
 
 func TestSmeshing_StopAndCoinbase(t *testing.T) {

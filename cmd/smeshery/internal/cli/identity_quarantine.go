@@ -40,11 +40,14 @@ was run. First make sure that no other copy of it will ever start again.`).withD
 			fmt.Fprintln(e.stdout, "signing is enabled here; never start the node from its old directory or database again")
 			return exitOK, nil
 		}
-		layer, epoch, err := activation.QuarantineRestored(ctx, db, &params, time.Now(), *reason)
+		q, err := activation.QuarantineRestored(ctx, db, &params, time.Now(), *reason)
 		if err != nil {
 			return exitError, err
 		}
-		fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", layer, epoch)
+		fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", q.Layer, q.Epoch)
+		if q.Handovers > 0 {
+			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their handover: %d; see kubectl get identities\n", q.Handovers)
+		}
 		return exitOK, nil
 	})
 }

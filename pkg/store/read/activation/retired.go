@@ -11,6 +11,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// Reasons of a retirement that a handover of the key ends.
+const (
+	RetiredExported = "exported"
+	RetiredRestored = "restored from a backup, and may have moved since; confirm the handover that its Identity asks for"
+)
+
+// AwaitsHandover reports whether a reason of a retirement is one of those.
+func AwaitsHandover(reason string) bool {
+	return reason == RetiredExported || reason == RetiredRestored
+}
+
 //go:embed retired.sql
 var retiredSQL string
 

@@ -8,12 +8,12 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Reasons for which an identity is retired.
+// Reasons for which an identity is retired, besides those of package read.
 const (
-	ReasonExported  = "exported"
 	ReasonMalicious = "proven malicious: nothing that it signs counts any more"
 	ReasonCopied    = "another node signs with this key; stop it, then run smeshery identity quarantine here"
 )
@@ -51,6 +51,21 @@ func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeI
 		return false, fmt.Errorf("check who signed an ATX: %w", err)
 	}
 	return tag.RowsAffected() > 0, nil
+}
+
+// RetireRestored retires the identities of the Kubernetes operator, and returns their number. Its
+// resources are deleted and moved without the node's backups, so only a new handover shows that an
+// identity is still here (ADR 0025).
+func RetireRestored(ctx context.Context, db store.Beginner) (retired int64, err error) {
+	err = exclusively(ctx, db, func(tx pgx.Tx) error {
+		tag, err := tx.Exec(ctx, text("retire_restored"), read.RetiredRestored, read.RetiredExported)
+		retired = tag.RowsAffected()
+		return err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("retire restored identities: %w", err)
+	}
+	return retired, nil
 }
 
 // ReinstateCopied ends the retirement of identities whose copies have been stopped.

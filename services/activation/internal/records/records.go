@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/guard"
@@ -92,7 +93,7 @@ var (
 
 // Export retires an identity and returns its records. A repeat returns the same.
 func Export(ctx context.Context, conn *store.DB, network []byte, id wire.NodeID, now time.Time) ([]byte, error) {
-	if err := guard.Retire(ctx, conn, id, guard.ReasonExported); err != nil {
+	if err := guard.Retire(ctx, conn, id, read.RetiredExported); err != nil {
 		return nil, err
 	}
 	doc := Document{

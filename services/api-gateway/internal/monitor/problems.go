@@ -105,7 +105,7 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		all.add(causeNoKey, finding{identity: i, note: "no running activation has its key"})
 		return
 	case s.Step == activation.StepRetired:
-		if s.Note != "exported" {
+		if s.Note != activation.RetiredExported {
 			all.add("IdentityRetired", finding{identity: i, note: s.Note, labels: labels{"reason": s.Note}})
 		}
 		return
