@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
+	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -151,12 +152,15 @@ func testStray(w *world) {
 	w.create(later)
 	w.await(later, func() bool { return later.Status.Phase == "WaitingForSync" })
 
-	require.NoError(t, os.Rename(file+keyfile.RetiredSuffix, file))
-	_, err := w.db.Exec(t.Context(), "DELETE FROM "+retired, id)
-	require.NoError(t, err)
-	w.awaitRows(1, retired, id)
-	require.Eventually(t, func() bool { _, err := os.Stat(file); return os.IsNotExist(err) }, patience, tick)
-	require.Equal(t, records, w.secret(i.RecordsSecret()).Data)
+	// With the quarantine, and without.
+	for _, restore := range []string{"UPDATE activation.retired SET reason = '" + read.RetiredRestored + "' WHERE node_id = decode($1, 'hex')", "DELETE FROM " + retired} {
+		require.NoError(t, os.Rename(file+keyfile.RetiredSuffix, file))
+		_, err := w.db.Exec(t.Context(), restore, id)
+		require.NoError(t, err)
+		w.awaitRows(1, retired+" AND reason = $2", id, read.RetiredExported)
+		require.Eventually(t, func() bool { _, err := os.Stat(file); return os.IsNotExist(err) }, patience, tick)
+		require.Equal(t, records, w.secret(i.RecordsSecret()).Data)
+	}
 }
 
 func testMistakes(w *world) {
@@ -206,7 +210,7 @@ func testPermissions(w *world) {
 
 	require.Equal(t, 1, w.count("pg_roles WHERE rolname = $1 AND oid IN (SELECT usesysid FROM pg_stat_activity)", store.OperatorRole))
 	const allowed = "pg_stat_user_tables WHERE has_table_privilege($1::name, relid, $2::text)"
-	require.Equal(t, 8, w.count(allowed, store.OperatorRole, "SELECT"))
+	require.Equal(t, 9, w.count(allowed, store.OperatorRole, "SELECT"))
 	require.Zero(t, w.count(allowed, store.OperatorRole, "INSERT, UPDATE, DELETE, TRUNCATE"))
 }
 

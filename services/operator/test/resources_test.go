@@ -104,5 +104,5 @@ func (w *world) confirm(i *api.Identity, annotation string) {
 	w.t.Helper()
 	require.Contains(w.t, w.awaitReason(i, "HandoverRequired"), annotation)
 	w.patch(w.secret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, annotation, i.Status.Ticket)
-	w.awaitReason(i, api.Ready)
+	w.awaitReason(i, map[string]string{api.MovedTo: api.Ready, api.RecoveredTo: api.Quarantined}[annotation])
 }

@@ -50,8 +50,13 @@ const (
 	Admitted = "Admitted"
 )
 
-// WaitingForMachine is the reason of the identities that are initialised next.
-const WaitingForMachine = "WaitingForMachine"
+// Reasons that can last for weeks, and require no action.
+const (
+	// WaitingForMachine is that of the identities that are initialised next.
+	WaitingForMachine = "WaitingForMachine"
+	// Quarantined is that of an identity whose ATXs the guard refuses, since it may have signed others.
+	Quarantined = "Quarantined"
+)
 
 // ClaimSuffix follows the name of an identity in that of its PersistentVolumeClaim.
 const ClaimSuffix = "-data"

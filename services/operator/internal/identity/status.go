@@ -57,8 +57,12 @@ func describe(s *api.IdentityStatus, row *node.Identity, calendar atx.Calendar) 
 // seconds returns a time as the API server stores it.
 func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 
-func nodeProblem(row *node.Identity) error {
+// nodeProblem returns that of an admitted identity.
+func nodeProblem(row *node.Identity, calendar atx.Calendar, now time.Time) error {
+	quarantined := row.Quarantine > 0 && calendar.EpochAt(now) <= row.Quarantine
 	switch {
+	case read.AwaitsHandover(row.Retired):
+		return cluster.Progress("Resuming", "the node has accepted the handover")
 	case row.Retired != "":
 		return cluster.Problem("Retired", "%s", row.Retired)
 	case row.Trouble != "":
@@ -67,8 +71,11 @@ func nodeProblem(row *node.Identity) error {
 		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if it is full", row.TaskError, row.Volume)
 	case row.Step == read.StepStopped:
 		return cluster.Problem("Stopped", "smeshing is stopped on this node; start it with StartSmeshing of the private API")
-	case row.Note != "":
+	case row.Note != "" && (!quarantined || row.Publish > row.Quarantine):
 		return cluster.Problem("AttemptFailed", "%s", row.Note)
+	case quarantined:
+		return cluster.Problem(api.Quarantined, "its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
+			row.Quarantine+1, calendar.EpochStart(row.Quarantine+1).UTC().Format(time.RFC3339))
 	}
 	return nil
 }

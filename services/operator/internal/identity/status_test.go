@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
@@ -28,6 +29,24 @@ func TestDescribe(t *testing.T) {
 		status := api.IdentityStatus{ETA: "outdated"}
 		describe(&status, &row, calendar)
 		require.Equal(t, expected, status)
+	}
+}
+
+func TestNodeProblem(t *testing.T) {
+	calendar := atx.CalendarOf(new(network.Mainnet()))
+	for row, reason := range map[node.Identity]string{
+		{}:              api.Ready,
+		{Quarantine: 8}: api.Ready,
+		{Quarantine: 9}: api.Quarantined,
+		{Quarantine: 9, Publish: 9, Note: "refused"}:  api.Quarantined,
+		{Quarantine: 9, Publish: 10, Note: "no PoET"}: "AttemptFailed",
+		{Quarantine: 9, Trouble: "no data"}:           "DataUnavailable",
+		{Retired: "copied"}:                           "Retired",
+		{Retired: read.RetiredExported}:               "Resuming",
+	} {
+		var i api.Identity
+		cluster.Set(&i, &i.Status.Conditions, api.Ready, nodeProblem(&row, calendar, calendar.EpochStart(9)))
+		require.Equal(t, reason, i.Status.Conditions[0].Reason, "%+v", row)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/store"
 	read "github.com/smeshery/smeshery/pkg/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -34,7 +35,7 @@ type Snapshot struct {
 	Replicas []string
 	// Identities are those with a volume, by their ids in hex.
 	Identities map[string]Identity
-	// Active has the ids of those that are not retired, by their volumes.
+	// Active has the ids of those that are not retired, or only because of a restore, by their volumes.
 	Active map[string]string
 }
 
@@ -56,6 +57,8 @@ type Identity struct {
 	// Note is why it does not advance, Retired why it does not sign, Trouble why its data cannot be
 	// used.
 	Note, Retired, Trouble string
+	// Quarantine is the last epoch for which it may not sign an ATX, or 0.
+	Quarantine wire.EpochID
 	// Begun and Complete are about its PoST data.
 	Begun, Complete bool
 
@@ -122,7 +125,7 @@ func (s *Snapshot) next(ctx context.Context, db *store.DB) (*Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows, err := db.Query(ctx, identitiesSQL)
+	rows, err := db.Query(ctx, identitiesSQL, int16(signing.SlotATX))
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +138,7 @@ func (s *Snapshot) next(ctx context.Context, db *store.DB) (*Snapshot, error) {
 		}
 		i.Loaded, i.Progress = loaded[id] == len(replicas), i.Progress.after(s.Identities[id].Progress)
 		next.Identities[id] = i
-		if i.Retired == "" {
+		if i.Retired == "" || i.Retired == read.RetiredRestored {
 			next.Active[i.Volume] = id
 		}
 	}
@@ -146,7 +149,7 @@ func scanIdentity(row pgx.Row) (id string, i Identity, err error) {
 	var coinbase []byte
 	var heartbeat *time.Time
 	err = row.Scan(&id, &i.Volume, &coinbase, &i.Step, &i.Publish, &i.Note, &i.Retired, &i.Begun, &i.Complete, &i.Trouble,
-		&i.Task, &i.TaskError, &i.Progress.Done, &i.Progress.Total, &heartbeat, &i.ProofTook, &i.Epoch, &i.Weight, &i.RewardLayer, &i.Reward)
+		&i.Task, &i.TaskError, &i.Progress.Done, &i.Progress.Total, &heartbeat, &i.ProofTook, &i.Epoch, &i.Weight, &i.RewardLayer, &i.Reward, &i.Quarantine)
 	copy(i.Coinbase[:], coinbase)
 	if i.Task != contract.PostInit {
 		i.Progress = Progress{}
