@@ -79,6 +79,25 @@ scenario_servers() {
 	done
 }
 
+# The commands of the guide, with a dump that lacks what was signed after it.
+scenario_restore() {
+	local ticket
+	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
+	eventually "a whole layer has passed" reached $(($(layer) + 2))
+	install_node node-0 "$tag" --set stopped=true,toolbox=true
+	eventually "the services are gone" no_pods "$lasting, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, toolbox, migrate)"
+	kubectl rollout status deployment node-0-toolbox --timeout 5m
+	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists -d postgres <"$state/node-0.dump"
+	kubectl exec deploy/node-0-toolbox -- sh -c 'smeshery identity quarantine --data-dir /data/node --config /config/config.json --database "$DATABASE"'
+	install_node node-0 "$tag"
+	eventually "the identity asks for a handover" has .ticket
+	ticket=$(kubectl get identity farm-0 -o 'jsonpath={.status.ticket}')
+	kubectl annotate --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
+	eventually "the identity reports its quarantine" has 'any(.conditions[]; .reason == "Quarantined")'
+	eventually "the identity publishes again" has ".epoch > $(($(layer) / 4))"
+	recovers
+}
+
 # logged POD TEXT [FLAG...]
 logged() { [[ $(kubectl logs "$1" --all-containers "${@:3}" 2>/dev/null) == *"$2"* ]]; }
 
