@@ -104,8 +104,8 @@ func (a admission) ticket(ctx context.Context, history *records.History) (string
 	if err := a.checkSigning(); err != nil {
 		return "", err
 	}
-	directory, err := a.installation.DirectoryID(ctx)
-	return history.Ticket(directory), err
+	stamp, err := a.installation.Stamp(ctx)
+	return history.Ticket(stamp), err
 }
 
 // accept writes the key file last: a process that finds it signs.

@@ -131,26 +131,34 @@ func TestAdmit_BackupDoesNotUndoRetirement(t *testing.T) {
 	require.NoError(t, err)
 }
 
+func (o *owner) quarantine() Quarantine {
+	q, err := QuarantineRestored(o.t.Context(), o.db, &o.cfg.Network, o.cfg.Network.Genesis.Time, "restored")
+	require.NoError(o.t, err)
+	return q
+}
+
 // The backup lacks a retirement, and no operator runs that could repeat it.
 func TestAdmit_RestoreRequiresHandover(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.admitted(o.handover(nil, true)))
 	require.True(t, o.signs(1))
-	restore := func() {
-		q, err := QuarantineRestored(t.Context(), o.db, &o.cfg.Network, o.cfg.Network.Genesis.Time, "restored")
-		require.NoError(t, err)
-		require.EqualValues(t, 1, q.Handovers)
-	}
-	restore()
+	require.EqualValues(t, 1, o.quarantine().Handovers)
 	retired, err := read.Retired(t.Context(), o.db)
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{o.key.NodeID()}, retired)
 
-	ticket := o.handover(nil, false).Ticket
-	restore()
-	require.False(t, o.accepts(ticket), "it may have been confirmed after the backup")
 	require.True(t, o.admitted(o.handover(nil, false)))
 	require.True(t, o.signs(2))
+}
+
+// Snapshots of both volumes are from before the key was generated. Its Secret still has the ticket.
+func TestAdmit_RestoreInvalidatesTickets(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	for range 2 {
+		ticket := o.handover(nil, true).Ticket
+		o.quarantine()
+		require.False(t, o.accepts(ticket))
+	}
 }
 
 func TestAdmit_GuardsWhatWasSigned(t *testing.T) {

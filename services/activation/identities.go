@@ -44,7 +44,7 @@ type Quarantine struct {
 	// Layer and Epoch are the last ones in quarantine; Epoch is that of ATXs.
 	Layer wire.LayerID
 	Epoch wire.EpochID
-	// Handovers is how many identities of the Kubernetes operator require a new handover.
+	// Handovers is how many identities of the Kubernetes operator it has retired until a new handover.
 	Handovers int64
 }
 

@@ -17,7 +17,9 @@ func identityQuarantine(e *env) *cobra.Command {
 	extends the quarantine to now.
 
 A node that detects that it was copied, moved or restored signs nothing until this command
-was run. First make sure that no other copy of it will ever start again.`).withDatabase()
+was run. First make sure that no other copy of it will ever start again.
+
+Identities of the Kubernetes operator then sign only after you confirm their handover.`).withDatabase()
 	moved := f.set.Bool("moved", false, "the node was stopped and moved, and no copy of it has run since: resume signing without quarantine")
 	reason := f.set.String("reason", "restored", "`text` to store with the quarantine")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {

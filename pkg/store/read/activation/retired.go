@@ -14,7 +14,7 @@ import (
 // Reasons of a retirement that a handover of the key ends.
 const (
 	RetiredExported = "exported"
-	RetiredRestored = "restored from a backup, and may have moved since; confirm the handover that its Identity asks for"
+	RetiredRestored = "it may have moved before the quarantine; confirm the handover that its Identity asks for"
 )
 
 // AwaitsHandover reports whether a reason of a retirement is one of those.

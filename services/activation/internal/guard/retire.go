@@ -53,12 +53,12 @@ func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeI
 	return tag.RowsAffected() > 0, nil
 }
 
-// RetireRestored retires the identities of the Kubernetes operator, and returns their number. Its
-// resources are deleted and moved without the node's backups, so only a new handover shows that an
-// identity is still here (ADR 0025).
+// RetireRestored retires the identities of the Kubernetes operator, and returns how many were active.
+// Its resources are deleted and moved without the node's backups, so only a new handover shows that
+// an identity is still here (ADR 0025).
 func RetireRestored(ctx context.Context, db store.Beginner) (retired int64, err error) {
 	err = exclusively(ctx, db, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, text("retire_restored"), read.RetiredRestored, read.RetiredExported)
+		tag, err := tx.Exec(ctx, text("retire_restored"), read.RetiredRestored)
 		retired = tag.RowsAffected()
 		return err
 	})

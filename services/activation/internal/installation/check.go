@@ -83,9 +83,9 @@ func (c *Checker) Check(ctx context.Context) error {
 	return c.compareBoth(ctx)
 }
 
-// DirectoryID returns an id that no other directory has with which Check succeeds. It creates a
-// missing directory.
-func (c *Checker) DirectoryID(ctx context.Context) (string, error) {
+// Stamp returns a text that no other directory has with which Check succeeds. It changes with each
+// confirmation, since restored snapshots have the directory's old id. It creates a missing directory.
+func (c *Checker) Stamp(ctx context.Context) (string, error) {
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return "", fmt.Errorf("create key directory: %w", err)
 	}
@@ -99,7 +99,11 @@ func (c *Checker) DirectoryID(ctx context.Context) (string, error) {
 	case n == nil:
 		return "", fmt.Errorf("%s has no %s; it must be writable", c.dir, File)
 	}
-	return n.Directory.String(), nil
+	r, err := c.read(ctx, n, location{})
+	if err != nil || r.confirmed == nil {
+		return n.Directory.String(), err
+	}
+	return fmt.Sprintf("%s/%d", n.Directory, r.confirmed.UnixMicro()), nil
 }
 
 func (c *Checker) compareBoth(ctx context.Context) error {
