@@ -93,6 +93,7 @@ func testSet(w *world) {
 	require.Contains(t, w.awaitReason(set, "HandoverRequired"), "set-2")
 	require.Equal(t, 1, w.count(retired, id), "its key may have moved")
 	w.confirm(last, api.MovedTo)
+	require.EqualValues(t, 2, last.Spec.Units, "those of its data, not of the set")
 	w.awaitRows(1, held, id)
 
 	w.create(newIdentity("set-3"))

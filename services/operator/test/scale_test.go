@@ -173,7 +173,7 @@ func (f *farm) prepareGap() {
 		if claim.Annotations[selectedNode] != "" {
 			return nil
 		}
-		claim.Annotations = map[string]string{selectedNode: fmt.Sprint("m", n%f.machines)}
+		claim.Annotations[selectedNode] = fmt.Sprint("m", n%f.machines)
 		return f.provision(ctx, claim)
 	})
 	f.exec(`UPDATE activation.tasks SET kind = 2, state = 3, result = '', ended_at = now(), taken_at = now() - $1::interval`, *proofTakes)

@@ -33,6 +33,9 @@ const (
 	RecoveredTo = "smeshery.io/recovered-to"
 )
 
+// Units is an annotation of a claim: the size of its PoST data, with which a set creates its identity again.
+const Units = "smeshery.io/units"
+
 // Entries of an identity's Secrets.
 const (
 	KeyEntry     = "key"

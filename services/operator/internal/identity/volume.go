@@ -2,6 +2,7 @@ package identity
 
 import (
 	"context"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -32,8 +33,10 @@ func newClaim(i *api.Identity, labelsPerUnit uint64) *corev1.PersistentVolumeCla
 	labels := int64(i.Spec.Units) * int64(labelsPerUnit) * post.LabelSize
 	// By default ext4 reserves 5 % for root, and uses 2 % itself.
 	mebibytes := (labels+labels/12)>>20 + 64
+	meta := retained(i, i.Claim())
+	meta.Annotations = map[string]string{api.Units: strconv.Itoa(int(i.Spec.Units))}
 	return &corev1.PersistentVolumeClaim{
-		ObjectMeta: retained(i, i.Claim()),
+		ObjectMeta: meta,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{i.Spec.Volume.AccessMode}, StorageClassName: i.Spec.Volume.StorageClass,
 			Resources: corev1.VolumeResourceRequirements{

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -61,10 +63,10 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 		switch i := members[name]; {
 		case i == nil:
 			batch.Go(func() error { return r.create(ctx, set, name) })
-		case specOf(set, i) != i.Spec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
+		case r.specOf(ctx, set, i) != i.Spec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
 			batch.Go(func() error {
 				changed := i.DeepCopy()
-				changed.Spec, changed.OwnerReferences = specOf(set, changed), owners(set)
+				changed.Spec, changed.OwnerReferences = r.specOf(ctx, set, changed), owners(set)
 				return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
 			})
 		}
@@ -79,13 +81,25 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 }
 
 // specOf returns the set's spec, except what cannot be changed.
-func specOf(set *api.IdentitySet, i *api.Identity) api.IdentitySpec {
+func (r *reconciler) specOf(ctx context.Context, set *api.IdentitySet, i *api.Identity) api.IdentitySpec {
 	spec := set.Spec.IdentitySpec
 	spec.Volume = i.Spec.Volume
 	if i.Status.ID != "" {
 		spec.Units = i.Spec.Units
+	} else {
+		spec.Units = r.unitsOf(ctx, set, i)
 	}
 	return spec
+}
+
+// unitsOf returns the units of the data that an earlier identity of that name has left, or the set's.
+func (r *reconciler) unitsOf(ctx context.Context, set *api.IdentitySet, i *api.Identity) int32 {
+	var claim corev1.PersistentVolumeClaim
+	_ = r.Get(ctx, r.Key(i.Claim()), &claim, client.UnsafeDisableDeepCopy) // the cache fails only if there is none
+	if units, err := strconv.ParseInt(claim.Annotations[api.Units], 10, 32); err == nil {
+		return int32(units)
+	}
+	return set.Spec.Units
 }
 
 func owners(set *api.IdentitySet) []metav1.OwnerReference {
@@ -96,13 +110,15 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	if other := new(api.Identity); r.Get(ctx, r.Key(name), other) == nil && !metav1.IsControlledBy(other, set) {
 		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, or use another name for the set", name, api.LabelSet, set.Name)
 	}
-	return client.IgnoreAlreadyExists(r.Create(ctx, &api.Identity{
+	i := &api.Identity{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: set.Namespace, Name: name, Labels: map[string]string{api.LabelSet: set.Name},
 			OwnerReferences: owners(set), Finalizers: []string{api.Finalizer},
 		},
 		Spec: *set.Spec.IdentitySpec.DeepCopy(),
-	}))
+	}
+	i.Spec.Units = r.unitsOf(ctx, set, i)
+	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
 
 // rank puts reasons last that are normal for weeks, so that they hide no other.
