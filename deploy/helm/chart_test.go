@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/internal/certtest"
 	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/store"
 )
 
@@ -219,6 +221,20 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		out, err := template("smeshery", "--set "+values).CombinedOutput()
 		require.Error(t, err, values)
 		require.Contains(t, string(out), expected, values)
+	}
+}
+
+func TestChart_RefusesUnitsThatTheNetworkDoes(t *testing.T) {
+	for name, n := range map[string]network.Params{"mainnet": network.Mainnet(), "testnet": network.Testnet(), "fastnet": network.Fastnet(), "standalone": network.Standalone()} {
+		units := n.Post.MinNumUnits - 1
+		if units == 0 {
+			units = n.Post.MaxNumUnits + 1
+		}
+		values := fmt.Sprintf("--set network=%s,identities.units=%d,config.main.network-hrp=sm,config.genesis.genesis-time=2030-01-02T03:04:05Z", name, units)
+		out, err := template("smeshery", values).CombinedOutput()
+		require.Error(t, err, name)
+		require.Contains(t, string(out), fmt.Sprintf("identities.units: %d, expected %d to %d", units, n.Post.MinNumUnits, n.Post.MaxNumUnits))
+		render(t, "smeshery", values+",config.post.post-min-numunits=1,config.post.post-max-numunits=8")
 	}
 }
 

@@ -16,11 +16,12 @@ spec:
       containers:
         - name: toolbox
           {{- include "smeshery.container" $c | nindent 10 }}
+          {{- /* A restore may begin with a new volume. */}}
           {{- if not $split }}
-          command: [sleep, infinity]
+          command: [sh, -ec, mkdir -p -m 700 /data/node; exec sleep infinity]
           {{- else }}
           {{- /* psql refuses a password file that the group can read. */}}
-          command: [sh, -ec, install -m 600 /secrets/pgpass /tmp; exec sleep infinity]
+          command: [sh, -ec, mkdir -p -m 700 /data/node; install -m 600 /secrets/pgpass /tmp; exec sleep infinity]
           env:
             - {name: DATABASE, value: {{ include "smeshery.database" . | replace "/secrets/pgpass" "/tmp/pgpass" | quote }}}
             - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}

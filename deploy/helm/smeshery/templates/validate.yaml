@@ -17,6 +17,11 @@
 {{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools $v.operator.enabled) }}
   {{- fail "postgres.url, nats.url, workerPools and operator.enabled require shape: split" }}
 {{- end }}
+{{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
+{{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}
+{{- if or (lt (int $v.identities.units) $low) (gt (int $v.identities.units) $high) }}
+  {{- fail (printf "identities.units: %v, expected %d to %d on %s" $v.identities.units $low $high $v.network) }}
+{{- end }}
 {{- if not (or (int $v.identities.count) $v.operator.enabled) }}
   {{- fail "identities.count: 0 requires operator.enabled" }}
 {{- end }}
