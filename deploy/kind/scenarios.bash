@@ -32,14 +32,19 @@ scenario_addresses() {
 	eventually "Prometheus scrapes all pods of all nodes" query "count(min by (network) (up) == 1) == $(jq '.nodes | length' "$network/plan.json")"
 }
 
-# upgrade NODE... to a new tag. The services of shape split get the program of `make kind-next`.
-upgrade() {
-	local next=next-$EPOCHSECONDS image node
+# Loads images with a new tag. That for the services of shape split has the program of `make kind-next`.
+load_next() {
+	local next=next-$EPOCHSECONDS image
 	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null
 	load $machine,$opencl_machine "smeshery:$next"
 	for image in "${images[@]:1}"; do retag $machine "$image" "$tag" "$next"; done
 	retag $opencl_machine smeshery-opencl "$tag" "$next"
 	tag=$next
+}
+
+# upgrade NODE... to that tag.
+upgrade() {
+	local node
 	for node; do install_node "$node" "$tag"; done
 	for node; do eventually "the services of $node are replaced" upgraded "$node"; done
 	separated
@@ -57,12 +62,16 @@ upgraded() {
 }
 
 scenario_upgrade() {
+	load_next
 	upgrade "${nodes[@]}"
 	recovers
 }
 
 # Unlike the others, it fails on a machine that is too busy.
 scenario_handover() {
+	load_next
+	await_rewards # loading can stall the nodes
+	first=$(layer)
 	upgrade node-0
 	recovers
 	holds "rewarded = layers FROM $(tally)" || fail "node-0 has missed a layer"

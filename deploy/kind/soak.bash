@@ -79,15 +79,22 @@ scenario_servers() {
 	done
 }
 
-# The commands of the guide, with a dump that lacks what was signed after it.
+# toolbox [FLAG...] starts that of node-0.
+toolbox() { install_node node-0 "$tag" --set toolbox=true "$@" && kubectl rollout status deployment node-0-toolbox --timeout 5m; }
+
+# The commands of the guide. The volume of the keys is lost, and the dump lacks what was signed after it.
 scenario_restore() {
 	local ticket
+	toolbox
+	kubectl exec deploy/node-0-toolbox -- tar -C /data/node -c identities >"$state/keys.tar"
 	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
 	eventually "a whole layer has passed" reached $(($(layer) + 2))
-	install_node node-0 "$tag" --set stopped=true,toolbox=true
-	eventually "the services are gone" no_pods "$lasting, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, toolbox, migrate)"
-	kubectl rollout status deployment node-0-toolbox --timeout 5m
+	install_node node-0 "$tag" --set stopped=true
+	eventually "the services are gone" no_pods "$lasting, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, migrate)"
+	kubectl delete pvc node-0-keys
+	toolbox --set stopped=true
 	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists -d postgres <"$state/node-0.dump"
+	kubectl exec -i deploy/node-0-toolbox -- tar -C /data/node -x <"$state/keys.tar"
 	kubectl exec deploy/node-0-toolbox -- sh -c 'smeshery identity quarantine --data-dir /data/node --config /config/config.json --database "$DATABASE"'
 	install_node node-0 "$tag"
 	eventually "the identity asks for a handover" has .ticket
@@ -95,6 +102,7 @@ scenario_restore() {
 	kubectl annotate --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
 	eventually "the identity reports its quarantine" has 'any(.conditions[]; .reason == "Quarantined")'
 	eventually "the identity publishes again" has ".epoch > $(($(layer) / 4))"
+	original=$({ grep -v node-0-keys <<<"$original" && files | grep node-0-keys; } | sort)
 	recovers
 }
 
