@@ -111,6 +111,7 @@ func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int
 		case err == nil && !op.Retryable(status):
 			return body, withResponse(rest.Outcome(status), status, body)
 		case !op.Endless() && retry > c.cfg.MaxRetries:
+			c.cfg.HTTP.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
 			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status, orNone(err))
 		}
 		if err := pause(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())); err != nil {
