@@ -29,6 +29,7 @@ retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/
 
 # prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
 prepare_cluster() {
+	local m
 	docker info >/dev/null || fail "Docker is required, and this user must be allowed to use it"
 	tag=$(cat .build/images/*/*/usr/local/bin/* deploy/images/{build,rootfs} | sha256sum | cut -c-12)
 	REGISTRY='' TAG=$tag OPENCL_DRIVERS='' deploy/images/build "${images[@]}"
@@ -36,6 +37,8 @@ prepare_cluster() {
 	if ! exists; then
 		rm -rf "$state"
 		kind create cluster --name $cluster --config deploy/kind/cluster.yaml --wait 5m ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
+		# Until kube-proxy knows a Service, its packets would leave the cluster, and a gateway may accept them.
+		for m in $machine $opencl_machine; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
 	say "loading images"
