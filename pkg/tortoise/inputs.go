@@ -2,6 +2,7 @@ package tortoise
 
 import (
 	"math"
+	"slices"
 
 	"github.com/smeshery/smeshery/pkg/fixed"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -70,6 +71,12 @@ func (t *Tortoise) OnBlock(header wire.Vote) {
 		return
 	}
 	t.register(l, &block{id: header.ID, layer: header.LayerID, height: header.Height, data: true})
+}
+
+// HasBlock reports whether OnBlock was called for a block of a layer that is not evicted.
+func (t *Tortoise) HasBlock(layer wire.LayerID, id wire.BlockID) bool {
+	l := t.layers.get(layer)
+	return l != nil && slices.ContainsFunc(l.blocks, func(b *block) bool { return b.id == id && b.data })
 }
 
 // register adds a new block to its layer.

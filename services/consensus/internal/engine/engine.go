@@ -75,6 +75,8 @@ type Engine struct {
 	seen wire.LayerID
 	// lastBlock is the highest layer with an applied block; 0 if there was none yet.
 	lastBlock wire.LayerID
+	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
+	awaited map[wire.LayerID]wire.BlockID
 
 	// beacons has its own lock, which comes before mu.
 	beacons *beacons.Service
@@ -107,6 +109,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		clock:   params.Clock(),
 		index:   atxcache.New(deps.Seed),
 		weights: newWeights(),
+		awaited: make(map[wire.LayerID]wire.BlockID),
 	}
 	if err := e.claim(ctx); err != nil {
 		return nil, err

@@ -92,6 +92,7 @@ func (e *Engine) followBlocks(ctx context.Context) error {
 			e.positions.blocks = rows[i].Seq
 			e.mesh.Seen(rows[i].Layer)
 			e.tortoise.OnBlock(rows[i].Vote())
+			e.adoptAwaited(rows[i].Layer)
 		}
 		e.mu.Unlock()
 		if len(rows) < feedBatch {

@@ -81,7 +81,25 @@ func (e *Engine) output(ctx context.Context, layer wire.LayerID, id wire.BlockID
 func (e *Engine) onHareOutput(layer wire.LayerID, id wire.BlockID) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	delete(e.awaited, layer)
 	e.tortoise.OnHareOutput(layer, id)
+}
+
+// onCertified is onHareOutput for a fetched certificate. It waits for the block, which the tortoise
+// would otherwise vote against (spec 06 §9.6, §11.7).
+func (e *Engine) onCertified(layer wire.LayerID, id wire.BlockID) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.awaited[layer] = id
+	e.adoptAwaited(layer)
+}
+
+// adoptAwaited registers a layer's certified output if its block is stored. The lock is held.
+func (e *Engine) adoptAwaited(layer wire.LayerID) {
+	if id, ok := e.awaited[layer]; ok && (wire.IsZero(id) || e.tortoise.HasBlock(layer, id)) {
+		delete(e.awaited, layer)
+		e.tortoise.OnHareOutput(layer, id)
+	}
 }
 
 // certified validates, stores and adopts a certificate (spec 06 §11.4, §11.5, §11.7). The
@@ -111,7 +129,7 @@ func (e *Engine) certified(ctx context.Context, layer wire.LayerID, blob []byte)
 		return validation.Result{}, err
 	}
 	if !save.Multiple() && len(save.Invalid) == 0 {
-		e.onHareOutput(layer, certificate.BlockID)
+		e.onCertified(layer, certificate.BlockID)
 	}
 	return validation.Result{Action: validation.Accept}, nil
 }
