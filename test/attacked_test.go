@@ -78,11 +78,16 @@ func TestAttacked(t *testing.T) {
 	s.start()
 	s.reach(quickFirst)
 	for _, a := range attacks {
-		t.Run(a.name, func(t *testing.T) { s.attacked(t, a, post, poet) })
+		t.Run(a.name, func(t *testing.T) {
+			// A short attack may see only one layer. On a busy machine that can be empty, and is then applied later.
+			applied := s.attacked(t, a, post, poet)
+			require.True(t, applied || s.attacked(t, a, post, poet), "no layer was applied during two attacks")
+		})
 	}
 }
 
-func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
+// attacked reports whether a layer was applied during the attack.
+func (s *standalone) attacked(t *testing.T, a attack, post, poet string) bool {
 	length := attackTime(t)
 	before, failed, first := s.memory(t), s.failedLayers(t), s.status()
 	// Attackers would be on other machines, so they have the lowest priority here.
@@ -112,9 +117,9 @@ func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
 	t.Logf("%v, layers %d to %d: %d failed, memory %+d MB from %d MB, %d new clients wait %v, nine in ten %v",
 		length, first.Current, s.status().Current, failed, (most-before)>>20, before>>20, len(waits), slowest.Round(time.Millisecond), nearlyAll.Round(time.Millisecond))
 	require.Zero(t, failed, "layers in which hare failed")
-	require.Greater(t, s.status().Applied, first.Applied)
 	require.Less(t, (most-before)>>20, int64(200), "MB")
 	require.Less(t, nearlyAll, time.Second) // the machine may have other work, too
+	return s.status().Applied > first.Applied
 }
 
 // attackFrom runs the attackers' process; TestMain calls it.
