@@ -115,7 +115,8 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	i.Status.Machine = cmp.Or(pod.Spec.NodeName, i.Status.Machine)
 	if problem == nil {
 		now := time.Now()
-		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), r.retainKey(ctx, i), workerProblem(&pod, now), nodeProblem(&row, s.Calendar(), now))
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), workerProblem(&pod, now), nodeProblem(&row),
+			r.retainKey(ctx, i), quarantineProblem(&row, s.Calendar(), now))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {

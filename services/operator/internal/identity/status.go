@@ -58,8 +58,7 @@ func describe(s *api.IdentityStatus, row *node.Identity, calendar atx.Calendar) 
 func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 
 // nodeProblem returns that of an admitted identity.
-func nodeProblem(row *node.Identity, calendar atx.Calendar, now time.Time) error {
-	quarantined := row.Quarantine > 0 && calendar.EpochAt(now) <= row.Quarantine
+func nodeProblem(row *node.Identity) error {
 	switch {
 	case read.AwaitsHandover(row.Retired):
 		return cluster.Progress("Resuming", "the node has accepted the handover")
@@ -71,13 +70,19 @@ func nodeProblem(row *node.Identity, calendar atx.Calendar, now time.Time) error
 		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if it is full", row.TaskError, row.Volume)
 	case row.Step == read.StepStopped:
 		return cluster.Problem("Stopped", "smeshing is stopped on this node; start it with StartSmeshing of the private API")
-	case row.Note != "" && (!quarantined || row.Publish > row.Quarantine):
+	case row.Note != "" && (row.Publish == 0 || row.Publish > row.Quarantine): // those in quarantine must fail
 		return cluster.Problem("AttemptFailed", "%s", row.Note)
-	case quarantined:
-		return cluster.Problem(api.Quarantined, "its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
-			row.Quarantine+1, calendar.EpochStart(row.Quarantine+1).UTC().Format(time.RFC3339))
 	}
 	return nil
+}
+
+// quarantineProblem lasts for weeks and requires no action, so it must hide no other problem.
+func quarantineProblem(row *node.Identity, calendar atx.Calendar, now time.Time) error {
+	if row.Quarantine == 0 || calendar.EpochAt(now) > row.Quarantine {
+		return nil
+	}
+	return cluster.Problem(api.Quarantined, "its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
+		row.Quarantine+1, calendar.EpochStart(row.Quarantine+1).UTC().Format(time.RFC3339))
 }
 
 // lostAfter is how long after its grace period a deleted pod shows that its machine is lost.

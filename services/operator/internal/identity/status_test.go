@@ -1,6 +1,7 @@
 package identity
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -45,7 +46,7 @@ func TestNodeProblem(t *testing.T) {
 		{Retired: read.RetiredExported}:               "Resuming",
 	} {
 		var i api.Identity
-		cluster.Set(&i, &i.Status.Conditions, api.Ready, nodeProblem(&row, calendar, calendar.EpochStart(9)))
+		cluster.Set(&i, &i.Status.Conditions, api.Ready, cmp.Or(nodeProblem(&row), quarantineProblem(&row, calendar, calendar.EpochStart(9))))
 		require.Equal(t, reason, i.Status.Conditions[0].Reason, "%+v", row)
 	}
 }
