@@ -50,7 +50,8 @@ type Quarantine struct {
 
 // QuarantineRestored prevents all identities from signing in slots that may have been signed in
 // rows that a restored database lacks: all slots until now. Signing that was suspended because of a
-// copy or a restore resumes after that. db connects as activation.
+// copy or a restore resumes after that; the operator's identities also need a new handover. db
+// connects as activation.
 func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string) (Quarantine, error) {
 	layer := params.Clock().LayerAt(now)
 	through := guard.LostUntil(layer, params.Epoch(layer))
