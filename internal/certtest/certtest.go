@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
 // Authority is a certificate authority.

@@ -12,8 +12,8 @@ import (
 
 // shell has the packages below pkg/ with I/O, clocks or goroutines. All others there are pure.
 var shell = []string{
-	"pkg/actor", "pkg/admission", "pkg/bus", "pkg/clock", "pkg/contract", "pkg/events", "pkg/store", "pkg/lease", "pkg/telemetry", "pkg/keyfile", "pkg/atomicfile", "pkg/dialer",
-	"pkg/mtls", "pkg/platform", "pkg/post/randomx", "pkg/post/postdata", "pkg/post/powserver", "pkg/poet/roundstore", "pkg/poet/poetclient",
+	"internal/platform/actor", "internal/platform/connlimit", "internal/platform/bus", "internal/platform/clock", "internal/contract", "internal/contract/events", "internal/platform/store", "internal/platform/lease", "internal/platform/telemetry", "internal/platform/keyfile", "internal/platform/atomicfile", "internal/platform/dialer",
+	"internal/platform/mtls", "internal/platform/hostos", "pkg/post/randomx", "pkg/post/postdata", "pkg/post/powserver", "pkg/poet/roundstore", "pkg/poet/poetclient",
 }
 
 // impure has the packages that pure packages must not import.
@@ -110,14 +110,14 @@ func TestPackages_HaveComments(t *testing.T) {
 	}
 }
 
-// No other package than pkg/contract has strings that look like subjects, or are subjects of it.
+// No other package than internal/contract has strings that look like subjects, or are subjects of it.
 func TestSubjects_OnlyInContract(t *testing.T) {
 	pattern := regexp.MustCompile(`^(gossip|sync|fetch)\.(in|out)?\.?[a-z0-9_*>]+$`)
 	dotted := regexp.MustCompile(`^[a-z_]+(\.[A-Za-z0-9_*>-]+)+$`)
 	declared := make(map[string]bool)
 	all := sources(t)
 	for _, f := range all {
-		if f.dir() == "pkg/contract" && !f.isTest() {
+		if f.dir() == "internal/contract" && !f.isTest() {
 			f.eachString(func(text string) {
 				if dotted.MatchString(text) {
 					declared[text] = true
@@ -127,12 +127,12 @@ func TestSubjects_OnlyInContract(t *testing.T) {
 	}
 	require.Contains(t, declared, "state.execute", "the pattern must match subjects")
 	for _, f := range all {
-		if f.isTest() || f.dir() == "pkg/contract" || f.dir() == "internal/lint" {
+		if f.isTest() || f.dir() == "internal/contract" || f.dir() == "internal/lint" {
 			continue
 		}
 		f.eachString(func(text string) {
 			if pattern.MatchString(text) || declared[text] {
-				t.Errorf("%s has the subject %q; use pkg/contract", f.path, text)
+				t.Errorf("%s has the subject %q; use internal/contract", f.path, text)
 			}
 		})
 	}
@@ -164,9 +164,9 @@ func TestTables_OneWriter(t *testing.T) {
 	}
 }
 
-// Small files are written with pkg/atomicfile: on a full disk, other functions leave an empty file.
+// Small files are written with internal/platform/atomicfile: on a full disk, other functions leave an empty file.
 func TestFiles_WrittenAtomically(t *testing.T) {
-	tools := []string{"pkg/atomicfile", "deploy/monitoring", "cmd/smeshery/internal/source/sourcetest", "pkg/store/storetest"}
+	tools := []string{"internal/platform/atomicfile", "deploy/monitoring", "cmd/smeshery/internal/source/sourcetest", "internal/platform/store/storetest"}
 	for _, f := range sources(t) {
 		if f.isTest() || under(f.dir(), tools) {
 			continue
@@ -174,7 +174,7 @@ func TestFiles_WrittenAtomically(t *testing.T) {
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
 				if pkg, ok := sel.X.(*ast.Ident); ok && pkg.Name == "os" && (sel.Sel.Name == "WriteFile" || sel.Sel.Name == "Create") {
-					t.Errorf("%s calls os.%s; use pkg/atomicfile", f.path, sel.Sel.Name)
+					t.Errorf("%s calls os.%s; use internal/platform/atomicfile", f.path, sel.Sel.Name)
 				}
 			}
 			return true

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"io/fs"
 
-	"github.com/smeshery/smeshery/pkg/actor"
-	"github.com/smeshery/smeshery/pkg/atomicfile"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/keyfile"
-	read "github.com/smeshery/smeshery/pkg/store/read/activation"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/services/activation/internal/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/records"
 )

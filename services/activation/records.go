@@ -3,7 +3,7 @@ package activation
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/records"
 )

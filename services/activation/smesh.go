@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/clock"
-	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/post/postdata"

@@ -10,12 +10,12 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/store"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
@@ -66,7 +66,7 @@ type Config struct {
 	SendSize    int
 
 	// Admission limits the connections of each listener.
-	Admission admission.Limits
+	Admission connlimit.Limits
 	// PublicReceiveSize is the limit of the public and JSON listeners, if it is lower
 	// than ReceiveSize.
 	PublicReceiveSize int
@@ -132,7 +132,7 @@ func DefaultConfig() Config {
 		CORSOrigins:           []string{""},
 		ReceiveSize:           limits.Receive,
 		SendSize:              limits.Send,
-		Admission:             admission.DefaultLimits(),
+		Admission:             connlimit.DefaultLimits(),
 		PublicReceiveSize:     1 << 20,
 		Budget:                budget.DefaultLimits(),
 		QueryTimeout:          30 * time.Second,

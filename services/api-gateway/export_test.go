@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/jsongw"
@@ -40,11 +40,11 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 	metrics, err := serve.NewMetrics(registry)
 	require.NoError(t, err)
 	calls := budget.New(budget.DefaultLimits(), metrics.CountRejection)
-	connections, err := admission.NewMetrics("test", nil)
+	connections, err := connlimit.NewMetrics("test", nil)
 	require.NoError(t, err)
 	server, err := serve.Listen(t.Context(), serve.Options{
 		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.DefaultLimits(), Log: log, Metrics: metrics,
-		Admission: admission.DefaultLimits(), Connections: connections, Budget: calls,
+		Admission: connlimit.DefaultLimits(), Connections: connections, Budget: calls,
 	}, []serve.Service{service})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())

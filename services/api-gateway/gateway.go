@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/actor"
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
@@ -36,7 +36,7 @@ type Service struct {
 	metrics *serve.Metrics
 	json    *jsongw.Metrics
 	// connections counts the connections of all listeners.
-	connections *admission.Metrics
+	connections *connlimit.Metrics
 	catalogue   serve.Catalogue
 	selected    map[string][]serve.Service
 
@@ -76,7 +76,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	if s.json, err = jsongw.NewMetrics(deps.Registry); err != nil {
 		return nil, err
 	}
-	if s.connections, err = admission.NewMetrics("smeshery_api_gateway", deps.Registry); err != nil {
+	if s.connections, err = connlimit.NewMetrics("smeshery_api_gateway", deps.Registry); err != nil {
 		return nil, err
 	}
 	s.node, err = node.New(node.Config{

@@ -14,12 +14,12 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/seedtest"
 	"github.com/smeshery/smeshery/internal/vectors"
-	"github.com/smeshery/smeshery/pkg/events"
-	"github.com/smeshery/smeshery/pkg/store"
-	"github.com/smeshery/smeshery/pkg/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/live"
 )

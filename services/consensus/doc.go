@@ -3,7 +3,7 @@
 // (spec 05, spec 06).
 //
 // It owns the Postgres schema "consensus" and serves the subjects of
-// pkg/contract/consensus*.go. All state in memory is rebuilt from Postgres at start; a
+// internal/contract/consensus*.go. All state in memory is rebuilt from Postgres at start; a
 // message is stored before it is acknowledged.
 //
 // A live service takes part in the network while it holds the lease, and is a standby

@@ -6,11 +6,11 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	consensusrows "github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/store"
-	consensusrows "github.com/smeshery/smeshery/pkg/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus"
 )

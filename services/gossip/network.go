@@ -5,7 +5,7 @@ import (
 	"errors"
 	"io"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
 

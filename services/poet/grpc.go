@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/reflection"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
 	"github.com/smeshery/smeshery/services/poet/internal/rpc"
@@ -54,7 +54,7 @@ const maxStreams = 256
 
 // listen starts a gRPC server that runs until ctx ends, and stores its address in at.
 func (s *Service) listen(ctx context.Context, group *errgroup.Group, name, address string, at *atomic.Pointer[net.TCPAddr], register func(*grpc.Server)) error {
-	l, err := admission.Listen(ctx, address, name, s.cfg.Admission, s.metrics.connections)
+	l, err := connlimit.Listen(ctx, address, name, s.cfg.Admission, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
 	}

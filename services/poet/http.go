@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
@@ -45,7 +45,7 @@ func (s *Service) serve(ctx context.Context, group *errgroup.Group, identity db.
 	if err := r.Refresh(ctx); err != nil {
 		return err
 	}
-	l, err := admission.Listen(ctx, s.cfg.Listen, "http", s.cfg.Admission, s.metrics.connections)
+	l, err := connlimit.Listen(ctx, s.cfg.Listen, "http", s.cfg.Admission, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("listen for registrations: %w", err)
 	}

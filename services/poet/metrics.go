@@ -7,7 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 )
 
 // metrics of one service instance.
@@ -15,7 +15,7 @@ type metrics struct {
 	requests *prometheus.HistogramVec
 	proved   prometheus.Counter
 	// connections counts the connections of all listeners.
-	connections *admission.Metrics
+	connections *connlimit.Metrics
 }
 
 func newMetrics(registry prometheus.Registerer, s *Service) (*metrics, error) {
@@ -30,7 +30,7 @@ func newMetrics(registry prometheus.Registerer, s *Service) (*metrics, error) {
 		}),
 	}
 	var err error
-	if m.connections, err = admission.NewMetrics("smeshery_poet", registry); err != nil {
+	if m.connections, err = connlimit.NewMetrics("smeshery_poet", registry); err != nil {
 		return nil, err
 	}
 	if registry == nil {

@@ -17,13 +17,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/lease"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
-	"github.com/smeshery/smeshery/pkg/store"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
 	"github.com/smeshery/smeshery/services/poet/internal/worker"
@@ -43,7 +43,7 @@ type Config struct {
 	// Dir has the files of rounds in progress; empty runs no worker.
 	Dir string
 	// Admission limits connections; the zero value selects the defaults.
-	Admission admission.Limits
+	Admission connlimit.Limits
 	// PowDifficulty is the number of leading zero bits of a registration's proof of work.
 	PowDifficulty uint32
 	// Registrations is how many registrations an IP address may submit per second, with a
@@ -87,7 +87,7 @@ type Service struct {
 	deps      Deps
 	schedule  poet.Schedule
 	trusted   atomic.Pointer[rest.TrustedKeys]
-	rates     *admission.Rates
+	rates     *connlimit.Rates
 	lifecycle telemetry.Lifecycle
 	metrics   *metrics
 
@@ -112,7 +112,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.deps.Now == nil {
 		s.deps.Now = time.Now
 	}
-	s.rates = admission.NewRates(s.cfg.Registrations, 10*s.cfg.Registrations)
+	s.rates = connlimit.NewRates(s.cfg.Registrations, 10*s.cfg.Registrations)
 	n := &s.cfg.Network
 	s.schedule = poet.Schedule{
 		Genesis: n.Genesis.Time, EpochDuration: time.Duration(n.LayersPerEpoch) * n.LayerDuration,
@@ -176,8 +176,8 @@ func (c *Config) setDefaults() {
 	if c.MaxMembers == 0 {
 		c.MaxMembers = math.MaxUint32 + 1
 	}
-	if c.Admission == (admission.Limits{}) {
-		c.Admission = admission.DefaultLimits()
+	if c.Admission == (connlimit.Limits{}) {
+		c.Admission = connlimit.DefaultLimits()
 	}
 	if c.Provers <= 0 {
 		c.Provers = 2

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/vectors"
-	"github.com/smeshery/smeshery/pkg/store/storetest"
 )
 
 type session struct {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 // TestPostData_OnDevice initialises data on the OpenCL device that make setup installs. Without the

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/actor"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // errStopping stops tasks when the worker stops; they are requeued at once.

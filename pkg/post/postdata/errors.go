@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // Errors about a directory, a configuration or the disk.
@@ -53,7 +53,7 @@ func (e *AlteredError) Error() string {
 
 // diskError wraps an error of a full disk in ErrDiskFull.
 func diskError(err error) error {
-	if platform.Full(err) {
+	if hostos.Full(err) {
 		return fmt.Errorf("%w: %w", ErrDiskFull, err)
 	}
 	return err

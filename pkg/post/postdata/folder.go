@@ -12,8 +12,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -186,13 +186,13 @@ func (f *folder) saveMetadata(m *post.Metadata) error {
 // lock locks the directory until unlock is called. The kernel releases the lock when
 // the process ends.
 func (f *folder) lock() (unlock func(), err error) {
-	dir, err := platform.OpenLock(f.root)
+	dir, err := hostos.OpenLock(f.root)
 	if err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
 	}
-	if err := platform.Lock(dir); err != nil {
+	if err := hostos.Lock(dir); err != nil {
 		_ = dir.Close()
-		if errors.Is(err, platform.ErrLocked) {
+		if errors.Is(err, hostos.ErrLocked) {
 			return nil, fmt.Errorf("%w: %s", ErrLocked, f.path)
 		}
 		return nil, fmt.Errorf("lock %s: %w", f.path, err)
@@ -202,7 +202,7 @@ func (f *folder) lock() (unlock func(), err error) {
 
 // free returns the free space in bytes; ok is false if the filesystem does not report it.
 func (f *folder) free() (bytes uint64, ok bool) {
-	bytes, _, err := platform.Space(f.path)
+	bytes, _, err := hostos.Space(f.path)
 	return bytes, err == nil
 }
 
@@ -212,14 +212,14 @@ func writable(file *os.File) error {
 	if err != nil {
 		return err
 	}
-	if sys, ok := platform.InodeOf(info); ok && sys.Links > 1 {
+	if sys, ok := hostos.InodeOf(info); ok && sys.Links > 1 {
 		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy", ErrRefused, file.Name(), sys.Links)
 	}
 	return nil
 }
 
 func owner(info fs.FileInfo) int {
-	if sys, ok := platform.InodeOf(info); ok {
+	if sys, ok := hostos.InodeOf(info); ok {
 		return int(sys.UID)
 	}
 	return -1

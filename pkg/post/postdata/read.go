@@ -9,7 +9,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -39,7 +39,7 @@ func (f *folder) filesByDisk(layout post.Layout) (map[uint64][]uint64, error) {
 		if err != nil {
 			return nil, err
 		}
-		inode, ok := platform.InodeOf(info)
+		inode, ok := hostos.InodeOf(info)
 		if !ok { // Windows has drives
 			inode.Device = uint64(crc32.ChecksumIEEE([]byte(filepath.VolumeName(f.path))))
 		}

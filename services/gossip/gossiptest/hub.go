@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/discovery/backoff"
 	"github.com/libp2p/go-libp2p/p2p/discovery/routing"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 // Namespaces of spec 08 §3.2.

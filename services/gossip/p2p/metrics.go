@@ -13,7 +13,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
 )
 

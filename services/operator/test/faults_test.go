@@ -18,8 +18,8 @@ import (
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/internal/certtest"
-	"github.com/smeshery/smeshery/pkg/store/postgres"
-	"github.com/smeshery/smeshery/pkg/store/storetest"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 

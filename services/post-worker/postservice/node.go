@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // node is the way to the node.

@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc/credentials"
 
 	"github.com/smeshery/smeshery/internal/certtest"
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"

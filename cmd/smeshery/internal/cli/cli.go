@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/version"
-	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // Exit codes.

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
-	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 

@@ -19,11 +19,11 @@ import (
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/recovery"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/version"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -128,8 +128,8 @@ func postServices(cfg *nodeconfig.Config) activation.PostServices {
 }
 
 // admissionLimits returns the limits of each public listener.
-func admissionLimits(cfg *nodeconfig.Config) admission.Limits {
-	l := admission.DefaultLimits()
+func admissionLimits(cfg *nodeconfig.Config) connlimit.Limits {
+	l := connlimit.DefaultLimits()
 	l.Connections, l.PerAddress = cfg.Smeshery.Connections, cfg.Smeshery.ConnectionsPerAddress
 	l.Request = cfg.Smeshery.RequestTimeout
 	return l

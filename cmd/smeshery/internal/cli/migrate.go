@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 func migrateCommand(e *env) *cobra.Command {

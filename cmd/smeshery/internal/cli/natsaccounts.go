@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 func natsAccountsCommand(e *env) *cobra.Command {

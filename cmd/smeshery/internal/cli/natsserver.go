@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 func natsServerCommand(e *env) *cobra.Command {

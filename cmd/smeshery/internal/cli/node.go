@@ -27,7 +27,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // nodeTimeout is longer than any act.

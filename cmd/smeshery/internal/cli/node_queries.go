@@ -15,8 +15,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/rewards"
-	"github.com/smeshery/smeshery/pkg/store"
 )
 
 func (n *nodeClient) queries() []*cobra.Command {

@@ -18,10 +18,10 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/version"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/post/powserver"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/services/post-worker/postservice"
 )
 
@@ -144,7 +144,7 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 
 // awaitExit returns when a process is gone or a zombie, or ctx ends.
 func awaitExit(ctx context.Context, pid int) {
-	for !errors.Is(platform.Kill(pid, 0), syscall.ESRCH) {
+	for !errors.Is(hostos.Kill(pid, 0), syscall.ESRCH) {
 		if process, err := procfs.NewProc(pid); err == nil {
 			if stat, err := process.Stat(); err == nil && stat.State == "Z" {
 				return

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
-	"github.com/smeshery/smeshery/pkg/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"

@@ -16,8 +16,8 @@ import (
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/live"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 const waitText = `Waits until all URLs are ready, and prints why they are not. It is for containers without a shell.

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/atomicfile"
-	"github.com/smeshery/smeshery/pkg/keyfile"
-	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wallet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -112,7 +112,7 @@ func (p *preparation) acquireLock() error {
 	if err != nil {
 		return fmt.Errorf("--data-dir: %w", err)
 	}
-	if err := platform.Lock(f); err != nil {
+	if err := hostos.Lock(f); err != nil {
 		_ = f.Close()
 		return fmt.Errorf("--data-dir %s: %w; stop it, or use another directory", p.Path, ErrInUse)
 	}

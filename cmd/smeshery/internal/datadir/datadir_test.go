@@ -13,8 +13,8 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/smalldisk"
-	"github.com/smeshery/smeshery/pkg/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // CheckOwner refuses root in the data directory of another user, who could not read the
@@ -30,7 +30,7 @@ func CheckOwner(dir string) error {
 	if err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	owner, ok := platform.InodeOf(info)
+	owner, ok := hostos.InodeOf(info)
 	if !ok || owner.UID == 0 {
 		return nil
 	}

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // Secrets are files with one line of hexadecimal digits. They are generated once and shared
@@ -49,7 +49,7 @@ func secret(dir, name string, random io.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--data-dir: %w", err)
 	}
-	if mode := info.Mode().Perm(); platform.Shared(mode) {
+	if mode := info.Mode().Perm(); hostos.Shared(mode) {
 		return nil, fmt.Errorf("--data-dir: %s is open to other users (mode %04o); remove it, and a new one is generated", path, mode)
 	}
 	out, err := hex.DecodeString(strings.TrimSpace(string(raw)))

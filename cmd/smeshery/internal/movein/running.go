@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // Running lists evidence that a node still uses a data directory: processes that have its
@@ -80,5 +80,5 @@ func OnThisMachine() (path string, runs bool) {
 		return path, false
 	}
 	defer f.Close()
-	return path, errors.Is(platform.Lock(f), platform.ErrLocked)
+	return path, errors.Is(hostos.Lock(f), hostos.ErrLocked)
 }

@@ -2,6 +2,6 @@
 
 package movein
 
-import "github.com/smeshery/smeshery/pkg/platform"
+import "github.com/smeshery/smeshery/internal/platform/hostos"
 
-func lockedBy(string) (string, error) { return "", platform.RequireLinux("finding a running node") }
+func lockedBy(string) (string, error) { return "", hostos.RequireLinux("finding a running node") }

@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 // Connect connects to the node's NATS server as a service.

@@ -13,10 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -70,7 +70,7 @@ type Live struct {
 	PoetPowDifficulty uint32
 	PoetRegistrations int
 	// Admission limits the connections of the PoET's listeners.
-	Admission admission.Limits
+	Admission connlimit.Limits
 	// PostServices configures the listeners for remote post-services.
 	PostServices activation.PostServices
 	// Stop stops the process when an operator requests it over the API; may be nil.

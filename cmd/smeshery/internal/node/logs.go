@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/pkg/actor"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
@@ -34,8 +34,8 @@ func LogModules() telemetry.Modules {
 		"proposalBuilder": {"services/consensus/internal/proposing"}, "blockHandler": {engine}, "blockGenerator": {blocks}, "blockCert": {blocks, engine},
 		"conState": {"services/state"}, "executor": {"services/state"}, "txHandler": {"services/state"}, "vm": {"services/state"},
 		"p2p": {"services/gossip"}, "fetcher": {"services/gossip"}, "sync": {"services/gossip"}, "bootstrap": {"services/gossip"},
-		"clock": {"pkg/clock"}, "timesync": {"services/gossip"},
-		"stateDb": {"pkg/store"}, "cachedDb": {"pkg/store"}, "grpc": {"services/api-gateway"},
+		"clock": {"internal/platform/clock"}, "timesync": {"services/gossip"},
+		"stateDb": {"internal/platform/store"}, "cachedDb": {"internal/platform/store"}, "grpc": {"services/api-gateway"},
 		contract.PoetService: {"services/poet"},
 	}
 	var all []string

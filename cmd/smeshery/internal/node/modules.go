@@ -10,13 +10,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
-	"github.com/smeshery/smeshery/pkg/store"
-	"github.com/smeshery/smeshery/pkg/telemetry"
 	"github.com/smeshery/smeshery/services/activation"
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/state"
@@ -79,7 +79,7 @@ func followers() []module {
 // selectModules returns the services that a configuration requires.
 func selectModules(cfg *Config) ([]module, error) {
 	if !slices.Equal(cfg.Targets, []string{contract.PostWorkerService}) {
-		if err := platform.RequireLinux("every service but post-worker"); err != nil {
+		if err := hostos.RequireLinux("every service but post-worker"); err != nil {
 			return nil, err
 		}
 	}

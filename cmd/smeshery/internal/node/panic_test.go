@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
-	"github.com/smeshery/smeshery/pkg/store/storetest"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 

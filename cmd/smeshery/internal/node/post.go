@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/post/randomx"
@@ -36,10 +36,10 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 // PauseBySignals has SIGUSR1 pause the scheduler's proofs and SIGUSR2 resume them, until stop is called.
 func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func()) {
 	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, platform.Pause, platform.Resume)
+	signal.Notify(signals, hostos.Pause, hostos.Resume)
 	go func() {
 		for s := range signals {
-			paused := s == platform.Pause
+			paused := s == hostos.Pause
 			if scheduler.SetPaused(paused); paused {
 				log.Warn("proving paused, also past deadlines; SIGUSR2 resumes it")
 			} else {

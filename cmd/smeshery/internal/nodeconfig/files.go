@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // TLS returns the certificate files of the listener with TLS.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/pkg/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // logging is the section with the log level of each go-spacemesh module and the log's

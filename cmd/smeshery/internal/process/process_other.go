@@ -5,7 +5,7 @@ package process
 import (
 	"os/exec"
 
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-func bind(cmd *exec.Cmd) { cmd.Err = platform.RequireLinux("running nodes") }
+func bind(cmd *exec.Cmd) { cmd.Err = hostos.RequireLinux("running nodes") }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

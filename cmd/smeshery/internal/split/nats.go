@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/process"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
 // natsProcess returns the process of a nats-server.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/process"
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/store"
-	"github.com/smeshery/smeshery/pkg/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 )
 
 // Service is a service to run.

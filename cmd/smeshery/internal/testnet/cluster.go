@@ -11,7 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/process"
-	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 

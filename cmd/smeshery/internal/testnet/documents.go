@@ -14,7 +14,7 @@ import (
 
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"

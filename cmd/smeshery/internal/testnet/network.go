@@ -12,8 +12,8 @@ import (
 	"syscall"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/process"
-	"github.com/smeshery/smeshery/pkg/atomicfile"
-	"github.com/smeshery/smeshery/pkg/platform"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -189,7 +189,7 @@ func (m *member) stop(signal syscall.Signal) {
 		return
 	}
 	if pid := m.process.PID(); pid != 0 && signal != syscall.SIGTERM {
-		_ = platform.Kill(pid, signal)
+		_ = hostos.Kill(pid, signal)
 	}
 	m.cancel()
 	<-m.done

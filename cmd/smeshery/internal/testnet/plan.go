@@ -16,8 +16,8 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/datadir"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/atomicfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wallet"
 	"github.com/smeshery/smeshery/pkg/wire"

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

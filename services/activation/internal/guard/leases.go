@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/smeshery/smeshery/pkg/lease"
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

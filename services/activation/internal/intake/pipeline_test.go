@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
-	"github.com/smeshery/smeshery/pkg/store/storetest"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
 // While the proofs of the first batch are verified, the intake is free, and the second would lack its ATXs.

@@ -17,9 +17,9 @@ import (
 	"google.golang.org/grpc/reflection"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/mtls"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // maxStreams is how many identities may share a connection.
@@ -45,7 +45,7 @@ func (s *Server) listen() error {
 }
 
 func (s *Server) bind(name, addr string, secure credentials.TransportCredentials) error {
-	l, err := admission.Listen(context.Background(), addr, name, s.cfg.Admission, s.metrics.connections)
+	l, err := connlimit.Listen(context.Background(), addr, name, s.cfg.Admission, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("%s post listener: %w", name, err)
 	}

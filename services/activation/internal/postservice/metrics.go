@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 )
 
 type metrics struct {
@@ -14,7 +14,7 @@ type metrics struct {
 	proofs    *prometheus.CounterVec
 	fallbacks *prometheus.CounterVec
 	// connections are those of the listeners.
-	connections *admission.Metrics
+	connections *connlimit.Metrics
 }
 
 func newMetrics(registry prometheus.Registerer) (*metrics, error) {
@@ -35,7 +35,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 		}, []string{"to"}),
 	}
 	var err error
-	if m.connections, err = admission.NewMetrics("smeshery_activation", registry); err != nil {
+	if m.connections, err = connlimit.NewMetrics("smeshery_activation", registry); err != nil {
 		return nil, err
 	}
 	for _, to := range []string{"disk", "post_service"} {

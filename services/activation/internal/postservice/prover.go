@@ -11,10 +11,10 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/bus"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/contract"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -278,7 +278,7 @@ func (s *Server) markProved(ctx context.Context, c *client) {
 	if c.proved.Swap(true) {
 		return
 	}
-	admission.Trust(c.stream.Context())
+	connlimit.Trust(c.stream.Context())
 	if err := s.deps.Queue.MarkProved(ctx, c.link); err != nil {
 		s.deps.Log.Warn("storing that the post-service proved failed", "smesher", c.link.Data.Node, "err", err)
 	}

@@ -19,8 +19,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/pkg/admission"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/tasks"
@@ -50,7 +50,7 @@ type Config struct {
 	// another one connects for its identity; default 30 s.
 	UnprovenTimeout time.Duration
 	// Admission limits connections; zero values are the defaults.
-	Admission admission.Limits
+	Admission connlimit.Limits
 }
 
 // Identity is an identity of this node, with the name of its key file.
@@ -114,8 +114,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	or(&cfg.PingInterval, 5*time.Second)
 	or(&cfg.HangTimeout, 10*time.Minute)
 	or(&cfg.UnprovenTimeout, 30*time.Second)
-	if cfg.Admission == (admission.Limits{}) {
-		cfg.Admission = admission.DefaultLimits()
+	if cfg.Admission == (connlimit.Limits{}) {
+		cfg.Admission = connlimit.DefaultLimits()
 	}
 	// The node sends first, and has its own timeout for the response.
 	cfg.Admission.ServerFirst, cfg.Admission.Request = true, 2*cfg.MetadataTimeout

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	read "github.com/smeshery/smeshery/pkg/store/read/activation"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
 
 // Data that an identity had is not initialised again because its directory is missing at a start.

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/actor"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 

@@ -6,7 +6,7 @@
 // changed, and htmx morphs it into the page, which retains focus and scroll position.
 //
 // The state of the node comes from package monitor, acts go to package acts, and the explorer reads
-// pkg/store/read. Only GET requests are allowed without the operator's role, and none changes
+// internal/platform/store/read. Only GET requests are allowed without the operator's role, and none changes
 // anything.
 //
 // Texts of rows and requests are escaped by html/template. Functions that return template.HTML format

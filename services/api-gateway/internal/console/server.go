@@ -13,7 +13,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -40,8 +40,8 @@ type Options struct {
 	Acts        *acts.Server
 	Log         *slog.Logger
 	Registry    prometheus.Registerer
-	Admission   admission.Limits
-	Connections *admission.Metrics
+	Admission   connlimit.Limits
+	Connections *connlimit.Metrics
 }
 
 // Console is an open listener.
@@ -49,7 +49,7 @@ type Console struct {
 	Options
 	gate      *gate
 	templates map[string]*template.Template
-	listener  *admission.Listener
+	listener  *connlimit.Listener
 
 	streams, exports atomic.Int64
 	seconds          *prometheus.HistogramVec
@@ -66,7 +66,7 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 		return nil, fmt.Errorf("console: %w", err)
 	}
 	return c, o.Config.Bind(func(address string) (err error) {
-		c.listener, err = admission.Listen(ctx, address, Name, o.Admission, o.Connections)
+		c.listener, err = connlimit.Listen(ctx, address, Name, o.Admission, o.Connections)
 		return err
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
 )
@@ -44,8 +44,8 @@ type Options struct {
 	// Panics is called after each handler that panicked.
 	Panics func()
 	// Admission limits connections, Connections counts them.
-	Admission   admission.Limits
-	Connections *admission.Metrics
+	Admission   connlimit.Limits
+	Connections *connlimit.Metrics
 }
 
 // Gateway is an HTTP server on one address.
@@ -61,7 +61,7 @@ func Listen(ctx context.Context, o Options, services []serve.Service) (*Gateway,
 	if err != nil {
 		return nil, err
 	}
-	lis, err := admission.Listen(ctx, o.Address, "json", o.Admission, o.Connections)
+	lis, err := connlimit.Listen(ctx, o.Address, "json", o.Admission, o.Connections)
 	if err != nil {
 		return nil, fmt.Errorf("json listener: %w", err)
 	}

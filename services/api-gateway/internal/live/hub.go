@@ -11,10 +11,10 @@ import (
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
-	"github.com/smeshery/smeshery/pkg/events"
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // ringSize is how many past user events a new subscriber gets (spec 09 §8).

@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/platform"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
@@ -94,7 +94,7 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
 	m.vitals.read(ctx, m.node)
-	if free, size, err := platform.Space(m.dataDir); err == nil && m.dataDir != "" {
+	if free, size, err := hostos.Space(m.dataDir); err == nil && m.dataDir != "" {
 		m.vitals.free, m.vitals.size = free, size
 	}
 	if m.vitals.database == nil {

@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/reflection"
 	"google.golang.org/grpc/tap"
 
-	"github.com/smeshery/smeshery/pkg/admission"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 )
@@ -59,15 +59,15 @@ type Options struct {
 	Log     *slog.Logger
 	Metrics *Metrics
 	// Admission limits connections, Connections counts them.
-	Admission   admission.Limits
-	Connections *admission.Metrics
+	Admission   connlimit.Limits
+	Connections *connlimit.Metrics
 	// Budget limits the cost of calls; listeners may share it.
 	Budget *budget.Budget
 }
 
 // Listen opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options, services []Service) (*Server, error) {
-	lis, err := admission.Listen(ctx, o.Address, o.Name, o.Admission, o.Connections)
+	lis, err := connlimit.Listen(ctx, o.Address, o.Name, o.Admission, o.Connections)
 	if err != nil {
 		return nil, fmt.Errorf("%s grpc listener: %w", o.Name, err)
 	}

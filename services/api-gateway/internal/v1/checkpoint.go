@@ -10,9 +10,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
-	"github.com/smeshery/smeshery/pkg/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

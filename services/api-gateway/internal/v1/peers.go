@@ -6,7 +6,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/protobuf/types/known/durationpb"
 
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
 )
 
 var natTypes = map[contract.NATType]pb.NetworkInfoResponse_NATType{

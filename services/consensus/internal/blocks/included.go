@@ -1,8 +1,8 @@
 package blocks
 
 import (
+	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/events"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )

@@ -3,8 +3,8 @@ package hare
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/pkg/bus"
-	"github.com/smeshery/smeshery/pkg/contract"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/validation"
 )

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
-	"github.com/smeshery/smeshery/pkg/store"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 )
 

@@ -3,7 +3,7 @@ package ledger
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/pkg/store/read/state"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

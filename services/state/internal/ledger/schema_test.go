@@ -3,7 +3,7 @@ package ledger_test
 import (
 	"testing/fstest"
 
-	"github.com/smeshery/smeshery/pkg/store"
+	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
 // activationSchema has the columns of activation's tables that the ledger reads.

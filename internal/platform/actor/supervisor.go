@@ -1,0 +1,160 @@
+package actor
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// Backoff configures the pause before a restart: Initial, doubled with each consecutive
+// failure up to Max. It starts again at Initial after a run of at least ResetAfter.
+type Backoff struct {
+	Initial, Max, ResetAfter time.Duration
+}
+
+// DefaultBackoff is for actors that fail when Postgres or NATS are unavailable.
+func DefaultBackoff() Backoff {
+	return Backoff{Initial: 100 * time.Millisecond, Max: 30 * time.Second, ResetAfter: time.Minute}
+}
+
+// pause returns the pause after the nth consecutive failure, n from 1. random is between 0
+// and 1, and decides half of the pause, so that many actors do not restart at once.
+func (b Backoff) pause(n int, random float64) time.Duration {
+	d := b.Initial
+	for range n - 1 {
+		if d >= b.Max/2 {
+			d = b.Max
+			break
+		}
+		d *= 2
+	}
+	return d/2 + time.Duration(random*float64(d)/2)
+}
+
+// Counter counts restarts: a prometheus.Counter.
+type Counter interface{ Inc() }
+
+// Supervisor runs named tasks and restarts those that fail. Create it with NewSupervisor.
+type Supervisor struct {
+	backoff  Backoff
+	log      *slog.Logger
+	restarts Counter
+	total    atomic.Uint64
+
+	mu    sync.Mutex
+	tasks map[string]*task
+	ended bool
+	all   sync.WaitGroup
+}
+
+type task struct {
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+// ErrExists is returned by Go if a task with the name is running.
+var ErrExists = errors.New("a task with this name is already running")
+
+// NewSupervisor returns a supervisor without tasks. log and restarts may be nil.
+func NewSupervisor(b Backoff, log *slog.Logger, restarts Counter) *Supervisor {
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	return &Supervisor{backoff: b, log: log, restarts: restarts, tasks: make(map[string]*task)}
+}
+
+// Go starts a goroutine that calls f until it returns nil or ErrDone, ctx ends, or Stop is
+// called; if f fails or panics, it is called again after a backoff. The error is ErrExists,
+// or ErrClosed after Wait.
+func (s *Supervisor) Go(ctx context.Context, name string, f func(ctx context.Context) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.ended {
+		return ErrClosed
+	}
+	if _, ok := s.tasks[name]; ok {
+		return ErrExists
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	t := &task{cancel, make(chan struct{})}
+	s.tasks[name] = t
+	s.all.Go(func() {
+		s.Supervise(ctx, name, f)
+		cancel()
+		s.mu.Lock()
+		delete(s.tasks, name)
+		s.mu.Unlock()
+		close(t.done)
+	})
+	return nil
+}
+
+// Supervise does the same as Go in the caller's goroutine. The name is only for logs, and
+// Wait does not wait for it.
+func (s *Supervisor) Supervise(ctx context.Context, name string, f func(context.Context) error) {
+	failures := 0
+	for {
+		began := time.Now()
+		err := Safely(func() error { return f(ctx) })
+		if err == nil || errors.Is(err, ErrDone) || ctx.Err() != nil {
+			return
+		}
+		if time.Since(began) >= s.backoff.ResetAfter {
+			failures = 0
+		}
+		failures++
+		s.total.Add(1)
+		if s.restarts != nil {
+			s.restarts.Inc()
+		}
+		pause := s.backoff.pause(failures, rand.Float64()) //nolint:gosec // not for security
+		s.log.Error("actor failed; restarting", "actor", name, "failures", failures, "pause", pause, telemetry.KeyErr, err)
+		timer := time.NewTimer(pause)
+		select {
+		case <-ctx.Done():
+			timer.Stop()
+			return
+		case <-timer.C:
+		}
+	}
+}
+
+// Stop cancels a task and returns when it has ended. It does nothing if there is no such
+// task.
+func (s *Supervisor) Stop(name string) {
+	s.mu.Lock()
+	t, ok := s.tasks[name]
+	s.mu.Unlock()
+	if ok {
+		t.cancel()
+		<-t.done
+	}
+}
+
+// Names returns the names of the running tasks, in no order.
+func (s *Supervisor) Names() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	names := make([]string, 0, len(s.tasks))
+	for name := range s.tasks {
+		names = append(names, name)
+	}
+	return names
+}
+
+// Restarts returns the number of restarts of all tasks.
+func (s *Supervisor) Restarts() uint64 { return s.total.Load() }
+
+// Wait accepts no more tasks and returns when all have ended. It does not cancel them.
+func (s *Supervisor) Wait() {
+	s.mu.Lock()
+	s.ended = true
+	s.mu.Unlock()
+	s.all.Wait()
+}

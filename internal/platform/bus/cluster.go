@@ -1,0 +1,66 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+var errNoLeader = errors.New("no server of nats leads the stream")
+
+// Codes of JetStream for a cluster with too few servers.
+const (
+	codeNoPeers       = 10005
+	codeNoLeader      = 10008
+	codeStreamOffline = 10118
+)
+
+// leaderless adds errNoLeader to the errors of a cluster that elects a leader, or lacks the servers
+// for that. Often it does not reply at all.
+func leaderless(err error) error {
+	e, ok := errors.AsType[*jetstream.APIError](err)
+	if errors.Is(err, context.DeadlineExceeded) || ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline) {
+		return fmt.Errorf("%w: %w", errNoLeader, err)
+	}
+	return err
+}
+
+// silence is how long a server may leave a stream's leader without a reply. It is asked each second.
+const silence = 10 * time.Second
+
+// Replicated returns nil if all servers that should store the stream of events do. Otherwise the
+// error names those that are lost, or why the stream is unavailable. It takes at most 5 s.
+func (c *Conn) Replicated(ctx context.Context) error {
+	if err := c.Ready(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	stream, err := c.js.Stream(ctx, contract.EventsStream)
+	if err != nil {
+		return fmt.Errorf("stream %s: %w", contract.EventsStream, leaderless(err))
+	}
+	info := stream.CachedInfo()
+	if info.Config.Replicas == 1 || info.Cluster == nil {
+		return nil
+	}
+	if info.Cluster.Leader == "" {
+		return errNoLeader
+	}
+	var lost []string
+	for _, server := range info.Cluster.Replicas {
+		// One that freezes is offline only minutes later, and a new leader has never heard of it.
+		if server.Offline || server.Active > silence || server.Active == 0 && !server.Current {
+			lost = append(lost, server.Name)
+		}
+	}
+	if len(lost) > 0 {
+		return fmt.Errorf("%d of %d servers lost: %q", len(lost), info.Config.Replicas, lost)
+	}
+	return nil
+}

@@ -1,0 +1,227 @@
+package bus
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// Config has the client's identity and the address of the server.
+type Config struct {
+	// Service is the name of the service. It is the queue group, and part of metric names.
+	Service string
+	// Server is an embedded server of this process; with it, URL is ignored.
+	Server *Server
+	// URL is one or more comma-separated nats:// or tls:// addresses.
+	URL string
+	// Credentials is a directory with key files from Keys.Write, or a NATS .creds file;
+	// optional.
+	Credentials string
+	// RootCAs, CertFile and KeyFile are PEM files; optional. With any of them TLS is
+	// required. They are read for each connection.
+	RootCAs, CertFile, KeyFile string
+	// Replicas is the number of servers that store each stream; 0 is 1.
+	Replicas int
+	// Timeout is for requests whose context has no deadline; 0 is 10 s.
+	Timeout time.Duration
+	// Ping is the interval of pings; after three without a reply the client reconnects. 0 is
+	// 5 s.
+	Ping time.Duration
+}
+
+// Client and server detect dead connections with pings. With the defaults of NATS that would
+// take minutes, during which messages are lost.
+const (
+	pingInterval = 5 * time.Second
+	maxPings     = 2 // outstanding
+)
+
+// Deps has the dependencies of a connection. Both are optional.
+type Deps struct {
+	Log      *slog.Logger
+	Registry prometheus.Registerer
+}
+
+// Conn is a service's connection to the bus. It is safe for concurrent use.
+type Conn struct {
+	nc       *nats.Conn
+	js       jetstream.JetStream
+	service  string
+	account  contract.Account
+	timeout  time.Duration
+	log      *slog.Logger
+	metrics  *metrics
+	replicas int
+	// ensured is set once this connection created the streams.
+	ensured atomic.Bool
+
+	mu   sync.Mutex
+	subs map[*Subscription]struct{}
+}
+
+// Connect connects to a server, whose max_payload must be at least MaxPayload.
+func Connect(cfg Config, deps Deps) (*Conn, error) {
+	account, ok := contract.AccountOf(cfg.Service)
+	if !ok {
+		return nil, fmt.Errorf("connect to nats: unknown service %q", cfg.Service)
+	}
+	c := &Conn{
+		service: cfg.Service,
+		account: account,
+		timeout: cfg.Timeout,
+		log:     deps.Log,
+		subs:    make(map[*Subscription]struct{}),
+
+		replicas: max(1, cfg.Replicas),
+	}
+	if c.timeout <= 0 {
+		c.timeout = 10 * time.Second
+	}
+	if c.log == nil {
+		c.log = slog.New(slog.DiscardHandler)
+	}
+	c.metrics = newMetrics(cfg.Service, c)
+	if deps.Registry != nil {
+		if err := deps.Registry.Register(c.metrics); err != nil {
+			return nil, fmt.Errorf("bus metrics of %s: %w", cfg.Service, err)
+		}
+	}
+	login, err := cfg.login()
+	if err != nil {
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
+	if err != nil {
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	if nc.MaxPayload() < MaxPayload {
+		defer nc.Close()
+		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d", nc.MaxPayload(), MaxPayload)
+	}
+	c.nc = nc
+	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
+	if c.js, err = jetstream.New(nc, jetstream.WithPublishAsyncTimeout(2*c.timeout)); err != nil {
+		nc.Close()
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	return c, nil
+}
+
+// Unreachable reports whether Connect failed because no server runs, or its name is not known yet;
+// or EnsureStreams because a cluster has no leader.
+func Unreachable(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial" || errors.Is(err, nats.ErrNoServers) || errors.Is(err, errNoLeader)
+}
+
+func (c *Conn) options(cfg Config) []nats.Option {
+	opts := []nats.Option{
+		nats.Name(cfg.Service),
+		nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)),
+		nats.MaxReconnects(-1),
+		nats.ReconnectWait(250 * time.Millisecond),
+		nats.PingInterval(cmp.Or(cfg.Ping, pingInterval)),
+		nats.MaxPingsOutstanding(maxPings),
+		nats.ErrorHandler(func(_ *nats.Conn, sub *nats.Subscription, err error) {
+			subject := ""
+			if sub != nil {
+				subject = sub.Subject
+			}
+			c.log.Warn("nats error", telemetry.KeySubject, subject, telemetry.KeyErr, err)
+		}),
+		nats.DisconnectErrHandler(func(_ *nats.Conn, err error) {
+			if err != nil {
+				c.log.Warn("nats disconnected; reconnecting", telemetry.KeyErr, err)
+			}
+		}),
+		nats.ReconnectHandler(func(nc *nats.Conn) {
+			c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
+			if c.ensured.Load() {
+				go c.restoreStreams()
+			}
+		}),
+	}
+	if cfg.RootCAs != "" {
+		opts = append(opts, nats.RootCAs(cfg.RootCAs))
+	}
+	if cfg.CertFile != "" {
+		opts = append(opts, nats.ClientCert(cfg.CertFile, cfg.KeyFile))
+	}
+	return opts
+}
+
+// Service returns the name of the connection's service.
+func (c *Conn) Service() string { return c.service }
+
+// Ready returns nil while the connection is up.
+func (c *Conn) Ready() error {
+	s := c.nc.Status()
+	if s == nats.CONNECTED {
+		return nil
+	}
+	if err := c.nc.LastError(); err != nil { // such as an expired certificate
+		return fmt.Errorf("nats is %s: %w", s, err)
+	}
+	return fmt.Errorf("nats is %s", s)
+}
+
+// Drain drains all subscriptions: see Subscription.Drain.
+func (c *Conn) Drain(ctx context.Context) {
+	var wg sync.WaitGroup
+	for _, s := range c.subscriptions() {
+		wg.Go(func() { s.Drain(ctx) })
+	}
+	wg.Wait()
+}
+
+// DrainAll drains subscriptions: see Subscription.Drain, whose context ends after timeout.
+func DrainAll(subs []*Subscription, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	var wg sync.WaitGroup
+	for _, s := range subs {
+		wg.Go(func() { s.Drain(ctx) })
+	}
+	wg.Wait()
+}
+
+// Close cancels all handlers, flushes buffered messages and disconnects. It returns after the
+// handlers.
+func (c *Conn) Close() {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	c.Drain(ctx)
+	_ = c.nc.FlushTimeout(time.Second)
+	c.nc.Close()
+}
+
+func (c *Conn) subscriptions() []*Subscription {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	subs := make([]*Subscription, 0, len(c.subs))
+	for s := range c.subs {
+		subs = append(subs, s)
+	}
+	return subs
+}
+
+// deadline adds the default timeout to a context without a deadline.
+func (c *Conn) deadline(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, ok := ctx.Deadline(); ok {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, c.timeout)
+}

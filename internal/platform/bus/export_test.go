@@ -1,0 +1,33 @@
+package bus
+
+import (
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// Garbled returns an endpoint that sends body as its request.
+func Garbled[Req, Rep any](e contract.Endpoint[Req, Rep], body []byte) contract.Endpoint[Req, Rep] {
+	e.Request.Put = func(m *nats.Msg, _ *Req) error { m.Data = body; return nil }
+	return e
+}
+
+// Waiting returns the number of queued messages of a subject.
+func (c *Conn) Waiting(subject string) int { return c.metrics.queues()[subject].Length }
+
+// Oldest returns the age of the oldest queued message of a subject.
+func (c *Conn) Oldest(subject string) time.Duration { return c.metrics.queues()[subject].Oldest }
+
+// Raw returns a NATS connection with a service's key, without the checks of Conn.
+func Raw(cfg Config) (*nats.Conn, error) {
+	login, err := cfg.login()
+	if err != nil {
+		return nil, err
+	}
+	return nats.Connect(cfg.URL, append(login, nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)))...)
+}
+
+// Unacknowledged returns the number of published messages that the client still awaits.
+func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }

@@ -1,0 +1,106 @@
+package bus
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+// metrics of one connection. The labels are subjects of package contract, and codes.
+type metrics struct {
+	conn    *Conn
+	calls   *prometheus.CounterVec
+	served  *prometheus.CounterVec
+	seconds *prometheus.HistogramVec
+	panics  *prometheus.CounterVec
+
+	length, bytes, oldest, dropped, rejected *prometheus.Desc
+}
+
+func newMetrics(service string, c *Conn) *metrics {
+	prefix := "smeshery_" + strings.ReplaceAll(service, "-", "_") + "_bus_"
+	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
+		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + name, Help: help}, labels)
+	}
+	desc := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc(prefix+name, help, []string{"subject"}, nil)
+	}
+	return &metrics{
+		conn:   c,
+		calls:  counter("calls_total", "Requests sent, by code of the reply.", "subject", "code"),
+		served: counter("requests_total", "Requests and messages handled, by code.", "subject", "code"),
+		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
+			Name:    prefix + "request_seconds",
+			Help:    "Time from receiving a request to its reply, including the queue.",
+			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 9),
+		}, []string{"subject"}),
+		panics:   counter("panics_total", "Handlers that panicked.", "subject"),
+		length:   desc("queue_length", "Messages in the queue."),
+		bytes:    desc("queue_bytes", "Size of the messages in the queue."),
+		oldest:   desc("queue_oldest_seconds", "Age of the oldest message in the queue."),
+		dropped:  desc("queue_dropped_total", "Messages dropped for newer ones."),
+		rejected: desc("queue_rejected_total", "Messages rejected on arrival, because the queue was full."),
+	}
+}
+
+func (m *metrics) called(subject string, err error) {
+	code := Code("ok")
+	if err != nil && !errors.As(err, &code) {
+		code = "failed"
+	}
+	m.calls.WithLabelValues(subject, string(code)).Inc()
+}
+
+func (m *metrics) handled(subject string, code Code, took time.Duration) {
+	m.served.WithLabelValues(subject, string(code)).Inc()
+	m.seconds.WithLabelValues(subject).Observe(took.Seconds())
+}
+
+// Describe implements prometheus.Collector.
+func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
+	m.calls.Describe(ch)
+	m.served.Describe(ch)
+	m.seconds.Describe(ch)
+	m.panics.Describe(ch)
+	for _, d := range []*prometheus.Desc{m.length, m.bytes, m.oldest, m.dropped, m.rejected} {
+		ch <- d
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (m *metrics) Collect(ch chan<- prometheus.Metric) {
+	m.calls.Collect(ch)
+	m.served.Collect(ch)
+	m.seconds.Collect(ch)
+	m.panics.Collect(ch)
+	for subject, st := range m.queues() {
+		put := func(d *prometheus.Desc, t prometheus.ValueType, v float64) {
+			ch <- prometheus.MustNewConstMetric(d, t, v, subject)
+		}
+		put(m.length, prometheus.GaugeValue, float64(st.Length))
+		put(m.bytes, prometheus.GaugeValue, float64(st.Bytes))
+		put(m.oldest, prometheus.GaugeValue, st.Oldest.Seconds())
+		put(m.dropped, prometheus.CounterValue, float64(st.Dropped))
+		put(m.rejected, prometheus.CounterValue, float64(st.Rejected))
+	}
+}
+
+// queues sums the queues of each subject: a topic may have several subscriptions.
+func (m *metrics) queues() map[string]actor.Stats {
+	sum := make(map[string]actor.Stats)
+	for _, s := range m.conn.subscriptions() {
+		a, b := sum[s.subject], s.box.Stats()
+		sum[s.subject] = actor.Stats{
+			Length:   a.Length + b.Length,
+			Bytes:    a.Bytes + b.Bytes,
+			Oldest:   max(a.Oldest, b.Oldest),
+			Dropped:  a.Dropped + b.Dropped,
+			Rejected: a.Rejected + b.Rejected,
+		}
+	}
+	return sum
+}

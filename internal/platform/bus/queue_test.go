@@ -1,0 +1,190 @@
+package bus_test
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/validation"
+)
+
+// blocked serves an endpoint with a handler that reports its start and then blocks.
+func blocked(t *testing.T, c *bus.Conn, q bus.Queue) (started chan string, release chan struct{}) {
+	t.Helper()
+	started, release = make(chan string, 16), make(chan struct{})
+	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), q, func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+		started <- string(m.Body)
+		select {
+		case <-release:
+		case <-ctx.Done():
+		}
+		return validation.Result{Action: validation.Accept}, nil
+	})
+	require.NoError(t, err)
+	return started, release
+}
+
+func TestQueue_FullRepliesBusy(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		full actor.Overflow
+		busy string
+	}{"refuse": {actor.Reject, "third"}, "drop oldest": {actor.DropOldest, "second"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := server(t)
+			owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+			started, release := blocked(t, owner, bus.Queue{Length: 1, Full: c.full})
+			results := make(map[string]chan error)
+			for _, body := range []string{"first", "second", "third"} {
+				done := make(chan error, 1)
+				results[body] = done
+				go func() {
+					_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte(body)})
+					done <- err
+				}()
+				if body == "first" {
+					require.Equal(t, "first", <-started)
+				}
+				if body == "second" {
+					awaitQueue(t, owner, 1)
+				}
+			}
+			require.ErrorIs(t, <-results[c.busy], bus.Busy)
+			close(release)
+			for body, done := range results {
+				if body != c.busy {
+					require.NoError(t, <-done, body)
+				}
+			}
+		})
+	}
+}
+
+func awaitQueue(t *testing.T, c *bus.Conn, n int) {
+	t.Helper()
+	require.Eventually(t, func() bool { return c.Waiting(contract.GossipIn(contract.TopicATX).Subject()) == n }, 10*time.Second, time.Millisecond)
+}
+
+func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) {
+	t.Parallel()
+	s := server(t)
+	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+	left := make(chan time.Duration, 1)
+	ended := make(chan error, 1)
+	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue, func(ctx context.Context, _ contract.PeerMessage) (validation.Result, error) {
+		at, _ := ctx.Deadline()
+		left <- time.Until(at)
+		<-ctx.Done()
+		ended <- ctx.Err()
+		return validation.Result{}, ctx.Err()
+	})
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	defer cancel()
+	_, err = bus.Request(ctx, gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{})
+	require.ErrorIs(t, err, bus.DeadlineExceeded)
+	require.LessOrEqual(t, <-left, 300*time.Millisecond)
+	require.ErrorIs(t, <-ended, context.DeadlineExceeded)
+}
+
+func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) {
+	t.Parallel()
+	s := server(t)
+	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+	started, release := blocked(t, owner, queue)
+	first := make(chan error, 1)
+	go func() {
+		_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("first")})
+		first <- err
+	}()
+	require.Equal(t, "first", <-started)
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+	defer cancel()
+	_, err := bus.Request(ctx, gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("late")})
+	require.ErrorIs(t, err, bus.DeadlineExceeded)
+	require.Eventually(t, func() bool { return owner.Oldest(contract.GossipIn(contract.TopicATX).Subject()) > 20*time.Millisecond },
+		10*time.Second, time.Millisecond)
+	close(release)
+	require.NoError(t, <-first)
+	_, err = bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("third")})
+	require.NoError(t, err)
+	require.Equal(t, "third", <-started) // and not "late"
+}
+
+func TestServeBatch_QueuedRequests(t *testing.T) {
+	t.Parallel()
+	s := server(t)
+	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
+	const n = 20
+	sizes := make(chan int, n)
+	gate := make(chan struct{})
+	_, err := bus.ServeBatch(t.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{Length: n, Full: actor.Reject, Batch: 8},
+		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
+			sizes <- len(calls)
+			<-gate
+			for i, call := range calls {
+				switch {
+				case len(calls) == 1:
+					call.Reply(validation.Result{Action: validation.Accept, Rule: string(call.Request.Body)})
+				case i == 0:
+					call.Fail(bus.NotFound)
+				case i == 1: // forgotten
+				default:
+					call.Reply(validation.Result{Action: validation.Ignore, Rule: string(call.Request.Body)})
+					call.Fail(bus.Internal) // too late to count
+				}
+			}
+		})
+	require.NoError(t, err)
+	call := func(body string) (validation.Result, error) {
+		return bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte(body)})
+	}
+	var wg sync.WaitGroup
+	var missing, internal, ignored atomic.Int64
+	wg.Go(func() {
+		j, err := call("alone")
+		require.NoError(t, err)
+		require.Equal(t, "alone", j.Rule)
+	})
+	require.Equal(t, 1, <-sizes)
+	for range 8 {
+		wg.Go(func() {
+			j, err := call("b")
+			switch {
+			case errors.Is(err, bus.NotFound):
+				missing.Add(1)
+			case errors.Is(err, bus.Internal):
+				internal.Add(1)
+			case j.Action == validation.Ignore && j.Rule == "b":
+				ignored.Add(1)
+			}
+		})
+	}
+	awaitQueue(t, owner, 8)
+	close(gate)
+	require.Equal(t, 8, <-sizes)
+	wg.Wait()
+	require.EqualValues(t, []int64{1, 1, 6}, []int64{missing.Load(), internal.Load(), ignored.Load()})
+}
+
+func TestServe_InvalidBody(t *testing.T) {
+	t.Parallel()
+	s := server(t)
+	owner, gossip := connect(t, s, contract.StateService), connect(t, s, contract.ConsensusService)
+	_, err := bus.Serve(t.Context(), owner, contract.Execute(), queue, func(context.Context, contract.ExecuteRequest) (contract.ExecuteReply, error) {
+		t.Error("handled")
+		return contract.ExecuteReply{}, nil
+	})
+	require.NoError(t, err)
+	_, err = bus.Request(t.Context(), gossip, bus.Garbled(contract.Execute(), []byte{1, 2}), contract.ExecuteRequest{})
+	require.ErrorIs(t, err, bus.BadRequest)
+}

@@ -1,0 +1,74 @@
+package bus
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"time"
+
+	natsd "github.com/nats-io/nats-server/v2/server"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+const (
+	// repairInterval and repairMax are the shortest and longest pause between restarts.
+	repairInterval = time.Second
+	repairMax      = 30 * time.Second
+	// repairSpace is the free disk space in bytes that a restart requires.
+	repairSpace = 1 << 20
+)
+
+// repair restarts JetStream after a failed write, when the disk is writable again: JetStream
+// rejects all writes after the first failure. Clients stay connected; their consumers resume.
+func (s *Server) repair() {
+	pause := repairInterval
+	for {
+		select {
+		case <-s.stopping:
+			return
+		case <-time.After(pause):
+		}
+		cause := s.writeError()
+		if cause == "" {
+			pause = repairInterval
+			continue
+		}
+		if !writable(s.storeDir) {
+			continue
+		}
+		err := s.restartStreams()
+		s.log.Warn("streams restarted after a failed write", "cause", cause, telemetry.KeyErr, err)
+		pause = min(2*pause, repairMax)
+	}
+}
+
+// writeError returns why JetStream cannot write; empty if it can.
+func (s *Server) writeError() string {
+	for _, e := range s.ns.Healthz(&natsd.HealthzOptions{Details: true}).Errors {
+		if e.Type == natsd.HealthzErrorJetStream || strings.Contains(e.Error, "write error") {
+			return e.Error
+		}
+	}
+	return ""
+}
+
+func (s *Server) restartStreams() error {
+	if err := s.ns.ShutdownJetStream(); err != nil {
+		return err
+	}
+	if err := s.ns.EnableJetStream(&natsd.JetStreamConfig{StoreDir: s.storeDir}); err != nil {
+		return err
+	}
+	return s.makeStreams() // streams in memory are lost
+}
+
+// writable reports whether repairSpace can be written to a directory.
+func writable(dir string) bool {
+	f, err := os.CreateTemp(dir, "room-")
+	if err != nil {
+		return false
+	}
+	_, err = f.Write(make([]byte, repairSpace))
+	return errors.Join(err, f.Sync(), f.Close(), os.Remove(f.Name())) == nil
+}

@@ -1,0 +1,45 @@
+package bus
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// budgetHeader has the time until the deadline in microseconds.
+const budgetHeader = "Smeshery-Budget-Us"
+
+// Request sends a request and returns the reply; ctx is its deadline. Errors of the bus and of
+// the service unwrap to a Code.
+func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], req Req) (rep Rep, err error) {
+	defer func() { c.metrics.called(e.Subject(), err) }()
+	if err := c.account.Publishes(e.Subject()); err != nil {
+		return rep, err
+	}
+	ctx, cancel := c.deadline(ctx)
+	defer cancel()
+	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 2)}
+	if at, ok := ctx.Deadline(); ok {
+		m.Header[budgetHeader] = []string{strconv.FormatInt(time.Until(at).Microseconds(), 10)}
+	}
+	if err := e.Request.Put(m, &req); err != nil {
+		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
+	}
+	reply, err := c.nc.RequestMsgWithContext(ctx, m)
+	if err != nil {
+		return rep, callError(e.Subject(), err)
+	}
+	if e := getError(reply); e != nil {
+		return rep, fmt.Errorf("request %s: %w", m.Subject, e)
+	}
+	if err := e.Reply.Get(reply, &rep); err != nil {
+		var zero Rep
+		return zero, fmt.Errorf("reply of %s: %w", e.Subject(), err)
+	}
+	return rep, nil
+}

@@ -1,0 +1,157 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"time"
+
+	natsd "github.com/nats-io/nats-server/v2/server"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// MaxPayload is the maximum size of a message in bytes. External NATS servers need at least
+// this max_payload.
+const MaxPayload = 32 << 20
+
+// ServerConfig describes an embedded NATS server.
+type ServerConfig struct {
+	// Name is shown by NATS tools.
+	Name string
+	// StoreDir is the directory for the streams. The default is a temporary directory, which
+	// is deleted with the server.
+	StoreDir string
+	// Log is for the server's warnings and errors; optional.
+	Log *slog.Logger
+}
+
+// Server is an embedded NATS server with an account for each service. It has no port: only
+// this process can connect.
+type Server struct {
+	ns       *natsd.Server
+	keys     Keys
+	storeDir string
+	temp     string
+	log      *slog.Logger
+	once     sync.Once
+	stopping chan struct{}
+	repairs  sync.WaitGroup
+}
+
+// StartServer starts an embedded server and creates its streams.
+func StartServer(cfg ServerConfig) (*Server, error) {
+	keys, err := NewKeys()
+	if err != nil {
+		return nil, err
+	}
+	users, err := keys.users()
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{keys: keys, log: cfg.Log, stopping: make(chan struct{})}
+	if s.log == nil {
+		s.log = slog.New(slog.DiscardHandler)
+	}
+	opts := &natsd.Options{
+		ServerName: cfg.Name,
+		DontListen: true,
+		Nkeys:      users,
+		NoSigs:     true,
+		NoLog:      cfg.Log == nil,
+		JetStream:  true,
+		StoreDir:   cfg.StoreDir,
+		MaxPayload: MaxPayload,
+		MaxPending: 8 * MaxPayload,
+	}
+	if cfg.StoreDir == "" {
+		dir, err := os.MkdirTemp("", "smeshery-nats-")
+		if err != nil {
+			return nil, fmt.Errorf("directory for streams: %w", err)
+		}
+		s.temp, opts.StoreDir = dir, dir
+	}
+	s.storeDir = opts.StoreDir
+	ns, err := natsd.NewServer(opts)
+	if err != nil {
+		s.removeTemp()
+		return nil, fmt.Errorf("start nats: %w", err)
+	}
+	if cfg.Log != nil {
+		ns.SetLoggerV2(serverLog{cfg.Log}, false, false, false)
+	}
+	s.ns = ns
+	ns.Start()
+	if !ns.ReadyForConnections(20 * time.Second) {
+		s.Stop()
+		return nil, errors.New("start nats: not ready for connections in 20 s")
+	}
+	if !ns.JetStreamEnabled() {
+		s.Stop()
+		return nil, fmt.Errorf("start nats: JetStream cannot use %s; check that it is writable, and not in use by another process", opts.StoreDir)
+	}
+	if err := s.makeStreams(); err != nil {
+		s.Stop()
+		return nil, fmt.Errorf("start nats: %w", err)
+	}
+	s.repairs.Go(s.repair)
+	return s, nil
+}
+
+// RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
+// ends. It logs as the file says, and ends the process if it cannot listen or store.
+func RunServer(ctx context.Context, file string) error {
+	opts, err := natsd.ProcessConfigFile(file)
+	if err != nil {
+		return fmt.Errorf("configure nats: %w", err)
+	}
+	opts.NoSigs = true
+	ns, err := natsd.NewServer(opts)
+	if err != nil {
+		return fmt.Errorf("start nats: %w", err)
+	}
+	ns.ConfigureLogger()
+	ns.Start()
+	defer context.AfterFunc(ctx, ns.Shutdown)()
+	ns.WaitForShutdown()
+	return nil
+}
+
+func (s *Server) makeStreams() error {
+	c, err := Connect(Config{Service: contract.SupervisorAccount, Server: s}, Deps{})
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	return EnsureStreams(context.Background(), c)
+}
+
+// Stop stops the server and waits for it. It may be called more than once.
+func (s *Server) Stop() {
+	s.once.Do(func() {
+		close(s.stopping)
+		s.repairs.Wait()
+		s.ns.Shutdown()
+		s.ns.WaitForShutdown()
+		s.removeTemp()
+	})
+}
+
+func (s *Server) removeTemp() {
+	if s.temp != "" {
+		_ = os.RemoveAll(s.temp)
+	}
+}
+
+// serverLog writes the server's logs to slog. Notices have the level debug.
+type serverLog struct{ log *slog.Logger }
+
+func (l serverLog) Noticef(f string, v ...any) { l.log.Debug(fmt.Sprintf(f, v...)) }
+func (l serverLog) Warnf(f string, v ...any)   { l.log.Warn(fmt.Sprintf(f, v...)) }
+func (l serverLog) Fatalf(f string, v ...any)  { l.log.Error(fmt.Sprintf(f, v...)) }
+func (l serverLog) Errorf(f string, v ...any)  { l.log.Error(fmt.Sprintf(f, v...)) }
+func (l serverLog) Debugf(f string, v ...any)  { l.log.Debug(fmt.Sprintf(f, v...)) }
+func (l serverLog) Tracef(f string, v ...any)  { l.log.Debug(fmt.Sprintf(f, v...)) }

@@ -1,0 +1,122 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// EnsureStreams creates the streams, or updates their configuration. It requires the account
+// of activation or of the supervisor. From then on the connection creates lost streams again,
+// such as those in memory after a restart of NATS.
+func EnsureStreams(ctx context.Context, c *Conn) error {
+	if err := c.account.Publishes(contract.StreamRequests()[0]); err != nil {
+		return err
+	}
+	for _, cfg := range contract.Streams(c.replicas) {
+		if _, err := c.js.CreateOrUpdateStream(ctx, cfg); err != nil {
+			return fmt.Errorf("stream %s: %w", cfg.Name, leaderless(err))
+		}
+	}
+	c.ensured.Store(true)
+	return nil
+}
+
+// restoreStreams creates lost streams again after the server restarted. If JetStream is not
+// ready within the timeout, Publish does it.
+func (c *Conn) restoreStreams() {
+	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
+	defer cancel()
+	for ctx.Err() == nil && !c.nc.IsClosed() {
+		if err := EnsureStreams(ctx, c); err == nil {
+			return
+		}
+		pause(ctx, followRetry)
+	}
+}
+
+// StreamMessage is a message for a stream.
+type StreamMessage struct {
+	// ID is the message id by which JetStream drops duplicates.
+	ID string
+	contract.Outgoing
+}
+
+// Publish publishes messages to their streams, in order, and waits for the acknowledgements
+// until ctx ends. It returns an error for each message; nil if its stream has stored it, now
+// or before.
+func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
+	ctx, cancel := c.deadline(ctx)
+	defer cancel()
+	errs := c.publish(ctx, messages)
+	var lost []int
+	for i, err := range errs {
+		if errors.Is(err, Unavailable) {
+			lost = append(lost, i)
+		}
+	}
+	if len(lost) == 0 || !c.ensured.Load() {
+		return errs
+	}
+	if err := EnsureStreams(ctx, c); err != nil {
+		c.log.Warn("creating lost streams failed", telemetry.KeyErr, err)
+		return errs
+	}
+	again := make([]StreamMessage, len(lost))
+	for n, i := range lost {
+		again[n] = messages[i]
+	}
+	for n, err := range c.publish(ctx, again) {
+		errs[lost[n]] = err
+	}
+	return errs
+}
+
+func (c *Conn) publish(ctx context.Context, messages []StreamMessage) []error {
+	errs := make([]error, len(messages))
+	acks := make([]jetstream.PubAckFuture, len(messages))
+	for i := range messages {
+		if errs[i] = c.account.Publishes(messages[i].Subject); errs[i] != nil {
+			continue
+		}
+		m := &nats.Msg{Subject: messages[i].Subject, Data: messages[i].Body, Header: nats.Header{}}
+		acks[i], errs[i] = c.js.PublishMsgAsync(m, jetstream.WithMsgID(messages[i].ID))
+	}
+	for i, ack := range acks {
+		if errs[i] == nil {
+			errs[i] = await(ctx, ack)
+		}
+		if errs[i] != nil {
+			errs[i] = fmt.Errorf("publish %s: %w", messages[i].Subject, errs[i])
+		}
+	}
+	return errs
+}
+
+func await(ctx context.Context, ack jetstream.PubAckFuture) error {
+	select {
+	case <-ack.Ok():
+		return nil
+	case err := <-ack.Err():
+		if errors.Is(err, nats.ErrNoResponders) || errors.Is(err, jetstream.ErrNoStreamResponse) {
+			return &Error{Unavailable, "no stream has the subject"}
+		}
+		if errors.Is(err, jetstream.ErrAsyncPublishTimeout) {
+			return &Error{DeadlineExceeded, err.Error()}
+		}
+		return err
+	case <-ctx.Done():
+	}
+	select { // it may have been acknowledged while publish waited for others
+	case <-ack.Ok():
+		return nil
+	default:
+		return &Error{DeadlineExceeded, context.Cause(ctx).Error()}
+	}
+}

@@ -1,0 +1,244 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// inbound is a received message.
+type inbound struct {
+	msg      *nats.Msg
+	arrived  time.Time
+	deadline time.Time
+}
+
+// Subscription is a served endpoint or a subscribed topic.
+type Subscription struct {
+	conn    *Conn
+	subject string
+	queue   Queue
+	// senders are the inbox prefixes of the services that may use the subject.
+	senders []string
+	box     *actor.Mailbox[*inbound]
+	process func(context.Context, []*inbound)
+
+	ctx     context.Context //nolint:containedctx // of handlers; ends with that of Serve, or with that of Drain
+	abort   context.CancelFunc
+	sub     *nats.Subscription
+	left    chan struct{} // closed when NATS delivers no more
+	workers sync.WaitGroup
+	drain   sync.Once
+	// forbidden logs only the first message of a service that may not use the subject.
+	forbidden sync.Once
+}
+
+func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) (*Subscription, error) {
+	if q.Bytes <= 0 {
+		q.Bytes = 64 << 20
+	}
+	if q.Batch <= 0 {
+		q.Batch = 256
+	}
+	q.Workers = max(1, q.Workers)
+	s := &Subscription{conn: c, subject: subject, queue: q, senders: contract.Senders(subject), left: make(chan struct{})}
+	box, err := actor.NewMailbox(actor.MailboxConfig[*inbound]{
+		Length:   q.Length,
+		Overflow: q.Full,
+		Bytes:    q.Bytes,
+		Size:     func(in *inbound) int { return len(in.msg.Data) },
+		Dropped:  func(in *inbound) { s.fail(in, &Error{Busy, "queue is full; dropped for a newer request"}) },
+	})
+	if err != nil {
+		return nil, fmt.Errorf("serve %s: %w", subject, err)
+	}
+	s.box = box
+	s.ctx, s.abort = context.WithCancel(ctx)
+	return s, nil
+}
+
+// start subscribes, as a member of the queue group if that is not empty. It returns when the
+// server has the subscription.
+func (s *Subscription) start(group string) error {
+	if err := s.conn.account.Subscribes(s.subject); err != nil {
+		s.abort()
+		return err
+	}
+	sub, err := s.conn.nc.QueueSubscribe(s.subject, group, s.receive)
+	if err != nil {
+		s.abort()
+		return fmt.Errorf("serve %s: %w", s.subject, err)
+	}
+	s.sub = sub
+	sub.SetClosedHandler(func(string) { close(s.left) })
+	// receive is fast, so that few messages are pending in the client. The limits are for
+	// bursts.
+	err = sub.SetPendingLimits(s.queue.Length+1024, s.queue.Bytes+MaxPayload)
+	if err == nil {
+		err = s.conn.nc.FlushTimeout(s.conn.timeout)
+	}
+	if err != nil {
+		s.abort()
+		_ = sub.Unsubscribe()
+		return fmt.Errorf("serve %s: %w", s.subject, err)
+	}
+	s.conn.mu.Lock()
+	s.conn.subs[s] = struct{}{}
+	s.conn.mu.Unlock()
+	for range s.queue.Workers {
+		s.workers.Go(s.work)
+	}
+	context.AfterFunc(s.ctx, func() {
+		_ = sub.Unsubscribe()
+		s.box.Close()
+	})
+	return nil
+}
+
+// receive adds a message to the queue. It runs in the goroutine of the NATS client.
+func (s *Subscription) receive(m *nats.Msg) {
+	if !s.allowed(m) {
+		s.conn.metrics.handled(s.subject, Forbidden, 0)
+		s.forbidden.Do(func() {
+			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted", telemetry.KeySubject, s.subject, "reply", m.Reply)
+		})
+		return
+	}
+	in := &inbound{msg: m, arrived: time.Now()}
+	budget := s.conn.timeout
+	if us, err := strconv.ParseInt(first(m.Header, budgetHeader), 10, 64); err == nil {
+		budget = min(time.Duration(us)*time.Microsecond, time.Hour)
+	}
+	in.deadline = in.arrived.Add(budget)
+	switch err := s.box.Send(s.ctx, in); {
+	case errors.Is(err, actor.ErrFull):
+		s.fail(in, &Error{Busy, "queue is full"})
+	case err != nil:
+		s.fail(in, &Error{Draining, "service is stopping"})
+	}
+}
+
+// allowed reports whether the sender may use the subject. The server checks this for clients,
+// but not for JetStream, which sends messages to any subject that a client requests. Those
+// have no inbox as their reply subject.
+func (s *Subscription) allowed(m *nats.Msg) bool {
+	return slices.ContainsFunc(s.senders, func(inbox string) bool { return strings.HasPrefix(m.Reply, inbox) })
+}
+
+func (s *Subscription) work() {
+	batch := make([]*inbound, s.queue.Batch)
+	for {
+		n, err := s.box.ReceiveBatch(context.Background(), batch)
+		if err != nil {
+			return
+		}
+		s.handle(batch[:n])
+		clear(batch[:n])
+	}
+}
+
+// handle passes messages to the handler, except those whose deadline has passed.
+func (s *Subscription) handle(batch []*inbound) {
+	if s.ctx.Err() != nil {
+		for _, in := range batch {
+			s.fail(in, &Error{Draining, "service is stopping"})
+		}
+		return
+	}
+	now := time.Now()
+	pending, last := batch[:0:0], now
+	for _, in := range batch {
+		if !in.deadline.After(now) {
+			s.fail(in, &Error{DeadlineExceeded, "expired in the queue"})
+			continue
+		}
+		if in.deadline.After(last) {
+			last = in.deadline
+		}
+		pending = append(pending, in)
+	}
+	if len(pending) == 0 {
+		return
+	}
+	ctx, cancel := context.WithDeadline(s.ctx, last)
+	defer cancel()
+	s.process(ctx, pending)
+}
+
+// Drain unsubscribes and returns when all queued messages are handled. If ctx ends first,
+// running handlers are cancelled, and queued requests get the reply Draining. It may be called
+// more than once.
+func (s *Subscription) Drain(ctx context.Context) {
+	stop := context.AfterFunc(ctx, s.abort)
+	defer stop()
+	s.drain.Do(func() {
+		s.leave(ctx)
+		s.box.Close()
+	})
+	s.workers.Wait()
+	s.abort()
+	s.conn.mu.Lock()
+	delete(s.conn.subs, s)
+	s.conn.mu.Unlock()
+}
+
+// leave returns when NATS delivers no more. A client that reconnects during a drain subscribes again,
+// and then forgets the subscription: the server would send it requests for ever.
+func (s *Subscription) leave(ctx context.Context) {
+	nc := s.conn.nc
+	reconnects := nc.Stats().Reconnects
+	if !nc.IsConnected() || s.sub.Drain() != nil {
+		_ = s.sub.Unsubscribe()
+		return
+	}
+	select {
+	case <-s.left:
+	case <-ctx.Done():
+		_ = s.sub.Unsubscribe()
+	}
+	if nc.Stats().Reconnects != reconnects {
+		_ = nc.ForceReconnect() // fails only if it is closed
+	}
+}
+
+// fail sends an error reply, unless the message is a notification.
+func (s *Subscription) fail(in *inbound, e *Error) {
+	m := &nats.Msg{Subject: in.msg.Reply}
+	putError(m, e)
+	s.send(in, m, e.Code)
+}
+
+func (s *Subscription) reply(in *inbound, m *nats.Msg) {
+	if len(m.Data) > MaxPayload-4096 {
+		s.fail(in, &Error{TooLarge, strconv.Itoa(len(m.Data)) + " bytes"})
+		return
+	}
+	s.send(in, m, "ok")
+}
+
+func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
+	s.conn.metrics.handled(s.subject, code, time.Since(in.arrived))
+	if m.Subject == "" {
+		return
+	}
+	if err := s.conn.nc.PublishMsg(m); err != nil {
+		s.conn.log.Warn("sending a reply failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, err)
+	}
+}
+
+func (s *Subscription) panicked(p any) {
+	s.conn.metrics.panics.WithLabelValues(s.subject).Inc()
+	s.conn.log.Error("handler panicked", telemetry.KeySubject, s.subject, "panic", p, "stack", string(debug.Stack()))
+}

@@ -1,0 +1,253 @@
+package bus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// Notify publishes a best-effort notification: only present subscribers receive it, and it may
+// be lost. Use the outbox for messages that must be delivered.
+func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
+	if err := c.account.Publishes(t.Subject()); err != nil {
+		return err
+	}
+	// The inbox shows the sender; there are no replies.
+	msg := &nats.Msg{Subject: t.Subject(), Reply: contract.InboxOf(c.service) + ".hint"}
+	if err := t.Form.Put(msg, &m); err != nil {
+		return fmt.Errorf("encode %s: %w", t.Subject(), err)
+	}
+	if err := c.nc.PublishMsg(msg); err != nil {
+		return fmt.Errorf("publish %s: %w", t.Subject(), err)
+	}
+	return nil
+}
+
+// Subscribe calls h for each notification of a topic, until ctx ends or the subscription is
+// drained. With shared, only one replica of the service receives each message.
+func Subscribe[M any](ctx context.Context, c *Conn, t contract.Topic[M], shared bool, q Queue, h func(context.Context, M)) (*Subscription, error) {
+	s, err := newSubscription(ctx, c, t.Subject(), q)
+	if err != nil {
+		return nil, err
+	}
+	s.process = func(ctx context.Context, batch []*inbound) {
+		for _, in := range batch {
+			s.notify(ctx, in, func(ctx context.Context) error {
+				var m M
+				if err := t.Form.Get(in.msg, &m); err != nil {
+					return err
+				}
+				h(ctx, m)
+				return nil
+			})
+		}
+	}
+	group := ""
+	if shared {
+		group = c.service
+	}
+	if err := s.start(group); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *Subscription) notify(ctx context.Context, in *inbound, h func(context.Context) error) {
+	code := Code("ok")
+	defer func() {
+		if p := recover(); p != nil {
+			code = Internal
+			s.panicked(p)
+		}
+		s.conn.metrics.handled(s.subject, code, time.Since(in.arrived))
+	}()
+	if err := h(ctx); err != nil {
+		code = BadRequest
+		s.conn.log.Warn("decoding a message failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, err)
+	}
+}
+
+// Delivery is one message of a stream.
+type Delivery[M any] struct {
+	Message M
+	// Subject is the subject of the message: that of the topic may have wildcards.
+	Subject string
+	// Sequence is the message's sequence number in the stream.
+	Sequence uint64
+	// Attempt is 1 for the first delivery.
+	Attempt uint64
+	// Stored is the time when the stream stored the message, by the server's clock.
+	Stored time.Time
+	// InProgress restarts ConsumerConfig.AckWait.
+	InProgress func() error
+}
+
+// ErrPoison is returned by handlers of Consume for messages that must not be redelivered.
+var ErrPoison = errors.New("message can never be handled")
+
+// ConsumerConfig configures a JetStream consumer.
+type ConsumerConfig struct {
+	// Durable is the consumer's name. Replicas with the same name share the messages.
+	Durable string
+	// Subject filters a topic with wildcards; optional.
+	Subject string
+	// AckWait is the time after which a message without an acknowledgement is redelivered; 0
+	// is 30 s.
+	AckWait time.Duration
+	// MaxAckPending is the maximum number of unacknowledged messages; 0 is 256.
+	MaxAckPending int
+	// Workers is the number of concurrent handlers; 0 is 1, which preserves the order.
+	Workers int
+	// RedeliveryDelay is the pause before a failed message is redelivered; 0 is 1 s.
+	RedeliveryDelay time.Duration
+}
+
+// Consume calls h for the messages of a topic, at least once for each, until ctx ends. If h
+// returns nil, the message is acknowledged; with ErrPoison it is dropped, and with any other
+// error it is redelivered. Consume returns after all handlers. A lost consumer is created
+// again; an error is returned only if the first cannot be created. It waits for a stream that does
+// not exist yet, or has no leader.
+func Consume[M any](ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error) error {
+	consumer, err := c.consumer(ctx, t.Subject(), t.Stream(), &o)
+	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) && !errors.Is(err, errNoLeader) {
+		return err
+	}
+	for ctx.Err() == nil {
+		if err == nil {
+			if err = c.pull(ctx, consumer, o, deliver(t, h)); err != nil {
+				c.log.Warn("consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
+			}
+		}
+		pause(ctx, followRetry)
+		consumer, err = c.consumer(ctx, t.Subject(), t.Stream(), &o)
+	}
+	return nil
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// errNoID is the error for stream messages that Publish did not send.
+var errNoID = errors.New("message has no id: it was not published by a service")
+
+// read decodes a message of a stream. Replies of JetStream, which any service can direct to a
+// subject of the stream, have no id.
+func read[M any](t contract.Topic[M], m jetstream.Msg, v *M) error {
+	if first(m.Headers(), jetstream.MsgIDHeader) == "" {
+		return errNoID
+	}
+	return t.Form.Get(&nats.Msg{Subject: m.Subject(), Header: m.Headers(), Data: m.Data()}, v)
+}
+
+// deliver returns a handler that decodes messages for h.
+func deliver[M any](t contract.Topic[M], h func(context.Context, Delivery[M]) error) func(context.Context, jetstream.Msg) error {
+	return func(ctx context.Context, m jetstream.Msg) error {
+		d := Delivery[M]{Subject: m.Subject(), InProgress: m.InProgress}
+		if meta, err := m.Metadata(); err == nil {
+			d.Sequence, d.Attempt, d.Stored = meta.Sequence.Stream, meta.NumDelivered, meta.Timestamp
+		}
+		if err := read(t, m, &d.Message); err != nil {
+			return fmt.Errorf("%w: %w", ErrPoison, err)
+		}
+		return h(ctx, d)
+	}
+}
+
+func (c *Conn) consumer(ctx context.Context, subject, stream string, o *ConsumerConfig) (jetstream.Consumer, error) {
+	if stream == "" {
+		return nil, fmt.Errorf("consume %s: the topic has no stream", subject)
+	}
+	if err := c.reads(stream); err != nil {
+		return nil, err
+	}
+	if o.Subject == "" {
+		o.Subject = subject
+	}
+	if o.AckWait <= 0 {
+		o.AckWait = 30 * time.Second
+	}
+	if o.MaxAckPending <= 0 {
+		o.MaxAckPending = 256
+	}
+	if o.RedeliveryDelay <= 0 {
+		o.RedeliveryDelay = time.Second
+	}
+	o.Workers = max(1, o.Workers)
+	consumer, err := c.js.CreateOrUpdateConsumer(ctx, stream, jetstream.ConsumerConfig{
+		Durable:       o.Durable,
+		AckPolicy:     jetstream.AckExplicitPolicy,
+		AckWait:       o.AckWait,
+		MaxAckPending: o.MaxAckPending,
+		FilterSubject: o.Subject,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("consume %s: %w", subject, leaderless(err))
+	}
+	return consumer, nil
+}
+
+// pull passes messages from the consumer to the workers. Its queue blocks, so that messages
+// stay in the stream while all workers are busy.
+func (c *Conn) pull(ctx context.Context, consumer jetstream.Consumer, o ConsumerConfig, h func(context.Context, jetstream.Msg) error) error {
+	box, err := actor.NewMailbox(actor.MailboxConfig[jetstream.Msg]{Length: o.Workers, Overflow: actor.Block})
+	if err != nil {
+		return err
+	}
+	iter, err := consumer.Messages(jetstream.PullMaxMessages(o.MaxAckPending), heartbeat)
+	if err != nil {
+		return fmt.Errorf("consume %s: %w", o.Subject, err)
+	}
+	stop := context.AfterFunc(ctx, iter.Stop)
+	defer stop()
+	finished := make(chan struct{})
+	go func() {
+		defer close(finished)
+		work(ctx, o.Workers, box, func(m jetstream.Msg) { c.settleDelivery(ctx, m, o, h) })
+	}()
+	for {
+		m, err := iter.Next()
+		if err != nil {
+			box.Close()
+			<-finished
+			if ctx.Err() != nil {
+				return nil
+			}
+			return fmt.Errorf("consume %s: %w", o.Subject, err)
+		}
+		_ = box.Send(ctx, m)
+	}
+}
+
+func (c *Conn) settleDelivery(ctx context.Context, m jetstream.Msg, o ConsumerConfig, h func(context.Context, jetstream.Msg) error) {
+	started := time.Now()
+	err := actor.Safely(func() error { return h(ctx, m) })
+	code := Code("ok")
+	switch {
+	case err == nil:
+		err = m.Ack()
+	case errors.Is(err, ErrPoison):
+		code = BadRequest
+		c.log.Error("message dropped", telemetry.KeySubject, m.Subject(), telemetry.KeyErr, err)
+		err = m.TermWithReason(err.Error())
+	default:
+		code = Internal
+		c.log.Warn("handler failed; message will be redelivered", telemetry.KeySubject, m.Subject(), telemetry.KeyErr, err)
+		err = m.NakWithDelay(o.RedeliveryDelay)
+	}
+	if err != nil {
+		c.log.Warn("acknowledging a message failed; it will be redelivered", telemetry.KeySubject, m.Subject(), telemetry.KeyErr, err)
+	}
+	c.metrics.handled(o.Subject, code, time.Since(started))
+}

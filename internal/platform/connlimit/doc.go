@@ -1,0 +1,20 @@
+// Package connlimit protects public listeners from clients that occupy connections (spec 09 §2).
+// The listener observes the gRPC or HTTP server behind it to find out which connections are in
+// use.
+//
+//	l, err := admission.Listen(ctx, address, "public", limits, metrics)
+//	grpc.NewServer(l.GRPC()...).Serve(l)     or     l.HTTP(httpServer).Serve(l)
+//
+// Invariants:
+//   - New connections are always accepted. If there are too many, the one with the lowest
+//     priority is closed: first those that never completed a request, then idle ones, then
+//     active ones; among these, one of the address with the most connections, and of those
+//     the one without progress for the longest time.
+//   - A connection without any data costs only a file descriptor and a goroutine. The server
+//     allocates buffers later.
+//   - Requests that are not complete in time are cancelled. The memory for incomplete requests
+//     of all connections has a limit.
+//   - The rate of HTTP/2 frames without a request is limited, and connections that exceed it
+//     are closed before the server parses the frames. Fast clients do not reach the limit,
+//     because each call, and each response, allows for more frames.
+package connlimit

@@ -1,0 +1,62 @@
+//go:build unix
+
+package hostos
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"syscall"
+)
+
+// Signals that pause and resume work.
+const (
+	Pause  = syscall.SIGUSR1
+	Resume = syscall.SIGUSR2
+)
+
+// Lock locks a file until it is closed or the process ends. It fails with ErrLocked rather than wait.
+func Lock(f *os.File) error {
+	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return ErrLocked
+	}
+	return err
+}
+
+// OpenLock opens the file whose Lock is that of a directory.
+func OpenLock(dir *os.Root) (*os.File, error) { return dir.Open(".") }
+
+// SyncDir makes the names in a directory durable.
+func SyncDir(dir *os.Root) error {
+	d, err := dir.Open(".")
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.Sync(), d.Close())
+}
+
+// InodeOf returns false for files that are not of the operating system.
+func InodeOf(info fs.FileInfo) (Inode, bool) {
+	s, ok := info.Sys().(*syscall.Stat_t)
+	if !ok {
+		return Inode{}, false
+	}
+	return Inode{UID: s.Uid, GID: s.Gid, Links: uint64(s.Nlink), Device: uint64(s.Dev)}, true //nolint:unconvert // types depend on the system
+}
+
+// Shared reports whether a mode gives other users access.
+func Shared(mode fs.FileMode) bool { return mode&0o077 != 0 }
+
+// Space returns the bytes that the process can still use on the file system of a directory, and its size.
+func Space(dir string) (free, size uint64, err error) {
+	var s syscall.Statfs_t
+	err = syscall.Statfs(dir, &s)
+	return s.Bavail * uint64(s.Bsize), s.Blocks * uint64(s.Bsize), err
+}
+
+// Full reports whether an error means a full disk or quota.
+func Full(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
+
+// Kill sends a signal. Signal 0 only fails with syscall.ESRCH if there is no such process.
+func Kill(pid int, signal syscall.Signal) error { return syscall.Kill(pid, signal) }

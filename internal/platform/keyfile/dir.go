@@ -1,0 +1,120 @@
+package keyfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// Dir is the name of the directory inside a node's data directory.
+	Dir = "identities"
+	// LocalName is the name of the file of the identity that a node creates.
+	LocalName = "local.key"
+	// RetiredSuffix follows the name of a file whose key must not sign here, even with a database
+	// from before its retirement.
+	RetiredSuffix = ".retired"
+
+	extension = ".key"
+	dirMode   = 0o700
+	fileMode  = 0o600
+)
+
+// Identity is a key and the name of its file.
+type Identity struct {
+	Name string
+	Key  signing.Key
+}
+
+// Load reads all key files of dir in lexical order. It fails with ErrNoKeys if the
+// directory is missing or empty, and with the other errors of this package for an
+// invalid key file. It leaves out retired keys.
+func Load(dir string) ([]Identity, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("read identities: %w", err)
+	}
+	var found []Identity
+	names := map[wire.NodeID]string{}
+	for _, entry := range entries {
+		if entry.IsDir() || filepath.Ext(entry.Name()) != extension {
+			continue
+		}
+		file, err := Read(dir, entry.Name())
+		if err != nil {
+			return nil, err
+		}
+		if Retired(dir, file) {
+			continue
+		}
+		if other, ok := names[file.Key.NodeID()]; ok {
+			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, entry.Name())
+		}
+		names[file.Key.NodeID()] = entry.Name()
+		found = append(found, file)
+	}
+	if len(found) == 0 {
+		return nil, ErrNoKeys
+	}
+	return found, nil
+}
+
+// Retired reports whether the key is in a retired file, too: a backup was unpacked over dir.
+func Retired(dir string, file Identity) bool {
+	content, err := os.ReadFile(filepath.Join(dir, file.Name+RetiredSuffix))
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	return bytes.EqualFold(content, Format(file.Key))
+}
+
+// Read reads one key file. It fails with fs.ErrNotExist if there is none.
+func Read(dir, name string) (Identity, error) {
+	if err := private(filepath.Join(dir, name)); err != nil {
+		return Identity{}, err
+	}
+	content, err := os.ReadFile(filepath.Join(dir, name))
+	if err != nil {
+		return Identity{}, fmt.Errorf("read identity: %w", err)
+	}
+	if len(content) == 0 {
+		return Identity{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
+	}
+	key, err := Parse(content)
+	if err != nil {
+		return Identity{}, fmt.Errorf("identity file %s: %w", name, err)
+	}
+	return Identity{Name: name, Key: key}, nil
+}
+
+// private returns ErrExposed for a file that other users may read or change.
+func private(path string) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return fmt.Errorf("read identity: %w", err)
+	}
+	if mode := info.Mode().Perm(); hostos.Shared(mode) {
+		return fmt.Errorf("%w (mode %04o): chmod 600 %s", ErrExposed, mode, path)
+	}
+	return nil
+}
+
+// Store writes a new key file atomically and creates the directory if it is missing. It
+// fails with fs.ErrExist if the file exists.
+func Store(dir string, identity Identity) error {
+	if err := os.MkdirAll(dir, dirMode); err != nil {
+		return fmt.Errorf("create identities directory: %w", err)
+	}
+	if err := atomicfile.Create(filepath.Join(dir, identity.Name), Format(identity.Key), fileMode); err != nil {
+		return fmt.Errorf("store identity %s: %w", identity.Name, err)
+	}
+	return nil
+}

@@ -1,0 +1,181 @@
+package lease
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// ErrLost is returned by transactions of a former leader.
+var ErrLost = errors.New("leadership lease lost")
+
+// Election elects one of several processes as the leader; the others are standbys.
+//
+//	starting ─► standby ◄───────────────┐
+//	               │ lease acquired     │ lease lost
+//	               ▼                    │
+//	           recovering ─► serving ─► draining ─► stopped
+type Election struct {
+	holder *Holder
+	name   string
+	log    *slog.Logger
+	// status is why the process is not ready; nil for a serving leader and for standbys.
+	status atomic.Pointer[string]
+}
+
+// NewElection returns an election for the lease with the name. It needs its own holder,
+// because Run renews and releases all leases of it.
+func NewElection(h *Holder, name string) *Election {
+	e := &Election{holder: h, name: name, log: h.log}
+	e.set("starting")
+	return e
+}
+
+func (e *Election) set(status string) { e.status.Store(&status) }
+
+// Ready returns nil while the process is a serving leader or a standby, and otherwise an
+// error with its status.
+func (e *Election) Ready() error {
+	if why := e.status.Load(); why != nil {
+		return errors.New(*why)
+	}
+	return nil
+}
+
+// Leadership is one term of the leader.
+type Leadership struct {
+	Term     Term
+	election *Election
+	// recovering is the status until Serving is called.
+	recovering *string
+}
+
+// Serving reports that the leader has recovered and is ready.
+func (l Leadership) Serving() { l.election.status.CompareAndSwap(l.recovering, nil) }
+
+// Trusted reports whether the term is within its trust window. Actions that Fence cannot
+// protect, such as publishing, require it.
+func (l Leadership) Trusted() bool {
+	term, ok := l.election.holder.Term(l.election.name)
+	return ok && term == l.Term
+}
+
+// Fence returns ErrLost if another process may be the leader. Each transaction of the leader
+// must call it before its writes. The search_path must have the lease's schema.
+func (l Leadership) Fence(ctx context.Context, tx pgx.Tx) error {
+	held, err := tx.Exec(ctx, "SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE", l.election.name, int64(l.Term))
+	if err != nil {
+		return fmt.Errorf("check lease: %w", err)
+	}
+	if held.RowsAffected() == 0 {
+		return ErrLost
+	}
+	return nil
+}
+
+// permanent is an error that is not retried.
+type permanent struct{ error }
+
+func (p permanent) Unwrap() error { return p.error }
+
+// Permanent marks an error of a leader that must not be retried: it ends the election.
+func Permanent(err error) error { return permanent{err} }
+
+// retryAfter is the pause after a leader failed.
+const retryAfter = time.Second
+
+// Run calls lead for each term of this process, until ctx ends. The context of lead ends with
+// the term or with ctx; the lease is renewed until lead returns, so that it can drain. If lead
+// fails, it is called again, unless the error is Permanent: Run returns that.
+func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadership) error) error {
+	group, ctx := errgroup.WithContext(ctx)
+	renewing, end := context.WithCancel(context.WithoutCancel(ctx))
+	e.holder.Request(e.name)
+	group.Go(func() error { return e.holder.Run(renewing) })
+	group.Go(func() error {
+		defer end()
+		err := e.terms(ctx, lead)
+		e.set("stopped")
+		resign, cancel := context.WithTimeout(renewing, 5*time.Second)
+		defer cancel()
+		if failed := e.holder.Resign(resign); failed != nil {
+			e.log.Warn("releasing the lease failed; it will expire", telemetry.KeyLease, e.name, telemetry.KeyErr, failed)
+		}
+		return err
+	})
+	return group.Wait()
+}
+
+// terms runs a leader whenever the lease is held.
+func (e *Election) terms(ctx context.Context, lead func(context.Context, Leadership) error) error {
+	for ctx.Err() == nil {
+		changed := e.holder.changed()
+		term, contested := e.holder.holds(e.name)
+		if term == 0 {
+			if contested {
+				e.status.Store(nil)
+			}
+			wait(ctx, changed, 0)
+			continue
+		}
+		err := e.term(ctx, term, lead)
+		if p, ok := errors.AsType[permanent](err); ok {
+			return p.error
+		}
+		if err != nil && ctx.Err() == nil {
+			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
+			e.set("recovering: " + err.Error())
+			wait(ctx, nil, retryAfter)
+		}
+	}
+	return nil
+}
+
+// term runs one leader until the lease is lost. The end of the trust window does not end it:
+// the term may still be renewed, and writes are fenced.
+func (e *Election) term(ctx context.Context, term Term, lead func(context.Context, Leadership) error) error {
+	recovering := "recovering"
+	e.status.Store(&recovering)
+	var watch sync.WaitGroup
+	defer watch.Wait()
+	ctx, lost := context.WithCancelCause(ctx)
+	defer lost(nil)
+	watch.Go(func() {
+		for ctx.Err() == nil {
+			changed := e.holder.changed()
+			if now, _ := e.holder.holds(e.name); now != term {
+				lost(ErrLost)
+			}
+			wait(ctx, changed, 0)
+		}
+		e.set("draining")
+	})
+	return actor.Safely(func() error {
+		return lead(ctx, Leadership{Term: term, election: e, recovering: &recovering})
+	})
+}
+
+// wait returns when ctx ends, changed is closed, or after d if that is not 0.
+func wait(ctx context.Context, changed <-chan struct{}, d time.Duration) {
+	var after <-chan time.Time
+	if d > 0 {
+		timer := time.NewTimer(d)
+		defer timer.Stop()
+		after = timer.C
+	}
+	select {
+	case <-ctx.Done():
+	case <-changed:
+	case <-after:
+	}
+}

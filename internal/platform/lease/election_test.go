@@ -1,0 +1,102 @@
+package lease_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+// candidate is a process in an election.
+type candidate struct {
+	*lease.Election
+	// terms has each term in which it was the leader, ended the cause of its end.
+	terms chan lease.Leadership
+	ended chan error
+	stop  func() error
+}
+
+func run(t *testing.T, db *store.DB, name string) *candidate {
+	t.Helper()
+	h, err := lease.New(db, lease.Config{Replica: name, TTL: time.Second}, nil)
+	require.NoError(t, err)
+	c := &candidate{Election: lease.NewElection(h, "leader"), terms: make(chan lease.Leadership, 8), ended: make(chan error, 8)}
+	require.ErrorContains(t, c.Ready(), "starting")
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() {
+		ended <- c.Run(ctx, func(ctx context.Context, l lease.Leadership) error {
+			c.terms <- l
+			<-ctx.Done()
+			c.ended <- context.Cause(ctx)
+			return nil
+		})
+	}()
+	c.stop = func() error { cancel(); return <-ended }
+	t.Cleanup(cancel)
+	return c
+}
+
+func fenced(t *testing.T, db *store.DB, l lease.Leadership) error {
+	return store.InTx(t.Context(), db, func(tx pgx.Tx) error { return l.Fence(t.Context(), tx) })
+}
+
+func TestElection(t *testing.T) {
+	db := storetest.DB(t, schema)
+	a := run(t, db, "a")
+	first := <-a.terms
+	require.ErrorContains(t, a.Ready(), "recovering")
+	first.Serving()
+	require.NoError(t, a.Ready())
+	b := run(t, db, "b")
+	require.Eventually(t, func() bool { return b.Ready() == nil }, 10*time.Second, time.Millisecond, "a standby is ready")
+	require.Empty(t, b.terms)
+	require.True(t, first.Trusted())
+	require.NoError(t, fenced(t, db, first))
+
+	// Another process acquired the lease: the leader becomes a standby and cannot write.
+	_, err := db.Exec(t.Context(), "UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '2 s'")
+	require.NoError(t, err)
+	require.ErrorIs(t, <-a.ended, lease.ErrLost)
+	require.False(t, first.Trusted())
+	require.ErrorIs(t, fenced(t, db, first), lease.ErrLost)
+
+	// That process crashes. One of the two is the next leader, and the other after it stops.
+	next, last := a, b
+	var second lease.Leadership
+	select {
+	case second = <-a.terms:
+	case second = <-b.terms:
+		next, last = b, a
+	}
+	require.Greater(t, second.Term, first.Term)
+	require.NoError(t, next.stop())
+	require.ErrorIs(t, <-next.ended, context.Canceled)
+	require.ErrorContains(t, next.Ready(), "stopped")
+	require.Greater(t, (<-last.terms).Term, second.Term)
+	require.NoError(t, last.stop())
+}
+
+func TestElection_FailingLeader(t *testing.T) {
+	db := storetest.DB(t, schema)
+	h, err := lease.New(db, lease.Config{Replica: "a", TTL: time.Second}, nil)
+	require.NoError(t, err)
+	e := lease.NewElection(h, "leader")
+	broken, calls := errors.New("broken"), 0
+	err = e.Run(t.Context(), func(context.Context, lease.Leadership) error {
+		if calls++; calls == 1 {
+			return broken
+		}
+		require.ErrorContains(t, e.Ready(), "recovering")
+		return lease.Permanent(broken)
+	})
+	require.ErrorIs(t, err, broken)
+	require.Equal(t, 2, calls)
+}

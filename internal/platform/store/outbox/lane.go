@@ -1,0 +1,129 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// lane relays some of the subjects, so that a slow or full stream delays no other lane.
+type lane struct {
+	*Relay
+	// match is the SQL condition for the lane's rows; $2 is subjects.
+	match    string
+	subjects []string
+	notify   chan struct{}
+}
+
+func (r *Relay) newLanes() []*lane {
+	round, lasting := contract.UrgentSubjects()
+	lanes := []*lane{
+		{match: "subject = ANY ($2)", subjects: round},
+		{match: "subject = ANY ($2)", subjects: lasting},
+		{match: "subject <> ALL ($2)", subjects: slices.Concat(round, lasting)},
+	}
+	for _, l := range lanes {
+		l.Relay, l.notify = r, make(chan struct{}, 1)
+	}
+	return lanes
+}
+
+// run relays until ctx ends.
+func (l *lane) run(ctx context.Context) {
+	poll := time.NewTicker(l.cfg.Poll)
+	defer poll.Stop()
+	for {
+		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
+			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(), telemetry.KeyErr, err)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-l.notify:
+		case <-poll.C:
+		}
+	}
+}
+
+// flush tries each pending row once, so that a rejected message neither blocks the others
+// nor causes an endless loop.
+func (l *lane) flush(ctx context.Context) (int, error) {
+	sent, after := 0, int64(0)
+	for {
+		rows, err := l.read(ctx, after)
+		if err != nil || len(rows) == 0 {
+			return sent, err
+		}
+		after = rows[len(rows)-1].id
+		n, err := l.publish(ctx, rows)
+		sent += n
+		if err != nil {
+			return sent, err
+		}
+	}
+}
+
+type row struct {
+	id      int64
+	subject string
+	body    []byte
+}
+
+func (l *lane) read(ctx context.Context, after int64) ([]row, error) {
+	found, err := l.db.Query(ctx, `SELECT id, subject, body FROM outbox
+		WHERE sent_at IS NULL AND id > $1 AND `+l.match+` ORDER BY id LIMIT $3`, after, l.subjects, l.cfg.Batch)
+	if err != nil {
+		return nil, fmt.Errorf("read outbox: %w", err)
+	}
+	rows, err := pgx.CollectRows(found, func(f pgx.CollectableRow) (m row, err error) {
+		err = f.Scan(&m.id, &m.subject, &m.body)
+		return
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read outbox: %w", err)
+	}
+	return rows, nil
+}
+
+func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
+	messages := make([]bus.StreamMessage, len(rows))
+	for i, m := range rows {
+		messages[i] = bus.StreamMessage{
+			ID:       l.db.Schema() + "." + strconv.FormatInt(m.id, 10),
+			Outgoing: contract.Outgoing{Subject: m.subject, Body: m.body},
+		}
+	}
+	errs := l.to.Publish(ctx, messages)
+	sent := make([]int64, 0, len(rows))
+	for i, err := range errs {
+		if err == nil {
+			sent = append(sent, rows[i].id)
+		}
+	}
+	l.failed.Add(float64(len(rows) - len(sent)))
+	if len(sent) > 0 {
+		// Mark published rows also if the service is stopping, to avoid duplicates.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+		defer cancel()
+		if _, err := l.db.Exec(ctx, "UPDATE outbox SET sent_at = now() WHERE id = ANY($1)", sent); err != nil {
+			return 0, fmt.Errorf("mark outbox: %w", err)
+		}
+		l.published.Add(float64(len(sent)))
+	}
+	if len(sent) == 0 && (ctx.Err() != nil || errors.Is(errs[0], bus.Unavailable) || errors.Is(errs[0], bus.DeadlineExceeded)) {
+		return 0, errs[0] // later rows would fail, too
+	}
+	if err := errors.Join(errs...); err != nil {
+		l.log.Warn("outbox messages rejected; they stay", telemetry.KeySchema, l.db.Schema(), "count", len(rows)-len(sent), telemetry.KeyErr, err)
+	}
+	return len(sent), nil
+}

@@ -1,0 +1,139 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// Publisher publishes messages to their streams. *bus.Conn implements it.
+type Publisher interface {
+	// Publish returns an error for each message; nil if its stream has stored it.
+	Publish(ctx context.Context, messages []bus.StreamMessage) []error
+}
+
+// Config of a relay. Zero values are the defaults.
+type Config struct {
+	// Poll is the interval between reads of the table without Notify; default 2 s.
+	Poll time.Duration
+	// Batch is how many rows are published at a time; default 256.
+	Batch int
+	// Retention is how long sent rows are stored; default 1 h.
+	Retention time.Duration
+}
+
+// Relay publishes the outbox of one service.
+type Relay struct {
+	db    *store.DB
+	to    Publisher
+	cfg   Config
+	log   *slog.Logger
+	lanes []*lane
+
+	published prometheus.Counter
+	failed    prometheus.Counter
+	pending   pending
+}
+
+// New returns a relay for the schema that db writes. log and registry may be nil.
+func New(db *store.DB, to Publisher, cfg Config, log *slog.Logger, registry prometheus.Registerer) (*Relay, error) {
+	if cfg.Poll <= 0 {
+		cfg.Poll = 2 * time.Second
+	}
+	if cfg.Batch <= 0 {
+		cfg.Batch = 256
+	}
+	if cfg.Retention <= 0 {
+		cfg.Retention = time.Hour
+	}
+	if log == nil {
+		log = slog.New(slog.DiscardHandler)
+	}
+	r := &Relay{db: db, to: to, cfg: cfg, log: log}
+	r.lanes = r.newLanes()
+	return r, r.register(registry)
+}
+
+func (r *Relay) register(registry prometheus.Registerer) error {
+	prefix := "smeshery_" + strings.ReplaceAll(r.db.Schema(), "-", "_") + "_outbox_"
+	gauge := func(name, help string, f func() float64) prometheus.Collector {
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, f)
+	}
+	r.published = prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "published_total", Help: "Messages that a stream has stored."})
+	r.failed = prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "failed_total", Help: "Attempts to publish that failed."})
+	if registry == nil {
+		return nil
+	}
+	for _, c := range []prometheus.Collector{
+		r.published, r.failed,
+		gauge("pending_rows", "Rows that are not published yet.", func() float64 { return float64(r.pending.rows.Load()) }),
+		gauge("oldest_seconds", "Age of the oldest row that is not published yet.", r.pending.age),
+	} {
+		if err := registry.Register(c); err != nil {
+			return fmt.Errorf("outbox metrics: %w", err)
+		}
+	}
+	return nil
+}
+
+// Notify notifies the relay of committed rows. It never blocks.
+func (r *Relay) Notify() {
+	for _, l := range r.lanes {
+		select {
+		case l.notify <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// Run publishes rows until ctx ends. Errors of Postgres and NATS are logged and retried;
+// it does not return them.
+func (r *Relay) Run(ctx context.Context) error {
+	var running sync.WaitGroup
+	defer running.Wait()
+	for _, l := range r.lanes {
+		running.Go(func() { l.run(ctx) })
+	}
+	running.Go(func() { r.pending.run(ctx, r.db) })
+	for {
+		if err := r.prune(ctx); err != nil && ctx.Err() == nil {
+			r.log.Warn("deleting sent outbox rows failed", telemetry.KeySchema, r.db.Schema(), telemetry.KeyErr, err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(r.cfg.Retention / 10):
+		}
+	}
+}
+
+// Flush publishes all pending rows and returns how many were published. A service calls it
+// before it stops.
+func (r *Relay) Flush(ctx context.Context) (int, error) {
+	var flushing sync.WaitGroup
+	sent, errs := make([]int, len(r.lanes)), make([]error, len(r.lanes))
+	for i, l := range r.lanes {
+		flushing.Go(func() { sent[i], errs[i] = l.flush(ctx) })
+	}
+	flushing.Wait()
+	total := 0
+	for _, n := range sent {
+		total += n
+	}
+	return total, errors.Join(errs...)
+}
+
+func (r *Relay) prune(ctx context.Context) error {
+	_, err := r.db.Exec(ctx, "DELETE FROM outbox WHERE sent_at < now() - make_interval(secs => $1)", r.cfg.Retention.Seconds())
+	return err
+}

@@ -1,0 +1,216 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/dialer"
+)
+
+// Config configures a pool.
+type Config struct {
+	// URL is a connection string (postgres://… or key=value). Passwords should be in a file
+	// that it names, or in PGPASSFILE. Without a user, the pool logs in as the role of the
+	// service. Otherwise the user must be a member of that role, and not a superuser.
+	URL string
+	// Schema is the service's schema. The pool has its writer role, and search_path starts
+	// with it. If it is empty, the pool has the role of the login.
+	Schema string
+	// ReadOnly selects the reader role instead of the writer role.
+	ReadOnly bool
+	// Operator selects OperatorRole instead of both.
+	Operator bool
+	// AllowSuperuser is for commands of the database's owner, never for services.
+	AllowSuperuser bool
+	// MaxConns is the maximum size of the pool; 0 is 8.
+	MaxConns int
+	// ConnectTimeout is for one attempt to connect; 0 is 5 s.
+	ConnectTimeout time.Duration
+	// Registry is for metrics; optional.
+	Registry prometheus.Registerer
+	// Service is in the names of the metrics; the default is Schema.
+	Service string
+}
+
+// DB is a connection pool of one service.
+type DB struct {
+	*pgxpool.Pool
+	schema   string
+	failures *writeFailures
+}
+
+// Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
+// the login is a superuser.
+func Open(ctx context.Context, cfg Config) (*DB, error) {
+	role, err := cfg.role()
+	if err != nil {
+		return nil, err
+	}
+	url := cfg.URL
+	if role != "" && !hasUser(url) {
+		url = withUser(url, role)
+	}
+	pc, err := pgxpool.ParseConfig(url)
+	if err != nil {
+		return nil, fmt.Errorf("database url: %w", err)
+	}
+	pc.MaxConns = 8
+	if cfg.MaxConns > 0 {
+		pc.MaxConns = int32(cfg.MaxConns)
+	}
+	pc.ConnConfig.ConnectTimeout = 5 * time.Second
+	if cfg.ConnectTimeout > 0 {
+		pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
+	}
+	detectDead(pc.ConnConfig)
+	cfg.setParams(role, pc.ConnConfig.RuntimeParams)
+	failures := new(writeFailures)
+	failures.watch(&pc.ConnConfig.Config)
+	var measured *metrics
+	if cfg.Registry != nil {
+		measured = newMetrics(cmp.Or(cfg.Service, cfg.Schema))
+		pc.ConnConfig.Tracer = measured
+	}
+	pool, err := pgxpool.NewWithConfig(ctx, pc)
+	if err != nil {
+		return nil, fmt.Errorf("open database: %w", err)
+	}
+	if err := checkLogin(ctx, pool, role, cfg.AllowSuperuser); err != nil {
+		pool.Close()
+		return nil, fmt.Errorf("open database: %w", err)
+	}
+	if measured != nil {
+		measured.pool, measured.schema = pool, cfg.Schema
+		if err := cfg.Registry.Register(measured); err != nil {
+			pool.Close()
+			return nil, fmt.Errorf("database metrics: %w", err)
+		}
+	}
+	return &DB{pool, cfg.Schema, failures}, nil
+}
+
+// Connect opens one connection with the role of the login.
+func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
+	cfg, err := pgx.ParseConfig(url)
+	if err != nil {
+		return nil, err
+	}
+	detectDead(cfg)
+	return pgx.ConnectConfig(ctx, cfg)
+}
+
+// detectDead configures keepalives and timeouts on both sides, so that connections to dead
+// machines end within half a minute: with the defaults their locks would last for hours. The
+// URL may override the values. They have no effect on Unix sockets.
+func detectDead(cfg *pgx.ConnConfig) {
+	cfg.DialFunc = dialer.New().DialContext
+	for name, value := range map[string]string{
+		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5", "tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
+	} {
+		if cfg.RuntimeParams[name] == "" {
+			cfg.RuntimeParams[name] = value
+		}
+	}
+}
+
+// role returns the role of the pool; empty for that of the login.
+func (cfg Config) role() (string, error) {
+	switch {
+	case cfg.Schema != "" && !validName(cfg.Schema):
+		return "", fmt.Errorf("schema name %q: expected lower-case letters, digits and _", cfg.Schema)
+	case cfg.Operator:
+		return OperatorRole, nil
+	case cfg.ReadOnly:
+		return ReaderRole, nil
+	case cfg.Schema != "":
+		return WriterRole(cfg.Schema), nil
+	}
+	return "", nil
+}
+
+// setParams sets the parameters of sessions. The role is one of them, so that RESET ALL does
+// not change it.
+func (cfg Config) setParams(role string, params map[string]string) {
+	if params["application_name"] == "" {
+		params["application_name"] = "smeshery"
+	}
+	params["timezone"] = "UTC"
+	if cfg.ReadOnly {
+		params["default_transaction_read_only"] = "on"
+	}
+	if role != "" {
+		params["role"] = role
+	}
+	if cfg.Schema != "" {
+		params["search_path"] = cfg.Schema
+		params["application_name"] += " " + cfg.Schema
+	}
+}
+
+// Schema returns Config.Schema.
+func (db *DB) Schema() string { return db.schema }
+
+// Beginner begins transactions: a *DB, a connection, or a transaction, which creates a
+// savepoint.
+type Beginner interface {
+	Begin(ctx context.Context) (pgx.Tx, error)
+}
+
+// ErrCommitUnknown is returned if the connection was lost during a commit. The caller must
+// read the rows to find out whether it succeeded.
+var ErrCommitUnknown = errors.New("it is unknown whether the transaction committed")
+
+// InTx runs f in a transaction and commits it. If f fails or panics, it rolls back; errors of f
+// are returned unchanged.
+func InTx(ctx context.Context, db Beginner, f func(tx pgx.Tx) error) error {
+	tx, err := db.Begin(ctx)
+	if err != nil {
+		return fmt.Errorf("begin: %w", err)
+	}
+	// This does nothing after a commit. It ignores the cancellation of ctx, because a failed
+	// rollback would close the connection.
+	defer func() { _ = tx.Rollback(context.WithoutCancel(ctx)) }()
+	if err := f(tx); err != nil {
+		return err
+	}
+	return commit(ctx, tx)
+}
+
+func commit(ctx context.Context, tx pgx.Tx) error {
+	err := tx.Commit(ctx)
+	if err == nil {
+		return nil
+	}
+	if code := Code(err); code != "" || errors.Is(err, pgx.ErrTxCommitRollback) || errors.Is(err, pgx.ErrTxClosed) {
+		return fmt.Errorf("commit: %w", err) // certainly not committed
+	}
+	return fmt.Errorf("commit: %w: %w", ErrCommitUnknown, err)
+}
+
+// retries is the number of attempts of RetryTx.
+const retries = 5
+
+// RetryTx calls InTx again after serialization failures and deadlocks. f must be idempotent.
+func RetryTx(ctx context.Context, db Beginner, f func(tx pgx.Tx) error) error {
+	var err error
+	for range retries {
+		if err = InTx(ctx, db, f); !Retryable(err) || ctx.Err() != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// RequireDurable sets synchronous_commit for this transaction: the commit waits until it is on
+// disk, and on the synchronous standby if there is one.
+func RequireDurable(ctx context.Context, tx pgx.Tx) error {
+	_, err := tx.Exec(ctx, "SET LOCAL synchronous_commit = on")
+	return err
+}

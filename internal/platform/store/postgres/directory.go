@@ -1,0 +1,211 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+)
+
+// lockDir locks the directory, or returns ErrInUse with the process that has locked it. The
+// kernel releases the lock when this process ends.
+func lockDir(path string) (*os.File, error) {
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, fmt.Errorf("lock postgres directory: %w", err)
+	}
+	err = hostos.Lock(f)
+	if errors.Is(err, hostos.ErrLocked) {
+		holder, _ := io.ReadAll(io.LimitReader(f, 32))
+		_ = f.Close()
+		return nil, fmt.Errorf("%s: %w (process %s)", filepath.Dir(path), ErrInUse, strings.TrimSpace(string(holder)))
+	}
+	if err == nil {
+		err = errors.Join(f.Truncate(0), writeAt(f, strconv.Itoa(os.Getpid())+"\n"))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("lock postgres directory: %w", errors.Join(err, f.Close()))
+	}
+	return f, nil
+}
+
+func writeAt(f *os.File, s string) error {
+	_, err := f.WriteAt([]byte(s), 0)
+	return err
+}
+
+// dataMajor returns the major version of the data, "" if there is none.
+func dataMajor(dataDir string) string {
+	b, err := os.ReadFile(filepath.Join(dataDir, "PG_VERSION"))
+	if err != nil {
+		return ""
+	}
+	return strings.TrimSpace(string(b))
+}
+
+// initialize creates the database cluster with initdb, if there is none. It uses another
+// directory, which it then renames.
+func (s *Server) initialize(ctx context.Context, bin string) error {
+	if dataMajor(s.layout.data) != "" {
+		return nil
+	}
+	s.log.Info("creating database", "dir", s.layout.dir)
+	for _, dir := range []string{s.layout.data, s.layout.fresh} {
+		// Without PG_VERSION they have no data.
+		if err := os.RemoveAll(dir); err != nil {
+			return err
+		}
+	}
+	if err := s.runner.mkdir(s.layout.fresh); err != nil {
+		return err
+	}
+	cmd, closer, err := s.command(s.layout.fresh, func(dir string) []string {
+		return []string{
+			filepath.Join(bin, "initdb"), "-D", dir, "-U", superuser, "-A", "trust",
+			"-E", "UTF8", "--locale=C", "--data-checksums",
+		}
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = closer.Close() }()
+	ownGroup(cmd)
+	out, err := runCommand(ctx, cmd)
+	if err != nil {
+		return fmt.Errorf("initdb: %w: %s", err, strings.TrimSpace(out))
+	}
+	if err := os.Rename(s.layout.fresh, s.layout.data); err != nil {
+		return err
+	}
+	return syncDir(s.layout.dir)
+}
+
+// syncDir makes a rename in dir durable.
+func syncDir(dir string) error {
+	d, err := os.Open(dir)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = d.Close() }()
+	return d.Sync()
+}
+
+// maxSocketPath is the length of sun_path without the final zero.
+const maxSocketPath = 107
+
+// socketName is the name of the server's socket.
+const socketName = ".s.PGSQL.5432"
+
+// makeSocketDir creates the directory of the socket: run/, or one below /tmp if the path of run/
+// is too long, or if the runner has no access to it. The path of the latter is stored in a file
+// and reused, so that connection strings stay valid after a restart.
+func (s *Server) makeSocketDir() (string, error) {
+	if s.runner.hasAccess(s.layout.dir) && len(filepath.Join(s.layout.run, socketName)) <= maxSocketPath {
+		return s.layout.run, s.runner.mkdir(s.layout.run)
+	}
+	dir, ok := s.storedSocketDir()
+	if ok {
+		// It may exist after a crash. If it belongs to another user, this fails.
+		if err := os.RemoveAll(dir); err != nil || os.Mkdir(dir, 0o700) != nil {
+			ok = false
+		}
+	}
+	if !ok {
+		var err error
+		if dir, err = os.MkdirTemp(shortDir, shortPrefix); err != nil {
+			return "", fmt.Errorf("directory for the socket: %w", err)
+		}
+	}
+	if err := s.runner.mkdir(dir); err != nil {
+		return "", fmt.Errorf("directory for the socket: %w", err)
+	}
+	return dir, atomicfile.Replace(s.layout.socket, []byte(dir), 0o600)
+}
+
+const (
+	shortDir    = "/tmp"
+	shortPrefix = "smeshery-pg-"
+)
+
+// storedSocketDir returns the directory below /tmp that the last server used.
+func (s *Server) storedSocketDir() (string, bool) {
+	b, err := os.ReadFile(s.layout.socket)
+	if err != nil {
+		return "", false
+	}
+	dir := string(b)
+	return dir, filepath.Dir(dir) == shortDir && strings.HasPrefix(filepath.Base(dir), shortPrefix)
+}
+
+func (s *Server) removeSocketDir() {
+	if dir, ok := s.storedSocketDir(); ok && dir == s.socket {
+		_ = os.RemoveAll(dir)
+	}
+}
+
+// pidFile returns the process id in postmaster.pid.
+func pidFile(dataDir string) (int, bool) {
+	b, err := os.ReadFile(filepath.Join(dataDir, "postmaster.pid"))
+	if err != nil {
+		return 0, false
+	}
+	line, _, _ := strings.Cut(string(b), "\n")
+	pid, err := strconv.Atoi(strings.TrimSpace(line))
+	return pid, err == nil && pid > 1
+}
+
+// stopOld stops the processes of an earlier server. The caller has locked the directory, so that
+// the smeshery process that started them has ended.
+func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
+	escalation := []struct {
+		signal syscall.Signal
+		wait   time.Duration
+	}{
+		{syscall.SIGINT, 30 * time.Second}, {syscall.SIGQUIT, 10 * time.Second}, {syscall.SIGKILL, 10 * time.Second},
+	}
+	for _, step := range escalation {
+		pids := inside(dataDir)
+		if len(pids) == 0 {
+			return nil
+		}
+		if main, ok := pidFile(dataDir); ok && step.signal != syscall.SIGKILL && slices.Contains(pids, main) {
+			pids = []int{main} // it stops the others
+		}
+		log.Warn("stopping orphaned postgres", "pids", pids, "signal", step.signal.String())
+		for _, pid := range pids {
+			if err := hostos.Kill(pid, step.signal); errors.Is(err, syscall.EPERM) {
+				return fmt.Errorf("orphaned postgres (process %d) belongs to another user; stop it first", pid)
+			}
+		}
+		if err := waitGone(ctx, dataDir, step.wait); err != nil {
+			return err
+		}
+	}
+	if pids := inside(dataDir); len(pids) > 0 {
+		return fmt.Errorf("orphaned postgres processes %v do not stop", pids)
+	}
+	return nil
+}
+
+func waitGone(ctx context.Context, dataDir string, limit time.Duration) error {
+	deadline := time.Now().Add(limit)
+	for len(inside(dataDir)) > 0 && time.Now().Before(deadline) {
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+	return nil
+}

@@ -1,0 +1,15 @@
+//go:build !linux
+
+package postgres
+
+import (
+	"os/exec"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+)
+
+func prepare(cmd *exec.Cmd, _ runner, _ bool) { cmd.Err = hostos.RequireLinux("a private Postgres") }
+
+func inside(string) []int { return nil }
+
+func ownGroup(*exec.Cmd) {}

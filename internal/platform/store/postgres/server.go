@@ -1,0 +1,315 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// Server is a running private server.
+type Server struct {
+	cfg      Config
+	layout   layout
+	runner   runner
+	lock     *os.File
+	socket   string
+	pid      int
+	done     chan struct{}
+	err      error // of the exit; read after done
+	detached bool
+	log      *slog.Logger
+}
+
+// layout has the paths of the files in Config.Dir.
+type layout struct {
+	dir, data, fresh, run, lock, log, socket string
+}
+
+func layoutOf(dir string) layout {
+	in := func(name string) string { return filepath.Join(dir, name) }
+	return layout{dir, in("data"), in("data.new"), in("run"), in("lock"), in("log"), in("socket")}
+}
+
+// Start starts the server, creates the database if it does not exist, and returns when it accepts
+// connections. This may take long after a crash; ctx is the limit. The error is ErrInUse,
+// ErrNotInstalled, or has the end of the server's log.
+func Start(ctx context.Context, cfg Config) (*Server, error) {
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{
+		cfg: cfg, layout: layoutOf(cfg.Dir), log: cfg.Log,
+		detached: cfg.WhileLocked != "", done: make(chan struct{}),
+	}
+	if err := os.MkdirAll(cfg.Dir, 0o711); err != nil {
+		return nil, fmt.Errorf("postgres directory: %w", err)
+	}
+	if s.lock, err = lockDir(s.layout.lock); err != nil {
+		return nil, err
+	}
+	if err := s.start(ctx); err != nil {
+		s.Stop(context.Background())
+		return nil, fmt.Errorf("start postgres in %s: %w", cfg.Dir, err)
+	}
+	return s, nil
+}
+
+func (s *Server) start(ctx context.Context) (err error) {
+	if s.runner, err = chooseRunner(s.cfg, s.layout.data); err != nil {
+		return err
+	}
+	if s.runner.drop {
+		if err := os.Chmod(s.layout.dir, 0o711); err != nil {
+			return err
+		}
+	}
+	bin := s.cfg.BinDir
+	if bin == "" {
+		if bin, err = FindBinDir(ctx, dataMajor(s.layout.data)); err != nil {
+			return err
+		}
+	} else if !complete(bin) {
+		return fmt.Errorf("%s: %w", bin, ErrNotInstalled)
+	}
+	if err := stopOld(ctx, s.layout.data, s.log); err != nil {
+		return err
+	}
+	if err := s.initialize(ctx, bin); err != nil {
+		return err
+	}
+	if err := os.Remove(filepath.Join(s.layout.data, "postmaster.pid")); err != nil && !errors.Is(err, os.ErrNotExist) {
+		return err
+	}
+	if s.socket, err = s.makeSocketDir(); err != nil {
+		return err
+	}
+	if err := s.launch(bin); err != nil {
+		return err
+	}
+	if err := s.waitReady(ctx); err != nil {
+		return err
+	}
+	return s.createDatabase(ctx)
+}
+
+// launch starts the server program. The kernel sends the parent-death signal when the thread that
+// started it ends, so the thread is locked until the server exits.
+func (s *Server) launch(bin string) error {
+	out, err := openLog(s.layout.log)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = out.Close() }()
+	cmd, closer, err := s.command(s.layout.data, func(dataDir string) []string {
+		argv := append([]string{filepath.Join(bin, "postgres")}, arguments(dataDir, s.socket, s.cfg.Settings)...)
+		if s.detached {
+			argv = append([]string{"/bin/sh", "-c", untilUnlocked, s.cfg.WhileLocked}, argv...)
+		}
+		return argv
+	})
+	if err != nil {
+		return err
+	}
+	cmd.Stdout, cmd.Stderr = out, out
+	started := make(chan error)
+	go func() {
+		runtime.LockOSThread()
+		err := cmd.Start()
+		_ = closer.Close() // the server has its own copy
+		started <- err
+		if err == nil {
+			s.err = cmd.Wait()
+			close(s.done)
+		}
+	}()
+	if err := <-started; err != nil {
+		return err
+	}
+	s.pid = cmd.Process.Pid
+	return nil
+}
+
+// untilUnlocked runs the server until it can lock the file $0. It holds the lock until the server
+// has stopped.
+const untilUnlocked = `"$@" &
+server=$!
+flock -x "$0" sh -c 'kill -QUIT $0; while kill -0 $0; do sleep 0.05; done' $server &
+watcher=$!
+wait $server
+kill $watcher`
+
+// command returns a command that runs as the runner, with a directory as an argument. If the
+// runner has no access to its path, the command receives it as file descriptor 3.
+func (s *Server) command(dir string, argv func(dir string) []string) (*exec.Cmd, io.Closer, error) {
+	var extra []*os.File
+	var closer io.Closer = io.NopCloser(nil)
+	if !s.runner.hasAccess(dir) {
+		f, err := os.Open(dir)
+		if err != nil {
+			return nil, nil, err
+		}
+		extra, closer, dir = []*os.File{f}, f, "/proc/self/fd/3"
+	}
+	args := argv(dir)
+	//nolint:noctx // the server runs longer than the context of Start; runCommand handles that of initdb
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Dir = "/"
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "LC_ALL=C", "TZ=UTC"}
+	cmd.ExtraFiles = extra
+	prepare(cmd, s.runner, s.detached)
+	return cmd, closer, nil
+}
+
+// URL returns the connection string of a database, for the superuser.
+func (s *Server) URL(database string) string { return urlOf(s.socket, database) }
+
+func urlOf(socket, database string) string {
+	q := url.Values{"host": {socket}, "user": {superuser}}
+	return "postgres:///" + url.PathEscape(database) + "?" + q.Encode()
+}
+
+// RunningURL returns the connection string of a server that another process runs in cfg.Dir, for
+// tools that connect to a running node.
+func RunningURL(cfg Config) (string, error) {
+	cfg, err := cfg.withDefaults()
+	if err != nil {
+		return "", err
+	}
+	s := &Server{cfg: cfg, layout: layoutOf(cfg.Dir)}
+	dirs := []string{s.layout.run}
+	if dir, ok := s.storedSocketDir(); ok {
+		dirs = append(dirs, dir)
+	}
+	for _, dir := range dirs {
+		if _, err = os.Stat(filepath.Join(dir, socketName)); err == nil {
+			return urlOf(dir, cfg.Database), nil
+		}
+	}
+	return "", fmt.Errorf("socket of the running server: %w", err)
+}
+
+// Database returns the name of the database.
+func (s *Server) Database() string { return s.cfg.Database }
+
+// SocketDir returns the directory of the server's socket.
+func (s *Server) SocketDir() string { return s.socket }
+
+// Done returns a channel that is closed when the server has exited.
+func (s *Server) Done() <-chan struct{} { return s.done }
+
+// Err returns the error of the server's exit; nil before Done, and after Stop.
+func (s *Server) Err() error {
+	select {
+	case <-s.done:
+		if s.err != nil {
+			return fmt.Errorf("postgres exited: %w: %s", s.err, tail(s.layout.log))
+		}
+	default:
+	}
+	return nil
+}
+
+// Stop stops the server and unlocks the directory. It aborts open transactions, and flushes
+// committed ones; if ctx ends first, the server recovers them at its next start. With
+// Config.WhileLocked it only unlocks the directory.
+func (s *Server) Stop(ctx context.Context) {
+	defer s.unlock()
+	if s.detached || s.pid == 0 {
+		return
+	}
+	select {
+	case <-s.done: // another process may have its pid by now
+		return
+	default:
+	}
+	_ = hostos.Kill(s.pid, syscall.SIGINT)
+	select {
+	case <-s.done:
+	case <-ctx.Done():
+		_ = hostos.Kill(s.pid, syscall.SIGQUIT)
+		select {
+		case <-s.done:
+		case <-time.After(10 * time.Second):
+			_ = hostos.Kill(s.pid, syscall.SIGKILL)
+			<-s.done
+		}
+	}
+	s.removeSocketDir()
+}
+
+func (s *Server) unlock() {
+	if err := s.lock.Close(); err != nil {
+		s.log.Error("unlocking the postgres directory failed", "dir", s.layout.dir, telemetry.KeyErr, err)
+	}
+}
+
+// waitReady waits until the server accepts connections.
+func (s *Server) waitReady(ctx context.Context) error {
+	var last error
+	for {
+		conn, err := pgx.Connect(ctx, s.URL("postgres"))
+		if err == nil {
+			return conn.Close(ctx)
+		}
+		last = err
+		select {
+		case <-s.done:
+			return fmt.Errorf("the server exited: %w: %s", s.err, tail(s.layout.log))
+		case <-ctx.Done():
+			return fmt.Errorf("%w: %w", context.Cause(ctx), last)
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+func (s *Server) createDatabase(ctx context.Context) error {
+	conn, err := pgx.Connect(ctx, s.URL("postgres"))
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	var exists bool
+	err = conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", s.cfg.Database).Scan(&exists)
+	if err != nil || exists {
+		return err
+	}
+	_, err = conn.Exec(ctx, "CREATE DATABASE "+pgx.Identifier{s.cfg.Database}.Sanitize())
+	return err
+}
+
+// openLog opens the log for appending. It truncates a log of more than 16 MiB.
+func openLog(path string) (*os.File, error) {
+	flags := os.O_CREATE | os.O_WRONLY | os.O_APPEND
+	if st, err := os.Stat(path); err == nil && st.Size() > 16<<20 {
+		flags |= os.O_TRUNC
+	}
+	return os.OpenFile(path, flags, 0o600)
+}
+
+// tail returns the last lines of the log in one line, for errors.
+func tail(path string) string {
+	b, err := os.ReadFile(path)
+	if err != nil {
+		return "no log"
+	}
+	lines := strings.Split(strings.TrimSpace(string(b)), "\n")
+	return strings.Join(lines[max(0, len(lines)-6):], " | ")
+}
+
+func parent(dir string) string { return filepath.Dir(dir) }

@@ -1,0 +1,93 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/user"
+	"strconv"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+)
+
+// runner is the user of the server programs. The zero value is that of this process.
+type runner struct {
+	drop     bool // this process runs as root, and the programs as uid:gid
+	uid, gid uint32
+}
+
+// chooseRunner returns an unprivileged user if this process runs as root.
+func chooseRunner(cfg Config, dataDir string) (runner, error) {
+	if os.Geteuid() != 0 {
+		return runner{}, nil
+	}
+	if st, err := os.Stat(dataDir); err == nil {
+		if sys, ok := hostos.InodeOf(st); ok && sys.UID != 0 {
+			return runner{true, sys.UID, sys.GID}, nil
+		}
+	}
+	names := []string{"postgres", "nobody"}
+	if cfg.User != "" {
+		names = []string{cfg.User}
+	}
+	for _, name := range names {
+		u, err := user.Lookup(name)
+		if err != nil {
+			continue
+		}
+		uid, err1 := strconv.ParseUint(u.Uid, 10, 32)
+		gid, err2 := strconv.ParseUint(u.Gid, 10, 32)
+		if err := errors.Join(err1, err2); err != nil {
+			return runner{}, fmt.Errorf("user %s: %w", name, err)
+		}
+		if uid == 0 {
+			return runner{}, fmt.Errorf("user %s is root; PostgreSQL requires another user", name)
+		}
+		return runner{true, uint32(uid), uint32(gid)}, nil
+	}
+	return runner{}, fmt.Errorf("PostgreSQL does not run as root; none of the users %v exists", names)
+}
+
+// mkdir creates a directory of the runner with mode 0700.
+func (r runner) mkdir(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	if err := os.Chmod(dir, 0o700); err != nil {
+		return err
+	}
+	if r.drop {
+		return os.Chown(dir, int(r.uid), int(r.gid))
+	}
+	return nil
+}
+
+// hasAccess reports whether the runner has access to the path of dir.
+func (r runner) hasAccess(dir string) bool {
+	if !r.drop {
+		return true
+	}
+	for ; ; dir = parent(dir) {
+		st, err := os.Stat(dir)
+		if err != nil {
+			return false
+		}
+		sys, ok := hostos.InodeOf(st)
+		if !ok {
+			return false
+		}
+		bit := os.FileMode(0o001)
+		switch {
+		case sys.UID == r.uid:
+			bit = 0o100
+		case sys.GID == r.gid:
+			bit = 0o010
+		}
+		if st.Mode().Perm()&bit == 0 {
+			return false
+		}
+		if dir == "/" {
+			return true
+		}
+	}
+}

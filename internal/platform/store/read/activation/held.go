@@ -1,0 +1,46 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed holders.sql
+var holdersSQL string
+
+// HeldIdentity is a local identity with the replica of activation that holds its lease, and signs for it.
+type HeldIdentity struct {
+	Node wire.NodeID
+	// Replica is for contract.Sign and contract.ProveVRF.
+	Replica string
+}
+
+// HeldIdentities reads all identities with a current lease, ascending.
+func HeldIdentities(ctx context.Context, q store.Querier) ([]HeldIdentity, error) {
+	rows, err := q.Query(ctx, holdersSQL)
+	if err != nil {
+		return nil, fmt.Errorf("read held identities: %w", err)
+	}
+	var out []HeldIdentity
+	var name, holder string
+	_, err = pgx.ForEachRow(rows, []any{&name, &holder}, func() error {
+		h := HeldIdentity{}
+		h.Replica, _, _ = strings.Cut(holder, "/") // without the id of the process
+		if err := h.Node.UnmarshalText([]byte(strings.TrimPrefix(name, "identity/"))); err != nil {
+			return fmt.Errorf("lease %q: %w", name, err)
+		}
+		out = append(out, h)
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read held identities: %w", err)
+	}
+	return out, nil
+}

@@ -1,0 +1,133 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// SQL for what operators see of local identities.
+var (
+	//go:embed step_history.sql
+	stepHistorySQL string
+	//go:embed signatures.sql
+	signaturesSQL string
+	//go:embed location.sql
+	locationSQL string
+	//go:embed weights.sql
+	weightsSQL string
+	//go:embed coinbases.sql
+	coinbasesSQL string
+	//go:embed incidents.sql
+	incidentsSQL string
+	//go:embed acts.sql
+	actsSQL string
+)
+
+// PastStep is a step that an identity has begun. Publish is 0 for steps that belong to no ATX.
+type PastStep struct {
+	Publish wire.EpochID
+	Step    Step
+	Began   time.Time
+	// Failure is the cause of its last failure; empty without one.
+	Failure string
+}
+
+// StepHistory reads an identity's steps for the publish epochs from to to, and those without an
+// epoch, ascending by time.
+func StepHistory(ctx context.Context, q store.Querier, id wire.NodeID, from, to wire.EpochID) ([]PastStep, error) {
+	return store.Collect(ctx, q, "history of steps", func(s *PastStep) []any {
+		return []any{&s.Publish, &s.Step, &s.Began, &s.Failure}
+	}, stepHistorySQL, id[:], int64(from), int64(to))
+}
+
+// Signature is a record of the guard. Refusal is empty if the slot was signed.
+type Signature struct {
+	At      time.Time
+	Slot    signing.Slot
+	Hash    []byte
+	Refusal string
+}
+
+// Signatures reads an identity's newest two signatures of each kind and its newest refusals,
+// descending by time.
+func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signature, error) {
+	return store.Collect(ctx, q, "signatures", func(s *Signature) []any {
+		return []any{&s.At, &s.Slot.Kind, &s.Slot.Major, &s.Slot.Minor, &s.Hash, &s.Refusal}
+	}, signaturesSQL, id[:], int(signing.SlotVRF))
+}
+
+// Location reads the place of the disk with an identity's PoST data, and the data's commitment.
+// Each is empty if there is none.
+func Location(ctx context.Context, q store.Querier, id wire.NodeID) (place string, commitment []byte, err error) {
+	if err := q.QueryRow(ctx, locationSQL, id[:]).Scan(&place, &commitment); err != nil {
+		return "", nil, fmt.Errorf("read location of PoST data: %w", err)
+	}
+	return place, commitment, nil
+}
+
+// Weight is that of an identity's ATX.
+type Weight struct {
+	Node   wire.NodeID
+	Weight uint64
+}
+
+// LocalWeights reads the weights of local identities in a target epoch, in any order.
+func LocalWeights(ctx context.Context, q store.Querier, target wire.EpochID) ([]Weight, error) {
+	return store.Collect(ctx, q, "weights", func(w *Weight) []any {
+		return []any{store.Fixed(w.Node[:]), store.Unsigned(&w.Weight)}
+	}, weightsSQL, int64(target)-1)
+}
+
+// Coinbases reads the coinbases that single identities have instead of the node's.
+func Coinbases(ctx context.Context, q store.Querier) ([]wire.Address, error) {
+	return store.Collect(ctx, q, "coinbases", func(a *wire.Address) []any { return []any{store.Fixed(a[:])} }, coinbasesSQL)
+}
+
+// Events of incidents.
+const (
+	// IncidentRefused: the guard refused a signature; Kind is a signing.SlotKind.
+	IncidentRefused = "refused"
+	// IncidentExpired: the deadline of a registration or an ATX was missed in the last hour.
+	IncidentExpired = "expired"
+	// IncidentMissed: it was missed earlier, and no ATX was published since.
+	IncidentMissed = "missed"
+	// IncidentTask: a task failed; Kind is a contract.TaskKind.
+	IncidentTask = "task"
+	// IncidentLease: the identity's lease has expired.
+	IncidentLease = "lease"
+)
+
+// Incident is something that recently went wrong for a local identity.
+type Incident struct {
+	Event string
+	Node  wire.NodeID
+	Kind  uint8
+	Text  string
+}
+
+// Incidents reads the incidents of all identities.
+func Incidents(ctx context.Context, q store.Querier) ([]Incident, error) {
+	return store.Collect(ctx, q, "incidents", func(i *Incident) []any {
+		return []any{&i.Event, store.Fixed(i.Node[:]), &i.Kind, &i.Text}
+	}, incidentsSQL)
+}
+
+// Act is an operator's act in the audit. Result is nil until it is stored.
+type Act struct {
+	ID      int64
+	At      time.Time
+	Request contract.AuditRequest
+	Result  *contract.AuditRequest
+}
+
+// Acts reads the acts before an id, descending.
+func Acts(ctx context.Context, q store.Querier, before int64, limit int) ([]Act, error) {
+	return store.Collect(ctx, q, "acts", func(a *Act) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} }, actsSQL, before, limit)
+}

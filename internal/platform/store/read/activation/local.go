@@ -1,0 +1,110 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// SQL for local identities.
+var (
+	//go:embed members.sql
+	membersSQL string
+	//go:embed replicas.sql
+	replicasSQL string
+	//go:embed data_of.sql
+	dataOfSQL string
+)
+
+// LocalIdentities reads the identities whose keys the running activations have.
+func LocalIdentities(ctx context.Context, q store.Querier) (map[wire.NodeID]bool, error) {
+	rows, err := q.Query(ctx, membersSQL)
+	if err != nil {
+		return nil, fmt.Errorf("read local identities: %w", err)
+	}
+	const size = len(wire.NodeID{})
+	out := make(map[wire.NodeID]bool)
+	var all []byte
+	if _, err = pgx.ForEachRow(rows, []any{&all}, func() error {
+		for ; len(all) >= size; all = all[size:] {
+			out[wire.NodeID(all[:size])] = true
+		}
+		return nil
+	}); err != nil {
+		return nil, fmt.Errorf("read local identities: %w", err)
+	}
+	return out, nil
+}
+
+// Replicas reads the names of the running activations, for the endpoints of a replica.
+func Replicas(ctx context.Context, q store.Querier) ([]string, error) {
+	rows, err := q.Query(ctx, replicasSQL)
+	if err != nil {
+		return nil, fmt.Errorf("read activations: %w", err)
+	}
+	out, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	if err != nil {
+		return nil, fmt.Errorf("read activations: %w", err)
+	}
+	for i := range out {
+		out[i], _, _ = strings.Cut(out[i], "/") // without the id of the process
+	}
+	return out, nil
+}
+
+// Data describes the PoST data of an identity.
+type Data struct {
+	Units    uint32
+	Complete bool
+	// Begun is set if a worker has started the initialisation; Labels is its progress.
+	Begun  bool
+	Labels uint64
+	// Stopped: the initialisation resumes when smeshing is started again. Trouble is why it
+	// failed, or why the data is missing.
+	Stopped bool
+	Trouble string
+	// Dir and MaxFileSize are the options of an operator; zero values are defaults.
+	Dir         string
+	MaxFileSize uint64
+}
+
+// cancelled is the error of cancelled tasks.
+const cancelled = "cancelled"
+
+// DataOf reads the state of an identity's PoST data; false if there is none.
+func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok bool, err error) {
+	var units, labels int64
+	var failed bool
+	var input []byte
+	var missing string
+	err = q.QueryRow(ctx, dataOfSQL, node[:]).Scan(&units, &d.Complete, &d.Begun, &labels, &failed, &d.Trouble, &input, &missing)
+	if store.NotFound(err) {
+		return d, false, nil
+	}
+	if err != nil {
+		return d, false, fmt.Errorf("read an identity's data: %w", err)
+	}
+	d.Units, d.Labels = uint32(units), uint64(labels)
+	if d.Stopped = failed && d.Trouble == cancelled; !failed || d.Stopped {
+		d.Trouble = ""
+	}
+	if missing != "" {
+		d.Complete, d.Stopped, d.Trouble = false, false, missing
+	}
+	if len(input) > 0 {
+		var made contract.PostInitInput
+		if err := codec.Decode(input, &made); err != nil {
+			return d, false, fmt.Errorf("decode options of an identity's data: %w", err)
+		}
+		d.Dir, d.MaxFileSize = made.Dir, made.MaxFileSize
+	}
+	return d, true, nil
+}

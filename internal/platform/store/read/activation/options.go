@@ -1,0 +1,27 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed options.sql
+var optionsSQL string
+
+// OptionsOf reads the options of an identity; they are zero if none were set.
+func OptionsOf(ctx context.Context, q store.Querier, id wire.NodeID) (o contract.IdentityOptions, err error) {
+	var coinbase []byte
+	err = q.QueryRow(ctx, optionsSQL, id[:]).Scan(&o.Units, &coinbase, &o.Volume)
+	if err != nil && !store.NotFound(err) {
+		return o, fmt.Errorf("read options of identity: %w", err)
+	}
+	if coinbase != nil {
+		o.Coinbase = (*wire.Address)(coinbase)
+	}
+	return o, nil
+}

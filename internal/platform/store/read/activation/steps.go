@@ -1,0 +1,110 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed steps.sql
+var stepsSQL string
+
+// Step is the step of an identity towards its next ATX (spec 04 §5.2).
+type Step string
+
+// Steps in their order. In StepWaitData a proof is needed, but no connected post-service or
+// post-worker has the data.
+const (
+	// StepStopped: smeshing is stopped.
+	StepStopped     Step = "stopped"
+	StepWaitData    Step = "waiting_for_data"
+	StepInit        Step = "initialising"
+	StepInitialPost Step = "initial_proof"
+	StepWaitSync    Step = "waiting_for_sync"
+	StepWaitWindow  Step = "waiting_for_window"
+	StepRegister    Step = "registering"
+	StepWaitPoet    Step = "waiting_for_poet"
+	StepProve       Step = "proving"
+	StepWaitPublish Step = "waiting_to_publish"
+	StepPublish     Step = "publishing"
+	StepPublished   Step = "published"
+	// StepRetired: nothing is signed for the identity, though its key is here; Note has the
+	// reason.
+	StepRetired Step = "retired"
+)
+
+// Proving reports whether the step needs a PoST proof. PostInfoService reports this state, in which
+// post-services are started (spec 04 §6.6).
+func (s Step) Proving() bool { return s == StepInitialPost || s == StepProve || s == StepWaitData }
+
+// IdentityStep is the present step of an identity.
+type IdentityStep struct {
+	Node wire.NodeID
+	// Name is that of the key file.
+	Name    string
+	Step    Step
+	Publish wire.EpochID
+	// Until is the expected end of the step; zero if unknown.
+	Until time.Time
+	Since time.Time
+	// Note is why the identity does not advance; empty if it does.
+	Note string
+	// Remote is set if a post-service has to provide the data; otherwise post-workers initialise
+	// it.
+	Remote bool
+	// Connected is set if the post-service is connected. Units is the size of its data, or of
+	// that on a post-worker's disk; 0 without data.
+	Connected bool
+	Units     uint32
+	// Unavailable is set if data on a post-worker's disk is missing or damaged; Note has the
+	// reason.
+	Unavailable bool
+}
+
+// Data describes where the identity's PoST data is.
+func (s *IdentityStep) Data() string {
+	switch {
+	case s.Connected:
+		return fmt.Sprintf("at its post-service, units: %d", s.Units)
+	case s.Units > 0:
+		return fmt.Sprintf("at a post-worker, units: %d", s.Units)
+	case s.Unavailable:
+		return "missing or damaged"
+	case s.Remote:
+		return "post-service not connected"
+	}
+	return "not initialised"
+}
+
+// Steps reads the steps of all identities, sorted by name.
+func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
+	rows, err := q.Query(ctx, stepsSQL)
+	if err != nil {
+		return nil, fmt.Errorf("read steps: %w", err)
+	}
+	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s IdentityStep, err error) {
+		var node []byte
+		var publish, until, units int64
+		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Note, &s.Since, &s.Remote, &s.Connected, &units, &s.Unavailable); err != nil {
+			return s, err
+		}
+		s.Node, s.Publish, s.Units = wire.NodeID(node), wire.EpochID(publish), uint32(units)
+		if until != 0 {
+			s.Until = time.Unix(0, until)
+		}
+		if s.Step.Proving() && s.Units == 0 {
+			s.Step = StepWaitData
+		}
+		return s, nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read steps: %w", err)
+	}
+	return out, nil
+}

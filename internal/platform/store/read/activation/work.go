@@ -1,0 +1,92 @@
+package activation
+
+import (
+	"context"
+	_ "embed"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// SQL for the work of post-workers.
+var (
+	//go:embed tasks.sql
+	tasksSQL string
+	//go:embed tasks_recent.sql
+	recentTasksSQL string
+	//go:embed tasks_of.sql
+	tasksOfSQL string
+	//go:embed workers.sql
+	workersSQL string
+	//go:embed disks.sql
+	disksSQL string
+)
+
+// Task is a task of the queue, as operators see it.
+type Task struct {
+	ID    int64
+	Kind  contract.TaskKind
+	State contract.TaskState
+	Node  wire.NodeID
+	// Worker is empty unless it runs; Store is the disk of the identity's data, Units its size.
+	Worker, Store string
+	Units         uint32
+	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
+	Done, Total uint64
+	PerSecond   float64
+	Created     time.Time
+	// Advanced is when Done last changed. Each of these may be nil.
+	Deadline, Heartbeat, Advanced, Ended *time.Time
+	Error                                string
+}
+
+// Cancelled reports whether the task ended because it was not needed any more.
+func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Error == cancelled }
+
+func (t *Task) columns() []any {
+	return []any{
+		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Store, &t.Units, store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
+		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error,
+	}
+}
+
+// RecentTasks reads all open tasks in the order of the queue, then the last ten that ended.
+func RecentTasks(ctx context.Context, q store.Querier) ([]Task, error) {
+	return store.Collect(ctx, q, "tasks", (*Task).columns, recentTasksSQL+tasksSQL)
+}
+
+// TasksOf reads an identity's newest tasks of each kind, the open ones first.
+func TasksOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Task, error) {
+	kinds := store.Column(contract.TaskKinds(), func(k *contract.TaskKind) int16 { return int16(*k) })
+	return store.Collect(ctx, q, "tasks of an identity", (*Task).columns, tasksOfSQL+tasksSQL, id[:], kinds)
+}
+
+// Worker is a post-worker's last report.
+type Worker struct {
+	contract.WorkerReport
+	Seen time.Time
+}
+
+// Workers reads the post-workers that run or were lost, sorted by place.
+func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
+	return store.Collect(ctx, q, "workers", func(w *Worker) []any { return []any{&w.WorkerReport, &w.Seen} }, workersSQL)
+}
+
+// Disk is a disk of post-workers.
+type Disk struct {
+	Name, Place string
+	Mounted     bool
+	Identities  uint32
+	Units       uint64
+	// UnitsPerSecond is the speed of its recent proofs; 0 is unknown.
+	UnitsPerSecond float64
+}
+
+// Disks reads the disks that are mounted or have data, sorted by place.
+func Disks(ctx context.Context, q store.Querier) ([]Disk, error) {
+	return store.Collect(ctx, q, "disks", func(d *Disk) []any {
+		return []any{&d.Name, &d.Place, &d.Mounted, &d.Identities, &d.Units, &d.UnitsPerSecond}
+	}, disksSQL)
+}

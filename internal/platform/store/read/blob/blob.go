@@ -1,0 +1,35 @@
+package blob
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// Range has the bytes of an object from Offset on, at most Length.
+type Range struct{ Offset, Length int }
+
+// Part is a part of an object's bytes.
+type Part struct {
+	Key []byte
+	// Size is that of the whole object.
+	Size int
+	Data []byte
+}
+
+// Read reads a part of each object. The parameters of the query are the keys, the position of the
+// first byte, which is 1 in SQL, and the length. Its columns are those of Part.
+func Read(ctx context.Context, q store.Querier, sql string, keys [][]byte, r Range) ([]Part, error) {
+	rows, err := q.Query(ctx, sql, keys, r.Offset+1, r.Length)
+	if err != nil {
+		return nil, fmt.Errorf("read objects: %w", err)
+	}
+	out, err := pgx.CollectRows(rows, pgx.RowToStructByPos[Part])
+	if err != nil {
+		return nil, fmt.Errorf("read objects: %w", err)
+	}
+	return out, nil
+}

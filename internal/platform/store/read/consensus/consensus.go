@@ -1,0 +1,28 @@
+package consensus
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed progress.sql
+var progressSQL string
+
+// Tip is the progress of consensus.
+type Tip struct {
+	// Processed is the last tallied layer, Latest the last layer with a ballot; 0 if there is none.
+	Processed, Latest wire.LayerID
+}
+
+// Progress reads the progress of consensus.
+func Progress(ctx context.Context, q store.Querier) (Tip, error) {
+	var processed, latest int64
+	if err := q.QueryRow(ctx, progressSQL).Scan(&processed, &latest); err != nil {
+		return Tip{}, fmt.Errorf("read progress: %w", err)
+	}
+	return Tip{wire.LayerID(processed), wire.LayerID(latest)}, nil
+}

@@ -1,0 +1,27 @@
+package state
+
+import (
+	"context"
+	_ "embed"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/blob"
+)
+
+// SQL of what peers request.
+var (
+	//go:embed block_blobs.sql
+	blockBlobsSQL string
+	//go:embed transaction_blobs.sql
+	transactionBlobsSQL string
+)
+
+// BlockBlobs reads blocks by id.
+func BlockBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
+	return blob.Read(ctx, q, blockBlobsSQL, ids, r)
+}
+
+// TransactionBlobs reads raw transactions by id.
+func TransactionBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
+	return blob.Read(ctx, q, transactionBlobsSQL, ids, r)
+}

@@ -1,0 +1,41 @@
+package state
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+//go:embed genesis.sql
+var genesisSQL string
+
+// Genesis is the start of the state.
+type Genesis struct {
+	// ID is the genesis id of the network.
+	ID wire.Hash20
+	// Restored is the layer of the restored checkpoint; 0 without one.
+	Restored wire.LayerID
+}
+
+// ReadGenesis reads the genesis; false before the first start.
+func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, err error) {
+	var raw []byte
+	var restored int64
+	err = q.QueryRow(ctx, genesisSQL).Scan(&raw, &restored)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return g, false, nil
+	}
+	if err != nil {
+		return g, false, fmt.Errorf("read genesis: %w", err)
+	}
+	if len(raw) != len(g.ID) {
+		return g, false, fmt.Errorf("read genesis: invalid id of %d bytes", len(raw))
+	}
+	return Genesis{wire.Hash20(raw), wire.LayerID(restored)}, true, nil
+}

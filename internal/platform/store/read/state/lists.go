@@ -1,0 +1,185 @@
+package state
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"math"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/pagecache"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// SQL of lists. They are planned for each call, so that unused filters cost nothing.
+var (
+	//go:embed list_rewards_asc.sql
+	listRewardsAscSQL string
+	//go:embed list_rewards_desc.sql
+	listRewardsDescSQL string
+	//go:embed list_moment.sql
+	listMomentSQL string
+)
+
+// Page selects a part of a list.
+type Page struct {
+	// Limit is the maximum number of rows, Offset the number of rows to skip.
+	Limit, Offset int64
+	// Descending reverses the list.
+	Descending bool
+	// Cursors is optional. With it, a page must be read in a repeatable-read transaction.
+	Cursors Cursors
+}
+
+// Cursors caches the cursors of all lists. Their version is that of the applied layers.
+type Cursors struct {
+	accounts *pagecache.Cursors[struct{}, place]
+	rewards  *pagecache.Cursors[rewardList, wire.Reward]
+	executed *pagecache.Cursors[executedList, place]
+}
+
+// NewCursors returns an empty cache.
+func NewCursors() Cursors {
+	return Cursors{
+		pagecache.New[struct{}, place](), pagecache.New[rewardList, wire.Reward](), pagecache.New[executedList, place](),
+	}
+}
+
+// place is the cursor of a list of accounts or transactions.
+type place struct {
+	layer wire.LayerID
+	id    []byte
+}
+
+// args returns the cursor as arguments of a query.
+func (p *place) args() (layer *int64, id []byte) {
+	if p == nil {
+		return nil, nil
+	}
+	l := int64(p.layer)
+	return &l, p.id
+}
+
+// moment is the version of the tables for lists.
+type moment struct {
+	// listed is the last layer in the tables for lists by account. There may be accounts and
+	// results of later layers.
+	listed                     int64
+	lateAccounts, lateExecuted bool
+	// version changes whenever a layer is applied, also after a revert or a restored checkpoint.
+	version int64
+}
+
+func readMoment(ctx context.Context, q store.Querier) (m moment, err error) {
+	if err = q.QueryRow(ctx, listMomentSQL).Scan(&m.listed, &m.lateAccounts, &m.lateExecuted, &m.version); err != nil {
+		return m, fmt.Errorf("read version of lists: %w", err)
+	}
+	return m, nil
+}
+
+// part is a part of a joined list.
+type part[T any] struct {
+	page  func(limit, offset int64) ([]T, error)
+	count func() (int64, error)
+}
+
+// joined reads a page of the concatenation of several lists.
+func joined[T any](limit, offset int64, parts ...part[T]) (out []T, err error) {
+	for i, p := range parts {
+		found, err := p.page(limit-int64(len(out)), offset)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, found...)
+		if int64(len(out)) == limit || i == len(parts)-1 {
+			break
+		}
+		if len(found) == 0 && offset > 0 {
+			n, err := p.count()
+			if err != nil {
+				return nil, err
+			}
+			offset = max(0, offset-n)
+		} else {
+			offset = 0
+		}
+	}
+	return out, nil
+}
+
+// counted returns a function that runs a count query.
+func counted(ctx context.Context, q store.Querier, sql string, args ...any) func() (int64, error) {
+	return func() (n int64, err error) {
+		if err = q.QueryRow(ctx, sql, append([]any{pgx.QueryExecModeCacheDescribe}, args...)...).Scan(&n); err != nil {
+			return 0, fmt.Errorf("count rows of a list: %w", err)
+		}
+		return n, nil
+	}
+}
+
+// Range has the layers From to To, both included.
+type Range struct{ From, To wire.LayerID }
+
+// Everything returns the range of all layers.
+func Everything() Range { return Range{0, math.MaxUint32} }
+
+// RewardFilter filters rewards. Nil fields match all.
+type RewardFilter struct {
+	Layers Range
+	// Coinbase and Node may have any length; those of a wrong length match nothing.
+	Coinbase, Node []byte
+	// After is the last reward of the previous page; nil for the first page.
+	After *wire.Reward
+}
+
+// rewardList identifies a list of rewards.
+type rewardList struct {
+	layers         Range
+	coinbase, node string
+	by             int // which filters there are
+	descending     bool
+}
+
+func (f *RewardFilter) list(descending bool) rewardList {
+	l := rewardList{layers: f.Layers, coinbase: string(f.Coinbase), node: string(f.Node), descending: descending}
+	if f.Coinbase != nil {
+		l.by |= 1
+	}
+	if f.Node != nil {
+		l.by |= 2
+	}
+	return l
+}
+
+// ListRewards lists rewards by layer, coinbase and identity.
+func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) ([]wire.Reward, error) {
+	if p.Cursors.rewards == nil || f.After != nil {
+		return rewardsAfter(ctx, q, f, p)
+	}
+	now, err := readMoment(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	key := func(r *wire.Reward) wire.Reward { return *r }
+	return pagecache.Read(p.Cursors.rewards, f.list(p.Descending), now.version, p.Offset, key, func(after *wire.Reward, skip int64) ([]wire.Reward, error) {
+		f.After, p.Offset = after, skip
+		return rewardsAfter(ctx, q, f, p)
+	})
+}
+
+func rewardsAfter(ctx context.Context, q store.Querier, f RewardFilter, p Page) ([]wire.Reward, error) {
+	sql := listRewardsAscSQL
+	if p.Descending {
+		sql = listRewardsDescSQL
+	}
+	var layer *int64
+	var coinbase, node []byte
+	if f.After != nil {
+		l := int64(f.After.Layer)
+		layer, coinbase, node = &l, f.After.Coinbase[:], f.After.SmesherID[:]
+	}
+	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, int64(f.Layers.From), int64(f.Layers.To),
+		f.Coinbase, f.Node, layer, coinbase, node, p.Limit, p.Offset)
+}

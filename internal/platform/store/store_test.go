@@ -1,0 +1,373 @@
+package store_test
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+func file(sql string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(sql)} }
+
+func schema(name string, files fstest.MapFS) store.Schema {
+	return store.Schema{Name: name, Parts: []store.Part{{Name: name, Files: files}}}
+}
+
+var (
+	first  = file("CREATE TABLE thing (id bytea PRIMARY KEY CHECK (octet_length(id) = 8), layer bigint NOT NULL)")
+	second = file("ALTER TABLE thing ADD COLUMN note text NOT NULL DEFAULT ''")
+
+	alpha  = schema("alpha", fstest.MapFS{"0001_init.up.sql": first})
+	alpha2 = schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0002_note.up.sql": second})
+	beta   = schema("beta", fstest.MapFS{"0001_init.up.sql": first})
+)
+
+func id(n int) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
+
+func TestMigrate_Idempotent(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	require.NoError(t, store.Migrate(t.Context(), url, alpha))
+	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+	db := storetest.Open(t, url, "alpha")
+	require.NoError(t, store.Check(t.Context(), db, alpha2))
+	_, err := db.Exec(t.Context(), "INSERT INTO thing (id, layer, note) VALUES ($1, 1, 'x')", id(1))
+	require.NoError(t, err)
+}
+
+func TestMigrate_Concurrent(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	errs := make([]error, 6)
+	var wg sync.WaitGroup
+	for i := range errs {
+		wg.Go(func() { errs[i] = store.Migrate(t.Context(), url, alpha2, beta) })
+	}
+	wg.Wait()
+	require.NoError(t, errors.Join(errs...))
+}
+
+func TestCheck_ComparesMigrations(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha, beta)
+	db := storetest.Open(t, url, "alpha")
+	require.NoError(t, store.Check(t.Context(), db, alpha))
+	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
+	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+
+	edited := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("CREATE TABLE other (id int)"), "0002_note.up.sql": second})
+	require.ErrorIs(t, store.Check(t.Context(), db, edited), store.ErrMigrationEdited)
+}
+
+// releases has the schemas of four releases, each with one more migration. The third is
+// incompatible with the first.
+func releases() []store.Schema {
+	files := fstest.MapFS{}
+	var out []store.Schema
+	for i, f := range []*fstest.MapFile{
+		first, second,
+		file("-- compatible from: 0002\nALTER TABLE thing DROP COLUMN layer"),
+		file("CREATE TABLE history (n int)"),
+	} {
+		files[fmt.Sprintf("%04d_step.up.sql", i+1)] = f
+		out = append(out, schema("alpha", maps.Clone(files)))
+	}
+	out[3].AppendOnly = []string{"history"}
+	return out
+}
+
+func TestCheck_OlderPrograms(t *testing.T) {
+	t.Parallel()
+	url, program := storetest.URL(t, beta), releases()
+	require.NoError(t, store.Migrate(t.Context(), url, program[0]))
+	db := storetest.Open(t, url, "alpha")
+
+	require.NoError(t, store.Migrate(t.Context(), url, program[1]))
+	newer, err := store.Newer(t.Context(), db, program[0], beta)
+	require.NoError(t, err)
+	require.Equal(t, []string{"alpha"}, newer)
+
+	require.NoError(t, store.Migrate(t.Context(), url, program[3]))
+	for _, check := range []func(store.Schema) error{
+		func(s store.Schema) error { return store.Check(t.Context(), db, s) },
+		func(s store.Schema) error { return store.Migrate(t.Context(), url, s) },
+	} {
+		require.ErrorIs(t, check(program[0]), store.ErrSchemaTooNew)
+		require.ErrorContains(t, check(program[0]), "alpha is at 0004, compatible from 0002, and this program knows 0001")
+		for _, s := range program[1:] {
+			require.NoError(t, check(s))
+		}
+	}
+	_, err = db.Exec(t.Context(), "DELETE FROM history")
+	require.Equal(t, "42501", store.Code(err), "an older program does not change permissions")
+}
+
+func TestMigrate_OfReleasesWithoutCompatibility(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+	db, owner := storetest.Open(t, url, "alpha"), storetest.Open(t, url, "")
+	_, err := owner.Exec(t.Context(), "ALTER TABLE alpha.schema_version DROP COLUMN oldest")
+	require.NoError(t, err)
+	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
+
+	alpha3 := schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0002_note.up.sql": second, "0003_more.up.sql": file("CREATE TABLE more (n int)")})
+	for _, s := range []store.Schema{alpha2, alpha3} {
+		require.NoError(t, store.Migrate(t.Context(), url, s))
+		require.NoError(t, store.Check(t.Context(), db, alpha2))
+		require.ErrorIs(t, store.Check(t.Context(), db, alpha), store.ErrSchemaTooNew)
+	}
+}
+
+func TestCheck_EmptyDatabase(t *testing.T) {
+	t.Parallel()
+	db := storetest.Open(t, storetest.URL(t), "")
+	require.ErrorIs(t, store.Check(t.Context(), db, alpha), store.ErrSchemaTooOld)
+}
+
+func TestMigrate_RollsBack(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	broken := schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0002_bad.up.sql": file("CREATE TABLE oops (")})
+	require.ErrorContains(t, store.Migrate(t.Context(), url, broken), "0002_bad")
+	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
+}
+
+func TestMigrate_InvalidFiles(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	gap := schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0003_gap.up.sql": second})
+	require.ErrorContains(t, store.Migrate(t.Context(), url, gap), "expected 0002")
+	require.ErrorContains(t, store.Migrate(t.Context(), url, schema("alpha", fstest.MapFS{})), "no NNNN")
+	for _, from := range []string{"0000", "0002"} {
+		wrong := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("-- compatible from: " + from + "\nSELECT 1")})
+		require.ErrorContains(t, store.Migrate(t.Context(), url, wrong), "expected 0001 to 0001")
+	}
+	require.ErrorContains(t, store.Migrate(t.Context(), url, schema("Al;pha", nil)), "schema name")
+}
+
+func TestOpen_OnlyWriterWrites(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha, beta)
+	db := storetest.Open(t, url, "alpha")
+	_, err := db.Exec(t.Context(), "INSERT INTO thing VALUES ($1, 1)", id(1))
+	require.NoError(t, err)
+
+	const denied = "42501"
+	for _, sql := range []string{
+		"INSERT INTO beta.thing VALUES ('12345678', 1)",
+		"DELETE FROM beta.thing",
+		"DROP TABLE thing",
+		"CREATE TABLE mine (n int)",
+		"DELETE FROM schema_version",
+	} {
+		_, err := db.Exec(t.Context(), sql)
+		require.Equal(t, denied, store.Code(err), sql)
+	}
+	var n int
+	require.NoError(t, storetest.Open(t, url, "beta").QueryRow(t.Context(), "SELECT count(*) FROM alpha.thing").Scan(&n))
+	require.Equal(t, 1, n)
+}
+
+func TestOpen_ReadOnly(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha)
+	db, err := store.Open(t.Context(), store.Config{URL: storetest.Services(t, url), Schema: "alpha", ReadOnly: true})
+	require.NoError(t, err)
+	defer db.Close()
+	var n int
+	require.NoError(t, db.QueryRow(t.Context(), "SELECT count(*) FROM thing").Scan(&n))
+	_, err = db.Exec(t.Context(), "INSERT INTO thing VALUES ('12345678', 1)")
+	require.Error(t, err)
+}
+
+func TestInTx(t *testing.T) {
+	t.Parallel()
+	db := storetest.DB(t, alpha)
+	ctx := t.Context()
+	insert := func(n int) func(pgx.Tx) error {
+		return func(tx pgx.Tx) error {
+			_, err := tx.Exec(ctx, "INSERT INTO thing VALUES ($1, 1)", id(n))
+			return err
+		}
+	}
+	require.NoError(t, store.InTx(ctx, db, insert(1)))
+	stop := errors.New("stop")
+	require.ErrorIs(t, store.InTx(ctx, db, func(tx pgx.Tx) error { return errors.Join(insert(2)(tx), stop) }), stop)
+	require.PanicsWithValue(t, "boom", func() {
+		_ = store.InTx(ctx, db, func(tx pgx.Tx) error { _ = insert(3)(tx); panic("boom") })
+	})
+	require.Equal(t, "23505", store.Code(store.InTx(ctx, db, insert(1)))) // unique violation
+	var n int
+	require.NoError(t, db.QueryRow(ctx, "SELECT count(*) FROM thing").Scan(&n))
+	require.Equal(t, 1, n)
+	require.Zero(t, db.Stat().AcquiredConns())
+}
+
+func TestInTx_CommitUnknown(t *testing.T) {
+	t.Parallel()
+	db := storetest.DB(t, alpha)
+	ctx := t.Context()
+	err := store.InTx(ctx, db, func(tx pgx.Tx) error { return tx.Conn().PgConn().Conn().Close() })
+	require.ErrorIs(t, err, store.ErrCommitUnknown)
+}
+
+func TestInTx_CommitFailed(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t)
+	deferred := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("CREATE TABLE u (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)")})
+	require.NoError(t, store.Migrate(t.Context(), url, deferred))
+	err := store.InTx(t.Context(), storetest.Open(t, url, "alpha"), func(tx pgx.Tx) error {
+		_, err := tx.Exec(t.Context(), "INSERT INTO u VALUES (1), (1)")
+		return err
+	})
+	require.Equal(t, "23505", store.Code(err)) // unique violation
+	require.NotErrorIs(t, err, store.ErrCommitUnknown)
+}
+
+func TestRetryTx_ConcurrentWriters(t *testing.T) {
+	t.Parallel()
+	db := storetest.DB(t, alpha)
+	ctx := t.Context()
+	_, err := db.Exec(ctx, "INSERT INTO thing VALUES ($1, 0)", id(1))
+	require.NoError(t, err)
+	var wg sync.WaitGroup
+	errs := make([]error, 3)
+	for i := range errs {
+		wg.Go(func() {
+			errs[i] = store.RetryTx(ctx, db, func(tx pgx.Tx) error {
+				if _, err := tx.Exec(ctx, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"); err != nil {
+					return err
+				}
+				var n int
+				if err := tx.QueryRow(ctx, "SELECT layer FROM thing").Scan(&n); err != nil {
+					return err
+				}
+				_, err := tx.Exec(ctx, "UPDATE thing SET layer = $1", n+1)
+				return err
+			})
+		})
+	}
+	wg.Wait()
+	require.NoError(t, errors.Join(errs...))
+	var n int
+	require.NoError(t, db.QueryRow(ctx, "SELECT layer FROM thing").Scan(&n))
+	require.Equal(t, 3, n)
+}
+
+func TestRequireDurable(t *testing.T) {
+	t.Parallel()
+	db := storetest.DB(t, alpha) // on a server where it is off
+	require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
+		require.NoError(t, store.RequireDurable(t.Context(), tx))
+		var v string
+		require.NoError(t, tx.QueryRow(t.Context(), "SHOW synchronous_commit").Scan(&v))
+		require.Equal(t, "on", v)
+		return nil
+	}))
+}
+
+// Sessions of a machine that lost power must end, to release their locks.
+func TestOpen_DeadConnections(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha)
+	conn, err := store.Connect(t.Context(), url)
+	require.NoError(t, err)
+	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
+	for _, q := range []store.Querier{conn, storetest.Open(t, url, "alpha")} {
+		rows, err := q.Query(t.Context(), `SELECT reset_val FROM pg_settings WHERE name IN
+			('tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_user_timeout') ORDER BY name`)
+		require.NoError(t, err)
+		got, err := pgx.CollectRows(rows, pgx.RowTo[string])
+		require.NoError(t, err)
+		require.Equal(t, []string{"3", "10", "5", "25000"}, got)
+	}
+}
+
+// Injected SQL must not have more permissions than the role of the service.
+func TestOpen_Superuser(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, alpha, beta)
+	db := storetest.Open(t, url, "alpha")
+	for _, sql := range []string{"SET ROLE NONE", "RESET ROLE", "RESET SESSION AUTHORIZATION"} {
+		_, err := db.Exec(t.Context(), sql)
+		require.NoError(t, err)
+		_, err = db.Exec(t.Context(), "DELETE FROM beta.thing")
+		require.Equal(t, "42501", store.Code(err), sql)
+	}
+	for _, sql := range []string{
+		"SET ROLE smeshery", "SET ROLE smeshery_beta", "SET SESSION AUTHORIZATION smeshery", "COPY (SELECT 1) TO PROGRAM 'true'",
+		"ALTER ROLE smeshery_alpha SUPERUSER", "SET session_replication_role = replica", "ALTER TABLE thing DISABLE TRIGGER ALL",
+	} {
+		_, err := db.Exec(t.Context(), sql)
+		require.Equal(t, "42501", store.Code(err), sql)
+	}
+	_, err := store.Open(t.Context(), store.Config{URL: url, Schema: "alpha"})
+	require.ErrorIs(t, err, store.ErrSuperuser)
+	_, err = store.Open(t.Context(), store.Config{URL: url, ReadOnly: true})
+	require.ErrorIs(t, err, store.ErrSuperuser)
+}
+
+func TestSchema_AppendOnly(t *testing.T) {
+	t.Parallel()
+	ledger := alpha
+	ledger.AppendOnly = []string{"thing"}
+	db := storetest.DB(t, ledger)
+	_, err := db.Exec(t.Context(), "INSERT INTO thing VALUES ($1, 1) ON CONFLICT DO NOTHING", id(1))
+	require.NoError(t, err)
+	for _, sql := range []string{"UPDATE thing SET layer = 2", "DELETE FROM thing", "TRUNCATE thing"} {
+		_, err := db.Exec(t.Context(), sql)
+		require.Equal(t, "42501", store.Code(err), sql)
+	}
+}
+
+// Services log in with the passwords of the file, if the server requires them.
+func TestSetPasswords(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	server := storetest.Server(t, dir, nil)
+	admin := server.URL(server.Database())
+	require.NoError(t, store.Migrate(t.Context(), admin, alpha, beta))
+	file := filepath.Join(t.TempDir(), "pass")
+	require.NoError(t, os.WriteFile(file, []byte("# services\n*:*:*:smeshery_beta:chosen"), 0o600))
+	for range 2 {
+		require.NoError(t, store.SetPasswords(t.Context(), admin, file, alpha, beta))
+	}
+	raw, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.Len(t, strings.Split(strings.TrimSpace(string(raw)), "\n"), 4, "no duplicates")
+
+	rules := filepath.Join(dir, "data", "pg_hba.conf")
+	require.NoError(t, os.WriteFile(rules, []byte("local all smeshery trust\nlocal all all scram-sha-256\n"), 0o600))
+	_, err = storetest.Open(t, admin, "").Exec(t.Context(), "SELECT pg_reload_conf()")
+	require.NoError(t, err)
+
+	services := storetest.Services(t, admin)
+	require.Eventually(t, func() bool {
+		db, err := store.Open(t.Context(), store.Config{URL: services, Schema: "beta"})
+		if err == nil {
+			db.Close()
+		}
+		return err != nil
+	}, 10*time.Second, 10*time.Millisecond, "the server requires passwords")
+	for _, schema := range []string{"alpha", "beta"} {
+		db, err := store.Open(t.Context(), store.Config{URL: services + "&passfile=" + file, Schema: schema})
+		require.NoError(t, err)
+		db.Close()
+	}
+}

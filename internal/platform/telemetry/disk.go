@@ -1,0 +1,47 @@
+package telemetry
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+)
+
+// disks collects the free space of file systems.
+type disks struct {
+	paths      map[string]string
+	free, size *prometheus.Desc
+}
+
+// NewDisks returns a collector for the free space of the file systems of directories. The keys
+// of paths are labels. Directories that do not exist are omitted.
+func NewDisks(paths map[string]string) prometheus.Collector {
+	desc := func(name, help string) *prometheus.Desc {
+		return prometheus.NewDesc("smeshery_process_disk_"+name, help, []string{"directory"}, nil)
+	}
+	return &disks{
+		paths: paths,
+		free:  desc("free_bytes", "Space available to the process on the file system of a directory."),
+		size:  desc("size_bytes", "Size of the file system of a directory."),
+	}
+}
+
+// Describe implements prometheus.Collector.
+func (d *disks) Describe(ch chan<- *prometheus.Desc) {
+	ch <- d.free
+	ch <- d.size
+}
+
+// Collect implements prometheus.Collector.
+func (d *disks) Collect(ch chan<- prometheus.Metric) {
+	for _, name := range slices.Sorted(maps.Keys(d.paths)) {
+		free, size, err := hostos.Space(d.paths[name])
+		if d.paths[name] == "" || err != nil {
+			continue
+		}
+		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(free), name)
+		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(size), name)
+	}
+}
