@@ -14,9 +14,9 @@ import (
 	"unicode/utf8"
 	"unsafe"
 
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 )
 
 // directory returns false for NULL and names that are not UTF-8.

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"unsafe"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/opencl"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
-	"github.com/smeshery/smeshery/pkg/post/postdata/opencl"
 )
 
 // initializer computes labels of one commitment.

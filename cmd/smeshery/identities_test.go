@@ -12,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/replay"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

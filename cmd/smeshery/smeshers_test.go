@@ -13,14 +13,14 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/engine/roundstore"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
-	"github.com/smeshery/smeshery/pkg/poet/roundstore"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )

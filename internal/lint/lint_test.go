@@ -13,7 +13,7 @@ import (
 // shell has the packages below pkg/ with I/O, clocks or goroutines. All others there are pure.
 var shell = []string{
 	"internal/platform/actor", "internal/platform/connlimit", "internal/platform/bus", "internal/platform/clock", "internal/contract", "internal/contract/events", "internal/platform/store", "internal/platform/lease", "internal/platform/telemetry", "internal/platform/keyfile", "internal/platform/atomicfile", "internal/platform/dialer",
-	"internal/platform/mtls", "internal/platform/hostos", "pkg/post/randomx", "pkg/post/postdata", "pkg/post/powserver", "pkg/poet/roundstore", "pkg/poet/poetclient",
+	"internal/platform/mtls", "internal/platform/hostos", "internal/engine/randomx", "internal/engine/postdata", "internal/engine/powserver", "internal/engine/roundstore", "internal/engine/poetclient",
 }
 
 // impure has the packages that pure packages must not import.

@@ -21,7 +21,7 @@ func TestMap_Complete(t *testing.T) {
 		if !strings.HasPrefix(dir, "pkg/") || f.isTest() {
 			continue
 		}
-		if strings.Contains(dir, "/internal") || strings.HasPrefix(dir, "internal/platform/store/read/") || dir == "pkg/post/postdata/cpu" {
+		if strings.Contains(dir, "/internal") || strings.HasPrefix(dir, "internal/platform/store/read/") || dir == "internal/engine/cpu" {
 			continue // part of the package above
 		}
 		require.True(t, strings.Contains(text, "`"+dir+"`"), "%s is not in docs/map.md", dir)

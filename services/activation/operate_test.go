@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 )
 
 // Options that no task can carry, or no data can be made with, are rejected at once.

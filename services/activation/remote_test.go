@@ -12,6 +12,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -19,8 +21,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/poets/poetstest"
 )

@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 )
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.

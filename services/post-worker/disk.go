@@ -9,8 +9,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
-	"github.com/smeshery/smeshery/pkg/post/postdata/provider"
 )
 
 // devices is the pool that all tasks share: each of them would use all memory of a device.

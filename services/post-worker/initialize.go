@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 )
 
 // errLarger: only an operator may decide to shrink data.

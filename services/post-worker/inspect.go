@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

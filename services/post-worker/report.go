@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/post/postdata/provider"
 )
 
 // report describes the worker to the queue, for operators, until ctx ends.

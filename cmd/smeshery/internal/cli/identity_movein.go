@@ -17,10 +17,10 @@ import (
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/movein"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/poet/poetclient"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 )

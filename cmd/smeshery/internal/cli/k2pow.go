@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/engine/powserver"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/powserver"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 )
 
 func k2powCommand(e *env) *cobra.Command {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
 )
 
 // dataInfo describes a directory with PoST data.

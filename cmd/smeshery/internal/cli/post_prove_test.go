@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/post/postdata"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 )
 
 func TestProvingBar_ShowsProofsOfWorkThenBytes(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/smeshery/smeshery/pkg/post/postdata/provider"
+	"github.com/smeshery/smeshery/internal/engine/provider"
 )
 
 // providerFlag selects what computes labels.

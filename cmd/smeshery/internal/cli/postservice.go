@@ -18,10 +18,10 @@ import (
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/node"
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/version"
+	"github.com/smeshery/smeshery/internal/engine/powserver"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/post/powserver"
 	"github.com/smeshery/smeshery/services/post-worker/postservice"
 )
 

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/nodeconfig"
+	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	"github.com/smeshery/smeshery/pkg/post/postdata/provider"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
-	"github.com/smeshery/smeshery/pkg/poet/poetclient"
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 )

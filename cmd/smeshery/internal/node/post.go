@@ -7,10 +7,10 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 )
 
 // sharedPost returns what the services of a process share to make and verify PoST proofs.

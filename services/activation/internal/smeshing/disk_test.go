@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

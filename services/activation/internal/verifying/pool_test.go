@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/randomx"
 )
 
 // params has mainnet's costs. K1 makes almost every label good, and almost every pow is valid.

@@ -8,8 +8,8 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/opencl"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/opencl"
 )
 
 // CPU is the id of the machine's cores.

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 )
 
 func TestNice_LowersOnlyItsPriority(t *testing.T) {

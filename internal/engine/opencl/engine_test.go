@@ -8,9 +8,9 @@ import (
 	"github.com/zeebo/blake3"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 )
 
 // engine returns an engine on the first device; make setup installs one that uses the cores.

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
 )
 
 // maxBuffers limits the memory of all buffers in bytes.

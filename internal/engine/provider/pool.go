@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/opencl"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/post/postdata/cpu"
-	"github.com/smeshery/smeshery/pkg/post/postdata/opencl"
 )
 
 // Options select providers.
