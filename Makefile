@@ -22,9 +22,9 @@ ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
 CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
 
-# What the program says of itself; without git, cmd/smeshery/internal/version finds out more.
+# What the program says of itself; without git, internal/platform/version finds out more.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
-VERSION := github.com/smeshery/smeshery/cmd/smeshery/internal/version
+VERSION := github.com/smeshery/smeshery/internal/platform/version
 LDFLAGS  = -X $(VERSION).linkedCommit=$(shell $(GIT) describe --always --abbrev=40 --exclude='*' --dirty=+modified 2>/dev/null) \
            -X $(VERSION).linkedRelease=$(shell $(GIT) describe --tags --exact-match 2>/dev/null)
 

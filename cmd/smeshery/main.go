@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/cli"
+	"github.com/smeshery/smeshery/internal/cli"
 )
 
 func main() {

@@ -12,10 +12,10 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/cli"
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/replay"
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/source"
-	"github.com/smeshery/smeshery/cmd/smeshery/internal/source/sourcetest"
+	"github.com/smeshery/smeshery/internal/cli"
+	"github.com/smeshery/smeshery/internal/tools/replay"
+	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/internal/vectors"
 )
 

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package movein
-
-import "github.com/smeshery/smeshery/internal/platform/hostos"
-
-func lockedBy(string) (string, error) { return "", hostos.RequireLinux("finding a running node") }

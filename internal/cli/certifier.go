@@ -1,0 +1,117 @@
+package cli
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/services/certifier"
+)
+
+func certifierCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid PoST proofs",
+		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\nregister at PoETs that trust this certifier. Settings are in the file, and in variables such as\nCERTIFIER_LISTEN.",
+	}
+	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
+	keys := e.withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"}, func(_ context.Context, args []string) (int, error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		return exitOK, generateKeys(e)
+	})
+	c.AddCommand(keys)
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		if at := os.Getenv("CERTIFIER_CONFIG_PATH"); at != "" && !c.PersistentFlags().Changed("config") {
+			*path = at
+		}
+		raw, err := os.ReadFile(*path)
+		if err != nil {
+			return exitError, err
+		}
+		s, err := certifier.Parse(*path, raw)
+		if err != nil {
+			return exitError, err
+		}
+		return exitOK, serveCertifier(ctx, e, s)
+	})
+}
+
+func generateKeys(e *env) error {
+	public, private, err := ed25519.GenerateKey(rand.Reader)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(e.stdout).Encode(struct {
+		Public []byte `json:"public_key"`
+		Secret []byte `json:"secret_key"`
+	}{public, private.Seed()})
+}
+
+// serveCertifier serves until ctx ends.
+func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
+	cfg, err := s.Config()
+	if err != nil {
+		return err
+	}
+	params, err := s.Params()
+	if err != nil {
+		return err
+	}
+	mode := map[string]randomx.Mode{"Fast": randomx.Fast, "Light": randomx.Light}[s.RandomX]
+	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey), Mode: mode, VMs: cfg.Limits.Concurrent, InitCores: postThreads()})
+	if err != nil {
+		return err
+	}
+	defer pow.Close()
+	verifier, err := post.NewVerifier(params, pow, cfg.Limits.Concurrent)
+	if err != nil {
+		return err
+	}
+	registry := telemetry.NewRegistry()
+	server := &http.Server{ReadTimeout: 10 * time.Second, Handler: certifier.New(cfg, certifier.Deps{
+		Verify: verifier.Verify, Log: telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()), Registry: registry, Now: time.Now,
+	}).Handler()}
+	l, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Listen)
+	if err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	if s.Metrics != "" {
+		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Metrics)
+		if err != nil {
+			return errors.Join(err, l.Close())
+		}
+		group.Go(func() error { return telemetry.Admin{Metrics: registry}.Serve(ctx, metrics) })
+	}
+	fmt.Fprintf(e.stdout, "certifier on http://%s\n", l.Addr())
+	group.Go(func() error {
+		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+			return err
+		}
+		return nil
+	})
+	group.Go(func() error {
+		<-ctx.Done()
+		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
+		defer cancel()
+		return server.Shutdown(grace)
+	})
+	return group.Wait()
+}

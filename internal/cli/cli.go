@@ -1,0 +1,97 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
+)
+
+// Exit codes.
+const (
+	exitOK          = 0
+	exitDifferent   = 1
+	exitError       = 2
+	exitInterrupted = 130
+)
+
+// env is the environment of a command.
+type env struct {
+	stdout, stderr io.Writer
+	// terminal: stderr is a terminal.
+	terminal bool
+	// args are the command's arguments, including flags.
+	args []string
+	// code is the exit code.
+	code int
+}
+
+// Main runs the program and returns its exit code.
+func Main(args []string, stdout, stderr *os.File) int {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	go func() {
+		<-ctx.Done()
+		stop() // a second signal kills the process
+	}()
+	return run(ctx, &env{stdout: stdout, stderr: stderr, terminal: isTerminal(stderr)}, args)
+}
+
+// errUsage marks errors after which --help is mentioned.
+type errUsage struct{ error }
+
+func usagef(format string, args ...any) error { return errUsage{fmt.Errorf(format, args...)} }
+
+// run runs the command that the arguments name.
+func run(ctx context.Context, e *env, args []string) int {
+	root := rootCommand(e)
+	root.SetArgs(args)
+	_, e.args, _ = root.Find(args)
+	c, err := root.ExecuteContextC(ctx)
+	var usage errUsage
+	switch name := c.CommandPath(); {
+	case err == nil:
+		return e.code
+	case errors.As(err, &usage):
+		fmt.Fprintf(e.stderr, "%s: %v; see %s --help\n", name, err, name)
+	case ctx.Err() != nil:
+		fmt.Fprintf(e.stderr, "%s: interrupted; run the same command again to resume\n", name)
+		return exitInterrupted
+	default:
+		fmt.Fprintf(e.stderr, "%s: %v\n", name, err)
+	}
+	return exitError
+}
+
+// logger returns a logger to stderr.
+func logger(e *env, level slog.Level) *slog.Logger {
+	cfg := telemetry.DefaultLogConfig()
+	cfg.Level = level
+	return telemetry.NewLogger(e.stderr, cfg)
+}
+
+func isTerminal(f *os.File) bool {
+	st, err := f.Stat()
+	return err == nil && st.Mode()&os.ModeCharDevice != 0 && os.Getenv("TERM") != "dumb" && os.Getenv("TERM") != ""
+}
+
+func versionCommand(e *env) *cobra.Command {
+	c := &cobra.Command{Use: "version", Short: "print the version", Long: "Prints the release and the commit that it was built from."}
+	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
+		build := version.Get()
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintf(e.stdout, "smeshery %s\ncommit %s\n", build.Version, build.Commit)
+		return exitOK, nil
+	})
+}

@@ -1,0 +1,275 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/node/datadir"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/tools/importer"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+const importText = `Imports identities from another node.
+
+FILE was written by identity export. Copy the key file to the identities directory of this
+node before the node starts.
+
+DIR is the data directory of a go-spacemesh node of the same network. All its identities are
+imported, with their keys, the records of everything that they signed, and their progress
+towards the next ATX. Stop that node first, and never start it with these keys again. Its
+directory is not changed, and PoST data is not moved, unless flags request it. See "Importing
+from go-spacemesh" in docs/operations.`
+
+// moveFlags are the flags for an import from a data directory.
+type moveFlags struct {
+	*identityFlags
+	postDirs                        []string
+	post                            string
+	dry, rename, ignoreRun, isOlder bool
+}
+
+func newMoveFlags(f *identityFlags) *moveFlags {
+	m := &moveFlags{identityFlags: f}
+	f.set.BoolVar(&m.dry, "dry-run", false, "show the plan without changing anything")
+	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in DIR, and ~/post/data)", func(dir string) error {
+		m.postDirs = append(m.postDirs, dir)
+		return nil
+	})
+	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, move moves it to this node's directory on the same file system, leave leaves it to a post-service")
+	f.set.BoolVar(&m.rename, "rename-keys", false, "rename the keys in DIR to *.key.moved, so that the old node cannot use them")
+	f.set.BoolVar(&m.ignoreRun, "ignore-running", false, "import although a process, which is not the old node, has the databases open")
+	f.set.BoolVar(&m.isOlder, "older-copy", false, "DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
+	return m
+}
+
+// directoryFlag returns a flag that is set but only valid for a data directory; empty if
+// there is none.
+func (m *moveFlags) directoryFlag() string {
+	for name, set := range map[string]bool{
+		"dry-run": m.dry, "post-dir": m.postDirs != nil, "rename-keys": m.rename, "ignore-running": m.ignoreRun, "older-copy": m.isOlder,
+	} {
+		if set {
+			return name
+		}
+	}
+	return ""
+}
+
+// run makes a plan, prints it, and applies it.
+func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
+	if !slices.Contains([]string{"link", "move", "leave"}, m.post) {
+		return exitError, usagef("--post %s, expected link, move or leave", m.post)
+	}
+	if err := datadir.CheckOwner(*m.dir); err != nil {
+		return exitError, err
+	}
+	cfg, err := m.settings()
+	if err != nil {
+		return exitError, err
+	}
+	params, err := cfg.Params()
+	if err != nil {
+		return exitError, err
+	}
+	running, err := importer.Running(m.rest[0])
+	if err != nil {
+		return exitError, err
+	}
+	plan, err := m.read(ctx, cfg, params)
+	if err != nil {
+		return exitError, err
+	}
+	keys, err := importer.OpenKeys(m.keys())
+	if err != nil {
+		return exitError, err
+	}
+	m.show(e, plan, keys, &params)
+	for _, r := range running {
+		fmt.Fprintf(e.stdout, "the old node may still be running: %s\n", r)
+	}
+	switch {
+	case len(running) > 0 && !m.ignoreRun:
+		return exitError, errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
+	case m.dry:
+		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
+		return exitOK, nil
+	}
+	return m.apply(ctx, e, cfg, plan, keys)
+}
+
+func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network.Params) (*importer.Plan, error) {
+	dirs := m.postDirs
+	if dirs == nil {
+		home, _ := os.UserHomeDir()
+		for _, dir := range []string{filepath.Join(m.rest[0], "post"), filepath.Join(home, "post", "data")} {
+			if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+				dirs = append(dirs, dir)
+			}
+		}
+	}
+	var coinbase wire.Address
+	if text := cfg.Smeshing.Coinbase; text != "" {
+		var err error
+		if coinbase, err = address.Parse(params.HRP, text); err != nil {
+			return nil, fmt.Errorf("coinbase of this node: %w", err)
+		}
+	}
+	var poets []string
+	if !cfg.Main.Standalone {
+		for _, p := range cfg.Main.PoetServers {
+			client, err := poetclient.New(poetclient.Config{Address: p.Address})
+			if err != nil {
+				return nil, err
+			}
+			poets = append(poets, client.Address())
+		}
+	}
+	return importer.Read(ctx, importer.Options{
+		Dir: m.rest[0], Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(), Older: m.isOlder, PostDirs: dirs,
+	})
+}
+
+// postDir is the directory in which the node's post-worker expects PoST data.
+func (m *moveFlags) postDir(cfg *config.Config) string {
+	_, _, dir := node.Directories(*m.dir)
+	if cfg.IsSet("smeshing.smeshing-opts.smeshing-opts-datadir") {
+		return cmp.Or(cfg.Smeshing.Opts.DataDir, dir)
+	}
+	return dir
+}
+
+// apply imports signing records, then PoST data, then keys. Each step can be repeated.
+func (m *moveFlags) apply(ctx context.Context, e *env, cfg *config.Config, plan *importer.Plan, keys *importer.Keys) (int, error) {
+	db, done, err := m.open(ctx, true)
+	if err != nil {
+		return exitError, err
+	}
+	defer done()
+	var all []*activation.Records
+	for _, i := range plan.Identities {
+		all = append(all, i.Records)
+	}
+	atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
+		found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
+		return err == nil && len(found) > 0
+	})
+	if err != nil {
+		return exitError, err
+	}
+	if atxs > 0 {
+		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
+	}
+	waiting, err := activation.MoveIn(ctx, db, all...)
+	if err != nil {
+		return exitError, err
+	}
+	for _, i := range plan.Identities {
+		if i.Data != nil && i.Data.Stored.Complete && m.post != "leave" {
+			if err := i.Data.Use(m.postDir(cfg), m.post == "move"); err != nil {
+				return exitError, fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
+			}
+		}
+		if err := keys.Place(i); err != nil {
+			return exitError, fmt.Errorf("%w; repeat the same command to resume", err)
+		}
+		if slices.Contains(waiting, i.Key.NodeID()) {
+			fmt.Fprintf(e.stdout, "%s builds no ATX until this node has synced its last one\n", i.Name)
+		}
+	}
+	fmt.Fprintf(e.stdout, "imported %d identities; this node uses them after its next start\n", len(plan.Identities))
+	if !m.rename {
+		fmt.Fprintf(e.stdout, "never start the old node with them again: run the same command with --rename-keys, or delete %s\n",
+			filepath.Join(plan.Dir, "identities"))
+		return exitOK, nil
+	}
+	for _, i := range plan.Identities {
+		if err := i.RenameKey(plan.Dir); err != nil {
+			return exitError, err
+		}
+	}
+	fmt.Fprintf(e.stdout, "renamed the keys in %s to *.key.moved\n", plan.Dir)
+	return exitOK, nil
+}
+
+// show prints the plan.
+func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, params *network.Params) {
+	at := func(l wire.LayerID) string {
+		return params.Genesis.Time.Add(time.Duration(l) * params.LayerDuration).Local().Format(time.DateTime)
+	}
+	fmt.Fprintf(e.stdout, "%s: recorded up to layer %d of %s\n", plan.Dir, plan.Recorded, at(plan.Recorded))
+	for _, n := range plan.Notes {
+		fmt.Fprintf(e.stdout, "  %s\n", n)
+	}
+	if path, runs := importer.OnThisMachine(); runs {
+		fmt.Fprintf(e.stdout, "  a go-spacemesh node is running on this machine (%s is locked); make sure that it is not this one\n", path)
+	}
+	for _, i := range plan.Identities {
+		fmt.Fprintf(e.stdout, "identity %s %s\n", i.Name, i.Key.NodeID())
+		line := func(name, format string, args ...any) {
+			fmt.Fprintf(e.stdout, "  %-11s %s\n", name, fmt.Sprintf(format, args...))
+		}
+		if i.Malicious {
+			line("cancelled", "the network has a malfeasance proof; this identity can never earn rewards again")
+		}
+		line("key", "%s", filepath.Join(m.keys(), keys.NameFor(i)))
+		if i.Last == nil {
+			line("last ATX", "none")
+		} else {
+			line("last ATX", "%s, published in epoch %d for epoch %d", i.Last.ID, i.Last.PublishEpoch, i.Last.PublishEpoch+1)
+		}
+		if i.Step != "" {
+			line("next ATX", "for publish epoch %d: %s", i.Publish, i.Step)
+		}
+		if i.Coinbase != nil {
+			line("coinbase", "%s, from that ATX", address.Text(params.HRP, *i.Coinbase))
+		}
+		line("signed", "%s", signedSummary(i.Records))
+		line("signs again", "in layer %d of %s; votes for beacons from epoch %d on", plan.Layer+1, at(plan.Layer+1), plan.Epoch+1)
+		m.showData(line, i)
+		for _, missing := range i.Missing {
+			line("missing", "%s", missing)
+		}
+	}
+}
+
+func (m *moveFlags) showData(line func(name, format string, args ...any), i *importer.Identity) {
+	if i.Data == nil {
+		line("PoST data", "not found: set --post-dir, or connect its post-service to this node")
+		return
+	}
+	d := i.Data
+	use := map[string]string{"link": "used in place", "move": "moved to this node's directory", "leave": "left to its post-service"}[m.post]
+	if !d.Stored.Complete {
+		use = fmt.Sprintf("only %d of %d labels, so it cannot be proved: not imported", d.Stored.Labels, d.Stored.Layout.Labels)
+	}
+	line("PoST data", "%s: %d units, commitment %s; %s", d.Dir, d.Metadata.NumUnits, d.Metadata.CommitmentATX, use)
+}
+
+// signedSummary counts slots by kind.
+func signedSummary(r *activation.Records) string {
+	count := make(map[string]int)
+	for i := range r.Signed {
+		count[r.Signed[i].Kind]++
+	}
+	var out []string
+	for _, kind := range slices.Sorted(maps.Keys(count)) {
+		out = append(out, fmt.Sprintf("%d %s", count[kind], kind))
+	}
+	return cmp.Or(strings.Join(out, ", "), "nothing")
+}

@@ -1,0 +1,47 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+func migrateCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "migrate --database URL [--passfile FILE]", Short: "migrate the schemas of a database",
+		Long: "Migrates the schemas of all services to this release. The role of the URL must be\n" +
+			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
+			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
+			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
+			"postgres://db/smeshery?passfile=FILE.",
+	}
+	fs := c.Flags()
+	database := fs.String("database", "", "`URL` of the Postgres database")
+	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		if *database == "" {
+			return exitError, usagef("--database is missing")
+		}
+		if err := store.Migrate(ctx, *database, node.Schemas()...); err != nil {
+			return exitError, err
+		}
+		for _, s := range node.Schemas() {
+			fmt.Fprintf(e.stdout, "schema %s is up to date\n", s.Name)
+		}
+		if *passfile == "" {
+			return exitOK, nil
+		}
+		if err := store.SetPasswords(ctx, *database, *passfile, node.Schemas()...); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintf(e.stdout, "services log in with the passwords in %s\n", *passfile)
+		return exitOK, nil
+	})
+}

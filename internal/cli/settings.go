@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/node"
+)
+
+// configured returns a command that accepts all settings of a node as flags. text is its
+// whole help, which lists the important ones.
+func (e *env) configured(use, summary, text, preset string, run func(ctx context.Context, cfg *config.Config) (int, error)) *cobra.Command {
+	c := &cobra.Command{Use: use, Short: summary}
+	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprint(e.stdout, text) })
+	c.Flags().AddFlagSet(config.Flags())
+	completePresets(c)
+	for name, values := range map[string][]string{
+		"target": node.Services(), "log-level": {"debug", "info", "warn", "error"}, "log-encoder": {"console", "json"}, "private-api-auth": {"token", "mtls", "none"},
+	} {
+		complete(c, name, values)
+	}
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		cfg, _, err := config.Resolve(config.Input{Preset: preset, Optional: true, Environ: os.Environ(), Args: e.args})
+		if err != nil {
+			return exitError, errUsage{err}
+		}
+		return run(ctx, cfg)
+	})
+}
+
+func completePresets(c *cobra.Command, more ...string) {
+	complete(c, "preset", slices.Concat(config.Presets(), more))
+}
+
+// complete sets the values that shells complete for a flag.
+func complete(c *cobra.Command, flag string, values []string) {
+	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+		panic(err) // unknown flag
+	}
+}

@@ -1,0 +1,91 @@
+package config
+
+import (
+	"cmp"
+	"encoding"
+	"time"
+
+	"github.com/spf13/pflag"
+)
+
+// shorts are the one-letter names of flags.
+var shorts = map[string]string{"preset": "p", "data-folder": "d", "accounts": "a"}
+
+// aliases are further names of go-spacemesh's flags.
+var aliases = map[string]string{"data-dir": "data-folder", "coinbase": "smeshing-coinbase", "post-dir": "smeshing-opts-datadir"}
+
+// Flags returns the flags of all settings, aliases included, for a command that passes its
+// arguments to Resolve.
+func Flags() *pflag.FlagSet {
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	set.AddFlagSet(new(Config).flags(new(string)))
+	for name, other := range aliases {
+		f := *set.Lookup(other)
+		f.Name, f.Shorthand = name, ""
+		set.AddFlag(&f)
+	}
+	return set
+}
+
+// flags returns flags that set the configuration. When a flag of a list is parsed for the
+// first time it replaces the list, after that it appends, as in go-spacemesh.
+func (c *Config) flags(file *string) *pflag.FlagSet {
+	set := pflag.NewFlagSet("", pflag.ContinueOnError)
+	set.SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(cmp.Or(aliases[name], name))
+	})
+	set.StringVarP(file, "config", "c", *file, "")
+	for _, l := range c.leaves() {
+		if name := rowOf(l.path).flag; name != "" {
+			declare(set, name, shorts[name], l.value.Addr().Interface())
+		}
+	}
+	return set
+}
+
+func declare(set *pflag.FlagSet, name, short string, to any) {
+	switch to := to.(type) {
+	case *string:
+		set.StringVarP(to, name, short, *to, "")
+	case *bool:
+		set.BoolVarP(to, name, short, *to, "")
+	case *int:
+		set.IntVarP(to, name, short, *to, "")
+	case *uint32:
+		set.Uint32VarP(to, name, short, *to, "")
+	case *uint64:
+		set.Uint64VarP(to, name, short, *to, "")
+	case *time.Duration:
+		set.DurationVarP(to, name, short, *to, "")
+	case *[]string:
+		set.StringSliceVarP(to, name, short, *to, "")
+	case *Addresses:
+		set.StringSliceVarP((*[]string)(to), name, short, *to, "")
+		f := set.Lookup(name)
+		f.Value = addresses{f.Value, to}
+	case encoding.TextUnmarshaler:
+		set.VarP(text{to}, name, short, "")
+	default:
+		panic("unsupported type of flag --" + name)
+	}
+}
+
+// addresses is the flag of a list of multiaddresses, which are validated.
+type addresses struct {
+	pflag.Value
+	to *Addresses
+}
+
+func (a addresses) Set(text string) error {
+	if err := a.Value.Set(text); err != nil {
+		return err
+	}
+	return a.to.check()
+}
+
+// text is the flag of an encoding.TextUnmarshaler.
+type text struct{ to encoding.TextUnmarshaler }
+
+func (t text) Set(s string) error { return t.to.UnmarshalText([]byte(s)) }
+func (text) String() string       { return "" }
+func (text) Type() string         { return "text" }

@@ -1,0 +1,234 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+// Options configure Read.
+type Options struct {
+	// Dir is the data directory of the go-spacemesh node.
+	Dir     string
+	Network network.Params
+	// Coinbase is this node's. ATXs that are under way keep the coinbase of the old node.
+	Coinbase wire.Address
+	// PoETs are the normalised addresses from which this node fetches proofs; nil if they are
+	// unknown.
+	PoETs []string
+	Now   time.Time
+	// Older: the node ran after the directory was copied, so epochs are quarantined for which
+	// it may have published an ATX since.
+	Older bool
+	// PostDirs may contain PoST data, directly or in subdirectories.
+	PostDirs []string
+}
+
+// Plan describes an import.
+type Plan struct {
+	Dir string
+	// Notes are warnings that concern all identities.
+	Notes []string
+	// Recorded is the last layer in the databases.
+	Recorded wire.LayerID
+	// Layer and Epoch are the last quarantined ones.
+	Layer      wire.LayerID
+	Epoch      wire.EpochID
+	Identities []*Identity
+
+	network network.Params
+}
+
+// Identity is an identity to import.
+type Identity struct {
+	// Name is the name of its key file.
+	Name    string
+	Key     signing.Key
+	Records *activation.Records
+	// Last is the latest ATX; nil if there is none.
+	Last *source.ATX
+	// first is the initial ATX, with the commitment.
+	first *source.ATX
+	// Publish is the publish epoch of the ATX under way, Step describes its progress; empty if
+	// there is none.
+	Publish wire.EpochID
+	Step    string
+	// Coinbase is that of a complete ATX under way; else nil.
+	Coinbase *wire.Address
+	// Malicious: the network has a malfeasance proof.
+	Malicious bool
+	// Data is the PoST data; nil if none was found.
+	Data *Data
+	// Missing lists what the identity needs to continue.
+	Missing []string
+}
+
+// ErrOtherNetwork is returned for a directory of another network.
+var ErrOtherNetwork = errors.New("the directory belongs to another network")
+
+// clockOffset is the most by which the clock of a running node is off (spec 08 §11.2).
+const clockOffset = 10 * time.Second
+
+// reader reads one directory.
+type reader struct {
+	Options
+	node     *source.Node
+	epoch    wire.EpochID
+	verifier signing.Verifier
+	coinbase wire.Address
+	// proofs caches PoET proofs, which identities share.
+	proofs map[wire.PoetProofRef]*source.PoetProof
+}
+
+// Read plans an import. It changes nothing.
+func Read(ctx context.Context, o Options) (*Plan, error) {
+	if err := checkNetwork(o.Dir, o.Network.Genesis); err != nil {
+		return nil, err
+	}
+	keys, err := keyfile.Load(filepath.Join(o.Dir, keyfile.Dir))
+	if err != nil {
+		if moved, _ := filepath.Glob(filepath.Join(o.Dir, keyfile.Dir, "*.key"+movedSuffix)); len(moved) > 0 && errors.Is(err, keyfile.ErrNoKeys) {
+			err = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", err, movedSuffix)
+		}
+		return nil, fmt.Errorf("%s: %w", o.Dir, err)
+	}
+	old, err := source.OpenNode(ctx, o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	defer old.Close()
+	data, err := findData(o.PostDirs)
+	if err != nil {
+		return nil, err
+	}
+	genesis := o.Network.Genesis.ID()
+	clock := o.Network.Clock()
+	p := &Plan{Dir: o.Dir, network: o.Network, Notes: old.Notes, Layer: clock.LayerAt(o.Now.Add(clockOffset))}
+	p.Epoch = o.Network.Epoch(p.Layer)
+	if p.Recorded, err = old.LastLayer(ctx); err != nil {
+		return nil, err
+	}
+	r := &reader{
+		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)), verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
+		proofs: make(map[wire.PoetProofRef]*source.PoetProof),
+	}
+	of := make(map[wire.NodeID]*signed)
+	for _, k := range keys {
+		i, s, err := r.identity(ctx, p, k)
+		if err != nil {
+			return nil, fmt.Errorf("identity %s: %w", k.Name, err)
+		}
+		i.Data = data[k.Key.NodeID()]
+		i.noteData()
+		p.Identities, of[k.Key.NodeID()] = append(p.Identities, i), s
+	}
+	return p, certifications(ctx, old, of)
+}
+
+// identity reads the records of an identity, and quarantines slots that it may have signed
+// without a record.
+func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
+	id := k.Key.NodeID()
+	i := &Identity{Name: k.Name, Key: k.Key, Records: &activation.Records{Identity: id}}
+	s := &signed{verifier: r.verifier, doc: i.Records}
+	atxs, err := r.node.ATXs(ctx, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	for k := range atxs {
+		a := &atxs[k]
+		if i.Last == nil || a.PublishEpoch > i.Last.PublishEpoch || a.PublishEpoch == i.Last.PublishEpoch && a.Received.After(i.Last.Received) {
+			i.Last = a
+		}
+		if a.Commitment != nil {
+			i.first = a
+		}
+		if err := s.atx(a); err != nil {
+			return nil, nil, err
+		}
+		ballots, err := r.node.Ballots(ctx, a.ID)
+		if err != nil {
+			return nil, nil, err
+		}
+		for k := range ballots {
+			if err := s.ballot(&ballots[k]); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	if i.Last != nil {
+		i.Records.LastATX = &activation.RecordsLastATX{ID: i.Last.ID, PublishEpoch: uint32(i.Last.PublishEpoch)}
+	}
+	if err := s.marriage(ctx, r.node); err != nil {
+		return nil, nil, err
+	}
+	if i.Malicious, err = r.node.Malicious(ctx, id); err != nil {
+		return nil, nil, err
+	}
+	if err := r.progress(ctx, i); err != nil {
+		return nil, nil, err
+	}
+	r.quarantine(p, s, i)
+	return i, s, nil
+}
+
+// noteData records that the identity has PoST data, complete or not, so that this node never
+// initialises it again on its own.
+func (i *Identity) noteData() {
+	p := i.Records.Progress
+	switch {
+	case i.Data != nil:
+		m := i.Data.Metadata
+		p.Data = &activation.RecordsData{Commitment: m.CommitmentATX[:], Units: int64(m.NumUnits), Complete: true}
+	case p.InitialPost != nil:
+		p.Data = &activation.RecordsData{Commitment: p.InitialPost.Commitment, Units: p.InitialPost.Units, Complete: true}
+	case i.first != nil:
+		p.Data = &activation.RecordsData{Commitment: i.first.Commitment[:], Units: int64(i.Last.Units), Complete: true}
+	}
+}
+
+// quarantine quarantines the slots that may have been signed without a record.
+func (r *reader) quarantine(p *Plan, s *signed, i *Identity) {
+	const reason = "may have been signed by the previous node"
+	for _, kind := range []signing.SlotKind{signing.SlotProposal, signing.SlotBallot, signing.SlotHare, signing.SlotCertify} {
+		s.quarantine(kind, uint32(p.Layer), reason)
+	}
+	for _, kind := range []signing.SlotKind{signing.SlotBeaconFirst, signing.SlotBeaconFollowup} {
+		s.quarantine(kind, uint32(p.Epoch), reason)
+	}
+	if !r.Older {
+		return
+	}
+	s.quarantine(signing.SlotATX, uint32(p.Epoch), reason)
+	if c := i.Records.Progress.Challenge; c != nil && wire.EpochID(c.PublishEpoch) <= p.Epoch {
+		pr := i.Records.Progress
+		pr.Challenge, pr.Registrations, pr.NIPoST, pr.PoetProof = nil, nil, nil, nil
+		i.Step, i.Coinbase = "not imported: the ATX may have been published after the copy was made", nil
+	}
+}
+
+// checkNetwork compares the genesis in a data directory with this node's.
+func checkNetwork(dir string, genesis network.Genesis) error {
+	found, err := node.ReadGenesis(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%w; every data directory of go-spacemesh has this file, which identifies the network", err)
+	}
+	if err != nil {
+		return err
+	}
+	if got, expected := found.ID(), genesis.ID(); got != expected {
+		return fmt.Errorf("%s: %w: expected genesis id %x, got %x", dir, ErrOtherNetwork, expected[:], got[:])
+	}
+	return nil
+}

@@ -1,0 +1,203 @@
+package testnet
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/tools/process"
+	"github.com/smeshery/smeshery/services/gossip/p2p"
+)
+
+// Network is a running network.
+type Network struct {
+	Plan      *Plan
+	dir       string
+	program   string
+	notify    func(format string, args ...any)
+	documents *documents
+	attached  bool // see Attach
+
+	mu    sync.Mutex // for Plan, too
+	nodes []*member
+}
+
+// member is a node, which runs unless it was stopped.
+type member struct {
+	Node
+	coinbase string
+	process  *process.Process
+	notify   func(format string, args ...any)
+	polled   polled
+	// separated is set while the node does not connect to some others.
+	separated atomic.Bool
+
+	mu     sync.Mutex
+	cancel context.CancelFunc // nil while stopped
+	done   chan struct{}
+}
+
+// Start starts all nodes of a plan. program is the path of the smeshery binary.
+func Start(ctx context.Context, dir, program string, plan *Plan, notify func(format string, args ...any)) (*Network, error) {
+	n := &Network{Plan: plan, dir: dir, program: program, notify: notify}
+	for i := range plan.Nodes {
+		m, err := n.prepare(i)
+		if err != nil {
+			return nil, err
+		}
+		n.nodes = append(n.nodes, m)
+	}
+	if err := n.Heal(); err != nil {
+		return nil, err
+	}
+	var err error
+	if n.documents, err = n.newDocuments(); err != nil {
+		return nil, err
+	}
+	for _, m := range n.nodes {
+		m.start(ctx)
+	}
+	return n, nil
+}
+
+// prepare writes the configuration of a node.
+func (n *Network) prepare(i int) (*member, error) {
+	node := n.Plan.Nodes[i]
+	home := filepath.Join(n.dir, node.Name)
+	settings, err := n.Plan.settings(i)
+	if err != nil {
+		return nil, err
+	}
+	if err := os.MkdirAll(home, 0o711); err != nil {
+		return nil, err
+	}
+	file := filepath.Join(home, "config.json")
+	if err := atomicfile.Replace(file, settings, 0o600); err != nil {
+		return nil, err
+	}
+	return &member{Node: node, coinbase: n.Plan.coinbase(i), notify: n.notify, process: &process.Process{
+		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home}, Log: filepath.Join(home, "output.log"),
+	}}, nil
+}
+
+// Add adds a node, which has to sync from genesis, and returns its name.
+func (n *Network) Add(ctx context.Context) (string, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if err := n.Plan.add(ctx, n.dir, n.Plan.Nodes[0].Identities); err != nil {
+		return "", err
+	}
+	m, err := n.prepare(len(n.Plan.Nodes) - 1)
+	if err != nil {
+		return "", err
+	}
+	if err := n.Plan.save(n.dir); err != nil {
+		return "", err
+	}
+	n.nodes = append(n.nodes, m)
+	m.start(ctx)
+	return m.Name, nil
+}
+
+// Partition separates nodes from all others: they do not connect until Heal.
+func (n *Network) Partition(names []string) error {
+	group := make(map[*member]bool)
+	for _, name := range names {
+		m, err := n.member(name)
+		if err != nil {
+			return err
+		}
+		group[m] = true
+	}
+	for _, m := range n.members() {
+		var others []string
+		for _, other := range n.members() {
+			if group[m] != group[other] {
+				others = append(others, other.PeerID)
+			}
+		}
+		if err := m.block(n.dir, others); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Heal ends a partition.
+func (n *Network) Heal() error { return n.Partition(nil) }
+
+// block makes the node disconnect from some peers, and from no others.
+func (m *member) block(dir string, peers []string) error {
+	m.separated.Store(len(peers) > 0)
+	path := filepath.Join(m.p2p(dir), p2p.BlockFile)
+	return atomicfile.Replace(path, []byte(strings.Join(peers, "\n")), 0o600)
+}
+
+// Stop stops all nodes and waits for them.
+func (n *Network) Stop() {
+	var all sync.WaitGroup
+	for _, m := range n.members() {
+		all.Go(func() { m.stop(syscall.SIGTERM) })
+	}
+	all.Wait()
+}
+
+func (n *Network) members() []*member {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.nodes)
+}
+
+func (n *Network) member(name string) (*member, error) {
+	nodes := n.members()
+	for _, m := range nodes {
+		if m.Name == name || m.Name == "node-"+name {
+			return m, nil
+		}
+	}
+	return nil, fmt.Errorf("unknown node %q, expected %s to %s", name, nodes[0].Name, nodes[len(nodes)-1].Name)
+}
+
+// start runs the node until stop is called. A repeat does nothing.
+func (m *member) start(ctx context.Context) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.cancel != nil {
+		return
+	}
+	ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	m.done = make(chan struct{})
+	go func() {
+		defer close(m.done)
+		m.process.Supervise(ctx, m.notify)
+	}()
+}
+
+// stop sends a signal and waits until the node has exited. It is not restarted.
+func (m *member) stop(signal syscall.Signal) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.cancel == nil {
+		return
+	}
+	if pid := m.process.PID(); pid != 0 && signal != syscall.SIGTERM {
+		_ = hostos.Kill(pid, signal)
+	}
+	m.cancel()
+	<-m.done
+	m.cancel = nil
+}
+
+func (m *member) running() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.cancel != nil
+}
