@@ -151,7 +151,7 @@ system-test-%:
 check: fmt lint test ## what a commit must pass
 
 vectors: setup ## run every vector file, a line each
-	@$(GO) run ./internal/vectors/report
+	@$(GO) run ./internal/testutil/vectors/report
 
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
 	@scripts/conformance $(BIN)
@@ -161,7 +161,7 @@ fuzz: setup ## run every fuzz target for FUZZTIME
 
 lint: ## vet, the architecture's rules, golangci-lint, dead code
 	$(GO) vet ./... ./test/...
-	$(GO) test ./internal/lint
+	$(GO) test ./internal/testutil/lint
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
 

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/internal/seedtest"
+	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 )
 
 func TestConsole_Pages(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/internal/seedtest"
+	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 )
 
 // BenchmarkConsole measures the console with 10,000 identities, 1,000,000 rewards and 24 epochs of

@@ -7,7 +7,7 @@ import (
 
 	check "github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 

@@ -20,7 +20,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/emptypb"
 
-	"github.com/smeshery/smeshery/internal/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
 type session struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/zeebo/assert"
 
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"

@@ -10,7 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/smalldisk"
+	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
 // While the disk is full, only the stream in memory accepts messages. When there is space

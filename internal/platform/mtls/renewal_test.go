@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/certtest"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 )
 
 func TestLoad_ServesRenewedCertificate(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/internal/smalldisk"
+	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
 // A failed write is reported for a minute.

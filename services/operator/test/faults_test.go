@@ -17,9 +17,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
-	"github.com/smeshery/smeshery/internal/certtest"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc/credentials/insecure"
 
-	"github.com/smeshery/smeshery/internal/cabletest"
+	"github.com/smeshery/smeshery/internal/testutil/cabletest"
 )
 
 // A machine that loses its power or its cable does not close its connections.

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/smeshery/smeshery/internal/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/certtest"
 )
 
 func TestCertificateProblem(t *testing.T) {

@@ -55,7 +55,7 @@ func pathDir(p string) string { return filepath.ToSlash(filepath.Dir(p)) }
 // sources parses all Go files of the repository.
 func sources(t *testing.T) []goFile {
 	t.Helper()
-	root := filepath.Join("..", "..")
+	root := filepath.Join("..", "..", "..")
 	var files []goFile
 	set := token.NewFileSet()
 	err := filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -85,7 +85,7 @@ func sources(t *testing.T) []goFile {
 // sqlFiles reads all .sql files below services and pkg.
 func sqlFiles(t *testing.T) map[string]string {
 	t.Helper()
-	root := filepath.Join("..", "..")
+	root := filepath.Join("..", "..", "..")
 	out := make(map[string]string)
 	for _, top := range []string{"services", "pkg"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {

@@ -118,7 +118,7 @@ func (w *network) fail(n *node, format string, args ...any) {
 		w.t.Log(w.text(&w.notes[i]))
 	}
 	w.explain()
-	w.t.Fatalf("seed %d, layer %v, %v: %s\nrepeat with: go test ./internal/simulation -run TestSimulation -first %d -seeds 1 -trace",
+	w.t.Fatalf("seed %d, layer %v, %v: %s\nrepeat with: go test ./internal/testutil/simulation -run TestSimulation -first %d -seeds 1 -trace",
 		w.seed, w.calendar.LayerAt(w.now), n, fmt.Sprintf(format, args...), w.seed)
 }
 

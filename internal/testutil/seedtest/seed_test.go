@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/seedtest"
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/seedtest"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
 func TestDatabase_HasAllRows(t *testing.T) {

@@ -127,7 +127,7 @@ func TestSubjects_OnlyInContract(t *testing.T) {
 	}
 	require.Contains(t, declared, "state.execute", "the pattern must match subjects")
 	for _, f := range all {
-		if f.isTest() || f.dir() == "internal/contract" || f.dir() == "internal/lint" {
+		if f.isTest() || f.dir() == "internal/contract" || f.dir() == "internal/testutil/lint" {
 			continue
 		}
 		f.eachString(func(text string) {
@@ -157,7 +157,7 @@ func TestTables_OneWriter(t *testing.T) {
 		check(path, text)
 	}
 	for _, f := range sources(t) {
-		if f.isTest() || f.dir() == "internal/lint" {
+		if f.isTest() || f.dir() == "internal/testutil/lint" {
 			continue
 		}
 		f.eachString(func(text string) { check(f.path, text) })

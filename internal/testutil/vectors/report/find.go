@@ -12,7 +12,7 @@ import (
 )
 
 // loader is the package with which tests read vectors.
-const loader = "github.com/smeshery/smeshery/internal/vectors"
+const loader = "github.com/smeshery/smeshery/internal/testutil/vectors"
 
 // suite has the tests to run: those in files that import the loader.
 type suite struct {

@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
 // docs/map.md has every package below pkg/ and every vector file.
 func TestMap_Complete(t *testing.T) {
-	raw, err := os.ReadFile(filepath.Join("..", "..", "docs", "map.md"))
+	raw, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "map.md"))
 	require.NoError(t, err)
 	text := string(raw)
 	for _, f := range sources(t) {

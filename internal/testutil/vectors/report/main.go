@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/smeshery/smeshery/internal/vectors"
+	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
 // event is a line of `go test -json`.
