@@ -5,7 +5,8 @@ SHELL := /bin/bash
 BUILD   := $(CURDIR)/.build
 BIN     := $(CURDIR)/bin
 GO      ?= go
-GOFLAGS ?= -buildvcs=false
+# With the same flags everywhere, builds, tests and linters share their compiled packages.
+GOFLAGS ?= -buildvcs=false -trimpath
 export GOFLAGS
 export GOTOOLCHAIN := local
 
@@ -50,11 +51,11 @@ browser: ## the same, and Chromium for the console's tests
 build: setup ## build bin/smeshery
 	@mkdir -p $(BIN)
 	@{ sleep 3 >/dev/null 2>&1; echo "build: compiling; the first time takes some minutes"; } & \
-	$(GO) build -trimpath -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
+	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
 
 .PHONY: cross
 cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/platforms.md
-	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) $(GO) build -trimpath -ldflags "$(LDFLAGS)" \
+	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) $(GO) build -ldflags "$(LDFLAGS)" \
 		-o $(BIN)/$$($(GO) env GOOS)-$$($(GO) env GOARCH)/ ./cmd/smeshery
 
 libpost: setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
@@ -70,7 +71,7 @@ testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
 operator: setup ## build bin/smeshery-operator
-	$(GO) build -C services/operator -trimpath -o $(BIN)/smeshery-operator
+	$(GO) build -C services/operator -o $(BIN)/smeshery-operator
 
 operator-generate: ## rewrite what is derived from the types of its resources
 	@scripts/kubernetes-tools $(CONTROLLER_GEN)

@@ -1,13 +1,56 @@
 package store
 
-import "io/fs"
+import (
+	"fmt"
+	"io/fs"
+	"strings"
+)
 
-// Statement returns sql/NAME.sql of a package's embedded files. It panics if the file does not
-// exist.
-func Statement(files fs.FS, name string) string {
-	text, err := fs.ReadFile(files, "sql/"+name+".sql")
+// Statements are the SQL statements of a package, by name.
+type Statements map[string]string
+
+// LoadStatements reads the files sql/*.sql. A file has the statements of one table or subject, each after a line
+// "-- name: NAME". Text before the first such line describes the file. Names are unique in the directory.
+func LoadStatements(files fs.FS) (Statements, error) {
+	paths, err := fs.Glob(files, "sql/*.sql")
+	if err != nil {
+		return nil, err
+	}
+	all := make(Statements)
+	for _, path := range paths {
+		text, err := fs.ReadFile(files, path)
+		if err != nil {
+			return nil, err
+		}
+		for _, section := range strings.Split("\n"+string(text), "\n-- name: ")[1:] {
+			name, body, _ := strings.Cut(section, "\n")
+			name, body = strings.TrimSpace(name), strings.TrimSpace(body)
+			if body == "" {
+				return nil, fmt.Errorf("%s: statement %q is empty", path, name)
+			}
+			if _, found := all[name]; found {
+				return nil, fmt.Errorf("%s: statement %q is defined twice", path, name)
+			}
+			all[name] = body
+		}
+	}
+	return all, nil
+}
+
+// MustLoadStatements is LoadStatements for embedded files, where an error is a bug. It panics on an error.
+func MustLoadStatements(files fs.FS) Statements {
+	all, err := LoadStatements(files)
 	if err != nil {
 		panic(err)
 	}
-	return string(text)
+	return all
+}
+
+// Named returns the text of a statement. It panics if there is none with that name.
+func (s Statements) Named(name string) string {
+	text, found := s[name]
+	if !found {
+		panic(fmt.Sprintf("no SQL statement is named %q", name))
+	}
+	return text
 }

@@ -13,20 +13,13 @@ import (
 
 // Queries for the ids that a service already has.
 var (
-	//go:embed sql/known_poets.sql
-	knownPoetsSQL string
-	//go:embed sql/known_atxs.sql
-	knownATXsSQL string
-	//go:embed sql/known_malicious.sql
-	knownMaliciousSQL string
-	//go:embed sql/known_activesets.sql
-	knownActiveSetsSQL string
-	//go:embed sql/known_ballots.sql
-	knownBallotsSQL string
-	//go:embed sql/known_blocks.sql
-	knownBlocksSQL string
-	//go:embed sql/known_transactions.sql
-	knownTransactionsSQL string
+	knownPoetsSQL        = statement("known_poets")
+	knownATXsSQL         = statement("known_atxs")
+	knownMaliciousSQL    = statement("known_malicious")
+	knownActiveSetsSQL   = statement("known_activesets")
+	knownBallotsSQL      = statement("known_ballots")
+	knownBlocksSQL       = statement("known_blocks")
+	knownTransactionsSQL = statement("known_transactions")
 )
 
 // knownQuery returns the query for a kind, and the length of its key.

@@ -10,28 +10,17 @@ import (
 
 // Queries for the services' results. They are here because only a replay needs them.
 var (
-	//go:embed sql/compare_poets.sql
-	comparePoetsSQL string
-	//go:embed sql/compare_atxs.sql
-	compareATXsSQL string
-	//go:embed sql/compare_ballots.sql
-	compareBallotsSQL string
-	//go:embed sql/compare_layers.sql
-	compareLayersSQL string
-	//go:embed sql/compare_blocks.sql
-	compareBlocksSQL string
-	//go:embed sql/compare_certificates.sql
-	compareCertificatesSQL string
-	//go:embed sql/compare_results.sql
-	compareResultsSQL string
-	//go:embed sql/compare_pending.sql
-	comparePendingSQL string
-	//go:embed sql/compare_beacons.sql
-	compareBeaconsSQL string
-	//go:embed sql/compare_malicious.sql
-	compareMaliciousSQL string
-	//go:embed sql/compare_marriages.sql
-	compareMarriagesSQL string
+	comparePoetsSQL        = statement("compare_poets")
+	compareATXsSQL         = statement("compare_atxs")
+	compareBallotsSQL      = statement("compare_ballots")
+	compareLayersSQL       = statement("compare_layers")
+	compareBlocksSQL       = statement("compare_blocks")
+	compareCertificatesSQL = statement("compare_certificates")
+	compareResultsSQL      = statement("compare_results")
+	comparePendingSQL      = statement("compare_pending")
+	compareBeaconsSQL      = statement("compare_beacons")
+	compareMaliciousSQL    = statement("compare_malicious")
+	compareMarriagesSQL    = statement("compare_marriages")
 )
 
 // index reads rows into a map. scan returns the key and the value of a row.

@@ -21,7 +21,7 @@ func InsertAct(ctx context.Context, q store.Querier, r contract.AuditRequest) (i
 	if len(detail) > maxAct {
 		return 0, fmt.Errorf("act has %d bytes, expected at most %d", len(detail), maxAct)
 	}
-	if err := q.QueryRow(ctx, text("insert_act"), r.ID, string(detail)).Scan(&id); err != nil {
+	if err := q.QueryRow(ctx, statement("insert_act"), r.ID, string(detail)).Scan(&id); err != nil {
 		return 0, fmt.Errorf("store act: %w", err)
 	}
 	return id, nil

@@ -52,8 +52,8 @@ func (c *Changes) Empty() bool {
 func LockTx(ctx context.Context, tx pgx.Tx) (Heads, error) {
 	var h Heads
 	b := new(pgx.Batch)
-	b.Queue(text("lock_feeds"))
-	b.Queue(text("heads")).QueryRow(func(row pgx.Row) error { return row.Scan(&h.ATXs, &h.Malicious) })
+	b.Queue(statement("lock_feeds"))
+	b.Queue(statement("heads")).QueryRow(func(row pgx.Row) error { return row.Scan(&h.ATXs, &h.Malicious) })
 	if err := tx.SendBatch(ctx, b).Close(); err != nil {
 		return h, fmt.Errorf("lock feeds: %w", err)
 	}
@@ -76,7 +76,7 @@ func WriteTx(ctx context.Context, tx pgx.Tx, c *Changes) (fresh []wire.NodeID, e
 			id := int64(s.Set)
 			set = &id
 		}
-		b.Queue(text("insert_malicious_married"), keys(s.Nodes), set, s.ATX[:], s.Received)
+		b.Queue(statement("insert_malicious_married"), keys(s.Nodes), set, s.ATX[:], s.Received)
 	}
 	if len(c.Malicious) > 0 {
 		queueMalicious(b, c.Malicious, &fresh)
@@ -91,7 +91,7 @@ func queueATXs(b *pgx.Batch, rows []ATX) {
 	if len(rows) == 0 {
 		return
 	}
-	b.Queue(text("insert_atxs"),
+	b.Queue(statement("insert_atxs"),
 		store.Column(rows, func(a *ATX) int64 { return a.Seq }),
 		store.Column(rows, func(a *ATX) []byte { return a.Row.ID[:] }),
 		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.PublishEpoch) }),
@@ -128,7 +128,7 @@ func queuePosts(b *pgx.Batch, atxs []ATX) {
 	if len(rows) == 0 {
 		return
 	}
-	b.Queue(text("insert_posts"),
+	b.Queue(statement("insert_posts"),
 		store.Column(rows, func(p *postRow) []byte { return p.of.Row.ID[:] }),
 		store.Column(rows, func(p *postRow) []byte { return p.post.NodeID[:] }),
 		store.Column(rows, func(p *postRow) []byte { return orNull(&p.post.Previous) }),
@@ -142,7 +142,7 @@ func queuePosts(b *pgx.Batch, atxs []ATX) {
 
 func queueMarriage(b *pgx.Batch, m *atx.MarriageChange) {
 	if len(m.Insert) > 0 {
-		b.Queue(text("insert_marriages"),
+		b.Queue(statement("insert_marriages"),
 			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.NodeID[:] }),
 			store.Column(m.Insert, func(r *atx.Marriage) int64 { return int64(r.ID) }),
 			store.Column(m.Insert, func(r *atx.Marriage) []byte { return r.ATX[:] }),
@@ -152,13 +152,13 @@ func queueMarriage(b *pgx.Batch, m *atx.MarriageChange) {
 		)
 	}
 	if len(m.Join) > 0 {
-		b.Queue(text("join_marriages"), int64(m.ID),
+		b.Queue(statement("join_marriages"), int64(m.ID),
 			store.Column(m.Join, func(id *atx.MarriageID) int64 { return int64(*id) }))
 	}
 }
 
 func queueMalicious(b *pgx.Batch, rows []Malicious, fresh *[]wire.NodeID) {
-	b.Queue(text("insert_malicious"),
+	b.Queue(statement("insert_malicious"),
 		store.Column(rows, func(m *Malicious) []byte { return m.Node[:] }),
 		store.Column(rows, func(m *Malicious) int64 { return m.Received }),
 		store.Column(rows, func(m *Malicious) []byte { return m.Proof }),
@@ -185,7 +185,7 @@ func StorePoets(ctx context.Context, db store.Execer, rows []PoetProof) error {
 	if len(rows) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, text("insert_poets"),
+	_, err := db.Exec(ctx, statement("insert_poets"),
 		store.Column(rows, func(p *PoetProof) []byte { return p.Ref[:] }),
 		store.Column(rows, func(p *PoetProof) int64 { return int64(p.Leaves) }),
 		store.Column(rows, func(p *PoetProof) []byte { return p.Statement[:] }),
@@ -211,7 +211,7 @@ func MarkValidity(ctx context.Context, db store.Execer, marks []atx.Mark) error 
 	if len(marks) == 0 {
 		return nil
 	}
-	_, err := db.Exec(ctx, text("mark_validity"),
+	_, err := db.Exec(ctx, statement("mark_validity"),
 		store.Column(marks, func(m *atx.Mark) []byte { return m.ID[:] }),
 		store.Column(marks, func(m *atx.Mark) int16 { return int16(m.Validity) }))
 	if err != nil {

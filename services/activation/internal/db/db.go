@@ -11,9 +11,6 @@ import (
 //go:embed migrations/*.up.sql
 var migrations embed.FS
 
-//go:embed sql/*.sql
-var statements embed.FS
-
 // Part returns the migrations of activation's tables.
 func Part() store.Part {
 	sub, err := fs.Sub(migrations, "migrations")
@@ -22,8 +19,6 @@ func Part() store.Part {
 	}
 	return store.Part{Name: "activation", Files: sub}
 }
-
-func text(name string) string { return store.Statement(statements, name) }
 
 // Heads are the last places of the feeds. While they do not change, neither do ATXs, marriages and
 // malicious identities.

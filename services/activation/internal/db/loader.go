@@ -29,8 +29,8 @@ type Loader struct {
 func NewLoader() *Loader {
 	l := &Loader{heads: new(Heads)}
 	// A plan that was cached while the tables were empty would scan them sequentially for ever.
-	l.batch.Queue(text("plan")).Query(ignore)
-	l.batch.Queue(text("heads")).QueryRow(func(row pgx.Row) error {
+	l.batch.Queue(statement("plan")).Query(ignore)
+	l.batch.Queue(statement("heads")).QueryRow(func(row pgx.Row) error {
 		return row.Scan(&l.heads.ATXs, &l.heads.Malicious)
 	})
 	return l
@@ -47,7 +47,7 @@ func (l *Loader) Run(ctx context.Context, db Batcher) (Heads, error) {
 }
 
 func (l *Loader) query(name string, into []any, each func(), args ...any) {
-	l.batch.Queue(text(name), args...).Query(func(rows pgx.Rows) error {
+	l.batch.Queue(statement(name), args...).Query(func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, into, func() error { each(); return nil })
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)

@@ -117,7 +117,7 @@ func (l *Loader) MarriageSets(sets []atx.MarriageID, each func(atx.MarriageID, w
 
 // LastMarriage reads the greatest id of a set, 0 if there is none.
 func (l *Loader) LastMarriage(each func(atx.MarriageID)) {
-	l.batch.Queue(text("last_marriage")).QueryRow(func(row pgx.Row) error {
+	l.batch.Queue(statement("last_marriage")).QueryRow(func(row pgx.Row) error {
 		var last int64
 		err := row.Scan(&last)
 		each(atx.MarriageID(last))

@@ -24,7 +24,7 @@ func TestLoadLast_SkipsOldEpochsWithStaleStatistics(t *testing.T) {
 	var node []byte
 	require.NoError(t, conn.QueryRow(t.Context(), "SELECT node_id FROM posts LIMIT 1").Scan(&node))
 
-	rows, _ := conn.Query(t.Context(), "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF)\n"+text("load_last"), [][]byte{node}, []int64{30})
+	rows, _ := conn.Query(t.Context(), "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF)\n"+statement("load_last"), [][]byte{node}, []int64{30})
 	plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(t, err)
 	require.Regexp(t, `on posts \(actual rows=2\b`, strings.Join(plan, "\n"))

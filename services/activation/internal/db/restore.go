@@ -18,7 +18,7 @@ import (
 
 // LocalTx reads what this node's identities build on.
 func LocalTx(ctx context.Context, tx pgx.Tx) ([]checkpoint.Local, error) {
-	rows, err := tx.Query(ctx, text("own"))
+	rows, err := tx.Query(ctx, statement("own"))
 	if err != nil {
 		return nil, fmt.Errorf("read local identities: %w", err)
 	}

@@ -45,7 +45,7 @@ func (g *Guard) decide(ctx context.Context, tx batcher, claims []claim, results 
 	}
 	b := new(pgx.Batch)
 	b.Queue("BEGIN")
-	b.Queue(text("begin"))
+	b.Queue(statement("begin"))
 	// Rows that another transaction committed while the statement ran are visible only
 	// to the next statement.
 	for range 3 {
@@ -87,7 +87,7 @@ func (g *Guard) commit(ctx context.Context, tx batcher, claims []claim, results 
 // claimOnce queues the statement for the open claims behind what the batch holds, and sends the
 // batch.
 func (g *Guard) claimOnce(ctx context.Context, tx batcher, b *pgx.Batch, claims []claim, results []SignResult, open []int) (unseen []int, err error) {
-	b.Queue(text("sign_slots"),
+	b.Queue(statement("sign_slots"),
 		store.Column(open, func(i *int) int32 { return int32(*i) }),
 		store.Column(open, func(i *int) []byte { return claims[*i].id[:] }),
 		store.Column(open, func(i *int) int16 { return int16(claims[*i].slot.Kind) }),
@@ -150,7 +150,7 @@ func (g *Guard) audit(b *pgx.Batch, claims []claim, results []SignResult) {
 	for i := range claims {
 		events[i] = event{&claims[i], results[i].Outcome.String(), results[i].Reason}
 	}
-	b.Queue(text("audit"),
+	b.Queue(statement("audit"),
 		store.Column(events, func(e *event) []byte { return e.id[:] }),
 		store.Column(events, func(e *event) string { return e.name }),
 		store.Column(events, func(e *event) int16 { return int16(e.slot.Kind) }),

@@ -2,7 +2,6 @@ package guard
 
 import (
 	"context"
-	"embed"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,11 +16,6 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/cores"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
-
-//go:embed sql/*.sql
-var statements embed.FS
-
-func text(name string) string { return store.Statement(statements, name) }
 
 // Terms returns the term under which a lease is held, inside its trust window. *lease.Holder
 // implements it.

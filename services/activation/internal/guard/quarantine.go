@@ -57,7 +57,7 @@ func QuarantineTx(ctx context.Context, tx pgx.Tx, id *wire.NodeID, through Throu
 			kinds, majors = append(kinds, int16(kind)), append(majors, int64(major))
 		}
 	}
-	if _, err := tx.Exec(ctx, text("quarantine"), node, kinds, majors, reason); err != nil {
+	if _, err := tx.Exec(ctx, statement("quarantine"), node, kinds, majors, reason); err != nil {
 		return fmt.Errorf("quarantine: %w", err)
 	}
 	return nil

@@ -46,7 +46,7 @@ func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeI
 		return false, err
 	}
 	slot := atx.Slot()
-	tag, err := tx.Exec(ctx, text("retire_copied"), id[:], int16(slot.Kind), int64(slot.Major), hash[:], gossiped, ReasonCopied)
+	tag, err := tx.Exec(ctx, statement("retire_copied"), id[:], int16(slot.Kind), int64(slot.Major), hash[:], gossiped, ReasonCopied)
 	if err != nil {
 		return false, fmt.Errorf("check who signed an ATX: %w", err)
 	}
@@ -58,7 +58,7 @@ func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeI
 // an identity is still here (ADR 0025).
 func RetireRestored(ctx context.Context, db store.Beginner) (retired int64, err error) {
 	err = exclusively(ctx, db, func(tx pgx.Tx) error {
-		tag, err := tx.Exec(ctx, text("retire_restored"), read.RetiredRestored)
+		tag, err := tx.Exec(ctx, statement("retire_restored"), read.RetiredRestored)
 		retired = tag.RowsAffected()
 		return err
 	})
@@ -102,7 +102,7 @@ func exclusively(ctx context.Context, db store.Beginner, f func(pgx.Tx) error) e
 		if err := store.RequireDurable(ctx, tx); err != nil {
 			return err
 		}
-		if _, err := tx.Exec(ctx, text("lock_exclusive")); err != nil {
+		if _, err := tx.Exec(ctx, statement("lock_exclusive")); err != nil {
 			return err
 		}
 		return f(tx)

@@ -2,7 +2,6 @@ package installation
 
 import (
 	"context"
-	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,11 +17,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
-
-//go:embed sql/*.sql
-var statements embed.FS
-
-func text(name string) string { return store.Statement(statements, name) }
 
 // MismatchError is the error of a Check that suspends signing.
 type MismatchError struct {
@@ -209,7 +203,7 @@ func (c *Checker) read(ctx context.Context, n *note, l location) (r row, err err
 	} else if l.writable {
 		leases = c.leases()
 	}
-	err = c.db.QueryRow(ctx, text("read"), directory, leases).Scan(&r.id, &r.server, &r.checked, &r.confirmed,
+	err = c.db.QueryRow(ctx, statement("read"), directory, leases).Scan(&r.id, &r.server, &r.checked, &r.confirmed,
 		&r.here, &r.running, &r.now, &r.auditRows, &r.machine, &r.place, &r.seen, &r.notes, &r.guarded)
 	return r, err
 }
@@ -259,14 +253,14 @@ func (c *Checker) save(ctx context.Context, old *note, server string, l location
 		directory = nil
 	}
 	err := c.durably(ctx, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, text("save"), server, directory, l.machine, l.place).Scan(&n.Database, &n.CheckedAt, &n.AuditRows)
+		return tx.QueryRow(ctx, statement("save"), server, directory, l.machine, l.place).Scan(&n.Database, &n.CheckedAt, &n.AuditRows)
 	})
 	if err != nil || !l.writable {
 		return err
 	}
 	return n.write(c.dir, func(file string) error {
 		return c.durably(ctx, func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, text("announce"), n.Directory, file)
+			_, err := tx.Exec(ctx, statement("announce"), n.Directory, file)
 			return err
 		})
 	})
@@ -285,7 +279,7 @@ func (c *Checker) durably(ctx context.Context, f func(pgx.Tx) error) error {
 // ConfirmTx states that no other copy of the keys signs, nor will: what a Check found
 // until now is accepted. Whoever confirms quarantines what copies may have signed.
 func ConfirmTx(ctx context.Context, tx pgx.Tx) error {
-	if _, err := tx.Exec(ctx, text("confirm")); err != nil {
+	if _, err := tx.Exec(ctx, statement("confirm")); err != nil {
 		return fmt.Errorf("confirm installation: %w", err)
 	}
 	return nil

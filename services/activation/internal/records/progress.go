@@ -155,7 +155,7 @@ func exportProgress(ctx context.Context, q store.Querier, id wire.NodeID) (*Prog
 	var raw []byte
 	var last []byte
 	var epoch *int64
-	if err := q.QueryRow(ctx, text("export"), id[:]).Scan(&raw, &last, &epoch); err != nil {
+	if err := q.QueryRow(ctx, statement("export"), id[:]).Scan(&raw, &last, &epoch); err != nil {
 		return nil, nil, fmt.Errorf("export progress: %w", err)
 	}
 	p := new(Progress)
@@ -232,7 +232,7 @@ func importProgress(ctx context.Context, tx pgx.Tx, doc *Document) error {
 		if name == "import" {
 			args = append(args, string(raw), publish, int16(signing.SlotATX), signed)
 		}
-		if _, err := tx.Exec(ctx, text(name), args...); err != nil {
+		if _, err := tx.Exec(ctx, statement(name), args...); err != nil {
 			return fmt.Errorf("%s progress: %w", name, err)
 		}
 	}

@@ -3,7 +3,6 @@ package records
 import (
 	"bytes"
 	"context"
-	"embed"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -19,11 +18,6 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/guard"
 )
-
-//go:embed sql/*.sql
-var statements embed.FS
-
-func text(name string) string { return store.Statement(statements, name) }
 
 // Document has the slots that an identity signed in, and its progress to the next ATX.
 type Document struct {

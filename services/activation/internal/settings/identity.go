@@ -2,7 +2,6 @@ package settings
 
 import (
 	"context"
-	"embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,9 +12,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed sql/*.sql
-var statements embed.FS
-
 // SaveIdentity replaces the options of an identity. restart is set if it has units now, but waits
 // for a post-service. The error is bus.Conflict if its initialisation began with other units.
 func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions) (restart bool, err error) {
@@ -24,7 +20,7 @@ func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile str
 		coinbase = o.Coinbase[:]
 	}
 	var begun *int64
-	err = db.QueryRow(ctx, store.Statement(statements, "save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun, &restart)
+	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun, &restart)
 	switch {
 	case err != nil:
 		return false, fmt.Errorf("store options of identity: %w", err)
@@ -38,7 +34,7 @@ func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile str
 func WithUnits(ctx context.Context, db *store.DB) (map[wire.NodeID]bool, error) {
 	found := make(map[wire.NodeID]bool)
 	var id []byte
-	rows, err := db.Query(ctx, store.Statement(statements, "with_units"))
+	rows, err := db.Query(ctx, statement("with_units"))
 	if err == nil {
 		_, err = pgx.ForEachRow(rows, []any{&id}, func() error { found[wire.NodeID(id)] = true; return nil })
 	}

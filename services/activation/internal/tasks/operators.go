@@ -12,7 +12,7 @@ import (
 
 // ReportWorker stores a worker's description of itself.
 func (q *Queue) ReportWorker(ctx context.Context, r contract.WorkerReport) (contract.None, error) {
-	if _, err := q.db.Exec(ctx, text("report_worker"), r.Name, r, r.Stopped); err != nil {
+	if _, err := q.db.Exec(ctx, statement("report_worker"), r.Name, r, r.Stopped); err != nil {
 		return contract.None{}, fmt.Errorf("store report of worker: %w", err)
 	}
 	return contract.None{}, nil
@@ -40,7 +40,7 @@ func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, in *contract.Post
 // mayReplaceCheck refuses a sample that would miss damage which a larger one has found.
 func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, in *contract.PostCheckInput) error {
 	var input []byte
-	if err := q.db.QueryRow(ctx, text("failed_check"), id[:]).Scan(&input); err != nil {
+	if err := q.db.QueryRow(ctx, statement("failed_check"), id[:]).Scan(&input); err != nil {
 		return fmt.Errorf("read last check: %w", err)
 	}
 	var failed contract.PostCheckInput

@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"context"
-	"embed"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -19,26 +18,21 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed sql/*.sql
-var statements embed.FS
-
-func text(name string) string { return store.Statement(statements, name) }
-
 // Statements.
 var (
-	submitSQL, takeSQL, takeRemoteSQL       = text("submit"), text("take"), text("take_remote")
-	heartbeatSQL, lockSQL, reapSQL          = text("heartbeat"), text("lock"), text("reap")
-	requeueAllSQL                           = text("requeue_all")
-	doneSQL, failedSQL, retrySQL            = text("done"), text("failed"), text("retry")
-	deletedSQL                              = text("deleted")
-	releaseSQL, putSpacesSQL                = text("release"), text("put_spaces")
-	infoSQL, endedSQL, cancelSQL            = text("info"), text("ended"), text("cancel")
-	provingSQL, countsSQL                   = text("proving"), text("counts")
-	seeStoreSQL, missingSQL, damagedSQL     = text("see_store"), text("missing_spaces"), text("damaged_spaces")
-	reportSQL, lostHereSQL, reinitializeSQL = text("report_spaces"), text("lost_here"), text("reinitialize")
-	begunSQL, unavailableSQL                = text("begun"), text("unavailable")
-	connectSQL, renewSQL, disconnectSQL     = text("connect"), text("renew"), text("disconnect")
-	openProofsSQL, provedSQL                = text("open_proofs"), text("proved")
+	submitSQL, takeSQL, takeRemoteSQL       = statement("submit"), statement("take"), statement("take_remote")
+	heartbeatSQL, lockSQL, reapSQL          = statement("heartbeat"), statement("lock"), statement("reap")
+	requeueAllSQL                           = statement("requeue_all")
+	doneSQL, failedSQL, retrySQL            = statement("done"), statement("failed"), statement("retry")
+	deletedSQL                              = statement("deleted")
+	releaseSQL, putSpacesSQL                = statement("release"), statement("put_spaces")
+	infoSQL, endedSQL, cancelSQL            = statement("info"), statement("ended"), statement("cancel")
+	provingSQL, countsSQL                   = statement("proving"), statement("counts")
+	seeStoreSQL, missingSQL, damagedSQL     = statement("see_store"), statement("missing_spaces"), statement("damaged_spaces")
+	reportSQL, lostHereSQL, reinitializeSQL = statement("report_spaces"), statement("lost_here"), statement("reinitialize")
+	begunSQL, unavailableSQL                = statement("begun"), statement("unavailable")
+	connectSQL, renewSQL, disconnectSQL     = statement("connect"), statement("renew"), statement("disconnect")
+	openProofsSQL, provedSQL                = statement("open_proofs"), statement("proved")
 )
 
 // Config of a queue. Zero values take the defaults.

@@ -12,9 +12,6 @@ import (
 //go:embed migrations/*.sql
 var migrations embed.FS
 
-//go:embed sql/*.sql
-var statements embed.FS
-
 // Schema is consensus's schema in Postgres.
 func Schema() store.Schema {
 	files, err := fs.Sub(migrations, "migrations")
@@ -23,8 +20,6 @@ func Schema() store.Schema {
 	}
 	return store.Schema{Name: "consensus", Parts: []store.Part{{Name: "consensus", Files: files}, lease.Part(), outbox.Part()}}
 }
-
-func statement(name string) string { return store.Statement(statements, name) }
 
 var (
 	insertBallotsSQL     = statement("insert_ballots")

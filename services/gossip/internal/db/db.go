@@ -14,12 +14,9 @@ import (
 //go:embed migrations/*.sql
 var migrations embed.FS
 
-//go:embed sql/*.sql
-var statements embed.FS
-
 var (
-	lastSyncedEpochSQL   = store.Statement(statements, "last_synced_epoch")
-	insertSyncedEpochSQL = store.Statement(statements, "insert_synced_epoch")
+	lastSyncedEpochSQL   = statement("last_synced_epoch")
+	insertSyncedEpochSQL = statement("insert_synced_epoch")
 )
 
 // Schema is gossip's schema in Postgres.

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -11,8 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
-//go:embed sql/register.sql
-var registerSQL string
+var registerSQL = statement("register")
 
 // Register stores registrations of an open round. accepted reports for each whether the
 // round has exactly this one: an identity that registered another challenge before

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"slices"
 
@@ -15,12 +14,9 @@ import (
 
 // SQL about blocks.
 var (
-	//go:embed sql/lock_blocks.sql
-	lockBlocksSQL string
-	//go:embed sql/store_blocks.sql
-	storeBlocksSQL string
-	//go:embed sql/read_blocks.sql
-	readBlocksSQL string
+	lockBlocksSQL  = statement("lock_blocks")
+	storeBlocksSQL = statement("store_blocks")
+	readBlocksSQL  = statement("read_blocks")
 )
 
 const copyLinksSQL = "COPY block_transactions (id, layer, block) FROM STDIN BINARY"

@@ -3,7 +3,6 @@ package db
 import (
 	"bytes"
 	"context"
-	_ "embed"
 	"fmt"
 	"iter"
 	"slices"
@@ -18,16 +17,11 @@ import (
 
 // SQL that writes and reverts the effects of layers.
 var (
-	//go:embed sql/revert_accounts.sql
-	revertAccountsSQL string
-	//go:embed sql/revert_rewards.sql
-	revertRewardsSQL string
-	//go:embed sql/revert_results.sql
-	revertResultsSQL string
-	//go:embed sql/revert_layers.sql
-	revertLayersSQL string
-	//go:embed sql/reverted_without_header.sql
-	revertedWithoutHeaderSQL string
+	revertAccountsSQL        = statement("revert_accounts")
+	revertRewardsSQL         = statement("revert_rewards")
+	revertResultsSQL         = statement("revert_results")
+	revertLayersSQL          = statement("revert_layers")
+	revertedWithoutHeaderSQL = statement("reverted_without_header")
 )
 
 // Statements of COPY; their columns stand in the functions below.
@@ -155,8 +149,7 @@ type Header struct {
 	Header wire.TxHeader
 }
 
-//go:embed sql/set_headers.sql
-var setHeadersSQL string
+var setHeadersSQL = statement("set_headers")
 
 // SetHeadersTx stores the headers of transactions that have none yet.
 func SetHeadersTx(ctx context.Context, tx pgx.Tx, headers []Header) error {

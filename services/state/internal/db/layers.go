@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 
@@ -14,18 +13,12 @@ import (
 
 // SQL about layers and the origin of the state.
 var (
-	//go:embed sql/read_genesis.sql
-	readGenesisSQL string
-	//go:embed sql/write_genesis.sql
-	writeGenesisSQL string
-	//go:embed sql/write_layers.sql
-	writeLayersSQL string
-	//go:embed sql/layer_at.sql
-	layerAtSQL string
-	//go:embed sql/tip.sql
-	tipSQL string
-	//go:embed sql/lock_layers.sql
-	lockLayersSQL string
+	readGenesisSQL  = statement("read_genesis")
+	writeGenesisSQL = statement("write_genesis")
+	writeLayersSQL  = statement("write_layers")
+	layerAtSQL      = statement("layer_at")
+	tipSQL          = statement("tip")
+	lockLayersSQL   = statement("lock_layers")
 )
 
 // Genesis is the origin of the state.

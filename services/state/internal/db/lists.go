@@ -26,24 +26,15 @@ func ListsPart() store.Part {
 
 // SQL of the tables for lists by account.
 var (
-	//go:embed sql/behind.sql
-	behindSQL string
-	//go:embed sql/lock_listed.sql
-	lockListedSQL string
-	//go:embed sql/next_listed.sql
-	nextListedSQL string
-	//go:embed sql/list_accounts.sql
-	listAccountsSQL string
-	//go:embed sql/list_touches.sql
-	listTouchesSQL string
-	//go:embed sql/set_listed.sql
-	setListedSQL string
-	//go:embed sql/revert_listed.sql
-	revertListedSQL string
-	//go:embed sql/revert_newest.sql
-	revertNewestSQL string
-	//go:embed sql/revert_touches.sql
-	revertTouchesSQL string
+	behindSQL        = statement("behind")
+	lockListedSQL    = statement("lock_listed")
+	nextListedSQL    = statement("next_listed")
+	listAccountsSQL  = statement("list_accounts")
+	listTouchesSQL   = statement("list_touches")
+	setListedSQL     = statement("set_listed")
+	revertListedSQL  = statement("revert_listed")
+	revertNewestSQL  = statement("revert_newest")
+	revertTouchesSQL = statement("revert_touches")
 )
 
 // maxListed is how many layers one transaction adds.

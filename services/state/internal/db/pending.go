@@ -3,7 +3,6 @@ package db
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"fmt"
 	"slices"
 
@@ -17,12 +16,9 @@ import (
 
 // SQL about pending transactions.
 var (
-	//go:embed sql/pending_of.sql
-	pendingOfSQL string
-	//go:embed sql/all_pending.sql
-	allPendingSQL string
-	//go:embed sql/next_inclusions.sql
-	nextInclusionsSQL string
+	pendingOfSQL      = statement("pending_of")
+	allPendingSQL     = statement("all_pending")
+	nextInclusionsSQL = statement("next_inclusions")
 )
 
 // PendingOf returns the pending transactions of accounts: verified, without a result,

@@ -3,7 +3,6 @@ package db
 import (
 	"bytes"
 	"context"
-	_ "embed"
 	"fmt"
 	"slices"
 
@@ -19,12 +18,9 @@ import (
 
 // SQL about transactions.
 var (
-	//go:embed sql/store_transactions.sql
-	storeTransactionsSQL string
-	//go:embed sql/transaction_states.sql
-	transactionStatesSQL string
-	//go:embed sql/load_transactions.sql
-	loadTransactionsSQL string
+	storeTransactionsSQL = statement("store_transactions")
+	transactionStatesSQL = statement("transaction_states")
+	loadTransactionsSQL  = statement("load_transactions")
 )
 
 // Transaction is a transaction to be stored.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,12 +12,9 @@ import (
 
 // SQL of this package's queries.
 var (
-	//go:embed atxs_after.sql
-	atxsAfterSQL string
-	//go:embed atxs_by_id.sql
-	atxsByIDSQL string
-	//go:embed malicious_after.sql
-	maliciousAfterSQL string
+	atxsAfterSQL      = statement("atxs_after")
+	atxsByIDSQL       = statement("atxs_by_id")
+	maliciousAfterSQL = statement("malicious_after")
 )
 
 // ATX has the fields of an ATX that other services need.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -14,14 +13,10 @@ import (
 
 // SQL of what peers request.
 var (
-	//go:embed epoch_ids.sql
-	epochIDsSQL string
-	//go:embed atx_blobs.sql
-	atxBlobsSQL string
-	//go:embed poet_blobs.sql
-	poetBlobsSQL string
-	//go:embed proof_blobs.sql
-	proofBlobsSQL string
+	epochIDsSQL   = statement("epoch_ids")
+	atxBlobsSQL   = statement("atx_blobs")
+	poetBlobsSQL  = statement("poet_blobs")
+	proofBlobsSQL = statement("proof_blobs")
 )
 
 // EpochIDs reads the ids of all ATXs published in an epoch, in no order.

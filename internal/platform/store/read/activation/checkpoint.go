@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"iter"
 
@@ -15,12 +14,9 @@ import (
 
 // SQL of checkpoints.
 var (
-	//go:embed checkpoint_atxs.sql
-	checkpointATXsSQL string
-	//go:embed checkpoint_marriages.sql
-	checkpointMarriagesSQL string
-	//go:embed malicious_ids.sql
-	maliciousIDsSQL string
+	checkpointATXsSQL      = statement("checkpoint_atxs")
+	checkpointMarriagesSQL = statement("checkpoint_marriages")
+	maliciousIDsSQL        = statement("malicious_ids")
 )
 
 // CheckpointATXs reads all ATXs for checkpoint.Source, row by row.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,10 +12,8 @@ import (
 
 // SQL of ATX details.
 var (
-	//go:embed details_by_id.sql
-	detailsByIDSQL string
-	//go:embed honest_ids.sql
-	honestIDsSQL string
+	detailsByIDSQL = statement("details_by_id")
+	honestIDsSQL   = statement("honest_ids")
 )
 
 // ATXDetails has the fields of an ATX that users see.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -11,8 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed epoch_atxs.sql
-var epochATXsSQL string
+var epochATXsSQL = statement("epoch_atxs")
 
 // EpochATX has the fields of an ATX for the beacon and for active sets.
 type EpochATX struct {

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"strings"
 
@@ -12,8 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed holders.sql
-var holdersSQL string
+var holdersSQL = statement("holders")
 
 // HeldIdentity is a local identity with the replica of activation that holds its lease, and signs for it.
 type HeldIdentity struct {

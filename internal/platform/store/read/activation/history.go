@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
@@ -14,20 +13,13 @@ import (
 
 // SQL for what operators see of local identities.
 var (
-	//go:embed step_history.sql
-	stepHistorySQL string
-	//go:embed signatures.sql
-	signaturesSQL string
-	//go:embed location.sql
-	locationSQL string
-	//go:embed weights.sql
-	weightsSQL string
-	//go:embed coinbases.sql
-	coinbasesSQL string
-	//go:embed incidents.sql
-	incidentsSQL string
-	//go:embed acts.sql
-	actsSQL string
+	stepHistorySQL = statement("step_history")
+	signaturesSQL  = statement("signatures")
+	locationSQL    = statement("location")
+	weightsSQL     = statement("weights")
+	coinbasesSQL   = statement("coinbases")
+	incidentsSQL   = statement("incidents")
+	actsSQL        = statement("acts")
 )
 
 // PastStep is a step that an identity has begun. Publish is 0 for steps that belong to no ATX.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"math"
 
@@ -15,18 +14,12 @@ import (
 
 // SQL of lists. They are planned for each call, so that unused filters cost nothing.
 var (
-	//go:embed list_atxs.sql
-	listATXsSQL string
-	//go:embed last_atx.sql
-	lastATXSQL string
-	//go:embed count_atxs.sql
-	countATXsSQL string
-	//go:embed highest_atx.sql
-	highestATXSQL string
-	//go:embed list_proofs.sql
-	listProofsSQL string
-	//go:embed last_proof.sql
-	lastProofSQL string
+	listATXsSQL   = statement("list_atxs")
+	lastATXSQL    = statement("last_atx")
+	countATXsSQL  = statement("count_atxs")
+	highestATXSQL = statement("highest_atx")
+	listProofsSQL = statement("list_proofs")
+	lastProofSQL  = statement("last_proof")
 )
 
 // Listed is an ATX in a list.

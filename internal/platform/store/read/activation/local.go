@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"strings"
 
@@ -16,12 +15,9 @@ import (
 
 // SQL for local identities.
 var (
-	//go:embed members.sql
-	membersSQL string
-	//go:embed replicas.sql
-	replicasSQL string
-	//go:embed data_of.sql
-	dataOfSQL string
+	membersSQL  = statement("members")
+	replicasSQL = statement("replicas")
+	dataOfSQL   = statement("data_of")
 )
 
 // LocalIdentities reads the identities whose keys the running activations have.

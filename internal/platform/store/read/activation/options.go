@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -10,8 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed options.sql
-var optionsSQL string
+var optionsSQL = statement("options")
 
 // OptionsOf reads the options of an identity; they are zero if none were set.
 func OptionsOf(ctx context.Context, q store.Querier, id wire.NodeID) (o contract.IdentityOptions, err error) {

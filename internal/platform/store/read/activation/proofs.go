@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,10 +12,8 @@ import (
 
 // SQL of malfeasance proofs.
 var (
-	//go:embed proofs_of.sql
-	proofsOfSQL string
-	//go:embed proofs_after.sql
-	proofsAfterSQL string
+	proofsOfSQL    = statement("proofs_of")
+	proofsAfterSQL = statement("proofs_after")
 )
 
 // Evidence is a stored malfeasance proof. Its kind may be unknown to this release.

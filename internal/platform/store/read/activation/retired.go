@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -22,8 +21,7 @@ func AwaitsHandover(reason string) bool {
 	return reason == RetiredExported || reason == RetiredRestored
 }
 
-//go:embed retired.sql
-var retiredSQL string
+var retiredSQL = statement("retired")
 
 // Retired reads the identities that were exported to another node, ascending.
 func Retired(ctx context.Context, q store.Querier) ([]wire.NodeID, error) {

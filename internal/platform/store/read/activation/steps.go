@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
@@ -12,8 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed steps.sql
-var stepsSQL string
+var stepsSQL = statement("steps")
 
 // Step is the step of an identity towards its next ATX (spec 04 §5.2).
 type Step string

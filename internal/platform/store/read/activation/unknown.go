@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -12,10 +11,8 @@ import (
 )
 
 var (
-	//go:embed without_key.sql
-	withoutKeySQL string
-	//go:embed unknown.sql
-	unknownSQL string
+	withoutKeySQL = statement("without_key")
+	unknownSQL    = statement("unknown")
 )
 
 // WithoutKey returns those of nodes whose key no running activation has.

@@ -2,7 +2,6 @@ package activation
 
 import (
 	"context"
-	_ "embed"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -12,16 +11,11 @@ import (
 
 // SQL for the work of post-workers.
 var (
-	//go:embed tasks.sql
-	tasksSQL string
-	//go:embed tasks_recent.sql
-	recentTasksSQL string
-	//go:embed tasks_of.sql
-	tasksOfSQL string
-	//go:embed workers.sql
-	workersSQL string
-	//go:embed disks.sql
-	disksSQL string
+	tasksSQL       = statement("tasks")
+	recentTasksSQL = statement("tasks_recent")
+	tasksOfSQL     = statement("tasks_of")
+	workersSQL     = statement("workers")
+	disksSQL       = statement("disks")
 )
 
 // Task is a task of the queue, as operators see it.

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -10,8 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed prepared_set.sql
-var preparedSetSQL string
+var preparedSetSQL = statement("prepared_set")
 
 // PreparedSet reads the active set that this node has prepared for an epoch; false if there is none.
 func PreparedSet(ctx context.Context, q store.Querier, epoch wire.EpochID) ([]wire.ATXID, bool, error) {

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,10 +12,8 @@ import (
 
 // SQL of aggregated hashes.
 var (
-	//go:embed aggregated_hashes.sql
-	aggregatedHashesSQL string
-	//go:embed aggregated_hashes_of.sql
-	aggregatedHashesOfSQL string
+	aggregatedHashesSQL   = statement("aggregated_hashes")
+	aggregatedHashesOfSQL = statement("aggregated_hashes_of")
 )
 
 // AggregatedHashes reads the opinion hashes with which layers were applied, for the layers from to to,

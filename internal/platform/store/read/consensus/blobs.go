@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -14,14 +13,10 @@ import (
 
 // SQL of what peers request.
 var (
-	//go:embed layer_ballots.sql
-	layerBallotsSQL string
-	//go:embed ballot_blobs.sql
-	ballotBlobsSQL string
-	//go:embed proposal_blobs.sql
-	proposalBlobsSQL string
-	//go:embed activeset_blobs.sql
-	activeSetBlobsSQL string
+	layerBallotsSQL   = statement("layer_ballots")
+	ballotBlobsSQL    = statement("ballot_blobs")
+	proposalBlobsSQL  = statement("proposal_blobs")
+	activeSetBlobsSQL = statement("activeset_blobs")
 )
 
 // LayerBallots reads the ids of at most limit ballots of a layer.

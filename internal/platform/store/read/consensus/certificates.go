@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,10 +12,8 @@ import (
 
 // SQL of certificates.
 var (
-	//go:embed certificates.sql
-	certificatesSQL string
-	//go:embed certificate.sql
-	certificateSQL string
+	certificatesSQL = statement("certificates")
+	certificateSQL  = statement("certificate")
 )
 
 // Certificate is an output of hare, or a certificate for one.

@@ -2,15 +2,13 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed progress.sql
-var progressSQL string
+var progressSQL = statement("progress")
 
 // Tip is the progress of consensus.
 type Tip struct {

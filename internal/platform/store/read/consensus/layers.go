@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"math"
 
@@ -15,12 +14,9 @@ import (
 
 // SQL of the list of layers.
 var (
-	//go:embed layers_asc.sql
-	layersAscSQL string
-	//go:embed layers_desc.sql
-	layersDescSQL string
-	//go:embed layers_version.sql
-	layersVersionSQL string
+	layersAscSQL     = statement("layers_asc")
+	layersDescSQL    = statement("layers_desc")
+	layersVersionSQL = statement("layers_version")
 )
 
 // Layer is a layer as users see it, from rows of consensus and state.

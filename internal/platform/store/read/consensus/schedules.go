@@ -2,14 +2,12 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed schedules.sql
-var schedulesSQL string
+var schedulesSQL = statement("schedules")
 
 // Schedule has the eligibilities of a local identity in an epoch.
 type Schedule struct {

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -11,8 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed summary.sql
-var summarySQL string
+var summarySQL = statement("summary")
 
 // Summary is the present state of a layer.
 type Summary struct {

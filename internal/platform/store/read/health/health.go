@@ -2,7 +2,6 @@ package health
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"time"
 
@@ -10,8 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed signs.sql
-var signsSQL string
+var signsSQL = statement("signs")
 
 // Signs has the times until which services are known to be alive, by the clock of the database;
 // nil if a service left none.

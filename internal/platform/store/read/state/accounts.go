@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"math"
 
@@ -15,12 +14,9 @@ import (
 
 // SQL of accounts.
 var (
-	//go:embed accounts_at.sql
-	accountsAtSQL string
-	//go:embed all_accounts_at.sql
-	allAccountsAtSQL string
-	//go:embed account_versions.sql
-	accountVersionsSQL string
+	accountsAtSQL      = statement("accounts_at")
+	allAccountsAtSQL   = statement("all_accounts_at")
+	accountVersionsSQL = statement("account_versions")
 )
 
 // Latest selects the newest versions, instead of those of a layer.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/blob"
@@ -10,10 +9,8 @@ import (
 
 // SQL of what peers request.
 var (
-	//go:embed block_blobs.sql
-	blockBlobsSQL string
-	//go:embed transaction_blobs.sql
-	transactionBlobsSQL string
+	blockBlobsSQL       = statement("block_blobs")
+	transactionBlobsSQL = statement("transaction_blobs")
 )
 
 // BlockBlobs reads blocks by id.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"iter"
 
@@ -12,8 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed checkpoint_versions.sql
-var checkpointVersionsSQL string
+var checkpointVersionsSQL = statement("checkpoint_versions")
 
 // CheckpointVersions reads the versions of all accounts up to a layer, ascending by address and layer,
 // row by row.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -11,12 +10,9 @@ import (
 
 // SQL for the rewards of local identities.
 var (
-	//go:embed local_earnings.sql
-	localEarningsSQL string
-	//go:embed last_rewards.sql
-	lastRewardsSQL string
-	//go:embed earned.sql
-	earnedSQL string
+	localEarningsSQL = statement("local_earnings")
+	lastRewardsSQL   = statement("last_rewards")
+	earnedSQL        = statement("earned")
 )
 
 // Earning is a sum of rewards in smidge.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"errors"
 	"fmt"
 
@@ -12,8 +11,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-//go:embed genesis.sql
-var genesisSQL string
+var genesisSQL = statement("genesis")
 
 // Genesis is the start of the state.
 type Genesis struct {

@@ -3,7 +3,6 @@ package state
 import (
 	"cmp"
 	"context"
-	_ "embed"
 	"fmt"
 	"slices"
 
@@ -16,16 +15,11 @@ import (
 
 // SQL of the history for users.
 var (
-	//go:embed principal_transactions.sql
-	principalTransactionsSQL string
-	//go:embed block_members.sql
-	blockMembersSQL string
-	//go:embed applied_between.sql
-	appliedBetweenSQL string
-	//go:embed count_rewards_of_coinbase.sql
-	countRewardsOfCoinbaseSQL string
-	//go:embed rewards_page_of_coinbase.sql
-	rewardsPageOfCoinbaseSQL string
+	principalTransactionsSQL  = statement("principal_transactions")
+	blockMembersSQL           = statement("block_members")
+	appliedBetweenSQL         = statement("applied_between")
+	countRewardsOfCoinbaseSQL = statement("count_rewards_of_coinbase")
+	rewardsPageOfCoinbaseSQL  = statement("rewards_page_of_coinbase")
 )
 
 // PrincipalTransaction is a transaction of a principal.

@@ -3,7 +3,6 @@ package state
 import (
 	"bytes"
 	"context"
-	_ "embed"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,12 +13,9 @@ import (
 
 // SQL of lists of accounts.
 var (
-	//go:embed list_accounts.sql
-	listAccountsSQL string
-	//go:embed list_late_accounts.sql
-	listLateAccountsSQL string
-	//go:embed count_late_accounts.sql
-	countLateAccountsSQL string
+	listAccountsSQL      = statement("list_accounts")
+	listLateAccountsSQL  = statement("list_late_accounts")
+	countLateAccountsSQL = statement("count_late_accounts")
 )
 
 // ListAccounts lists the newest versions of all accounts, descending by layer and ascending by

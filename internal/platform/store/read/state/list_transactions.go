@@ -3,7 +3,6 @@ package state
 import (
 	"bytes"
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -15,26 +14,16 @@ import (
 
 // SQL of lists of transactions.
 var (
-	//go:embed list_executed_asc.sql
-	listExecutedAscSQL string
-	//go:embed list_executed_desc.sql
-	listExecutedDescSQL string
-	//go:embed list_touched_asc.sql
-	listTouchedAscSQL string
-	//go:embed list_touched_desc.sql
-	listTouchedDescSQL string
-	//go:embed list_waiting.sql
-	listWaitingSQL string
-	//go:embed list_chosen_asc.sql
-	listChosenAscSQL string
-	//go:embed list_chosen_desc.sql
-	listChosenDescSQL string
-	//go:embed count_waiting.sql
-	countWaitingSQL string
-	//go:embed count_executed.sql
-	countExecutedSQL string
-	//go:embed count_touched.sql
-	countTouchedSQL string
+	listExecutedAscSQL  = statement("list_executed_asc")
+	listExecutedDescSQL = statement("list_executed_desc")
+	listTouchedAscSQL   = statement("list_touched_asc")
+	listTouchedDescSQL  = statement("list_touched_desc")
+	listWaitingSQL      = statement("list_waiting")
+	listChosenAscSQL    = statement("list_chosen_asc")
+	listChosenDescSQL   = statement("list_chosen_desc")
+	countWaitingSQL     = statement("count_waiting")
+	countExecutedSQL    = statement("count_executed")
+	countTouchedSQL     = statement("count_touched")
 )
 
 // TransactionFilter filters transactions. Nil fields match all.

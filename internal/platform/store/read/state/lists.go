@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 	"math"
 
@@ -15,12 +14,9 @@ import (
 
 // SQL of lists. They are planned for each call, so that unused filters cost nothing.
 var (
-	//go:embed list_rewards_asc.sql
-	listRewardsAscSQL string
-	//go:embed list_rewards_desc.sql
-	listRewardsDescSQL string
-	//go:embed list_moment.sql
-	listMomentSQL string
+	listRewardsAscSQL  = statement("list_rewards_asc")
+	listRewardsDescSQL = statement("list_rewards_desc")
+	listMomentSQL      = statement("list_moment")
 )
 
 // Page selects a part of a list.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,8 +12,7 @@ import (
 
 // SQL of rewards.
 var (
-	//go:embed rewards_between.sql
-	rewardsBetweenSQL string
+	rewardsBetweenSQL = statement("rewards_between")
 )
 
 // RewardsBetween reads the rewards of the layers from to to, both included, ascending by layer and

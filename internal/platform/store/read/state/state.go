@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -13,18 +12,12 @@ import (
 
 // SQL of this package's queries.
 var (
-	//go:embed blocks_after.sql
-	blocksAfterSQL string
-	//go:embed blocks_between.sql
-	blocksBetweenSQL string
-	//go:embed applied_after.sql
-	appliedAfterSQL string
-	//go:embed last_applied.sql
-	lastAppliedSQL string
-	//go:embed last_applied_block.sql
-	lastAppliedBlockSQL string
-	//go:embed last_block.sql
-	lastBlockSQL string
+	blocksAfterSQL      = statement("blocks_after")
+	blocksBetweenSQL    = statement("blocks_between")
+	appliedAfterSQL     = statement("applied_after")
+	lastAppliedSQL      = statement("last_applied")
+	lastAppliedBlockSQL = statement("last_applied_block")
+	lastBlockSQL        = statement("last_block")
 )
 
 // Block has the fields of a block that consensus needs.

@@ -2,7 +2,6 @@ package state
 
 import (
 	"context"
-	_ "embed"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -14,12 +13,9 @@ import (
 
 // SQL of transactions and blocks.
 var (
-	//go:embed results_between.sql
-	resultsBetweenSQL string
-	//go:embed transactions_by_id.sql
-	transactionsByIDSQL string
-	//go:embed block_bodies.sql
-	blockBodiesSQL string
+	resultsBetweenSQL   = statement("results_between")
+	transactionsByIDSQL = statement("transactions_by_id")
+	blockBodiesSQL      = statement("block_bodies")
 )
 
 // Result is the result of an executed transaction.

@@ -1,1 +1,24 @@
+-- name: certificates
 SELECT block, blob, valid FROM certificates WHERE layer = $1 ORDER BY block
+
+-- name: insert_output
+INSERT INTO certificates (layer, block, valid)
+VALUES ($1, $2, $3)
+ON CONFLICT (layer, block) DO NOTHING
+
+-- name: max_output_layer
+SELECT coalesce(max(layer), 0) FROM certificates
+
+-- name: prune_certificates
+UPDATE certificates SET blob = NULL WHERE layer < $1 AND blob IS NOT NULL
+
+-- name: set_certificates
+UPDATE certificates SET valid = $3 WHERE layer = $1 AND block = ANY ($2::bytea[])
+
+-- name: upsert_certificate
+INSERT INTO certificates (layer, block, blob, valid)
+VALUES ($1, $2, $3, true)
+ON CONFLICT (layer, block) DO UPDATE SET blob = excluded.blob, valid = true
+
+-- name: valid_outputs
+SELECT count(DISTINCT layer) FROM certificates WHERE valid AND layer BETWEEN $1 AND $2

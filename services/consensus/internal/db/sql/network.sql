@@ -1,1 +1,6 @@
+-- name: claim_network
+INSERT INTO network (genesis_id, restored) VALUES ($1, $2)
+ON CONFLICT (one_row) DO NOTHING
+
+-- name: network
 SELECT genesis_id, restored FROM network

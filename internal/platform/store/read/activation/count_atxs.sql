@@ -1,1 +1,0 @@
-SELECT count(*) FROM activation.atxs WHERE $1::bigint IS NULL OR publish_epoch = $1

@@ -1,3 +1,0 @@
-SELECT id
-FROM activation.atxs
-WHERE publish_epoch = $1

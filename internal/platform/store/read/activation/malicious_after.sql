@@ -1,5 +1,0 @@
-SELECT seq, node_id, received
-FROM activation.malicious
-WHERE seq > $1
-ORDER BY seq
-LIMIT $2

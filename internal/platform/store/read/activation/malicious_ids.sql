@@ -1,2 +1,0 @@
-SELECT node_id
-FROM activation.malicious

@@ -1,3 +1,0 @@
-SELECT identities
-FROM activation.members
-WHERE expires_at > clock_timestamp()

@@ -1,3 +1,0 @@
-SELECT units, coinbase, volume
-FROM activation.identity_options
-WHERE node_id = $1

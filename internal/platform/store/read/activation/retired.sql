@@ -1,3 +1,0 @@
-SELECT node_id
-FROM activation.retired
-ORDER BY node_id

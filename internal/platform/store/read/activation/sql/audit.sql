@@ -1,0 +1,34 @@
+-- name: acts
+SELECT a.id, a.at, a.detail::json, (SELECT detail::json FROM activation.audit WHERE event = 'act_result' AND major = a.id LIMIT 1)
+FROM activation.audit AS a
+WHERE a.event = 'act' AND a.id < $1
+ORDER BY a.id DESC
+LIMIT $2
+
+-- name: incidents
+-- The windows are those of the alerts. A failed check stays until another one replaces it.
+SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
+FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
+WHERE at > now() - interval '10 min'
+UNION ALL
+SELECT CASE WHEN noticed > now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, 'no ATX for epoch ' || epoch
+FROM activation.missed_epochs
+UNION ALL
+SELECT 'task', node_id, kind, error FROM activation.tasks
+WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)
+UNION ALL
+SELECT 'lease', decode(substr(name, 10), 'hex'), 0, 'no process holds its lease' FROM activation.lease
+WHERE expires_at < now() - interval '10 s' AND name LIKE 'identity/%'
+
+-- name: signatures
+-- Both parts use an index: the newest slots of each kind, and the node's newest refusals.
+SELECT s.* FROM generate_series(1, $2::integer) AS k (kind), LATERAL (
+	SELECT signed_at, kind, major, minor, hash, '' FROM activation.signed_slots
+	WHERE node_id = $1 AND kind = k.kind ORDER BY major DESC, minor DESC LIMIT 2
+) AS s
+UNION ALL (
+	SELECT at, kind, major, minor, hash, detail
+	FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 10000) AS r
+	WHERE node_id = $1 ORDER BY id DESC LIMIT 5
+)
+ORDER BY 1 DESC

@@ -1,0 +1,74 @@
+-- name: coinbases
+SELECT DISTINCT coinbase FROM activation.identity_options WHERE coinbase IS NOT NULL
+
+-- name: options
+SELECT units, coinbase, volume
+FROM activation.identity_options
+WHERE node_id = $1
+
+-- name: holders
+SELECT name, holder
+FROM activation.lease
+WHERE name LIKE 'identity/%' AND expires_at > clock_timestamp()
+ORDER BY name
+
+-- name: members
+SELECT identities
+FROM activation.members
+WHERE expires_at > clock_timestamp()
+
+-- name: replicas
+SELECT instance
+FROM activation.members
+WHERE expires_at > clock_timestamp()
+ORDER BY instance
+
+-- name: without_key
+SELECT node_id
+FROM unnest($1::bytea[]) AS n (node_id)
+WHERE NOT EXISTS (SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(n.node_id IN m.identities) > 0)
+
+-- name: retired
+SELECT node_id
+FROM activation.retired
+ORDER BY node_id
+
+-- name: unknown
+-- Connected post-services of identities whose key no running activation has.
+SELECT p.node_id, p.units
+FROM activation.post_services AS p
+WHERE p.seen > clock_timestamp() - interval '15 seconds'
+	AND NOT EXISTS (SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(p.node_id IN m.identities) > 0)
+ORDER BY p.node_id
+LIMIT 10000
+
+-- name: step_history
+SELECT publish_epoch, step, began, failure
+FROM activation.step_history
+WHERE node_id = $1 AND (publish_epoch = 0 OR publish_epoch BETWEEN $2 AND $3)
+ORDER BY began
+
+-- name: steps
+-- Missing or damaged data replaces the note of the identity.
+WITH s AS (
+	SELECT node_id, name, step, publish_epoch, until, note, since, remote
+	FROM activation.steps
+	WHERE node_id NOT IN (SELECT node_id FROM activation.retired)
+	UNION ALL
+	SELECT r.node_id, coalesce(s.name, ''), 'retired', 0, 0, r.reason, r.since, false
+	FROM activation.retired AS r
+	LEFT JOIN activation.steps AS s ON s.node_id = r.node_id
+	WHERE EXISTS (
+		SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(r.node_id IN m.identities) > 0
+	)
+)
+SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
+	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND s.step <> 'retired' THEN d.trouble ELSE s.note END, s.since, s.remote,
+	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> ''
+FROM s
+LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'
+LEFT JOIN activation.spaces AS d ON d.node_id = s.node_id
+ORDER BY s.name, s.node_id
+
+-- name: weights
+SELECT node_id, a.weight FROM activation.steps JOIN activation.atxs AS a USING (node_id) WHERE a.publish_epoch = $1

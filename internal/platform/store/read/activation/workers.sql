@@ -1,1 +1,0 @@
-SELECT report, seen FROM activation.workers ORDER BY report->>'place', name LIMIT 1000

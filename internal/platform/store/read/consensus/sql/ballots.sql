@@ -1,0 +1,20 @@
+-- name: ballot_blobs
+SELECT id, octet_length(blob), substring(blob FROM $2 FOR $3)
+FROM consensus.ballots
+WHERE id = ANY ($1::bytea[])
+
+-- name: layer_ballots
+SELECT id
+FROM consensus.ballots
+WHERE layer = $1
+LIMIT $2
+
+-- name: schedules
+SELECT s.node_id, s.proofs, ARRAY(SELECT layer FROM consensus.ballots WHERE atx = s.atx)
+FROM consensus.schedules AS s
+WHERE s.epoch = $1 AND s.node_id BETWEEN coalesce($2::bytea, '') AND coalesce($2, decode(repeat('ff', 32), 'hex'))
+
+-- name: proposal_blobs
+SELECT id, octet_length(blob), substring(blob FROM $2 FOR $3)
+FROM consensus.proposals
+WHERE id = ANY ($1::bytea[])

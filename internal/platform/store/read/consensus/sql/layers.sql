@@ -1,0 +1,88 @@
+-- name: aggregated_hashes
+SELECT layer, aggregated_hash
+FROM consensus.layers
+WHERE layer BETWEEN $1 AND $2 AND aggregated_hash IS NOT NULL
+
+-- name: aggregated_hashes_of
+SELECT layer, aggregated_hash
+FROM consensus.layers
+WHERE layer = ANY ($1::bigint[]) AND aggregated_hash IS NOT NULL
+
+-- name: layers_asc
+SELECT k.layer, coalesce(c.processed, false), c.aggregated_hash, s.applied_block, s.state_root, k.has_block
+FROM (
+	SELECT l.layer, b.layer IS NOT NULL AS has_block
+	FROM (
+		(SELECT layer FROM consensus.layers WHERE layer BETWEEN $1 AND $2 ORDER BY layer LIMIT $3::bigint + $4::bigint)
+		UNION
+		(SELECT layer FROM state.layers WHERE layer BETWEEN $1 AND $2 ORDER BY layer LIMIT $3::bigint + $4::bigint)
+		ORDER BY layer
+		LIMIT $3::bigint + $4::bigint
+	) AS l
+	LEFT JOIN (SELECT layer FROM state.blocks WHERE layer BETWEEN $1 AND $2 ORDER BY layer) AS b USING (layer)
+	ORDER BY l.layer
+	LIMIT $3 OFFSET $4
+) AS k
+LEFT JOIN consensus.layers c USING (layer)
+LEFT JOIN state.layers s USING (layer)
+ORDER BY k.layer
+
+-- name: layers_desc
+SELECT k.layer, coalesce(c.processed, false), c.aggregated_hash, s.applied_block, s.state_root, k.has_block
+FROM (
+	SELECT l.layer, b.layer IS NOT NULL AS has_block
+	FROM (
+		(SELECT layer FROM consensus.layers WHERE layer BETWEEN $1 AND $2 ORDER BY layer DESC LIMIT $3::bigint + $4::bigint)
+		UNION
+		(SELECT layer FROM state.layers WHERE layer BETWEEN $1 AND $2 ORDER BY layer DESC LIMIT $3::bigint + $4::bigint)
+		ORDER BY layer DESC
+		LIMIT $3::bigint + $4::bigint
+	) AS l
+	LEFT JOIN (SELECT layer FROM state.blocks WHERE layer BETWEEN $1 AND $2 ORDER BY layer DESC) AS b USING (layer)
+	ORDER BY l.layer DESC
+	LIMIT $3 OFFSET $4
+) AS k
+LEFT JOIN consensus.layers c USING (layer)
+LEFT JOIN state.layers s USING (layer)
+ORDER BY k.layer DESC
+
+-- name: layers_version
+-- The version of the list of layers. It consists of the last applied layer, which identifies all
+-- applied ones because there are no gaps, of the last block, and of the layers below and above
+-- these that only consensus has.
+SELECT hashtextextended(concat(
+	(SELECT concat(seq, ' ', layer, ' ', applied_block, ' ', state_root) FROM state.layers ORDER BY seq DESC LIMIT 1), '/',
+	(SELECT concat(seq, ' ', id) FROM state.blocks ORDER BY seq DESC LIMIT 1), '/',
+	(SELECT sum(hashint8extended(layer, 0)) FROM consensus.layers WHERE layer < coalesce((SELECT min(layer) FROM state.layers), 0)), '/',
+	(SELECT sum(hashint8extended(layer, 0)) FROM consensus.layers WHERE layer > coalesce((SELECT max(layer) FROM state.layers), -1))
+), 0)
+
+-- name: progress
+SELECT coalesce((SELECT layer FROM consensus.layers WHERE processed ORDER BY layer DESC LIMIT 1), 0),
+	greatest((SELECT max(layer) FROM consensus.ballots), (SELECT max(layer) FROM consensus.layers WHERE processed), 0)
+
+-- name: summary
+SELECT l.layer,
+	(SELECT count(*) FROM consensus.ballots b WHERE b.layer = l.layer),
+	c.block, c.blob IS NOT NULL,
+	COALESCE(own.processed, false)
+FROM generate_series($1::bigint, $2::bigint) AS l (layer)
+LEFT JOIN consensus.layers own ON own.layer = l.layer
+LEFT JOIN LATERAL (
+	SELECT block, blob FROM consensus.certificates c
+	WHERE c.layer = l.layer AND c.valid
+	ORDER BY c.blob IS NULL, c.block
+	LIMIT 1
+) c ON true
+ORDER BY l.layer
+
+-- name: certificate
+SELECT blob
+FROM consensus.certificates
+WHERE layer = $1 AND block = $2
+
+-- name: certificates
+SELECT block, blob IS NOT NULL, valid
+FROM consensus.certificates
+WHERE layer = $1
+ORDER BY block

@@ -1,3 +1,0 @@
-SELECT blob
-FROM state.blocks
-WHERE layer = $1

@@ -1,4 +1,0 @@
-SELECT address, layer, balance, next_nonce, template, state
-FROM state.accounts
-WHERE layer <= $1
-ORDER BY address, layer

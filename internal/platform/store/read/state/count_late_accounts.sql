@@ -1,1 +1,0 @@
-SELECT count(DISTINCT address) FROM state.accounts WHERE layer > $1

@@ -1,3 +1,0 @@
-SELECT count(*)
-FROM state.rewards
-WHERE coinbase = $1

@@ -1,1 +1,0 @@
-SELECT count(*) FROM state.touches WHERE address = $3 AND layer BETWEEN $1 AND $2

@@ -1,2 +1,0 @@
-SELECT genesis_id, restored
-FROM state.genesis

@@ -1,2 +1,0 @@
-SELECT max(layer)
-FROM state.layers

@@ -1,0 +1,25 @@
+-- name: applied_after
+SELECT layer, applied_block, state_root
+FROM state.layers
+WHERE layer >= $1
+ORDER BY layer
+
+-- name: applied_between
+SELECT layer, applied_block, state_root
+FROM state.layers
+WHERE layer BETWEEN $1 AND $2
+ORDER BY layer
+
+-- name: last_applied
+SELECT max(layer)
+FROM state.layers
+
+-- name: last_applied_block
+-- An empty layer has a block id of zeros.
+SELECT coalesce(max(layer), 0)
+FROM state.layers
+WHERE applied_block <> decode(repeat('00', 20), 'hex')
+
+-- name: genesis
+SELECT genesis_id, restored
+FROM state.genesis

@@ -1,0 +1,37 @@
+-- name: results_between
+SELECT id, header, result
+FROM state.results
+WHERE layer BETWEEN $1 AND $2
+ORDER BY layer, id
+
+-- name: pending_of
+SELECT id FROM state.transactions
+WHERE principal = $1 AND header IS NOT NULL
+	AND (nonce # '-9223372036854775808'::bigint) >= ($2::bigint # '-9223372036854775808'::bigint)
+ORDER BY nonce # '-9223372036854775808'::bigint
+LIMIT $3
+
+-- name: principal_transactions
+SELECT t.id, t.header, 0::bigint, t.received
+FROM state.transactions t
+WHERE t.principal = $1 AND t.header IS NOT NULL AND t.id IN (SELECT id FROM state.waiting)
+UNION ALL
+SELECT r.id, r.header, r.layer, 0::bigint
+FROM state.touches x
+JOIN state.results r USING (layer, id)
+WHERE x.address = $1 AND substring(r.header FROM 1 FOR 24) = $1 AND x.layer BETWEEN $2 AND $3
+UNION ALL
+SELECT r.id, r.header, r.layer, 0::bigint
+FROM state.results r
+WHERE r.layer > $4 AND r.layer BETWEEN $2 AND $3 AND substring(r.header FROM 1 FOR 24) = $1
+
+-- name: transaction_blobs
+SELECT id, octet_length(raw), substring(raw FROM $2 FOR $3)
+FROM state.transactions
+WHERE id = ANY ($1::bytea[])
+
+-- name: transactions_by_id
+SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
+FROM state.transactions t
+LEFT JOIN state.results r ON r.id = t.id
+WHERE t.id = ANY ($1::bytea[])

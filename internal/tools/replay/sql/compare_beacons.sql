@@ -1,1 +1,0 @@
-SELECT epoch, beacon FROM consensus.beacons

@@ -1,1 +1,0 @@
-SELECT node_id FROM activation.malicious

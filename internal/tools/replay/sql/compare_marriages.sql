@@ -1,1 +1,0 @@
-SELECT node_id, atx FROM activation.marriages

@@ -1,1 +1,0 @@
-SELECT id FROM consensus.activesets WHERE id = ANY($1::bytea[])

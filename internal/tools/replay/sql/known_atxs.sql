@@ -1,1 +1,0 @@
-SELECT id FROM activation.atxs WHERE id = ANY($1::bytea[])

@@ -1,1 +1,0 @@
-SELECT id FROM consensus.ballots WHERE id = ANY($1::bytea[])

@@ -1,1 +1,0 @@
-SELECT id FROM state.blocks WHERE id = ANY($1::bytea[])

@@ -1,1 +1,0 @@
-SELECT node_id FROM activation.malicious WHERE node_id = ANY($1::bytea[])

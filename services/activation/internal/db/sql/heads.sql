@@ -1,1 +1,0 @@
-SELECT coalesce((SELECT max(seq) FROM atxs), 0), coalesce((SELECT max(seq) FROM malicious), 0)

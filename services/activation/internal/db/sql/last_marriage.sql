@@ -1,1 +1,0 @@
-SELECT coalesce(max(marriage_id), 0) FROM marriages

@@ -1,3 +1,0 @@
-SELECT id, blob
-FROM atxs
-WHERE id = ANY ($1::bytea[]) AND blob IS NOT NULL

@@ -1,3 +1,0 @@
-SELECT node_id
-FROM malicious
-WHERE node_id = ANY ($1::bytea[])

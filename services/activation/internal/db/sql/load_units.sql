@@ -1,3 +1,0 @@
-SELECT atx, node_id, units
-FROM posts
-WHERE atx = ANY ($1::bytea[])

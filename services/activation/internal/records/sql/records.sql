@@ -1,0 +1,71 @@
+-- name: export
+SELECT jsonb_strip_nulls(jsonb_build_object(
+		'initial_post', (SELECT to_jsonb(t) - 'node_id' FROM initial_posts t WHERE node_id = $1),
+		'challenge', (SELECT to_jsonb(t) - 'node_id' FROM challenges t WHERE node_id = $1),
+		'registrations', (SELECT jsonb_agg(to_jsonb(t) - 'node_id' ORDER BY poet) FROM registrations t WHERE node_id = $1),
+		'nipost', (SELECT to_jsonb(t) - 'node_id' FROM niposts t WHERE node_id = $1),
+		'certificates', (SELECT jsonb_agg(to_jsonb(t) - 'node_id' ORDER BY certifier) FROM certificates t WHERE node_id = $1),
+		'data', (SELECT to_jsonb(t) - 'node_id' FROM initialisations t WHERE node_id = $1),
+		'poet_proof', (SELECT to_jsonb(p.blob) FROM challenges c JOIN poet_proofs p ON p.ref = c.poet_ref WHERE node_id = $1)
+	)), last.atx, last.publish_epoch
+FROM (SELECT) AS one
+LEFT JOIN LATERAL (
+	SELECT id AS atx, publish_epoch FROM atxs WHERE node_id = $1
+	UNION ALL
+	SELECT atx, publish_epoch FROM awaited_atxs WHERE node_id = $1
+	ORDER BY publish_epoch DESC
+	LIMIT 1
+) AS last ON true
+
+-- name: forget
+-- Progress from before the identity moved away is outdated.
+WITH moved AS (
+	SELECT node_id FROM retired WHERE node_id = $1
+), r AS (
+	DELETE FROM registrations WHERE node_id IN (SELECT node_id FROM moved)
+), n AS (
+	DELETE FROM niposts WHERE node_id IN (SELECT node_id FROM moved)
+)
+DELETE FROM challenges WHERE node_id IN (SELECT node_id FROM moved)
+
+-- name: history
+SELECT coalesce((SELECT key_file FROM identity_options WHERE node_id = $1), ''),
+	coalesce((SELECT term FROM lease WHERE name = $2), 0),
+	coalesce(r.reason, ''), coalesce(r.since, 'epoch'),
+	(SELECT max(publish_epoch) FROM posts WHERE node_id = $1)
+FROM (SELECT) AS one LEFT JOIN retired AS r ON r.node_id = $1
+
+-- name: import
+-- $1 identity, $2 its progress, $3 the epoch of its challenge, $4 the kind of slot of ATXs, $5 the hash in it, if it was signed
+WITH p AS (
+	SELECT $2::jsonb AS progress, jsonb_build_object('node_id', $1::bytea) AS owner
+), fresh AS (
+	SELECT p.* FROM p
+	WHERE NOT EXISTS (SELECT FROM challenges WHERE node_id = $1)
+		AND NOT EXISTS (SELECT FROM signed_slots WHERE node_id = $1 AND kind = $4 AND major = $3 AND hash IS DISTINCT FROM $5::bytea)
+), i AS (
+	INSERT INTO initial_posts
+	SELECT r.* FROM p, jsonb_populate_record(NULL::initial_posts, progress -> 'initial_post' || owner) AS r
+	WHERE progress ? 'initial_post'
+	ON CONFLICT DO NOTHING
+), d AS (
+	INSERT INTO initialisations
+	SELECT r.* FROM p, jsonb_populate_record(NULL::initialisations, progress -> 'data' || owner) AS r
+	WHERE progress ? 'data'
+	ON CONFLICT DO NOTHING
+), e AS (
+	INSERT INTO certificates
+	SELECT r.* FROM p, jsonb_array_elements(progress -> 'certificates') AS c, jsonb_populate_record(NULL::certificates, c || owner) AS r
+	ON CONFLICT DO NOTHING
+), c AS (
+	INSERT INTO challenges
+	SELECT r.* FROM fresh, jsonb_populate_record(NULL::challenges, progress -> 'challenge' || owner) AS r
+	WHERE progress ? 'challenge'
+), n AS (
+	INSERT INTO niposts
+	SELECT r.* FROM fresh, jsonb_populate_record(NULL::niposts, progress -> 'nipost' || owner) AS r
+	WHERE progress ? 'nipost'
+)
+INSERT INTO registrations
+SELECT r.* FROM fresh, jsonb_array_elements(progress -> 'registrations') AS g, jsonb_populate_record(NULL::registrations, g || owner) AS r
+ON CONFLICT DO NOTHING

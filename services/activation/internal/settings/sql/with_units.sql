@@ -1,1 +1,0 @@
-SELECT node_id FROM identity_options WHERE units > 0

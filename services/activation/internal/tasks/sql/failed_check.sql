@@ -1,1 +1,0 @@
-SELECT (SELECT input FROM tasks WHERE kind = 6 AND node_id = $1 AND state = 4 AND error <> 'cancelled' LIMIT 1)

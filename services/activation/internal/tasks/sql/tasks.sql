@@ -1,0 +1,162 @@
+-- name: cancel
+UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'cancelled', ended_at = clock_timestamp()
+WHERE node_id = ANY ($1::bytea[]) AND kind = ANY ($2::smallint[]) AND state IN (1, 2)
+
+-- name: counts
+SELECT kind, state, count(*), coalesce(extract(epoch FROM clock_timestamp() - min(created_at)), 0)::float8,
+	sum(done)::float8, sum(total)::float8
+FROM tasks WHERE state IN (1, 2) GROUP BY kind, state
+
+-- name: done
+UPDATE tasks SET state = 3, result = $2, worker = NULL, heartbeat = NULL, error = '', ended_at = clock_timestamp(),
+	done = greatest(done, total)
+WHERE id = $1
+
+-- name: ended
+SELECT id, state, coalesce(result, ''), error FROM tasks WHERE id = ANY ($1::bigint[]) AND state IN (3, 4)
+
+-- name: failed
+UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = $2, ended_at = clock_timestamp() WHERE id = $1
+
+-- name: failed_check
+SELECT (SELECT input FROM tasks WHERE kind = 6 AND node_id = $1 AND state = 4 AND error <> 'cancelled' LIMIT 1)
+
+-- name: heartbeat
+WITH beats AS (
+	SELECT * FROM unnest($1::bigint[], $2::integer[], $3::bigint[], $4::bigint[]) AS b (id, attempt, done, total)
+), kept AS (
+	UPDATE tasks AS t SET heartbeat = clock_timestamp(), done = b.done, total = b.total,
+		advanced_at = CASE WHEN b.done = t.done THEN t.advanced_at ELSE now() END,
+		measured_at = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN now() ELSE t.measured_at END,
+		measured_done = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN b.done ELSE t.measured_done END
+	FROM beats AS b
+	WHERE t.id = b.id AND t.attempts = b.attempt AND t.state = 2 AND t.deadline > clock_timestamp()
+	RETURNING t.id, t.attempts
+)
+SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempts FROM kept)
+
+-- name: lock
+SELECT kind, node_id, state, attempts, deadline <= clock_timestamp(), coalesce(result, ''), error
+FROM tasks WHERE id = $1 FOR UPDATE
+
+-- name: open_proofs
+-- Proofs that post-services make concurrently to workers with the same data: the first one
+-- is stored.
+SELECT t.id, 0, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false
+FROM tasks AS t JOIN spaces AS s ON s.node_id = t.node_id AND s.complete
+WHERE t.kind = 2 AND t.state IN (1, 2) AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
+
+-- name: proved
+UPDATE post_services SET proved = true WHERE node_id = $1 AND holder = $2 AND connection = $3
+
+-- name: proving
+SELECT DISTINCT node_id FROM tasks WHERE kind = 2 AND state IN (1, 2)
+
+-- name: reap
+WITH late AS (
+	UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'not done in time', ended_at = clock_timestamp()
+	WHERE state IN (1, 2) AND deadline <= clock_timestamp()
+	RETURNING kind
+), old AS (
+	DELETE FROM tasks WHERE state IN (3, 4) AND kind <> 1 AND ended_at < clock_timestamp() - $2::bigint * interval '1 millisecond'
+		AND deadline < clock_timestamp()
+)
+SELECT DISTINCT kind, true FROM tasks
+WHERE state = 2 AND deadline > clock_timestamp() AND heartbeat < clock_timestamp() - $1::bigint * interval '1 millisecond'
+UNION ALL SELECT kind, false FROM late
+
+-- name: release
+UPDATE spaces SET store = NULL, complete = false WHERE node_id = $1 AND NOT finished
+
+-- name: renew
+UPDATE post_services SET seen = clock_timestamp() WHERE holder = $1 AND node_id = ANY ($2::bytea[])
+
+-- name: requeue_all
+UPDATE tasks SET state = 1, error = 'worker ' || worker || ' was lost', worker = NULL, heartbeat = NULL, not_before = '-infinity'
+WHERE state = 2
+
+-- name: retry
+UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL, error = $2,
+	not_before = clock_timestamp() + $3::bigint * interval '1 millisecond'
+WHERE id = $1
+
+-- name: submit
+-- Retries a failed task. Others are not changed, except for a later deadline. New options
+-- for data repeat the task, unless it is running.
+INSERT INTO tasks AS t (kind, node_id, key, input, deadline)
+VALUES ($1, $2, $3, $4, coalesce(clock_timestamp() + $5::bigint * interval '1 millisecond', 'infinity'))
+ON CONFLICT (kind, node_id, key) DO UPDATE SET
+	input = CASE WHEN t.state = 2 THEN t.input ELSE excluded.input END,
+	deadline = CASE WHEN t.state = 4 THEN excluded.deadline ELSE greatest(t.deadline, excluded.deadline) END,
+	state = CASE WHEN t.state = 4 OR (t.state = 3 AND t.input <> excluded.input) OR (t.state = 3 AND $6) THEN 1 ELSE t.state END,
+	not_before = CASE WHEN t.state IN (3, 4) THEN '-infinity' ELSE t.not_before END,
+	result = CASE WHEN t.state = 3 AND (t.input <> excluded.input OR $6) THEN NULL ELSE t.result END,
+	ended_at = CASE WHEN t.state = 4 OR (t.state = 3 AND (t.input <> excluded.input OR $6)) THEN NULL ELSE t.ended_at END,
+	done = CASE WHEN t.state = 3 AND $6 THEN 0 ELSE t.done END,
+	created_at = CASE WHEN t.kind <> 2 AND (t.state = 4 OR t.state = 3 AND $6) THEN excluded.created_at ELSE t.created_at END,
+	error = CASE WHEN t.state = 4 THEN '' ELSE t.error END
+RETURNING id, state, input = $4, coalesce(result, ''), error
+
+-- name: take
+-- A lost worker's task stays assigned until another worker takes it: a proof that took days
+-- must not be dropped because the queue was unavailable for a while.
+WITH next AS (
+	SELECT t.id, t.state = 2 AS lost
+	FROM tasks AS t
+	LEFT JOIN spaces AS s ON s.node_id = t.node_id
+	LEFT JOIN identity_options AS o ON o.node_id = t.node_id
+	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
+		AND t.kind = ANY ($2::smallint[])
+		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
+		AND CASE t.kind
+			-- Missing or damaged data is initialised again only if an operator orders it.
+			WHEN 1 THEN $3::text <> '' AND coalesce(s.store, $3) = $3 AND coalesce(s.trouble, '') = ''
+				-- New data is made on the identity's volume, and a named volume has no other.
+				AND (s.store IS NOT NULL OR coalesce(o.volume, '') = (
+					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM stores WHERE name = $3 AND present))
+			-- A post-service that proved before is preferred for half of the time.
+			WHEN 2 THEN s.store = $3 AND s.complete AND NOT EXISTS (
+				SELECT FROM post_services AS p
+				WHERE p.node_id = t.node_id AND p.proved AND p.seen > clock_timestamp() - $5::bigint * interval '1 millisecond'
+					AND CASE WHEN t.deadline = 'infinity' THEN true
+						ELSE clock_timestamp() < t.created_at + (t.deadline - t.created_at) / 2 END)
+			WHEN 5 THEN $3 <> '' AND coalesce(s.store, $3) = $3
+			WHEN 6 THEN s.store = $3
+			ELSE true
+		END
+	ORDER BY t.deadline, t.id
+	LIMIT $4
+	FOR UPDATE OF t SKIP LOCKED
+), taken AS (
+	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
+		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0
+	FROM next WHERE t.id = next.id
+	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost
+), claimed AS (
+	-- The disk where data is started is the only one for it.
+	INSERT INTO spaces AS s (node_id, store)
+	SELECT node_id, $3 FROM taken WHERE kind = 1
+	ON CONFLICT (node_id) DO UPDATE SET store = excluded.store WHERE s.store IS NULL
+)
+SELECT id, attempts, kind, node_id, CASE WHEN deadline = 'infinity' THEN 0
+	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost
+FROM taken ORDER BY deadline, id
+
+-- name: take_remote
+-- Proofs of identities whose post-services are connected to this process, and whose data is
+-- on no disk of the node.
+WITH next AS (
+	SELECT t.id, t.state = 2 AS lost
+	FROM tasks AS t
+	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $3::bigint * interval '1 millisecond')
+		AND t.kind = 2 AND t.node_id = ANY ($2::bytea[])
+		AND NOT EXISTS (SELECT FROM spaces AS s WHERE s.node_id = t.node_id AND s.complete)
+		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
+	ORDER BY t.deadline, t.id
+	FOR UPDATE OF t SKIP LOCKED
+)
+UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = ''
+FROM next WHERE t.id = next.id
+RETURNING t.id, t.attempts, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost

@@ -1,1 +1,0 @@
-SELECT blob FROM activesets WHERE id = $1

@@ -1,1 +1,0 @@
-SELECT blob FROM ballots WHERE layer = $1 ORDER BY id

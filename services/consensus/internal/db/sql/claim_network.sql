@@ -1,2 +1,0 @@
-INSERT INTO network (genesis_id, restored) VALUES ($1, $2)
-ON CONFLICT (one_row) DO NOTHING

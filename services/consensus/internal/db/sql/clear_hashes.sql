@@ -1,1 +1,0 @@
-UPDATE layers SET aggregated_hash = NULL WHERE layer > $1

@@ -1,1 +1,0 @@
-DELETE FROM bootstrap WHERE epoch < $1

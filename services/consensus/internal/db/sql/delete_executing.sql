@@ -1,1 +1,0 @@
-DELETE FROM executing WHERE layer <= $1

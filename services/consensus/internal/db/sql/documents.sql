@@ -1,4 +1,0 @@
-SELECT name, epoch, beacon, activeset
-FROM bootstrap
-WHERE epoch >= $1
-ORDER BY epoch, name DESC

@@ -1,3 +1,0 @@
-INSERT INTO activesets (id, epoch, blob)
-SELECT * FROM unnest($1::bytea[], $2::bigint[], $3::bytea[])
-ON CONFLICT (id) DO NOTHING

@@ -1,1 +1,0 @@
-INSERT INTO executing (layer) VALUES ($1) ON CONFLICT DO NOTHING

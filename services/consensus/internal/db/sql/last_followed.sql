@@ -1,1 +1,0 @@
-SELECT max(layer) FROM layers WHERE aggregated_hash IS NOT NULL

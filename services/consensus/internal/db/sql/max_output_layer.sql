@@ -1,1 +1,0 @@
-SELECT coalesce(max(layer), 0) FROM certificates

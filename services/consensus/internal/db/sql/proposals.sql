@@ -1,0 +1,29 @@
+-- name: delete_proposals
+DELETE FROM proposals WHERE layer < $1
+
+-- name: insert_proposal
+INSERT INTO proposals (id, layer, blob)
+VALUES ($1, $2, $3)
+ON CONFLICT (id) DO NOTHING
+
+-- name: insert_schedules
+INSERT INTO schedules (epoch, node_id, atx, beacon, proofs)
+SELECT $1, * FROM unnest($2::bytea[], $3::bytea[], $4::bytea[], $5::bytea[])
+ON CONFLICT (epoch, node_id) DO UPDATE SET atx = excluded.atx, beacon = excluded.beacon, proofs = excluded.proofs
+
+-- name: mark_built
+-- Returns the identities without a ballot in the layer or above.
+INSERT INTO built (node_id, layer)
+SELECT unnest($1::bytea[]), $2
+ON CONFLICT (node_id) DO UPDATE SET layer = excluded.layer WHERE built.layer < excluded.layer
+RETURNING node_id
+
+-- name: schedules
+SELECT node_id, atx, beacon, proofs
+FROM schedules
+WHERE epoch = $1 AND node_id = ANY ($2::bytea[])
+
+-- name: prune_epochs
+WITH prepared AS (DELETE FROM prepared_sets WHERE epoch < $1),
+	scheduled AS (DELETE FROM schedules WHERE epoch < $1)
+DELETE FROM activesets WHERE epoch < $1

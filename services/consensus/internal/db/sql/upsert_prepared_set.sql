@@ -1,3 +1,0 @@
-INSERT INTO prepared_sets (epoch, hash, weight)
-VALUES ($1, $2, $3)
-ON CONFLICT DO NOTHING

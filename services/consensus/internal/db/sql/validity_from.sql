@@ -1,1 +1,0 @@
-SELECT block, layer, valid FROM block_validity WHERE layer >= $1

@@ -1,1 +1,0 @@
-INSERT INTO synced_epochs (epoch) VALUES ($1) ON CONFLICT DO NOTHING

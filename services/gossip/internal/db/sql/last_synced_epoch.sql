@@ -1,1 +1,0 @@
-SELECT max(epoch) FROM synced_epochs

@@ -1,1 +1,0 @@
-SELECT EXISTS (SELECT FROM layers WHERE layer > (SELECT layer FROM listed))

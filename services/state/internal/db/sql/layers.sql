@@ -1,0 +1,23 @@
+-- name: layer_at
+SELECT layer, seq, applied_block, state_root, executed, ineffective FROM layers WHERE layer = $1
+
+-- name: read_genesis
+SELECT genesis_id, accounts_sum, effective_layer, restored FROM genesis
+
+-- name: tip
+SELECT layer, seq, applied_block, state_root, executed, ineffective FROM layers ORDER BY layer DESC LIMIT 1
+
+-- name: write_genesis
+INSERT INTO genesis (genesis_id, accounts_sum, effective_layer, restored) VALUES ($1, $2, $3, $4)
+ON CONFLICT (single) DO NOTHING
+
+-- name: write_layers
+INSERT INTO layers (layer, applied_block, state_root, executed, ineffective)
+SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[]) ORDER BY 1
+RETURNING layer, seq
+
+-- name: lock_layers
+SELECT pg_advisory_xact_lock(hashtextextended('smeshery state.layers', 0))
+
+-- name: revert_layers
+DELETE FROM layers WHERE layer > $1

@@ -1,1 +1,0 @@
-SELECT layer FROM listed FOR UPDATE

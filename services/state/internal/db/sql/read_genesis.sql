@@ -1,1 +1,0 @@
-SELECT genesis_id, accounts_sum, effective_layer, restored FROM genesis

@@ -1,1 +1,0 @@
-DELETE FROM layers WHERE layer > $1

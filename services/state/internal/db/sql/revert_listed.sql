@@ -1,1 +1,0 @@
-UPDATE listed SET layer = least(layer, $1)

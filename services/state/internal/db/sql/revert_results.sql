@@ -1,1 +1,0 @@
-DELETE FROM results WHERE layer > $1

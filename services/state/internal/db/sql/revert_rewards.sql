@@ -1,1 +1,0 @@
-DELETE FROM rewards WHERE layer > $1

@@ -1,1 +1,0 @@
-UPDATE listed SET layer = $1

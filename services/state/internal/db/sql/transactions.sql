@@ -1,0 +1,60 @@
+-- name: all_pending
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0), coalesce(n.block, '')
+FROM transactions t
+LEFT JOIN LATERAL (
+	SELECT layer, block FROM block_transactions b
+	WHERE b.id = t.id AND b.layer > $1
+	ORDER BY layer LIMIT 1
+) AS n ON true
+WHERE t.header IS NOT NULL AND NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+
+-- name: load_transactions
+SELECT t.id, t.raw, t.header IS NOT NULL, EXISTS (SELECT FROM results r WHERE r.id = t.id)
+FROM transactions t
+WHERE t.id = ANY ($1::bytea[])
+
+-- name: next_inclusions
+SELECT k.id, coalesce(n.layer, 0), coalesce(n.block, '')
+FROM unnest($1::bytea[]) AS k (id)
+LEFT JOIN LATERAL (
+	SELECT layer, block FROM block_transactions b
+	WHERE b.id = k.id AND b.layer > $2
+	ORDER BY layer LIMIT 1
+) AS n ON true
+
+-- name: pending_of
+SELECT t.id, t.header, t.received, coalesce(n.layer, 0), coalesce(n.block, '')
+FROM unnest($1::bytea[], $2::bigint[]) AS k (principal, nonce)
+JOIN transactions t ON t.principal = k.principal AND t.header IS NOT NULL
+	AND (t.nonce # '-9223372036854775808'::bigint) >= (k.nonce # '-9223372036854775808'::bigint)
+LEFT JOIN LATERAL (
+	SELECT layer, block FROM block_transactions b
+	WHERE b.id = t.id AND b.layer > $3
+	ORDER BY layer LIMIT 1
+) AS n ON true
+WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id)
+
+-- name: reverted_without_header
+SELECT r.id, r.header
+FROM results r
+JOIN transactions t ON t.id = r.id
+WHERE r.layer > $1 AND t.header IS NULL
+
+-- name: set_headers
+UPDATE transactions t
+SET header = n.header, principal = n.principal, nonce = n.nonce
+FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::bigint[]) AS n (id, header, principal, nonce)
+WHERE t.id = n.id AND t.header IS NULL
+
+-- name: store_transactions
+INSERT INTO transactions AS t (id, raw, received, submitted, header, principal, nonce)
+SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::boolean[], $5::bytea[], $6::bytea[], $7::bigint[])
+ON CONFLICT (id) DO UPDATE
+SET header = excluded.header, principal = excluded.principal, nonce = excluded.nonce,
+	submitted = t.submitted OR excluded.submitted
+WHERE t.header IS NULL AND excluded.header IS NOT NULL
+
+-- name: transaction_states
+SELECT t.id, t.header IS NOT NULL, t.submitted, EXISTS (SELECT FROM results r WHERE r.id = t.id)
+FROM transactions t
+WHERE t.id = ANY ($1::bytea[])
