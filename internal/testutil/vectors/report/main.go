@@ -18,6 +18,10 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
+// rangeSync begins the names of the vectors of range reconciliation (spec 08 §10). No network has enabled that
+// protocol, so Smeshery does not implement it.
+const rangeSync = "p2p/rangesync_"
+
 // event is a line of `go test -json`.
 type event struct {
 	Action string
@@ -134,6 +138,8 @@ func report(files []string, tallies map[string]*tally) bool {
 	for _, name := range files {
 		t := tallies[name]
 		switch {
+		case strings.HasPrefix(name, rangeSync):
+			fmt.Printf("skipped  %s: range reconciliation is not supported\n", name)
 		case t == nil:
 			failed++
 			fmt.Printf("FAIL     %s: no test reads it\n", name)
