@@ -19,5 +19,10 @@
 // starts a new actor from persisted data. Pending messages stay in the mailbox. The message
 // that was being handled is lost, as in a crash, so handlers must be idempotent.
 //
+// There is one policy for panics. Every goroutine starts through a Group, which continues a panic
+// in the goroutine that waits for it. So a panic rises to the nearest supervisor: that of an
+// identity's worker, a server that fails the request, or the node, which restarts the service.
+// Backoff and Sleep are the only ways to pause before a retry.
+//
 // The package works under testing/synctest.
 package actor

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,30 +11,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
-// Backoff configures the pause before a restart: Initial, doubled with each consecutive
-// failure up to Max. It starts again at Initial after a run of at least ResetAfter.
-type Backoff struct {
-	Initial, Max, ResetAfter time.Duration
-}
-
-// DefaultBackoff is for actors that fail when Postgres or NATS are unavailable.
-func DefaultBackoff() Backoff {
-	return Backoff{Initial: 100 * time.Millisecond, Max: 30 * time.Second, ResetAfter: time.Minute}
-}
-
-// pause returns the pause after the nth consecutive failure, n from 1. random is between 0
-// and 1, and decides half of the pause, so that many actors do not restart at once.
-func (b Backoff) pause(n int, random float64) time.Duration {
-	d := b.Initial
-	for range n - 1 {
-		if d >= b.Max/2 {
-			d = b.Max
-			break
-		}
-		d *= 2
-	}
-	return d/2 + time.Duration(random*float64(d)/2)
-}
+// ErrDone is returned by actors that have completed, such as a PoET round. The supervisor does not restart them.
+var ErrDone = errors.New("actor is done")
 
 // Counter counts restarts: a prometheus.Counter.
 type Counter interface{ Inc() }
@@ -101,7 +78,11 @@ func (s *Supervisor) Supervise(ctx context.Context, name string, f func(context.
 	failures := 0
 	for {
 		began := time.Now()
-		err := Safely(func() error { return f(ctx) })
+		err := Safely(func() error {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel() // a panic may have skipped the code that ends what f started
+			return f(ctx)
+		})
 		if err == nil || errors.Is(err, ErrDone) || ctx.Err() != nil {
 			return
 		}
@@ -113,14 +94,10 @@ func (s *Supervisor) Supervise(ctx context.Context, name string, f func(context.
 		if s.restarts != nil {
 			s.restarts.Inc()
 		}
-		pause := s.backoff.pause(failures, rand.Float64()) //nolint:gosec // not for security
+		pause := s.backoff.Pause(failures)
 		s.log.Error("actor failed; restarting", "actor", name, "failures", failures, "pause", pause, telemetry.KeyErr, err)
-		timer := time.NewTimer(pause)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
+		if Sleep(ctx, pause) != nil {
 			return
-		case <-timer.C:
 		}
 	}
 }
