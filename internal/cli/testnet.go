@@ -29,7 +29,7 @@ func testnetCommand(e *env) *cobra.Command {
 	nodes := c.Flags().Int("nodes", 6, "`number` of nodes of a new network")
 	identities := c.Flags().Int("identities", 1, "`number` of identities of each node of a new network")
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
-	config := c.Flags().StringP("config", "c", "", "`file` with settings for all nodes, instead of those of the last start")
+	file := c.Flags().StringP("config", "c", "", "`file` with settings for all nodes, instead of those of the last start")
 	completePresets(c)
 	c.AddCommand(
 		testnetStatus(e, dir), testnetCompare(e, dir),
@@ -50,7 +50,7 @@ func testnetCommand(e *env) *cobra.Command {
 		case *identities < 1 || *identities > config.MaxIdentities:
 			return exitError, usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
-		return runTestnet(ctx, e, *dir, testnet.Options{Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *config})
+		return runTestnet(ctx, e, *dir, testnet.Options{Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file})
 	})
 }
 
