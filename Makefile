@@ -33,10 +33,10 @@ LDFLAGS  = -X $(VERSION).linkedCommit=$(shell $(GIT) describe --always --abbrev=
 FUZZTIME ?= 60s
 # What `make replay` replays.
 RECORDING ?= testdata/recordings/fastnet-hare3-atx1
-# More flags for `make run` and `make run-split`, such as RUNFLAGS='--identities 100'.
+# More flags for `make run`, such as RUNFLAGS='--identities 100'.
 RUNFLAGS  ?=
 
-.PHONY: help setup browser screenshots build libpost run run-split testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: help setup browser screenshots build libpost run testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
@@ -63,9 +63,6 @@ libpost: setup ## build bin/libpost.so and libpost.a, the PoST engine for progra
 
 run: build ## run a whole network in one process; again to go on
 	@$(BIN)/smeshery standalone --data-dir $(BUILD)/run $(RUNFLAGS)
-
-run-split: build ## run it as one process a service
-	@$(BIN)/smeshery run-split --data-dir $(BUILD)/run-split $(RUNFLAGS)
 
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)

@@ -1,13 +1,13 @@
 package test
 
 import (
-	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -21,18 +21,17 @@ import (
 
 // operated is a node with a process for each service, so that each has only its own permissions.
 type operated struct {
-	*standalone
+	*split
 	b       *browser
 	private string
 }
 
 // Each kind of act is done in the browser. Nothing here waits for consensus.
 func TestConsole_Acts(t *testing.T) {
-	s, listener := newStandalone(t), port(t)
-	o := &operated{standalone: s, private: port(t)}
-	s.args = append([]string{"run-split"}, append(s.args[1:], "--identities", "2", "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
-		"--console-listener", listener, "--grpc-private-listener", o.private)...)
-	s.start()
+	listener, private := port(t), port(t)
+	s := startSplit(t, []string{"local.key", "b.key"}, "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
+		"--console-listener", listener, "--grpc-private-listener", private)
+	o := &operated{split: s, private: private}
 	o.prints("100%", "identities", "b.key")
 	o.b = newBrowser(t, "http://"+listener)
 	o.signIn()
@@ -42,9 +41,8 @@ func TestConsole_Acts(t *testing.T) {
 	o.setLogLevel()
 	o.stopAndStart()
 	o.suspendService()
-	s.interrupt()
+	s.stopAll()
 	o.b.until(`!offline.hidden`)
-	require.Contains(t, s.out.String(), "console    http://"+listener+"\n")
 }
 
 func (o *operated) node(args ...string) (string, error) {
@@ -153,8 +151,7 @@ func (o *operated) setLogLevel() {
 	o.b.shows("#done", "Set the log level of hare to error")
 	for _, name := range processes {
 		require.Eventually(o.t, func() bool {
-			log, _ := os.ReadFile(filepath.Join(o.dir, "logs", name+".log"))
-			return bytes.Contains(log, []byte("log level changed"))
+			return strings.Contains(o.logOf(name), "log level changed")
 		}, patience, 50*time.Millisecond, name)
 	}
 }

@@ -2,7 +2,6 @@ package test
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -18,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
 
 // NATS, then Postgres, are unavailable for longer than a layer, while identities register with
@@ -162,26 +162,22 @@ func (p *outerPostgres) start() {
 func (p *outerPostgres) stop() { p.server.Stop(p.t.Context()) }
 
 type outerNATS struct {
-	*bus.Program
-	t   testing.TB
+	*natstest.Server
+	t   *testing.T
 	cmd *exec.Cmd
 	// client is the configuration of clients.
 	client bus.Config
 }
 
-// newOuterNATS runs a nats-server with Smeshery's accounts. With a CA, it requires TLS and client
+// newOuterNATS runs the built-in NATS server with Smeshery's accounts. With a CA, it requires TLS and client
 // certificates.
 func newOuterNATS(t *testing.T, ca *certtest.Authority) *outerNATS {
 	t.Helper()
-	program, err := bus.NewProgram(t.Context(), t.TempDir(), 0)
-	require.NoError(t, err)
-	n := &outerNATS{Program: program, t: t, client: bus.Config{URL: program.URL, Credentials: program.Credentials}}
+	server := natstest.New(t, t.TempDir())
+	n := &outerNATS{Server: server, t: t, client: bus.Config{URL: server.URL, Credentials: server.Credentials}}
 	if ca != nil {
 		cert, key := ca.Issue(t)
-		config, err := os.ReadFile(program.Args[1])
-		require.NoError(t, err)
-		config = fmt.Appendf(config, "tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }\n", cert, key, ca.File)
-		require.NoError(t, os.WriteFile(program.Args[1], config, 0o600))
+		server.Configure(t, "tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }", cert, key, ca.File)
 		n.client.RootCAs = ca.File
 		n.client.CertFile, n.client.KeyFile = ca.Issue(t)
 	}
@@ -193,7 +189,7 @@ func (n *outerNATS) name() string { return "nats" }
 
 func (n *outerNATS) start() {
 	n.t.Helper()
-	n.cmd = exec.CommandContext(n.t.Context(), n.Path, n.Args...)
+	n.cmd = smeshery(n.t, "nats-server", n.File)
 	require.NoError(n.t, n.cmd.Start())
 	require.Eventually(n.t, func() bool {
 		c, err := net.Dial("tcp", strings.TrimPrefix(n.URL, "nats://"))

@@ -244,7 +244,7 @@ func newLog(w io.Writer, cfg *config.Config) *slog.Logger {
 }
 
 // checkPorts returns Problems for addresses on which another process listens.
-func checkPorts(ctx context.Context, cfg *config.Config, metrics ...string) error {
+func checkPorts(ctx context.Context, cfg *config.Config) error {
 	var found config.Problems
 	listeners := []struct{ path, address string }{
 		{"api.grpc-public-listener", cfg.API.PublicListener},
@@ -253,12 +253,10 @@ func checkPorts(ctx context.Context, cfg *config.Config, metrics ...string) erro
 		{"api.grpc-json-listener", cfg.API.JSONListener},
 		{"smeshery.poet-listener", cfg.PoetListener()},
 		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoetRPCListener},
+		{"smeshery.metrics-listener", adminListener(cfg)},
 	}
 	if c := consoleConfig(cfg); !c.AnyPort {
 		listeners = append(listeners, struct{ path, address string }{consoleListener, c.Listener})
-	}
-	for _, m := range metrics {
-		listeners = append(listeners, struct{ path, address string }{"smeshery.metrics-listener", m})
 	}
 	var open []net.Listener
 	defer func() {

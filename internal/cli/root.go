@@ -26,7 +26,7 @@ func rootCommand(e *env) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{networks, []*cobra.Command{standaloneCommand(e), runSplitCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
+		{networks, []*cobra.Command{standaloneCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
 		{accounts, []*cobra.Command{walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e), k2powCommand(e), certifierCommand(e)}},
 		{operation, []*cobra.Command{nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), versionCommand(e)}},
 	} {

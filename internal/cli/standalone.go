@@ -119,7 +119,7 @@ func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) (int, er
 // prepareNode prepares the data directory of a node and runs all its services.
 func prepareNode(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, checkStart, func(cfg *config.Config) error {
-		return checkPorts(ctx, cfg, adminListener(cfg))
+		return checkPorts(ctx, cfg)
 	})
 	if err != nil {
 		return exitError, err
@@ -188,7 +188,7 @@ func printNetwork(e *env, dir *datadir.Dir, nc *node.Config, log string) {
 // printAddresses lists the addresses of the node's listeners.
 func printAddresses(ctx context.Context, e *env, n *node.Node, nc *node.Config) {
 	if a := n.APIAddr(apigateway.Console); a != nil {
-		showConsole(e, a.String())
+		fmt.Fprintf(e.stdout, "console    http://%s\n", a)
 	}
 	var apis []string
 	for _, name := range []string{"public", "private", "tls", "json"} {

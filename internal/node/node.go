@@ -190,16 +190,6 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 	return claimDir(dir, n.cfg.Network.Genesis) // only now, with the directory's lock
 }
 
-// Recover restores the configured checkpoint, if that was not done before. It is for
-// networks of several processes, which do not have the login of the database's owner.
-func Recover(ctx context.Context, cfg *Config, admin string) error {
-	if cfg.Recovery.URI == "" {
-		return nil
-	}
-	_, err := recovery.Recover(ctx, cfg.Recovery, recovery.Deps{Database: admin, Network: cfg.Network, Now: cfg.Now, Log: cfg.Log})
-	return err
-}
-
 // recover restores a checkpoint if one is configured and needed. The restored layer comes
 // from the database, not from the configuration.
 func (n *Node) recover(ctx context.Context) error {

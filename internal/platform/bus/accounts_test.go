@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -18,35 +15,22 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
 
-// program starts a nats-server process and waits until it accepts connections.
-func program(t *testing.T, ping time.Duration) *bus.Program {
+// program starts a server with a port, and waits until it accepts connections.
+func program(t *testing.T) *natstest.Server {
 	t.Helper()
-	p, err := bus.NewProgram(t.Context(), t.TempDir(), ping)
-	require.NoError(t, err)
+	p := natstest.New(t, t.TempDir())
 	runProgram(t, p)
 	return p
 }
 
-// runProgram starts a nats-server process, and stops it after the test.
-func runProgram(t *testing.T, p *bus.Program) (stop func()) {
+// runProgram starts a server, and waits until it accepts connections.
+func runProgram(t *testing.T, p *natstest.Server) (stop func()) {
 	t.Helper()
-	stop = startProgram(t, p)
+	stop = p.Run(t)
 	eventually(t, bus.Config{Service: contract.SupervisorAccount, URL: p.URL, Credentials: p.Credentials}).Close()
-	return stop
-}
-
-func startProgram(t *testing.T, p *bus.Program) (stop func()) {
-	t.Helper()
-	cmd := exec.Command(p.Path, p.Args...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	require.NoError(t, cmd.Start())
-	stop = sync.OnceFunc(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	})
-	t.Cleanup(stop)
 	return stop
 }
 
@@ -62,7 +46,7 @@ func eventually(t *testing.T, cfg bus.Config) (c *bus.Conn) {
 	return c
 }
 
-func connectTo(t *testing.T, p *bus.Program, service string) *bus.Conn {
+func connectTo(t *testing.T, p *natstest.Server, service string) *bus.Conn {
 	t.Helper()
 	c, err := bus.Connect(bus.Config{Service: service, URL: p.URL, Credentials: p.Credentials}, bus.Deps{})
 	require.NoError(t, err)
@@ -84,7 +68,7 @@ func violation(t *testing.T, violations <-chan error, action string) {
 // permissions of that service.
 func TestAccounts_Permissions(t *testing.T) {
 	t.Parallel()
-	p := program(t, 0)
+	p := program(t)
 	_, err := nats.Connect(p.URL)
 	require.ErrorIs(t, err, nats.ErrAuthorization)
 

@@ -218,7 +218,7 @@ func TestContract_TopicsAndHintsHaveOwners(t *testing.T) {
 
 func TestConnect_ExternalServer(t *testing.T) {
 	t.Parallel()
-	p := program(t, 0)
+	p := program(t)
 	_, err := bus.Serve(t.Context(), connectTo(t, p, contract.ActivationService), contract.GossipIn(contract.TopicATX), queue, accept)
 	require.NoError(t, err)
 	gossip := connectTo(t, p, contract.GossipService)

@@ -2,9 +2,7 @@ package bus_test
 
 import (
 	"context"
-	"fmt"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,26 +16,16 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
-
-// configure adds lines to the configuration of a server that is not started yet.
-func configure(t *testing.T, p *bus.Program, format string, args ...any) {
-	t.Helper()
-	f, err := os.OpenFile(p.Args[1], os.O_APPEND|os.O_WRONLY, 0)
-	require.NoError(t, err)
-	_, err = fmt.Fprintf(f, format+"\n", args...)
-	require.NoError(t, err)
-	require.NoError(t, f.Close())
-}
 
 func TestConnect_PrivateAuthority(t *testing.T) {
 	t.Parallel()
-	p, err := bus.NewProgram(t.Context(), t.TempDir(), 0)
-	require.NoError(t, err)
+	p := natstest.New(t, t.TempDir())
 	ca, foreign := certtest.New(t), certtest.New(t)
 	cert, key := ca.Issue(t)
-	configure(t, p, "tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }", cert, key, ca.File)
-	startProgram(t, p)
+	p.Configure(t, "tls { cert_file: %q, key_file: %q, ca_file: %q, verify: true }", cert, key, ca.File)
+	p.Run(t)
 
 	cfg := bus.Config{Service: contract.SupervisorAccount, URL: p.URL, Credentials: p.Credentials, RootCAs: ca.File}
 	cfg.CertFile, cfg.KeyFile = ca.Issue(t)
@@ -60,7 +48,7 @@ func TestConnect_PrivateAuthority(t *testing.T) {
 // With a private authority, a service does not connect to servers without TLS.
 func TestConnect_RequiresTLS(t *testing.T) {
 	t.Parallel()
-	p := program(t, 0)
+	p := program(t)
 	_, err := bus.Connect(bus.Config{Service: contract.StateService, URL: p.URL, Credentials: p.Credentials, RootCAs: certtest.New(t).File}, bus.Deps{})
 	require.ErrorContains(t, err, "secure connection not available")
 }
@@ -69,27 +57,26 @@ func TestReplicated_ServerLost(t *testing.T) {
 	t.Parallel()
 	keys, err := bus.NewKeys()
 	require.NoError(t, err)
-	servers, routes := make([]*bus.Program, 3), make([]string, 3)
+	servers, routes := make([]*natstest.Server, 3), make([]string, 3)
 	for i := range servers {
 		dir := t.TempDir()
 		require.NoError(t, keys.Write(filepath.Join(dir, "nats-keys")))
-		servers[i], err = bus.NewProgram(t.Context(), dir, 0)
-		require.NoError(t, err)
+		servers[i] = natstest.New(t, dir)
 		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 		require.NoError(t, err)
 		routes[i] = l.Addr().String()
 		require.NoError(t, l.Close())
 	}
 	for i, p := range servers {
-		configure(t, p, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }", i, routes[i], strings.Join(routes, ", nats://"))
+		p.Configure(t, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }", i, routes[i], strings.Join(routes, ", nats://"))
 	}
-	startProgram(t, servers[0])
+	servers[0].Run(t)
 	cfg := bus.Config{Service: contract.SupervisorAccount, URL: servers[0].URL, Credentials: servers[0].Credentials, Replicas: 3}
 	c, ctx := eventually(t, cfg), t.Context()
 	err = bus.EnsureStreams(ctx, c)
 	require.True(t, bus.Unreachable(err), "services must wait for a majority: %v", err)
-	startProgram(t, servers[1])
-	stop := startProgram(t, servers[2])
+	servers[1].Run(t)
+	stop := servers[2].Run(t)
 	require.EventuallyWithT(t, func(t *assert.CollectT) {
 		require.NoError(t, bus.EnsureStreams(ctx, c))
 	}, 60*time.Second, 100*time.Millisecond, "the cluster has no leader")
@@ -119,7 +106,7 @@ func TestReplicated_ServerLost(t *testing.T) {
 	})
 	messages := []bus.StreamMessage{event(t, 1)}
 	await(func(t *assert.CollectT) { require.NoError(t, state.Publish(ctx, messages)[0]) })
-	startProgram(t, servers[2])
+	servers[2].Run(t)
 	await(whole)
 }
 

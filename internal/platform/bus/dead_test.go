@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/cabletest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
 
 // A machine that loses power does not close its connections. Requests must reach other
@@ -19,7 +20,9 @@ import (
 func TestConn_DeadConnections(t *testing.T) {
 	t.Parallel()
 	const ping = 100 * time.Millisecond
-	p := program(t, ping)
+	p := natstest.New(t, t.TempDir())
+	p.Configure(t, "ping_interval: %q", ping)
+	runProgram(t, p)
 	through := func(service string) (*bus.Conn, *cabletest.Cable) {
 		cable := cabletest.New(t, strings.TrimPrefix(p.URL, "nats://"))
 		c, err := bus.Connect(bus.Config{Service: service, URL: "nats://" + cable.Addr().String(), Credentials: p.Credentials, Ping: ping}, bus.Deps{})
@@ -59,8 +62,7 @@ func TestConn_DeadConnections(t *testing.T) {
 // half of its successor's requests.
 func TestDrain_WhileReconnecting(t *testing.T) {
 	t.Parallel()
-	p, err := bus.NewProgram(t.Context(), t.TempDir(), 0)
-	require.NoError(t, err)
+	p := natstest.New(t, t.TempDir())
 	stop := runProgram(t, p)
 	old := connectTo(t, p, contract.ActivationService)
 	sub, err := bus.Serve(t.Context(), old, contract.GossipIn(contract.TopicATX), queue, accept)

@@ -52,7 +52,7 @@ func capture(t *testing.T, attacker *nats.Conn, deliver string) {
 // an observer shows, but not handled.
 func TestDeputies_MessagesAreNotHandled(t *testing.T) {
 	t.Parallel()
-	embedded, external := server(t), program(t, 0)
+	embedded, external := server(t), program(t)
 	for name, to := range map[string]bus.Config{
 		"embedded": {Server: embedded},
 		"external": {URL: external.URL, Credentials: external.Credentials},

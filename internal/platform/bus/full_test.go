@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
@@ -67,8 +68,7 @@ func consume(t *testing.T, c *bus.Conn, topic contract.GossipTopic) <-chan strin
 // A restarted server has lost its streams in memory, and their consumers. The connection that
 // created them does it again.
 func TestConn_RestoresStreamsOfARestartedServer(t *testing.T) {
-	p, err := bus.NewProgram(t.Context(), t.TempDir(), 0)
-	require.NoError(t, err)
+	p := natstest.New(t, t.TempDir())
 	stop := runProgram(t, p)
 	creator, gossip, owner := connectTo(t, p, contract.ActivationService), connectTo(t, p, contract.GossipService), connectTo(t, p, contract.ConsensusService)
 	require.NoError(t, bus.EnsureStreams(t.Context(), creator))

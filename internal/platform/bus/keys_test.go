@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 )
 
 func TestKeys_HexadecimalSeed(t *testing.T) {
@@ -20,8 +21,7 @@ func TestKeys_HexadecimalSeed(t *testing.T) {
 	}
 	server := t.TempDir()
 	write(filepath.Join(server, "nats-keys"), 32)
-	p, err := bus.NewProgram(t.Context(), server, 0)
-	require.NoError(t, err)
+	p := natstest.New(t, server)
 	runProgram(t, p)
 
 	cfg := bus.Config{Service: contract.StateService, URL: p.URL, Credentials: write(t.TempDir(), 32)}

@@ -95,7 +95,7 @@ func TestConsume_AllEvents(t *testing.T) {
 
 func TestPublish_NoStream(t *testing.T) {
 	t.Parallel()
-	owner := connectTo(t, program(t, 0), contract.ActivationService)
+	owner := connectTo(t, program(t), contract.ActivationService)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
 	errs := owner.Publish(ctx, []bus.StreamMessage{stored(t, "1", "x")})

@@ -29,10 +29,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/pkg/network"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -52,7 +52,7 @@ type world struct {
 	// db is the superuser's; database is the URL for services.
 	db         *store.DB
 	postgres   *postgres.Server
-	nats       *bus.Program
+	nats       *natstest.Server
 	natsServer *process
 
 	dir, database, kubeconfig, config string
@@ -77,10 +77,8 @@ func newWorld(t testing.TB) *world {
 	owner := w.postgres.URL(w.postgres.Database())
 	w.run(bin+"smeshery", "migrate", "--database", owner)
 	w.db, w.database = storetest.Open(t, owner, ""), storetest.Services(t, owner)
-	var err error
-	w.nats, err = bus.NewProgram(t.Context(), filepath.Join(w.dir, "nats"), 0)
-	require.NoError(t, err)
-	w.natsServer = w.start(w.nats.Path, w.nats.Args...)
+	w.nats = natstest.New(t, t.TempDir())
+	w.natsServer = w.start(bin+"smeshery", "nats-server", w.nats.File)
 	w.run(bin+"smeshery", "wait", strings.Replace(w.nats.URL, "nats:", "tcp:", 1))
 	t.Cleanup(w.describeFailure)
 	w.startScheduler()

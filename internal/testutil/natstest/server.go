@@ -1,0 +1,68 @@
+package natstest
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+)
+
+// Server is the configuration of a server.
+type Server struct {
+	// File is the configuration file.
+	File string
+	// URL and Credentials are for bus.Config.
+	URL, Credentials string
+}
+
+// New writes the configuration of a server into dir, which also has its streams and its log. Keys
+// that exist in dir/nats-keys are used.
+func New(t testing.TB, dir string) *Server {
+	t.Helper()
+	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, free.Close())
+	s := &Server{
+		File: filepath.Join(dir, "nats.conf"), URL: "nats://" + free.Addr().String(),
+		Credentials: filepath.Join(dir, "nats-keys"),
+	}
+	keys, err := bus.ReadKeys(s.Credentials)
+	require.NoError(t, err)
+	require.NoError(t, keys.Write(s.Credentials))
+	accounts, err := keys.Authorization()
+	require.NoError(t, err)
+	s.Configure(t, "listen: %q\nlog_file: %q", free.Addr(), filepath.Join(dir, "nats.log"))
+	s.Configure(t, "max_payload: %d\nmax_pending: %d", bus.MaxPayload, 8*bus.MaxPayload)
+	s.Configure(t, "ping_interval: \"5s\"\nping_max: 2\njetstream { store_dir: %q }\n%s", dir, accounts)
+	return s
+}
+
+// Configure adds a line to the configuration, for the next start. It replaces an earlier line with
+// the same key.
+func (s *Server) Configure(t testing.TB, format string, args ...any) {
+	t.Helper()
+	f, err := os.OpenFile(s.File, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	require.NoError(t, err)
+	_, err = fmt.Fprintf(f, format+"\n", args...)
+	require.NoError(t, err)
+	require.NoError(t, f.Close())
+}
+
+// Run runs the server in this process, until stop is called or the test ends. It does not wait
+// until the server accepts connections.
+func (s *Server) Run(t testing.TB) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(t, bus.RunServer(ctx, s.File)) })
+	stop = func() { cancel(); running.Wait() }
+	t.Cleanup(stop)
+	return stop
+}
