@@ -18,7 +18,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
-func config(t *testing.T, dir string, args ...string) *config.Config {
+func resolve(t *testing.T, dir string, args ...string) *config.Config {
 	t.Helper()
 	c, _, err := config.Resolve(config.Input{Preset: "standalone", Optional: true, Args: append([]string{"--data-dir", dir}, args...)})
 	require.NoError(t, err)
@@ -29,7 +29,7 @@ var now = time.Date(2030, 5, 6, 7, 8, 9, 10, time.UTC)
 
 func prepare(t *testing.T, dir string, args ...string) *datadir.Dir {
 	t.Helper()
-	d, err := datadir.Prepare(config(t, dir, args...), now, rand.Reader)
+	d, err := datadir.Prepare(resolve(t, dir, args...), now, rand.Reader)
 	require.NoError(t, err)
 	d.Close()
 	return d
@@ -63,7 +63,7 @@ func TestPrepare_SecondStartResumes(t *testing.T) {
 
 	refused := func(text string, args ...string) {
 		t.Helper()
-		_, err := datadir.Prepare(config(t, dir, args...), now, rand.Reader)
+		_, err := datadir.Prepare(resolve(t, dir, args...), now, rand.Reader)
 		require.ErrorContains(t, err, text)
 	}
 	refused("--identities (smeshery.identities): 4, but", "--identities", "4")
@@ -83,14 +83,14 @@ func TestPrepare_ChecksNewNetworkBeforeWriting(t *testing.T) {
 		"--smeshing-coinbase (smeshing":       {"--coinbase", "sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k"},
 		"hare terminates later":               {"--layer-duration", "1s", "--layers-per-epoch", "80"},
 	} {
-		_, err := datadir.Prepare(config(t, dir, args...), now, rand.Reader)
+		_, err := datadir.Prepare(resolve(t, dir, args...), now, rand.Reader)
 		require.ErrorContains(t, err, text)
 	}
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	require.Len(t, left, 1) // the lock
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "genesis.json"), []byte("{}"), 0o600))
-	_, err = datadir.Prepare(config(t, dir), now, rand.Reader)
+	_, err = datadir.Prepare(resolve(t, dir), now, rand.Reader)
 	require.ErrorContains(t, err, "belongs to another node or to a replay")
 }
 
@@ -113,7 +113,7 @@ func TestPrepare_JoinsNetwork(t *testing.T) {
 func TestPrepare_NetworkFromCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	restore := []string{"--recovery-uri", "http://127.0.0.1:1/snapshot-100", "--recovery-layer", "110"}
-	_, err := datadir.Prepare(config(t, dir, restore...), now, rand.Reader)
+	_, err := datadir.Prepare(resolve(t, dir, restore...), now, rand.Reader)
 	require.ErrorContains(t, err, "--genesis-time (genesis.genesis-time): missing: a checkpoint does not have the genesis time")
 	began := now.Add(-time.Hour).UTC().Truncate(time.Second)
 	first := prepare(t, dir, append(restore, "--genesis-time", began.Format(time.RFC3339))...)
@@ -133,10 +133,10 @@ func TestPrepare_NetworkFromCheckpoint(t *testing.T) {
 
 func TestPrepare_LocksDirectory(t *testing.T) {
 	dir := t.TempDir()
-	d, err := datadir.Prepare(config(t, dir), now, rand.Reader)
+	d, err := datadir.Prepare(resolve(t, dir), now, rand.Reader)
 	require.NoError(t, err)
 	defer d.Close()
-	_, err = datadir.Prepare(config(t, dir), now, rand.Reader)
+	_, err = datadir.Prepare(resolve(t, dir), now, rand.Reader)
 	require.ErrorIs(t, err, datadir.ErrInUse)
 }
 
@@ -147,7 +147,7 @@ func TestPrepare_RefusesRootInDirectoryOfOtherUser(t *testing.T) {
 	}
 	dir := t.TempDir()
 	require.NoError(t, os.Chown(dir, 1, 1))
-	_, err := datadir.Prepare(config(t, dir), now, rand.Reader)
+	_, err := datadir.Prepare(resolve(t, dir), now, rand.Reader)
 	require.ErrorContains(t, err, "run this as that user")
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
@@ -161,7 +161,7 @@ func TestPrepare_FilesOfAnotherUser(t *testing.T) {
 	dir := t.TempDir()
 	prepare(t, dir)
 	require.NoError(t, os.Chmod(filepath.Join(dir, datadir.NetworkFile), 0))
-	_, err := datadir.Prepare(config(t, dir), now, rand.Reader)
+	_, err := datadir.Prepare(resolve(t, dir), now, rand.Reader)
 	require.ErrorContains(t, err, "sudo chown -R")
 }
 
@@ -248,7 +248,7 @@ func TestPrepare_OnAFullDisk(t *testing.T) {
 	dir := filepath.Join(disk.Dir, "data")
 	first := prepare(t, dir, "--identities", "2")
 	disk.Fill()
-	_, err := datadir.Prepare(config(t, dir, "--identities", "4"), now, rand.Reader)
+	_, err := datadir.Prepare(resolve(t, dir, "--identities", "4"), now, rand.Reader)
 	require.ErrorIs(t, err, unix.ENOSPC)
 	disk.Free()
 	again := prepare(t, dir)
