@@ -10,8 +10,8 @@ import (
 
 func TestChart_Console(t *testing.T) {
 	require.Empty(t, render(t, "smeshery", installations["split"]).kind("Ingress"))
-	for shape, gateway := range map[string]string{"single": "node", "split": "api-gateway"} {
-		m := render(t, "smeshery", "--set console.host=node.example,console.tokenSecret=tokens,shape="+shape)
+	for mode, gateway := range map[string]string{"single": "node", "split": "api-gateway"} {
+		m := render(t, "smeshery", "--set console.host=node.example,console.tokenSecret=tokens,mode="+mode)
 		checkSettings(t, m)
 		require.Contains(t, m["ConfigMap/n-"+gateway].at("data", "config.json"), `"console-auth":"session"`)
 		require.Equal(t, gateway, m["Service/n-console"].at("spec", "selector", component))

@@ -21,7 +21,7 @@ var installations = func() map[string]string {
 	out := map[string]string{
 		"standalone":         "-f smeshery/examples/standalone.yaml",
 		"datacenter":         "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
-		"split with options": "-f testdata/options.yaml --set shape=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
+		"split with options": "-f testdata/options.yaml --set mode=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
 	}
 	files, _ := filepath.Glob("testdata/*.yaml") // the pattern is valid
 	for _, f := range files {

@@ -32,7 +32,7 @@ scenario_addresses() {
 	eventually "Prometheus scrapes all pods of all nodes" query "count(min by (network) (up) == 1) == $(jq '.nodes | length' "$network/plan.json")"
 }
 
-# Loads images with a new tag. That for the services of shape split has the program of `make kind-next`.
+# Loads images with a new tag. That for the services of mode split has the program of `make kind-next`.
 load_next() {
 	local next=next-$EPOCHSECONDS image
 	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null

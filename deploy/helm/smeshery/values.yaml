@@ -2,7 +2,7 @@
 
 # single: one pod with all services, Postgres and NATS. split: pods for each service.
 # It cannot be changed later.
-shape: single
+mode: single
 # The preset: mainnet, testnet, fastnet or standalone.
 network: mainnet
 # Required: the address that receives the rewards of identities without their own.
@@ -28,10 +28,10 @@ image:
   # Names of Secrets for the registry.
   pullSecrets: []
 
-# Stops all services, but not Postgres and NATS of shape split: for restores and imports.
+# Stops all services, but not Postgres and NATS of mode split: for restores and imports.
 stopped: false
 # Starts a pod with a shell, the keys and the login of the database's owner, for `smeshery identity`.
-# Shape single has it only while it is stopped: its own pod has all of that.
+# Mode single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
 # For all pods. single, operator, each of services and workerPools, postgres.server and nats.server can override them.
@@ -48,14 +48,14 @@ pods:
 # Of all pods but post-workers. Empty creates a class with the value 1000, so that workers are evicted first.
 priorityClassName: ""
 
-# The pod of shape single.
+# The pod of mode single.
 single:
   # For the database, the keys and all PoST data.
   storage: 512Gi
   # Requests are measured on a small network. Mainnet needs more: see "Sizing" in the guide.
   resources: {requests: {cpu: 100m, memory: 640Mi}}
 
-# The pods of shape split.
+# The pods of mode split.
 services:
   # Each replica is a peer in the network; its volume has its key.
   gossip: {replicas: 2, storage: 1Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
@@ -74,10 +74,10 @@ services:
   # Only with poet.enabled. One replica does a round's work, which takes a whole core.
   poet: {replicas: 1, storage: 4Gi, resources: {requests: {cpu: 100m, memory: 64Mi}}}
 
-# More post-workers of shape split, by name, with what differs from services.post-worker. See examples/datacenter.yaml.
+# More post-workers of mode split, by name, with what differs from services.post-worker. See examples/datacenter.yaml.
 workerPools: {}
 
-# Of shape split: identities as resources, each with its own volume, and workers only while there is
+# Of mode split: identities as resources, each with its own volume, and workers only while there is
 # work. See docs/operations/operator.md.
 operator:
   # Runs it. It may read and write all Secrets of the namespace.
@@ -144,7 +144,7 @@ privateAPI:
   # RELEASE-private-api, on 9093.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
-# Of shape split. Roles belong to a whole server, so each node needs its own.
+# Of mode split. Roles belong to a whole server, so each node needs its own.
 postgres:
   # An external database, without a user: postgres://HOST/NAME. Empty runs one server, without standby or backups.
   url: ""
@@ -157,7 +157,7 @@ postgres:
   # The chart's own server. On a busy machine it needs the largest share: leases last only seconds.
   server: {storage: 128Gi, resources: {requests: {cpu: 200m, memory: 256Mi}}}
 
-# Of shape split.
+# Of mode split.
 nats:
   # External servers, with commas between: nats://HOST:4222. Empty runs one server.
   url: ""

@@ -1,4 +1,4 @@
-# Options of both shapes.
+# Options of both modes.
 image: {registry: registry.example, tag: "1.2", pullSecrets: [registry]}
 toolbox: true
 stopped: true

@@ -1,3 +1,3 @@
-shape: split
+mode: split
 poet: {enabled: true, service: {type: NodePort}}
 nats: {restartOnUpgrade: false}

@@ -1,3 +1,3 @@
-shape: split
+mode: split
 stopped: true
 toolbox: true

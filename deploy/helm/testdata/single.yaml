@@ -1,1 +1,1 @@
-shape: single
+mode: single

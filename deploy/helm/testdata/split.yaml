@@ -1,1 +1,1 @@
-shape: split
+mode: split

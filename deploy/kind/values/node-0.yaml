@@ -1,5 +1,5 @@
 # As in a datacenter.
-shape: split
+mode: split
 api:
   service: {type: NodePort, nodePort: 30092, jsonNodePort: 30070}
 operator: {enabled: true, interval: 1s, resources: {requests: {cpu: 5m}}}

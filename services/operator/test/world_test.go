@@ -71,7 +71,7 @@ func newWorld(t testing.TB) *world {
 		Provisioner: "example.com/local", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
 	})
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
-		"--set", "shape=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
+		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
 
 	w.postgres = storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
 	owner := w.postgres.URL(w.postgres.Database())

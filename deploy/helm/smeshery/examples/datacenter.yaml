@@ -1,5 +1,5 @@
 # A node of mainnet with external servers and GPUs. Add your coinbase.
-shape: split
+mode: split
 image: {registry: registry.example/spacemesh}
 identities: {count: 200, units: 16}
 

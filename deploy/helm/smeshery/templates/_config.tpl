@@ -14,7 +14,7 @@
 {{- $data := dict "smeshing-opts-numunits" $v.identities.units }}
 {{- $poet := "http://127.0.0.1:10010" }}
 
-{{- if eq $v.shape "single" }}
+{{- if eq $v.mode "single" }}
   {{- $_ := set $own "log-file" "/dev/stderr" }}
 {{- else }}
   {{- $poet = printf "http://%s-poet-api:10010" $release }}
@@ -71,7 +71,7 @@
 {{/* The files in /secrets of the workload w: only its own logins. */}}
 {{- define "smeshery.secrets" -}}
 {{- $v := .root.Values }}{{ $generated := print .root.Release.Name "-credentials" }}
-{{- if eq $v.shape "split" }}
+{{- if eq $v.mode "split" }}
   {{- $key := print .w.service ".nk" }}
   {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
   {{- include "smeshery.secretFile" (list ($v.nats.keySecret | default $generated) $key $key) }}

@@ -1,6 +1,6 @@
 {{/*
 The workloads that run services, as YAML by name. Each has its values, and:
-  service  what it runs; "all" in shape single
+  service  what it runs; "all" in mode single
   ports    its listeners for clients, by name
 */}}
 {{- define "smeshery.workloads" -}}
@@ -10,7 +10,7 @@ The workloads that run services, as YAML by name. Each has its values, and:
 {{- if $v.postServices.caSecret }}{{ $_ := set $ports "activation" (dict "post" 9095) }}{{ end }}
 {{- if $v.privateAPI.caSecret }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
 {{- $out := dict }}
-{{- if eq $v.shape "single" }}
+{{- if eq $v.mode "single" }}
   {{- $all := dict }}
   {{- range $ports }}{{ $all = merge $all . }}{{ end }}
   {{- $_ := set $out "node" (merge (dict "service" "all" "replicas" 1 "ports" $all) $v.single) }}

@@ -7,7 +7,7 @@
   {{- fail "console.proxy requires console.from and networkPolicy.enabled: otherwise any pod could send the proxy's headers" }}
 {{- end }}
 {{- $metadata := include "smeshery.metadata" (dict "root" . "name" "console") }}
-{{- $pods := include "smeshery.selector" (dict "root" . "name" (eq .Values.shape "single" | ternary "node" "api-gateway")) }}
+{{- $pods := include "smeshery.selector" (dict "root" . "name" (eq .Values.mode "single" | ternary "node" "api-gateway")) }}
 apiVersion: v1
 kind: Service
 metadata: {{- $metadata | nindent 2 }}

@@ -1,4 +1,4 @@
-{{- if and (eq .Values.shape "split") .Values.generateCredentials }}
+{{- if and (eq .Values.mode "split") .Values.generateCredentials }}
 {{- /* All logins are derived from a seed that no pod has, so that a release can add services. */}}
 {{- $old := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}

@@ -1,4 +1,4 @@
-{{- if eq .Values.shape "split" }}
+{{- if eq .Values.mode "split" }}
 {{- $c := dict "root" . "name" "keys" "w" .Values.services.activation }}
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -1,4 +1,4 @@
-{{- if eq .Values.shape "split" }}
+{{- if eq .Values.mode "split" }}
 {{- /*
 No hook: before an install there is no database, and after it `helm --wait` would wait for pods that
 wait for the migration. A Job cannot be changed, so its name changes with the values.

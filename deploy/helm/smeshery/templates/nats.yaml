@@ -1,4 +1,4 @@
-{{- if and (eq .Values.shape "split") (not .Values.nats.url) }}
+{{- if and (eq .Values.mode "split") (not .Values.nats.url) }}
 {{- $c := dict "root" . "name" "nats" "w" .Values.nats.server "image" "smeshery-full" }}
 apiVersion: v1
 kind: Service

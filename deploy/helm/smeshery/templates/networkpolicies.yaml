@@ -13,7 +13,7 @@ spec:
     - from: {{ toJson . }}
       ports: [{port: 9090}]
     {{- end }}
-{{- if eq .Values.shape "split" }}
+{{- if eq .Values.mode "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap and API servers. */}}
 {{- $closed := list "state" "api-gateway" "post-worker" "post-workers" "postgres" "nats" "migrate" }}
 {{- range $pool, $_ := .Values.workerPools }}{{ $closed = append $closed (print "post-worker-" $pool) }}{{ end }}

@@ -1,4 +1,4 @@
-{{- if and (eq .Values.shape "split") (not .Values.postgres.url) }}
+{{- if and (eq .Values.mode "split") (not .Values.postgres.url) }}
 {{- $c := dict "root" . "name" "postgres" "w" .Values.postgres.server "image" "smeshery-full" }}
 {{- /* A process has two pools of 8, and one more replica during a rollout. */}}
 {{- $connections := 20 }}

@@ -38,7 +38,7 @@ spec:
   {{- /* Limits apply to each client's address. */}}
   externalTrafficPolicy: Local
   {{- end }}
-  {{- if or $s.pod (eq $v.shape "single") }}
+  {{- if or $s.pod (eq $v.mode "single") }}
   {{- /* No other pod could do better, and a node that syncs is not ready. */}}
   publishNotReadyAddresses: true
   {{- end }}

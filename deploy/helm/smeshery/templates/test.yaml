@@ -1,4 +1,4 @@
-{{- $c := dict "root" . "name" "test" "image" (eq .Values.shape "split" | ternary "smeshery" "smeshery-full") }}
+{{- $c := dict "root" . "name" "test" "image" (eq .Values.mode "split" | ternary "smeshery" "smeshery-full") }}
 apiVersion: v1
 kind: Pod
 metadata:

@@ -1,4 +1,4 @@
-{{- $split := eq .Values.shape "split" }}
+{{- $split := eq .Values.mode "split" }}
 {{- if and .Values.toolbox (or $split .Values.stopped) }}
 {{- $w := omit (ternary .Values.services.activation .Values.single $split) "resources" }}
 {{- $c := dict "root" . "name" "toolbox" "w" $w "image" "smeshery-full" }}

@@ -1,5 +1,5 @@
 {{- /* Rules between values, which the schema could not explain. */}}
-{{- $v := .Values }}{{ $split := eq $v.shape "split" }}
+{{- $v := .Values }}{{ $split := eq $v.mode "split" }}
 
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,23}$" .Release.Name) }}
   {{- fail "the release's name is part of host names: expected a letter, and at most 23 more letters, digits and dashes" }}
@@ -15,7 +15,7 @@
   {{- if (toDate "2006-01-02T15:04:05Z07:00" (toString .)).IsZero }}{{ fail (printf "config.genesis.genesis-time: %v, expected a time such as 2030-01-02T03:04:05Z" .) }}{{ end }}
 {{- end }}
 {{- if and (not $split) (or $v.postgres.url $v.nats.url $v.workerPools $v.operator.enabled) }}
-  {{- fail "postgres.url, nats.url, workerPools and operator.enabled require shape: split" }}
+  {{- fail "postgres.url, nats.url, workerPools and operator.enabled require mode: split" }}
 {{- end }}
 {{- $units := get (dict "mainnet" (list 4 4294967295) "testnet" (list 2 4294967295) "fastnet" (list 2 4) "standalone" (list 1 2)) $v.network }}
 {{- $low := int (dig "post" "post-min-numunits" (first $units) $v.config) }}{{ $high := int (dig "post" "post-max-numunits" (last $units) $v.config) }}
@@ -55,5 +55,5 @@
 {{- end }}
 {{- $other := printf (ternary "data-%s-node-0" "%s-keys" $split) .Release.Name }}
 {{- if lookup "v1" "PersistentVolumeClaim" .Release.Namespace $other }}
-  {{- fail (printf "shape: %s, but the volume %s has this node's keys in the other shape; install another release, and move the identities" $v.shape $other) }}
+  {{- fail (printf "mode: %s, but the volume %s has this node's keys in the other mode; install another release, and move the identities" $v.mode $other) }}
 {{- end }}

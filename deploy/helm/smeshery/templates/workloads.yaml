@@ -56,7 +56,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
         {{- end }}
-        {{- if eq $v.shape "split" }}
+        {{- if eq $v.mode "split" }}
         {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
       containers:
@@ -65,7 +65,7 @@ spec:
           args:
             - run
             - --config=/config/{{ if $advertise }}$(POD){{ else }}config{{ end }}.json
-            {{- if eq $v.shape "split" }}
+            {{- if eq $v.mode "split" }}
             - --name=$(POD)
             {{- end }}
           env:
