@@ -85,7 +85,7 @@ operator-test: build operator ## test it with a real API server, node and worker
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST)
 
-operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated machines
+operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
 	@scripts/kubernetes-tools $(HELM) $(ETCD) $(KWOK)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
@@ -123,8 +123,8 @@ kind-next: image-programs
 kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test $(SCENARIOS)
 
-kind-soak: kind ## take its machines and servers away, and connect from outside
-	@deploy/kind/test isolation resources drain machine servers restore post-service peers
+kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
+	@deploy/kind/test isolation resources drain kubernetes-node servers restore post-service peers
 
 kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))

@@ -4,8 +4,8 @@ shopt -s inherit_errexit
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 cluster=smeshery
-machine=$cluster-control-plane
-opencl_machine=$cluster-worker
+control_plane=$cluster-control-plane
+opencl_node=$cluster-worker
 state=$PWD/.build/kind
 network=$state/network
 # The user's own clusters are never touched.
@@ -13,18 +13,18 @@ export KUBECONFIG=$state/kubeconfig HELM_NAMESPACE=smeshery PATH=$PATH:$PWD/.bui
 
 say() { printf 'kind: %(%T)T %s\n' -1 "$*"; }
 fail() { say "$*" >&2 && exit 1; }
-exists() { docker container inspect $machine &>/dev/null; }
+exists() { docker container inspect $control_plane &>/dev/null; }
 
-# That of the cluster's machine has the right version.
-kubectl() { docker exec -i $machine kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace $HELM_NAMESPACE "$@"; }
+# That of the cluster's Kubernetes node has the right version.
+kubectl() { docker exec -i $control_plane kubectl --kubeconfig /etc/kubernetes/admin.conf --namespace $HELM_NAMESPACE "$@"; }
 testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </dev/null; }
 
 images=(smeshery{,-operator,-full,-opencl})
 
-# load MACHINE IMAGE... copies images from Docker.
+# load KUBERNETES_NODE IMAGE... copies images from Docker.
 load() { kind load docker-image --quiet --name $cluster --nodes "$@"; }
 
-# retag MACHINE IMAGE TAG NEW gives a loaded image another tag.
+# retag KUBERNETES_NODE IMAGE TAG NEW gives a loaded image another tag.
 retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/library/$2:"{"$3","$4"} >/dev/null; }
 
 # prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
@@ -38,14 +38,14 @@ prepare_cluster() {
 		rm -rf "$state"
 		kind create cluster --name $cluster --config deploy/kind/cluster.yaml --wait 5m ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
 		# Until kube-proxy knows a Service, its packets would leave the cluster, and a gateway may accept them.
-		for m in $machine $opencl_machine; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
+		for m in $control_plane $opencl_node; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
 	say "loading images"
-	load $machine "${images[@]/%/:$tag}"
-	# A real machine's runtime adds its driver to the workers' image. Here one machine has another image by that name.
-	load $opencl_machine "smeshery:$tag" "smeshery-opencl:$tag-pocl"
-	retag $opencl_machine smeshery-opencl "$tag-pocl" "$tag"
+	load $control_plane "${images[@]/%/:$tag}"
+	# A real Kubernetes node's runtime adds its driver to the workers' image. Here one Kubernetes node has another image by that name.
+	load $opencl_node "smeshery:$tag" "smeshery-opencl:$tag-pocl"
+	retag $opencl_node smeshery-opencl "$tag-pocl" "$tag"
 	kubectl apply -f - >/dev/null <<-END
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "$HELM_NAMESPACE", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
 	END

@@ -10,6 +10,6 @@ nodes:
       - {listenAddress: 127.0.0.1, hostPort: 30010, containerPort: 30010} # PoET
       - {listenAddress: 127.0.0.1, hostPort: 30090, containerPort: 30090} # Prometheus
       - {listenAddress: 127.0.0.1, hostPort: 30030, containerPort: 30030} # Grafana
-  # With PoCL as its device, and tainted as machines with GPUs are.
+  # With PoCL as its device, and tainted as Kubernetes nodes with GPUs are.
   - role: worker
     kubeadmConfigPatches: ["{kind: JoinConfiguration, nodeRegistration: {taints: [{key: opencl, effect: NoSchedule}]}}"]

@@ -12,15 +12,15 @@ scenario_values() {
 	done
 }
 
-# labelled MACHINE COUNT: the probe has found that many OpenCL devices.
+# labelled KUBERNETES_NODE COUNT: the probe has found that many OpenCL devices.
 labelled() { [[ $(kubectl get nodes -l "pocl.smeshery.opencl.smeshery.io/devices=$2" -o name) == "node/$1" ]]; }
 
 scenario_placement() {
-	eventually "the probe finds PoCL" labelled $opencl_machine 1
-	eventually "the probe finds no device on the other machine" labelled $machine 0
-	# A volume is on the machine of its first worker, and all later ones follow it.
-	[[ $(kubectl get pvc farm-0-data -o json | jq -r '.metadata.annotations["volume.kubernetes.io/selected-node"]') == "$opencl_machine" ]] ||
-		fail "the identity was initialised on the machine without a device"
+	eventually "the probe finds PoCL" labelled $opencl_node 1
+	eventually "the probe finds no device on the other Kubernetes node" labelled $control_plane 0
+	# A volume is on the Kubernetes node of its first worker, and all later ones follow it.
+	[[ $(kubectl get pvc farm-0-data -o json | jq -r '.metadata.annotations["volume.kubernetes.io/selected-node"]') == "$opencl_node" ]] ||
+		fail "the identity was initialized on the Kubernetes node without a device"
 }
 
 # query EXPRESSION succeeds if Prometheus has a result. Like a user, it connects to the published port.
@@ -36,9 +36,9 @@ scenario_addresses() {
 load_next() {
 	local next=next-$EPOCHSECONDS image
 	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null
-	load $machine,$opencl_machine "smeshery:$next"
-	for image in "${images[@]:1}"; do retag $machine "$image" "$tag" "$next"; done
-	retag $opencl_machine smeshery-opencl "$tag" "$next"
+	load $control_plane,$opencl_node "smeshery:$next"
+	for image in "${images[@]:1}"; do retag $control_plane "$image" "$tag" "$next"; done
+	retag $opencl_node smeshery-opencl "$tag" "$next"
 	tag=$next
 }
 
@@ -50,10 +50,10 @@ upgrade() {
 	separated
 }
 
-# Leader and standby are on different machines.
+# Leader and standby are on different Kubernetes nodes.
 separated() {
 	kubectl get pods -l app.kubernetes.io/component=consensus -o json |
-		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one machine"
+		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one Kubernetes node"
 }
 
 upgraded() {
@@ -68,7 +68,7 @@ scenario_upgrade() {
 }
 
 # Unlike the others, it fails on a machine that is too busy.
-scenario_handover() {
+scenario_graceful-shutdown() {
 	load_next
 	await_rewards # loading can stall the nodes
 	first=$(layer)

@@ -3,7 +3,7 @@
 # Prints the processor time and the memory of each pod's container.
 usage() {
 	local m
-	for m in $machine $opencl_machine; do docker exec "$m" crictl --timeout 1m stats -o json; done |
+	for m in $control_plane $opencl_node; do docker exec "$m" crictl --timeout 1m stats -o json; done |
 		jq -s '[.[].stats[] | select(.cpu.usageCoreNanoSeconds and .memory.workingSetBytes) | {key: .attributes.labels["io.kubernetes.pod.name"],
 			value: {cpu: .cpu.usageCoreNanoSeconds.value, at: .cpu.timestamp, memory: .memory.workingSetBytes.value} | map_values(tonumber)}] | from_entries'
 }
@@ -30,16 +30,16 @@ scenario_drain() {
 	local task epoch
 	pause=1 eventually "a worker proves" proving
 	epoch=$(($(layer) / 4))
-	say "draining $opencl_machine in epoch $epoch"
-	kubectl drain $opencl_machine --ignore-daemonsets --delete-emptydir-data --timeout 5m
-	kubectl uncordon $opencl_machine # the volume is local
+	say "draining $opencl_node in epoch $epoch"
+	kubectl drain $opencl_node --ignore-daemonsets --delete-emptydir-data --timeout 5m
+	kubectl uncordon $opencl_node # the volume is local
 	eventually "the identity publishes" has ".epoch >= $epoch"
 	has ".epoch == $epoch" || fail "the drain has cost the epoch"
 	holds "attempts > 1 FROM activation.tasks WHERE id = $task" || fail "the proof was not interrupted"
 	recovers
 }
 
-# leads_on MACHINE replaces the leader of consensus unless it is there.
+# leads_on KUBERNETES_NODE replaces the leader of consensus unless it is there.
 leads_on() {
 	local pod
 	pod=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease WHERE expires_at > now()")
@@ -50,18 +50,18 @@ leads_on() {
 }
 
 # It freezes: connections stay open, and the leader wakes up after another has taken over.
-scenario_machine() {
+scenario_kubernetes-node() {
 	local leader
-	eventually "consensus leads on $opencl_machine" leads_on $opencl_machine
+	eventually "consensus leads on $opencl_node" leads_on $opencl_node
 	separated
 	first=$(layer)
-	trap 'docker unpause $opencl_machine' EXIT
-	docker pause $opencl_machine
-	kubectl wait node/$opencl_machine --for condition=Ready=Unknown --timeout 5m
+	trap 'docker unpause $opencl_node' EXIT
+	docker pause $opencl_node
+	kubectl wait node/$opencl_node --for condition=Ready=Unknown --timeout 5m
 	# Not only by syncing: NATS must have stopped sending hare's messages to the lost leader.
 	leader=$(sql "SELECT split_part(holder, '/', 1) FROM consensus.lease")
-	eventually "node-0 follows hare without the machine" logged "$leader" "hare output agreed" --since 15s
-	docker unpause $opencl_machine
+	eventually "node-0 follows hare without the Kubernetes node" logged "$leader" "hare output agreed" --since 15s
+	docker unpause $opencl_node
 	trap - EXIT
 	eventually "the identity publishes again" has ".epoch >= $(($(layer) / 4))"
 	recovers
@@ -97,7 +97,7 @@ scenario_restore() {
 	kubectl exec -i deploy/node-0-toolbox -- tar -C /data/node -x <"$state/keys.tar"
 	kubectl exec deploy/node-0-toolbox -- sh -c 'smeshery identity quarantine --data-dir /data/node --config /config/config.json --database "$DATABASE"'
 	install_node node-0 "$tag"
-	eventually "the identity asks for a handover" has .ticket
+	eventually "the identity asks for a key transfer" has .ticket
 	ticket=$(kubectl get identity farm-0 -o 'jsonpath={.status.ticket}')
 	kubectl annotate --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
 	eventually "the identity reports its quarantine" has 'any(.conditions[]; .reason == "Quarantined")'
@@ -116,7 +116,7 @@ scenario_post-service() {
 	kubectl delete pod post-service
 }
 
-# Two new nodes sync. Their only peer is the bootnode, at a hostPort and at a NodePort of its machine.
+# Two new nodes sync. Their only peer is the bootnode, at a hostPort and at a NodePort of its Kubernetes node.
 scenario_peers() {
 	local address peer port
 	address=$(kubectl get pod node-1-node-0 -o 'jsonpath={.status.hostIP}')

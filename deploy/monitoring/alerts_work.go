@@ -29,7 +29,7 @@ func identityAlerts() Group {
 			Summary:    "{{ $value | humanize }} identities sign nothing any more: {{ $labels.reason }}",
 			Meaning:    "`copied`: another node published an ATX with the identity's key, and two nodes with one key cancel it sooner or later. `malicious`: the network has a proof that the identity signed twice, and ignores it for ever.",
 			Diagnosis:  "Logs `identity retired` and `smeshery identity list` for the identities; which other nodes have their keys.",
-			Resolution: "`copied`: stop the other node for ever, then run `smeshery identity quarantine` here. `malicious`: replace the identity with a new one, and protect its key. In Kubernetes each quarantine retires all `Identity` resources: do not repeat it, but confirm their handover (`docs/operations/operator.md`).",
+			Resolution: "`copied`: stop the other node for ever, then run `smeshery identity quarantine` here. `malicious`: replace the identity with a new one, and protect its key. In Kubernetes each quarantine retires all `Identity` resources: do not repeat it, but confirm their key transfer (`docs/operations/operator.md`).",
 		},
 		{
 			Name: "SigningWithoutLease", For: time.Minute, Severity: Warning,

@@ -19,7 +19,7 @@ func identityQuarantine(e *env) *cobra.Command {
 A node that detects that it was copied, moved or restored signs nothing until this command
 was run. First make sure that no other copy of it will ever start again.
 
-Identities of the Kubernetes operator then sign only after you confirm their handover.`).withDatabase()
+Identities of the Kubernetes operator then sign only after you confirm their key transfer.`).withDatabase()
 	moved := f.set.Bool("moved", false, "the node was stopped and moved, and no copy of it has run since: resume signing without quarantine")
 	reason := f.set.String("reason", "restored", "`text` to store with the quarantine")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
@@ -48,7 +48,7 @@ Identities of the Kubernetes operator then sign only after you confirm their han
 		}
 		fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", q.Layer, q.Epoch)
 		if q.Handovers > 0 {
-			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their handover: %d; see kubectl get identities\n", q.Handovers)
+			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their key transfer: %d; see kubectl get identities\n", q.Handovers)
 		}
 		return exitOK, nil
 	})

@@ -206,7 +206,7 @@ func (n *Node) serveAdmin(ctx, running context.Context) error {
 	}
 	n.admin = l.Addr()
 	admin := telemetry.Admin{Metrics: n.gatherer(), Ready: make(map[string]func() error), Profiles: n.cfg.Live.Profiles, Log: n.log}
-	admin.UntilHandover = func() time.Duration { return n.cfg.Network.UntilHandover(n.cfg.Now()) }
+	admin.UntilGracefulShutdown = func() time.Duration { return n.cfg.Network.UntilGracefulShutdown(n.cfg.Now()) }
 	for _, m := range n.modules {
 		admin.Ready[m.name] = func() error { return n.ready(m.name) }
 	}

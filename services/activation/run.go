@@ -143,7 +143,7 @@ func (s *Service) assemble() (*working, error) {
 	if s.cfg.Identities != "" {
 		w.installation = installation.New(s.deps.DB, s.cfg.Identities, func() []string { return leaseNames(w.guard.All()) }, s.deps.Log)
 	}
-	w.member = sharing.New(s.deps.DB, s.cfg.Replica, s.cfg.LeaseTTL, func() time.Duration { return s.cfg.Network.UntilHandover(s.deps.Now()) })
+	w.member = sharing.New(s.deps.DB, s.cfg.Replica, s.cfg.LeaseTTL, func() time.Duration { return s.cfg.Network.UntilGracefulShutdown(s.deps.Now()) })
 	validity := atx.ValidityUnknown
 	if s.cfg.SkipPosts {
 		s.deps.Log.Warn("PoST proofs are not verified: any peer can claim any weight", "setting", "smeshing-opts-verifying-disable")

@@ -118,7 +118,7 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
 			ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: workers}, &corev1.Secret{}: {Label: keys}},
 		},
-		// Keys are read only for a handover.
+		// Keys are read only for a key transfer.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Metrics: server.Options{BindAddress: cfg.listener, ExtraHandlers: map[string]http.Handler{
 			"/healthz": healthz.CheckHandler{Checker: healthz.Ping}, "/readyz": healthz.CheckHandler{Checker: ready},

@@ -15,7 +15,7 @@ identities:
   count: 1
   # Size of new PoST data for each; on mainnet a unit has 64 GiB.
   units: 4
-  # Key files whose data this node initialises. The others wait for remote post-services.
+  # Key files whose data this node initializes. The others wait for remote post-services.
   initialize: ["*"]
 
 image:
@@ -64,12 +64,12 @@ services:
   # One leader, and standbys.
   state: {replicas: 2, resources: {requests: {cpu: 20m, memory: 64Mi}}}
   # Replicas share the identities and one volume with their keys. With ReadWriteOnce they run on
-  # one machine, with ReadWriteMany on several.
+  # one Kubernetes node, with ReadWriteMany on several.
   activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 50m, memory: 384Mi}}}
   # Without state.
   api-gateway: {replicas: 2, resources: {requests: {cpu: 10m, memory: 64Mi}}}
-  # Each replica has a volume, and proves the data that it initialised there: never remove one that has data.
-  # With openclProvider, an id of `smeshery post providers`, it initialises on that device.
+  # Each replica has a volume, and proves the data that it initialized there: never remove one that has data.
+  # With openclProvider, an id of `smeshery post providers`, it initializes on that device.
   post-worker: {replicas: 1, storage: 512Gi, resources: {requests: {cpu: 20m, memory: 384Mi}}}
   # Only with poet.enabled. One replica does a round's work, which takes a whole core.
   poet: {replicas: 1, storage: 4Gi, resources: {requests: {cpu: 100m, memory: 64Mi}}}
@@ -92,7 +92,7 @@ operator:
 p2p:
   # Each peer has its own Service, RELEASE-p2p-N. Its node port is nodePort + N; 0 is any.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
-  # Also a port of each peer's machine; 0 is none. It needs a machine for each peer, and the Pod Security level "privileged".
+  # Also a port of each peer's Kubernetes node; 0 is none. It needs a Kubernetes node for each peer, and the Pod Security level "privileged".
   hostPort: 0
   # The public multiaddress of each peer, in their order.
   advertise: []
@@ -154,7 +154,7 @@ postgres:
   ownerSecret: ""
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""
-  # The chart's own server. On a busy machine it needs the largest share: leases last only seconds.
+  # The chart's own server. On a busy Kubernetes node it needs the largest share: leases last only seconds.
   server: {storage: 128Gi, resources: {requests: {cpu: 200m, memory: 256Mi}}}
 
 # Of mode split.

@@ -6,7 +6,7 @@ install_postgres() {
 	read -ra flags <<<"${DOCKER_BUILD_FLAGS:-}"
 	tar -c -C deploy/kind/servers Dockerfile -C "$PWD/.build/tools" cloudnative-pg |
 		docker build --quiet "${flags[@]}" --build-arg BASE_IMAGE --tag $image - >/dev/null
-	load $machine $image
+	load $control_plane $image
 	module=$(cd / && go mod download -json "$1" | jq -r .Dir)
 	sed -E "s,ghcr.io/cloudnative-pg/cloudnative-pg:.*,$image,; /imagePullPolicy: Always/d" "$module/releases/cnpg-${1#*@v}.yaml" |
 		kubectl apply --namespace cnpg-system --server-side -f - >/dev/null
@@ -22,7 +22,7 @@ create_database() {
 
 install_nats() {
 	bin/smeshery nats-accounts "$state/nats-keys" | kubectl create configmap nats-accounts --from-file=accounts.conf=/dev/stdin
-	docker cp "$state/nats-keys" $machine:/root
+	docker cp "$state/nats-keys" $control_plane:/root
 	kubectl create secret generic nats-keys --from-file=/root/nats-keys
 	sed "s/:TAG$/:$tag/" deploy/kind/servers/nats.yaml | kubectl apply -f -
 }

@@ -6,7 +6,7 @@ operator: {enabled: true, interval: 1s, resources: {requests: {cpu: 5m}}}
 identities: {units: 2}
 # As an external server, it outlives upgrades.
 nats: {restartOnUpgrade: false}
-# These have a replica on each machine.
+# These have a replica on each Kubernetes node.
 services:
   consensus: {tolerations: [{key: opencl}]}
   state: {tolerations: [{key: opencl}]}

@@ -278,12 +278,12 @@ tests:
   - name: a machine is lost, and then the operator
     interval: 1m
     input_series:
-      - {series: 'smeshery_operator_resources{kind="Identity",reason="WaitingForMachine"}', values: '16x15 stale'}
-      - {series: 'smeshery_operator_resources{kind="Identity",reason="MachineLost"}', values: '3x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="Identity",reason="WaitingForKubernetesNode"}', values: '16x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="Identity",reason="KubernetesNodeLost"}', values: '3x15 stale'}
     promql_expr_test:
       - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
         eval_time: 12m
-        exp_samples: [{labels: '{alertname="ResourcesNotReady", reason="MachineLost"}', value: 1}]
+        exp_samples: [{labels: '{alertname="ResourcesNotReady", reason="KubernetesNodeLost"}', value: 1}]
       - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
         eval_time: 23m
         exp_samples: [{labels: '{alertname="OperatorMissing"}', value: 1}]

@@ -39,8 +39,8 @@ type Admin struct {
 	Metrics prometheus.Gatherer
 	// Ready has the readiness checks by name.
 	Ready map[string]func() error
-	// UntilHandover returns the time until a stop costs least; optional.
-	UntilHandover func() time.Duration
+	// UntilGracefulShutdown returns the time until a stop costs least; optional.
+	UntilGracefulShutdown func() time.Duration
 	// Profiles enables /debug/pprof: clients can slow down the process and read parts of its
 	// memory.
 	Profiles bool
@@ -57,8 +57,8 @@ func (a Admin) Handler() http.Handler {
 	}))
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintln(w, "ok") })
 	mux.HandleFunc("GET /readyz", a.ready)
-	if a.UntilHandover != nil {
-		mux.HandleFunc("GET /handover", a.handover)
+	if a.UntilGracefulShutdown != nil {
+		mux.HandleFunc("GET /graceful-shutdown", a.awaitGracefulShutdown)
 	}
 	if a.Profiles {
 		mux.HandleFunc("GET /debug/pprof/", pprof.Index)
@@ -85,11 +85,11 @@ func (a Admin) ready(w http.ResponseWriter, _ *http.Request) {
 	_, _ = fmt.Fprintln(w, strings.Join(lines, "\n"))
 }
 
-// handover only waits, so it needs no authentication.
-func (a Admin) handover(w http.ResponseWriter, r *http.Request) {
+// awaitGracefulShutdown only waits, so it needs no authentication.
+func (a Admin) awaitGracefulShutdown(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-r.Context().Done():
-	case <-time.After(a.UntilHandover()):
+	case <-time.After(a.UntilGracefulShutdown()):
 		_, _ = fmt.Fprintln(w, "now")
 	}
 }

@@ -6,7 +6,8 @@
 //	GET /metrics        metrics in the text format of Prometheus
 //	GET /healthz        200 while the process runs
 //	GET /readyz         200 if all parts are ready, otherwise 503 with the reasons
-//	GET /handover       200 once it is the right moment to stop the process
+//	GET /graceful-shutdown
+//	                    200 once it is the right moment to stop the process
 //	GET /debug/pprof/…  profiles, if enabled
 //
 // The admin server has no authentication. By default it listens on the loopback address.

@@ -14,7 +14,7 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// An identity is initialised on the machine with an OpenCL device, and proved there in the gap.
+// An identity is initialized on the Kubernetes node with an OpenCL device, and proved there in the gap.
 func TestEpoch(t *testing.T) {
 	w := newWorld(t)
 	w.startNetwork()
@@ -23,11 +23,11 @@ func TestEpoch(t *testing.T) {
 	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8, address.Text("standalone", coinbase)
 	w.create(pool)
 	w.create(i)
-	w.awaitReason(pool, "NoMachine")
-	w.create(machine("cpu", 64, 0))
+	w.awaitReason(pool, "NoKubernetesNode")
+	w.create(kubernetesNode("cpu", 64, 0))
 	w.awaitReason(pool, "NoDevice")
-	w.awaitReason(i, "WaitingForMachine")
-	device := machine("opencl", 1, 0)
+	w.awaitReason(i, "WaitingForKubernetesNode")
+	device := kubernetesNode("opencl", 1, 0)
 	w.create(device)
 	w.awaitReason(pool, api.Ready)
 	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
@@ -37,7 +37,7 @@ func TestEpoch(t *testing.T) {
 	require.Equal(t, api.Complete, i.Status.Initialized)
 	w.awaitGone(worker)
 
-	// An initialisation that never ends occupies the only core, and must give way.
+	// An initialization that never ends occupies the only core, and must give way.
 	w.await(pool, func() bool { return pool.Status.NextGap != nil })
 	w.file("two-data", nil) // in place of its directory
 	two := newIdentity("two")

@@ -34,7 +34,7 @@ func TestFaults(t *testing.T) {
 	w.startServices("activation", "keys")
 	w.awaitRows(1, "activation.members")
 	w.startOperator("300ms", "--certificate-secret=tls", "--metrics-listener", metrics)
-	w.create(machine("m", 64, 0))
+	w.create(kubernetesNode("m", 64, 0))
 	w.create(pool)
 
 	t.Log("the node's certificate")

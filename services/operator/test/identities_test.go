@@ -90,7 +90,7 @@ func testSet(w *world) {
 	w.awaitRows(0, held, id)
 
 	scale(3)
-	require.Contains(t, w.awaitReason(set, "HandoverRequired"), "set-2")
+	require.Contains(t, w.awaitReason(set, "KeyTransferRequired"), "set-2")
 	require.Equal(t, 1, w.count(retired, id), "its key may have moved")
 	w.confirm(last, api.MovedTo)
 	require.EqualValues(t, 2, last.Spec.Units, "those of its data, not of the set")
@@ -113,7 +113,7 @@ func testBroughtKey(w *world) {
 	w.create(secret)
 	w.await(i, func() bool { return strings.Contains(i.Status.Conditions[0].Message, "no valid entry") })
 	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`, keyfile.Format(k), api.MovedTo)
-	w.awaitEvent(i.Name, "HandoverRequired")
+	w.awaitEvent(i.Name, "KeyTransferRequired")
 	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
 	w.confirm(i, api.RecoveredTo)
 	require.Equal(t, k.NodeID().String(), i.Status.ID)
@@ -194,7 +194,7 @@ func testMistakes(w *world) {
 }
 
 func testPermissions(w *world) {
-	t, m := w.t, machine("m", 1, 0)
+	t, m := w.t, kubernetesNode("m", 1, 0)
 	w.create(m)
 	operator, err := client.New(w.operatorUser().Config(), client.Options{})
 	require.NoError(t, err)
@@ -245,7 +245,7 @@ func testLostKeys(w *world, leader *process, activations ...*process) {
 
 	w.startServices("activation", "empty")
 	w.awaitGone(goes)
-	w.awaitReason(stays, "HandoverRequired")
+	w.awaitReason(stays, "KeyTransferRequired")
 	require.Zero(w.t, w.count(loaded, stays.Status.ID))
 	w.confirm(stays, api.RecoveredTo)
 	w.awaitRows(1, held, stays.Status.ID)

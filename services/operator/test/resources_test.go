@@ -102,7 +102,7 @@ func (w *world) secret(name string) *corev1.Secret {
 // confirm does what the condition of an identity asks for.
 func (w *world) confirm(i *api.Identity, annotation string) {
 	w.t.Helper()
-	require.Contains(w.t, w.awaitReason(i, "HandoverRequired"), annotation)
+	require.Contains(w.t, w.awaitReason(i, "KeyTransferRequired"), annotation)
 	w.patch(w.secret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, annotation, i.Status.Ticket)
 	w.awaitReason(i, map[string]string{api.MovedTo: api.Ready, api.RecoveredTo: api.Quarantined}[annotation])
 }

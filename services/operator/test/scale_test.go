@@ -29,35 +29,35 @@ import (
 )
 
 var (
-	identities = flag.Int("scale-identities", 10_000, "identities; there is a machine for 10")
-	gpus       = flag.Int("scale-gpus", 100, "machines with a GPU")
-	initTakes  = flag.Duration("scale-init", 2*time.Minute, "mean time of an initialisation")
+	identities = flag.Int("scale-identities", 10_000, "identities; there is a Kubernetes node for 10")
+	gpus       = flag.Int("scale-gpus", 100, "Kubernetes nodes with a GPU")
+	initTakes  = flag.Duration("scale-init", 2*time.Minute, "mean time of an initialization")
 	proofTakes = flag.Duration("scale-proof", 15*time.Second, "time of a proof")
 )
 
 const cycleGap = 20 * time.Minute
 
-// farm is a world whose machines KWOK plays. Its workers only wait, and then mark their tasks done.
+// farm is a world whose Kubernetes nodes KWOK plays. Its workers only wait, and then mark their tasks done.
 type farm struct {
 	*world
-	cache          client.Client
-	operator       *process
-	machines, gpus int
+	cache                 client.Client
+	operator              *process
+	kubernetesNodes, gpus int
 
 	started sync.Map     // UIDs of pods
 	busy    atomic.Int64 // workers with a task
 	opens   atomic.Pointer[time.Time]
 }
 
-// A real activation admits the identities. After that, the benchmark writes the node's rows.
+// A real activation imports the keys. After that, the benchmark writes the node's rows.
 func BenchmarkScale(b *testing.B) {
-	f := &farm{world: newWorld(b), machines: *identities / 10, gpus: *gpus}
+	f := &farm{world: newWorld(b), kubernetesNodes: *identities / 10, gpus: *gpus}
 	f.opens.Store(new(time.Now()))
 	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml", "--node-lease-duration-seconds=0")
-	f.each(f.machines, func(n int) error {
-		return f.Create(b.Context(), machine(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))
+	f.each(f.kubernetesNodes, func(n int) error {
+		return f.Create(b.Context(), kubernetesNode(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))
 	})
-	f.cache = f.runMachines(f.work)
+	f.cache = f.runKubernetesNodes(f.work)
 	f.configure(time.Now(), "")
 	activation := f.startServices("activation", "keys", "--lease-ttl=30s")
 	f.awaitRows(1, "activation.members")
@@ -65,11 +65,11 @@ func BenchmarkScale(b *testing.B) {
 	pool := newPool()
 	pool.Spec.OpenCL, pool.Spec.Initialize.Resources = new(api.OpenCL), &corev1.ResourceRequirements{Limits: corev1.ResourceList{gpu: resource.MustParse("1")}}
 	f.create(pool)
-	f.await(pool, func() bool { return int(pool.Status.Machines) == f.gpus })
+	f.await(pool, func() bool { return int(pool.Status.KubernetesNodes) == f.gpus })
 
 	f.measure("converge", f.converge)
 	activation.stop()
-	f.measure("initialise", f.initialise)
+	f.measure("initialize", f.initialize)
 	f.operator.stop()
 	f.prepareGap()
 	f.operator = f.startOperator("5s")
@@ -147,8 +147,8 @@ func (f *farm) converge() {
 	assert.Less(f.t, time.Since(began), 5*time.Minute)
 }
 
-// initialise samples the GPUs from when the first ones need their second task.
-func (f *farm) initialise() {
+// initialize samples the GPUs from when the first ones need their second task.
+func (f *farm) initialize() {
 	f.exec(`CREATE INDEX ON activation.identity_options (key_file);
 		INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 1, node_id, '', '' FROM activation.steps;
 		UPDATE activation.steps SET step = 'initialising'; ANALYZE`)
@@ -158,11 +158,11 @@ func (f *farm) initialise() {
 	for end := time.Now().Add(*initTakes); (<-ticks).Before(end); samples++ {
 		busy += float64(f.busy.Load()) / float64(f.gpus)
 	}
-	f.t.Logf("GPUs were %.1f %% busy; %d initialisations ended", 100*busy/samples, f.count("activation.tasks WHERE state = 3"))
+	f.t.Logf("GPUs were %.1f %% busy; %d initializations ended", 100*busy/samples, f.count("activation.tasks WHERE state = 3"))
 	assert.GreaterOrEqual(f.t, busy/samples, 0.9)
 }
 
-// prepareGap spreads the remaining volumes over all machines, and sets the calendar.
+// prepareGap spreads the remaining volumes over all Kubernetes nodes, and sets the calendar.
 func (f *farm) prepareGap() {
 	ctx := f.t.Context()
 	require.NoError(f.t, f.DeleteAllOf(ctx, new(corev1.Pod), client.InNamespace(namespace), client.GracePeriodSeconds(0)))
@@ -173,7 +173,7 @@ func (f *farm) prepareGap() {
 		if claim.Annotations[selectedNode] != "" {
 			return nil
 		}
-		claim.Annotations[selectedNode] = fmt.Sprint("m", n%f.machines)
+		claim.Annotations[selectedNode] = fmt.Sprint("m", n%f.kubernetesNodes)
 		return f.provision(ctx, claim)
 	})
 	f.exec(`UPDATE activation.tasks SET kind = 2, state = 3, result = '', ended_at = now(), taken_at = now() - $1::interval`, *proofTakes)

@@ -17,14 +17,14 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// One identity has a local disk that is full, and then loses its machine. Another brings its data
+// One identity has a local disk that is full, and then loses its Kubernetes node. Another brings its data
 // on a shared volume, and is proved elsewhere.
 func TestVolumes(t *testing.T) {
 	w, disk, pool := newWorld(t), smalldisk.New(t, 1), newPool()
 	genesis := w.startNetwork()
 	pool.Spec.Initialize.NodeSelector, pool.Spec.WarmUpSeconds = map[string]string{corev1.LabelHostname: "a"}, 8
 	w.create(pool)
-	w.create(machine("a", 64, 0))
+	w.create(kubernetesNode("a", 64, 0))
 
 	shared := newIdentity("shared")
 	shared.Spec.Volume.AccessMode = corev1.ReadWriteMany
@@ -33,7 +33,7 @@ func TestVolumes(t *testing.T) {
 	require.NoError(t, err)
 	w.create(shared)
 	w.confirm(shared, api.MovedTo)
-	w.await(shared, func() bool { return shared.Status.Initialized == api.Complete && shared.Status.Machine == "a" })
+	w.await(shared, func() bool { return shared.Status.Initialized == api.Complete && shared.Status.KubernetesNode == "a" })
 	after, err := os.Stat(labels)
 	require.NoError(t, err)
 	require.Equal(t, before.ModTime(), after.ModTime())
@@ -45,14 +45,14 @@ func TestVolumes(t *testing.T) {
 	require.Contains(t, w.awaitReason(local, "TaskFailed"), "disk is full")
 	require.NoError(t, os.Remove(filepath.Join(disk.Dir, "ballast")))
 
-	w.create(machine("b", 64, 0))
-	w.patch(machine("a", 0, 0), `{"spec": {"unschedulable": true}}`)
-	w.await(shared, func() bool { return shared.Status.Machine == "b" && shared.Status.Epoch > 0 })
-	w.patch(machine("a", 0, 0), `{"spec": {"unschedulable": false}}`)
+	w.create(kubernetesNode("b", 64, 0))
+	w.patch(kubernetesNode("a", 0, 0), `{"spec": {"unschedulable": true}}`)
+	w.await(shared, func() bool { return shared.Status.KubernetesNode == "b" && shared.Status.Epoch > 0 })
+	w.patch(kubernetesNode("a", 0, 0), `{"spec": {"unschedulable": false}}`)
 	w.await(local, func() bool { return local.Status.Initialized == api.Complete })
 
-	for _, c := range [][2]string{{"Unknown", "MachineLost"}, {"True", api.Ready}} {
-		require.NoError(t, w.Status().Patch(t.Context(), machine("a", 0, 0), merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
+	for _, c := range [][2]string{{"Unknown", "KubernetesNodeLost"}, {"True", api.Ready}} {
+		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("a", 0, 0), merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
 		w.awaitReason(local, c[1])
 	}
 }

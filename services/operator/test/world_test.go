@@ -107,7 +107,7 @@ func (w *world) startControlPlane() {
 		w.t.Setenv(variable, path)
 	}
 	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}
-	// No controller would remove the taint of new machines.
+	// No controller would remove the taint of new Kubernetes nodes.
 	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").Set("bind-address", "127.0.0.1")
 	cfg, err := w.env.Start()
 	require.NoError(w.t, err)
@@ -152,7 +152,7 @@ func (w *world) startNetwork() network.Genesis {
 	w.awaitRows(1, "activation.members") // it creates the streams
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startOperator("300ms")
-	w.runMachines((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
+	w.runKubernetesNodes((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
 	return genesis
 }
 

@@ -48,8 +48,8 @@ spec:
       name: Units
       priority: 1
       type: integer
-    - jsonPath: .status.machine
-      name: Machine
+    - jsonPath: .status.kubernetesNode
+      name: Kubernetes-Node
       priority: 1
       type: string
     - jsonPath: .status.id
@@ -92,7 +92,7 @@ spec:
                   if there is none.
                 type: boolean
               pool:
-                description: The WorkerPool that initialises and proves the data.
+                description: The WorkerPool that initializes and proves the data.
                 pattern: ^[a-z0-9][a-z0-9.-]*$
                 type: string
               release:
@@ -139,7 +139,7 @@ spec:
               an identity.
             properties:
               conditions:
-                description: Admitted and Ready.
+                description: KeyImported and Ready.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -208,16 +208,20 @@ spec:
                 format: int64
                 type: integer
               eta:
-                description: How long the initialisation still takes at that speed.
+                description: How long the initialization still takes at that speed.
                 type: string
               id:
-                description: The public key in hex, once the node has admitted it.
+                description: The public key in hex, once the node has imported the
+                  key.
                 type: string
               initialized:
                 description: The share of the labels that are written.
                 type: string
+              kubernetesNode:
+                description: The Kubernetes node of the last worker.
+                type: string
               labelsPerSecond:
-                description: The present speed of the initialisation.
+                description: The present speed of the initialization.
                 format: int64
                 type: integer
               lastReward:
@@ -237,15 +241,12 @@ spec:
                 - smidge
                 - time
                 type: object
-              machine:
-                description: The Kubernetes node of the last worker.
-                type: string
               phase:
-                description: Pending, Queued for initialisation, Retired, or the step
+                description: Pending, Queued for initialization, Retired, or the step
                   towards the next ATX.
                 type: string
               ticket:
-                description: The value for the annotation that confirms a handover,
+                description: The value for the annotation that confirms a key transfer,
                   while one is required.
                 type: string
               weight:
@@ -259,7 +260,7 @@ spec:
         x-kubernetes-validations:
         - message: the name must have at most 56 characters
           rule: size(self.metadata.name) <= 56
-        - message: 'units cannot be changed after the admission: add another identity'
+        - message: 'units cannot be changed after the key import: add another identity'
           rule: self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)
     served: true
     storage: true

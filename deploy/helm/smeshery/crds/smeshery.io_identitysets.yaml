@@ -71,7 +71,7 @@ spec:
                   if there is none.
                 type: boolean
               pool:
-                description: The WorkerPool that initialises and proves the data.
+                description: The WorkerPool that initializes and proves the data.
                 pattern: ^[a-z0-9][a-z0-9.-]*$
                 type: string
               release:

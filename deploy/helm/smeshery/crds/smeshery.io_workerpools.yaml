@@ -20,8 +20,8 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Status
       type: string
-    - jsonPath: .status.machines
-      name: Machines
+    - jsonPath: .status.kubernetesNodes
+      name: Kubernetes-Nodes
       type: integer
     - jsonPath: .status.initializing
       name: Initializing
@@ -39,7 +39,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          WorkerPool describes the pods that initialise and prove PoST data. An identity has a pod only
+          WorkerPool describes the pods that initialize and prove PoST data. An identity has a pod only
           while it has such work.
         properties:
           apiVersion:
@@ -65,7 +65,7 @@ spec:
               initialize:
                 default: {}
                 description: |-
-                  Workers that initialise. Without an extended resource, such as nvidia.com/gpu, a machine
+                  Workers that initialize. Without an extended resource, such as nvidia.com/gpu, a Kubernetes node
                   runs one at a time.
                 properties:
                   nodeSelector:
@@ -139,8 +139,8 @@ spec:
                     type: string
                 type: object
               openCL:
-                description: Initialise only on machines where a probe finds this
-                  device. Without it, CPUs initialise.
+                description: Initialize only on Kubernetes nodes where a probe finds
+                  this device. Without it, CPUs initialize.
                 properties:
                   device:
                     description: Its id in `smeshery post providers` within the pod.
@@ -243,8 +243,8 @@ spec:
                 - message: the release cannot be changed
                   rule: self == oldSelf
               tolerations:
-                description: 'For all pods: a local volume is proved on the machine
-                  that initialised it.'
+                description: 'For all pods: a local volume is proved on the Kubernetes
+                  node that initialized it.'
                 items:
                   description: |-
                     The pod this Toleration is attached to tolerates any taint that matches
@@ -293,7 +293,7 @@ spec:
             - release
             type: object
           status:
-            description: WorkerPoolStatus counts machines and work.
+            description: WorkerPoolStatus counts Kubernetes nodes and work.
             properties:
               conditions:
                 items:
@@ -355,11 +355,11 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               initializing:
-                description: Initialising workers that have a machine.
+                description: Initializing workers that have a Kubernetes node.
                 format: int32
                 type: integer
-              machines:
-                description: Kubernetes nodes that can initialise.
+              kubernetesNodes:
+                description: Kubernetes nodes that can initialize.
                 format: int32
                 type: integer
               nextGap:
@@ -368,7 +368,7 @@ spec:
                 format: date-time
                 type: string
               proving:
-                description: Other workers that have a machine.
+                description: Other workers that have a Kubernetes node.
                 format: int32
                 type: integer
               queued:
@@ -377,7 +377,7 @@ spec:
                 type: integer
             required:
             - initializing
-            - machines
+            - kubernetesNodes
             - proving
             - queued
             type: object

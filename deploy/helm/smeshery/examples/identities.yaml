@@ -1,4 +1,4 @@
-# For `kubectl apply`, beside a release "node" with the operator: 200 identities, initialised on NVIDIA's GPUs.
+# For `kubectl apply`, beside a release "node" with the operator: 200 identities, initialized on NVIDIA's GPUs.
 apiVersion: smeshery.io/v1alpha1
 kind: WorkerPool
 metadata: {name: gpu}

@@ -117,7 +117,7 @@ volumeClaimTemplates:
     spec: {{- include "smeshery.claim" . | nindent 6 }}
 {{- end }}
 
-{{/* Only pods on one machine can share a ReadWriteOnce volume. */}}
+{{/* Only pods on one Kubernetes node can share a ReadWriteOnce volume. */}}
 {{- define "smeshery.keysAffinity" -}}
 podAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
@@ -131,7 +131,7 @@ podAffinity:
 {{ .Values.priorityClassName | default (printf "smeshery.%s.%s" .Release.Namespace .Release.Name) }}
 {{- end }}
 
-{{/* Replicas prefer different machines. */}}
+{{/* Replicas prefer different Kubernetes nodes. */}}
 {{- define "smeshery.spread" -}}
 podAntiAffinity:
   preferredDuringSchedulingIgnoredDuringExecution:
@@ -143,7 +143,7 @@ podAntiAffinity:
 {{- end }}
 
 {{/*
-Replicas of a Deployment use different machines if there are several. Anti-affinity alone counts the
+Replicas of a Deployment use different Kubernetes nodes if there are several. Anti-affinity alone counts the
 pods that are being replaced, and so can put leader and standby together.
 */}}
 {{- define "smeshery.separate" -}}

@@ -42,7 +42,7 @@ spec:
       containers:
         - name: nats
           {{- include "smeshery.container" $c | nindent 10 }}
-          {{- /* Debian's server never drops a lost machine's client while it has messages for it. */}}
+          {{- /* Debian's server never drops a lost Kubernetes node's client while it has messages for it. */}}
           args: [nats-server, /config/nats.conf]
           ports: [{name: nats, containerPort: 4222}]
           startupProbe: {httpGet: {path: /healthz, port: 8222}, periodSeconds: 1, failureThreshold: 600}

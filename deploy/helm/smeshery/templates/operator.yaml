@@ -82,7 +82,7 @@ metadata:
   labels: {{- include "smeshery.selector" (dict "root" .) | nindent 4 }}
 value: -1
 preemptionPolicy: Never
-description: Post-workers that initialise, and give way to proofs.
+description: Post-workers that initialize, and give way to proofs.
 {{- range list $c $worker }}
 ---
 apiVersion: v1

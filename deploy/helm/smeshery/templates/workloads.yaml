@@ -3,8 +3,8 @@
 {{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
 {{- $stateful := and $w.storage (ne $name "activation") }}
-{{- $oneMachine := eq ($w.accessMode | default "") "ReadWriteOnce" }}
-{{- $handsOver := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
+{{- $colocated := eq ($w.accessMode | default "") "ReadWriteOnce" }}
+{{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
 {{- $files := dict "config.json" (include "smeshery.config" $c) }}
@@ -37,15 +37,15 @@ spec:
   {{- end }}
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
-      {{- /* The handover is within a layer of mainnet. */}}
-      terminationGracePeriodSeconds: {{ ternary 345 45 $handsOver }}
+      {{- /* A graceful shutdown is within a layer of mainnet. */}}
+      terminationGracePeriodSeconds: {{ ternary 345 45 $graceful }}
       affinity:
-        {{- if $oneMachine }}
+        {{- if $colocated }}
         {{- include "smeshery.keysAffinity" $c | nindent 8 }}
         {{- else }}
         {{- include "smeshery.spread" $c | nindent 8 }}
         {{- end }}
-      {{- if not (or $stateful $oneMachine) }}
+      {{- if not (or $stateful $colocated) }}
       {{- include "smeshery.separate" $c | nindent 6 }}
       {{- end }}
       initContainers:
@@ -79,8 +79,8 @@ spec:
           {{- if eq $name "api-gateway" }}
           {{- /* Until Services send no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
-          {{- else if $handsOver }}
-          lifecycle: {preStop: {httpGet: {path: /handover, port: metrics}}}
+          {{- else if $graceful }}
+          lifecycle: {preStop: {httpGet: {path: /graceful-shutdown, port: metrics}}}
           {{- end }}
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}
@@ -110,8 +110,8 @@ spec:
         {{- if $peerKeys }}
         - {name: peer-keys, secret: {secretName: {{ $peerKeys }}, defaultMode: 0440}}
         {{- end }}
-{{- /* Pods that must share a machine can only leave it together. */}}
-{{- if and (gt (int $w.replicas) 1) (not $oneMachine) }}
+{{- /* Pods that must share a Kubernetes node can only leave it together. */}}
+{{- if and (gt (int $w.replicas) 1) (not $colocated) }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

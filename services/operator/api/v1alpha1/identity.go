@@ -12,7 +12,7 @@ import (
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
-// +kubebuilder:validation:XValidation:rule="self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)",message="units cannot be changed after the admission: add another identity"
+// +kubebuilder:validation:XValidation:rule="self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)",message="units cannot be changed after the key import: add another identity"
 // +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Init,type=string,JSONPath=.status.initialized
@@ -23,7 +23,7 @@ import (
 // +kubebuilder:printcolumn:name=Deadline,type=string,JSONPath=.status.deadline
 // +kubebuilder:printcolumn:name=Reward,type=date,JSONPath=.status.lastReward.time
 // +kubebuilder:printcolumn:name=Units,type=integer,JSONPath=.spec.units,priority=1
-// +kubebuilder:printcolumn:name=Machine,type=string,JSONPath=.status.machine,priority=1
+// +kubebuilder:printcolumn:name=Kubernetes-Node,type=string,JSONPath=.status.kubernetesNode,priority=1
 // +kubebuilder:printcolumn:name=ID,type=string,JSONPath=.status.id,priority=1
 type Identity struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -44,7 +44,7 @@ type Release string
 // IdentitySpec is what an identity should be.
 type IdentitySpec struct {
 	Release Release `json:"release"`
-	// The WorkerPool that initialises and proves the data.
+	// The WorkerPool that initializes and proves the data.
 	// +kubebuilder:validation:Pattern=`^[a-z0-9][a-z0-9.-]*$`
 	Pool string `json:"pool"`
 	// The size of the PoST data; on mainnet a unit has 64 GiB.
@@ -69,17 +69,17 @@ type Volume struct {
 
 // IdentityStatus is what the node and the cluster report of an identity.
 type IdentityStatus struct {
-	// The public key in hex, once the node has admitted it.
+	// The public key in hex, once the node has imported the key.
 	ID string `json:"id,omitempty"`
-	// Pending, Queued for initialisation, Retired, or the step towards the next ATX.
+	// Pending, Queued for initialization, Retired, or the step towards the next ATX.
 	Phase string `json:"phase,omitempty"`
-	// The value for the annotation that confirms a handover, while one is required.
+	// The value for the annotation that confirms a key transfer, while one is required.
 	Ticket string `json:"ticket,omitempty"`
 	// The share of the labels that are written.
 	Initialized string `json:"initialized,omitempty"`
-	// The present speed of the initialisation.
+	// The present speed of the initialization.
 	LabelsPerSecond int64 `json:"labelsPerSecond,omitempty"`
-	// How long the initialisation still takes at that speed.
+	// How long the initialization still takes at that speed.
 	ETA string `json:"eta,omitempty"`
 	// The publish epoch of the last ATX.
 	Epoch int64 `json:"epoch,omitempty"`
@@ -89,8 +89,8 @@ type IdentityStatus struct {
 	Deadline   *metav1.Time `json:"deadline,omitempty"`
 	LastReward *Reward      `json:"lastReward,omitempty"`
 	// The Kubernetes node of the last worker.
-	Machine string `json:"machine,omitempty"`
-	// Admitted and Ready.
+	KubernetesNode string `json:"kubernetesNode,omitempty"`
+	// KeyImported and Ready.
 	// +listType=map
 	// +listMapKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty"`

@@ -49,14 +49,14 @@ const Finalizer = "smeshery.io/retire"
 const (
 	// Ready is true while there is no problem; all resources have it.
 	Ready = "Ready"
-	// Admitted is true if the node has an identity's key and its present spec.
-	Admitted = "Admitted"
+	// KeyImported is true if the node has an identity's key and its present spec.
+	KeyImported = "KeyImported"
 )
 
 // Reasons that can last for weeks, and require no action.
 const (
-	// WaitingForMachine is that of the identities that are initialised next.
-	WaitingForMachine = "WaitingForMachine"
+	// WaitingForKubernetesNode is that of the identities that are initialized next.
+	WaitingForKubernetesNode = "WaitingForKubernetesNode"
 	// Quarantined is that of an identity whose ATXs the guard refuses, since it may have signed others.
 	Quarantined = "Quarantined"
 )

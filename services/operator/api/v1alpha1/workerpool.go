@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// WorkerPool describes the pods that initialise and prove PoST data. An identity has a pod only
+// WorkerPool describes the pods that initialize and prove PoST data. An identity has a pod only
 // while it has such work.
 //
 // +kubebuilder:object:root=true
@@ -14,7 +14,7 @@ import (
 // +kubebuilder:resource:categories=smeshery
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name must have at most 40 characters"
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
-// +kubebuilder:printcolumn:name=Machines,type=integer,JSONPath=.status.machines
+// +kubebuilder:printcolumn:name=Kubernetes-Nodes,type=integer,JSONPath=.status.kubernetesNodes
 // +kubebuilder:printcolumn:name=Initializing,type=integer,JSONPath=.status.initializing
 // +kubebuilder:printcolumn:name=Proving,type=integer,JSONPath=.status.proving
 // +kubebuilder:printcolumn:name=Queued,type=integer,JSONPath=.status.queued
@@ -31,16 +31,16 @@ type WorkerPool struct {
 // WorkerPoolSpec is what workers ask of the scheduler.
 type WorkerPoolSpec struct {
 	Release Release `json:"release"`
-	// For all pods: a local volume is proved on the machine that initialised it.
+	// For all pods: a local volume is proved on the Kubernetes node that initialized it.
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
-	// Workers that initialise. Without an extended resource, such as nvidia.com/gpu, a machine
+	// Workers that initialize. Without an extended resource, such as nvidia.com/gpu, a Kubernetes node
 	// runs one at a time.
 	// +kubebuilder:default={}
 	Initialize Workers `json:"initialize,omitempty"`
 	// Workers that prove.
 	// +kubebuilder:default={}
 	Prove Workers `json:"prove,omitempty"`
-	// Initialise only on machines where a probe finds this device. Without it, CPUs initialise.
+	// Initialize only on Kubernetes nodes where a probe finds this device. Without it, CPUs initialize.
 	OpenCL *OpenCL `json:"openCL,omitempty"`
 	// How long before the cycle gap the first workers start.
 	// +kubebuilder:default=600
@@ -68,13 +68,13 @@ type OpenCL struct {
 	Image string `json:"image,omitempty"`
 }
 
-// WorkerPoolStatus counts machines and work.
+// WorkerPoolStatus counts Kubernetes nodes and work.
 type WorkerPoolStatus struct {
-	// Kubernetes nodes that can initialise.
-	Machines int32 `json:"machines"`
-	// Initialising workers that have a machine.
+	// Kubernetes nodes that can initialize.
+	KubernetesNodes int32 `json:"kubernetesNodes"`
+	// Initializing workers that have a Kubernetes node.
 	Initializing int32 `json:"initializing"`
-	// Other workers that have a machine.
+	// Other workers that have a Kubernetes node.
 	Proving int32 `json:"proving"`
 	// Identities that wait for a worker.
 	Queued int32 `json:"queued"`

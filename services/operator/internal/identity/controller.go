@@ -43,7 +43,7 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, spec).
 		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
-		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofMachine), builder.WithPredicates(lostOrBack)).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofKubernetesNode), builder.WithPredicates(lostOrBack)).
 		Watches(&corev1.Pod{}, byLabel).
 		WatchesMetadata(&corev1.Secret{}, byLabel, notCreated).
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
@@ -65,8 +65,8 @@ func (r *reconciler) ofPool(ctx context.Context, pool client.Object) []reconcile
 	return r.matching(ctx, func(i *api.Identity) bool { return i.Spec.Pool == pool.GetName() })
 }
 
-func (r *reconciler) ofMachine(ctx context.Context, m client.Object) []reconcile.Request {
-	return r.matching(ctx, func(i *api.Identity) bool { return i.Status.Machine == m.GetName() })
+func (r *reconciler) ofKubernetesNode(ctx context.Context, m client.Object) []reconcile.Request {
+	return r.matching(ctx, func(i *api.Identity) bool { return i.Status.KubernetesNode == m.GetName() })
 }
 
 func (r *reconciler) matching(ctx context.Context, match func(*api.Identity) bool) (out []reconcile.Request) {
@@ -90,7 +90,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return r.retireStray(ctx, request.Name, s), nil
 	case i.DeletionTimestamp != nil:
 		return r.finalize(ctx, i, s)
-	case errors.Is(s.Err, node.ErrStarting), s.Err != nil && admitted(i):
+	case errors.Is(s.Err, node.ErrStarting), s.Err != nil && imported(i):
 		// Pools report an outage, instead of thousands of identities.
 		return reconcile.Result{RequeueAfter: r.node.Interval}, nil
 	case controllerutil.AddFinalizer(i, api.Finalizer):
@@ -101,21 +101,21 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	return r.maintain(ctx, i, s)
 }
 
-// maintain admits the identity, claims its volume, and writes its status.
+// maintain imports the key, claims its volume, and writes its status.
 func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snapshot) (reconcile.Result, error) {
 	old := i.DeepCopy()
 	problem := r.admit(ctx, i, s)
-	cluster.Set(i, &i.Status.Conditions, api.Admitted, problem)
+	cluster.Set(i, &i.Status.Conditions, api.KeyImported, problem)
 	row := s.Identities[i.Status.ID]
 	describe(&i.Status, &row, s.Calendar())
 	var pod corev1.Pod
 	if err := r.Get(ctx, r.Key(i.Worker()), &pod); client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, err
 	}
-	i.Status.Machine = cmp.Or(pod.Spec.NodeName, i.Status.Machine)
+	i.Status.KubernetesNode = cmp.Or(pod.Spec.NodeName, i.Status.KubernetesNode)
 	if problem == nil {
 		now := time.Now()
-		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkMachine(ctx, i, &pod), workerProblem(&pod, now), nodeProblem(&row),
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkKubernetesNode(ctx, i, &pod), workerProblem(&pod, now), nodeProblem(&row),
 			r.retainKey(ctx, i), quarantineProblem(&row, s.Calendar(), now))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
@@ -123,7 +123,7 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 		r.Events.Eventf(i, nil, corev1.EventTypeNormal, "ATXPublished", "Publish", "ATX published in epoch %d, with weight %d", i.Status.Epoch, i.Status.Weight)
 	}
 	if err == nil && result.IsZero() && pod.DeletionTimestamp != nil {
-		result.RequeueAfter = lostAfter // a lost machine causes no more events
+		result.RequeueAfter = lostAfter // a lost Kubernetes node causes no more events
 	}
 	return result, err
 }
@@ -134,7 +134,7 @@ func (r *reconciler) checkPool(ctx context.Context, i *api.Identity) error {
 		return err
 	}
 	if pool.Spec.Release != r.Release {
-		return cluster.Problem("PoolNotFound", "release %s has no WorkerPool %s, so nothing is initialised or proved; create it, or change spec.pool", r.Release, i.Spec.Pool)
+		return cluster.Problem("PoolNotFound", "release %s has no WorkerPool %s, so nothing is initialized or proved; create it, or change spec.pool", r.Release, i.Spec.Pool)
 	}
 	return nil
 }

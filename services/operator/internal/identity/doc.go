@@ -1,8 +1,8 @@
-// Package identity is the controller of Identity: it hands the key to the node, claims the volume,
+// Package identity is the controller of Identity: it imports the key into the node, claims the volume,
 // reports the status, and retires the identity before the resource goes.
 //
 // Invariants:
-//   - It confirms a handover only for a key that it has just generated (ADR 0025).
+//   - It confirms a key transfer only for a key that it has just generated (ADR 0025).
 //   - A key is in its Secret before the node gets it.
 //   - Secrets and claims have no owner, and are never deleted. A key's Secret is never changed.
 package identity

@@ -35,7 +35,7 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 	return reconcile.Result{}, client.IgnoreNotFound(r.Update(ctx, i))
 }
 
-// requestRetirement returns nil for an identity that was never admitted.
+// requestRetirement returns nil for an identity that was never imported.
 func (r *reconciler) requestRetirement(ctx context.Context, i *api.Identity, s *node.Snapshot) (*contract.RetireReply, error) {
 	if err := r.node.Available(s); err != nil {
 		return nil, cluster.Unavailable(err)
@@ -83,7 +83,7 @@ func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snaps
 	return reconcile.Result{}
 }
 
-// storeRecords retains newer ones that were brought from another node, but never handed over.
+// storeRecords retains newer ones that were brought from another node, but never imported.
 func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *contract.RetireReply) error {
 	secret := &corev1.Secret{ObjectMeta: retained(i, i.RecordsSecret())}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {

@@ -28,7 +28,7 @@ func retained(i *api.Identity, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: i.Namespace, Name: name, Labels: map[string]string{api.LabelIdentity: i.Name}}
 }
 
-// identify reads the Secret only until the identity is admitted. The name is set also with an error.
+// identify reads the Secret only until the identity is imported. The name is set also with an error.
 func (r *reconciler) identify(ctx context.Context, i *api.Identity) (id contract.NamedIdentity, err error) {
 	id.Name = i.Name + ".key"
 	if i.Status.ID != "" {
@@ -56,7 +56,7 @@ func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.
 	return key, secret.Annotations, nil
 }
 
-// retainKey gives the Secret of an admitted key the label by which backups find it.
+// retainKey gives the Secret of an imported key the label by which backups find it.
 func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 	if r.cache.Get(ctx, r.Key(i.KeySecret()), &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}) == nil {
 		return nil

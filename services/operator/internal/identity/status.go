@@ -27,7 +27,7 @@ var phases = map[read.Step]string{
 func describe(s *api.IdentityStatus, row *node.Identity, calendar atx.Calendar) {
 	p := row.Progress
 	*s = api.IdentityStatus{
-		ID: s.ID, Ticket: s.Ticket, Machine: s.Machine, Conditions: s.Conditions,
+		ID: s.ID, Ticket: s.Ticket, KubernetesNode: s.KubernetesNode, Conditions: s.Conditions,
 		Phase: cmp.Or(phases[row.Step], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
 	}
 	if row.Complete {
@@ -57,11 +57,11 @@ func describe(s *api.IdentityStatus, row *node.Identity, calendar atx.Calendar) 
 // seconds returns a time as the API server stores it.
 func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 
-// nodeProblem returns that of an admitted identity.
+// nodeProblem returns that of an imported identity.
 func nodeProblem(row *node.Identity) error {
 	switch {
 	case read.AwaitsHandover(row.Retired):
-		return cluster.Progress("Resuming", "the node has accepted the handover")
+		return cluster.Progress("Resuming", "the node has accepted the key transfer")
 	case row.Retired != "":
 		return cluster.Problem("Retired", "%s", row.Retired)
 	case row.Trouble != "":
@@ -85,7 +85,7 @@ func quarantineProblem(row *node.Identity, calendar atx.Calendar, now time.Time)
 		row.Quarantine+1, calendar.EpochStart(row.Quarantine+1).UTC().Format(time.RFC3339))
 }
 
-// lostAfter is how long after its grace period a deleted pod shows that its machine is lost.
+// lostAfter is how long after its grace period a deleted pod shows that its Kubernetes node is lost.
 const lostAfter = time.Minute
 
 // workerProblem returns nil for the zero pod.
@@ -94,16 +94,16 @@ func workerProblem(pod *corev1.Pod, now time.Time) error {
 		if now.Sub(end.Time) < lostAfter {
 			return nil
 		}
-		return cluster.Problem("MachineLost", "pod %s does not end; repair %s, or turn it off and give it the taint %s", pod.Name, pod.Spec.NodeName, corev1.TaintNodeOutOfService)
+		return cluster.Problem("KubernetesNodeLost", "pod %s does not end; repair %s, or turn it off and give it the taint %s", pod.Name, pod.Spec.NodeName, corev1.TaintNodeOutOfService)
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type != corev1.PodScheduled || c.Reason != corev1.PodReasonUnschedulable {
 			continue
 		}
 		if cluster.LowPriority(pod) {
-			return cluster.Progress(api.WaitingForMachine, "pod %s is next when there is room: %s", pod.Name, c.Message)
+			return cluster.Progress(api.WaitingForKubernetesNode, "pod %s is next when there is room: %s", pod.Name, c.Message)
 		}
-		return cluster.Problem("Unschedulable", "the proof needs room for pod %s on a machine with its volume: %s", pod.Name, c.Message)
+		return cluster.Problem("Unschedulable", "the proof needs room for pod %s on a Kubernetes node with its volume: %s", pod.Name, c.Message)
 	}
 	if why := cluster.Failing(pod); why != "" {
 		return cluster.Problem("WorkerFailed", "%s", why)

@@ -24,7 +24,7 @@ func (r *reconciler) claim(ctx context.Context, i *api.Identity, s *node.Snapsho
 	case missing && !s.Identities[i.Status.ID].Begun:
 		return client.IgnoreAlreadyExists(r.Create(ctx, newClaim(i, s.Network.LabelsPerUnit)))
 	case missing, claim.DeletionTimestamp != nil, claim.Status.Phase == corev1.ClaimLost:
-		return cluster.Problem("VolumeLost", "the claim %s or its volume was deleted; create a claim of that name with the PoST data, or an empty one to initialise again", i.Claim())
+		return cluster.Problem("VolumeLost", "the claim %s or its volume was deleted; create a claim of that name with the PoST data, or an empty one to initialize again", i.Claim())
 	}
 	return err
 }

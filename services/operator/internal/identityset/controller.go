@@ -122,7 +122,7 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 }
 
 // rank puts reasons last that are normal for weeks, so that they hide no other.
-var rank = map[string]int{api.Quarantined: 1, api.WaitingForMachine: 2}
+var rank = map[string]int{api.Quarantined: 1, api.WaitingForKubernetesNode: 2}
 
 // sum sets the status, and returns why the set is not ready.
 func sum(set *api.IdentitySet, members map[string]*api.Identity) error {

@@ -76,7 +76,7 @@ type Identity struct {
 	RewardLayer wire.LayerID
 }
 
-// Progress is that of an initialisation, in labels.
+// Progress is that of an initialization, in labels.
 type Progress struct {
 	Done, Total, PerSecond int64
 	// At is the time of the worker's heartbeat; zero without a worker.

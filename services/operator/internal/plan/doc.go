@@ -3,5 +3,5 @@
 //
 // Invariants:
 //   - From the middle of its cycle gap on, every proof that can be made has a worker.
-//   - Work that waits for one machine never delays that of another.
+//   - Work that waits for one Kubernetes node never delays that of another.
 package plan

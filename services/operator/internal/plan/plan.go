@@ -16,12 +16,12 @@ const (
 	Scheduled
 )
 
-// Queue is what jobs have in common that wait for the same machines until the same time.
+// Queue is what jobs have in common that wait for the same Kubernetes nodes until the same time.
 type Queue struct {
 	// Initialize is set for work that needs the pool's devices.
 	Initialize bool
-	// Machine is where the volume is; empty if it may be anywhere.
-	Machine, StorageClass string
+	// KubernetesNode is where the volume is; empty if it may be anywhere.
+	KubernetesNode, StorageClass string
 	// Opens and Closes are the cycle gap, in UTC; zero for work without a deadline.
 	Opens, Closes time.Time
 }
@@ -37,7 +37,7 @@ type Job struct {
 	Takes time.Duration
 }
 
-// GivesWay reports whether proofs may evict the worker: it initialises, or only waits for data.
+// GivesWay reports whether proofs may evict the worker: it initializes, or only waits for data.
 func (j *Job) GivesWay() bool { return j.Initialize || j.Blocked && j.Closes.IsZero() }
 
 // Stale reports whether a proof's challenge is so late that its worker should make room.
@@ -48,8 +48,8 @@ func (j *Job) Stale(now time.Time) bool {
 const (
 	// podStart is allowed for scheduling a pod, mounting its volume and starting it.
 	podStart = 30 * time.Second
-	// backlog is how many pods wait for any machine. They use a device as soon as it is free, and
-	// make a cluster autoscaler add machines.
+	// backlog is how many pods wait for any Kubernetes node. They use a device as soon as it is free, and
+	// make a cluster autoscaler add Kubernetes nodes.
 	backlog = 16
 )
 
@@ -82,7 +82,7 @@ func compare(a, b Job) int {
 // backlogOf adds pods until some do not fit.
 func backlogOf(q Queue, jobs []Job) []Job {
 	jobs = slices.DeleteFunc(jobs, func(j Job) bool { return j.Worker == Scheduled })
-	if q.Machine != "" {
+	if q.KubernetesNode != "" {
 		return fill(jobs, 1)
 	}
 	return fill(jobs, backlog)

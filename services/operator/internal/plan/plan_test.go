@@ -25,7 +25,7 @@ func repeat(n int, j Job) []Job {
 
 func TestStart_Numbers(t *testing.T) {
 	const takes = time.Hour - podStart
-	full, free := Queue{Machine: "full"}, Queue{Machine: "free"}
+	full, free := Queue{KubernetesNode: "full"}, Queue{KubernetesNode: "free"}
 	for name, c := range map[string]struct {
 		at      time.Duration
 		jobs    []Job
@@ -39,7 +39,7 @@ func TestStart_Numbers(t *testing.T) {
 		"running workers count":    {0, append(repeat(11, Job{Queue: gap, Takes: takes}), Job{Queue: gap, Takes: takes, Worker: Scheduled}), 1},
 		"blocked workers do not":   {time.Minute, []Job{{Queue: gap, Takes: takes, Worker: Scheduled, Blocked: true}, {Queue: gap, Takes: takes}}, 1},
 		"a bounded backlog":        {0, slices.Concat(repeat(99, Job{}), repeat(50, Job{Worker: Scheduled}), repeat(6, Job{Worker: Unscheduled})), backlog - 6},
-		"a full machine":           {0, append(repeat(99, Job{Queue: full, Worker: Unscheduled}), Job{Queue: full}, Job{Queue: free}, Job{Queue: free}), 1},
+		"a full Kubernetes node":   {0, append(repeat(99, Job{Queue: full, Worker: Unscheduled}), Job{Queue: full}, Job{Queue: free}, Job{Queue: free}), 1},
 	} {
 		require.Len(t, Start(opens.Add(c.at), c.jobs), c.started, name)
 	}

@@ -54,14 +54,14 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node, cfg Config) er
 		Complete(&reconciler{c, n, cfg})
 }
 
-// pass is one reconciliation. Its machines and pods belong to the cache.
+// pass is one reconciliation. Its Kubernetes nodes and pods belong to the cache.
 type pass struct {
 	*reconciler
-	now      time.Time
-	snapshot *node.Snapshot
-	pool     api.WorkerPool
-	template corev1.PodTemplate
-	machines corev1.NodeList
+	now             time.Time
+	snapshot        *node.Snapshot
+	pool            api.WorkerPool
+	template        corev1.PodTemplate
+	kubernetesNodes corev1.NodeList
 	// unneeded begins with all pods of the pool, by name. What is left at the end is deleted.
 	unneeded map[string]*corev1.Pod
 	writes   cluster.Batch
@@ -103,7 +103,7 @@ func (p *pass) read(ctx context.Context, pool string) error {
 	for n := range pods.Items {
 		p.unneeded[pods.Items[n].Name] = &pods.Items[n]
 	}
-	return p.List(ctx, &p.machines, client.UnsafeDisableDeepCopy)
+	return p.List(ctx, &p.kubernetesNodes, client.UnsafeDisableDeepCopy)
 }
 
 // run sets the status, and returns why the pool is not ready.
@@ -118,8 +118,8 @@ func (p *pass) run(ctx context.Context) error {
 	if err := p.startWorkers(ctx); err != nil {
 		return err
 	}
-	machines := p.checkMachines(ctx)
-	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), machines, p.checkCertificates(ctx), p.checkNATS())
+	capacity := p.checkKubernetesNodes(ctx)
+	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), capacity, p.checkCertificates(ctx), p.checkNATS())
 }
 
 func (p *pass) checkNATS() error {

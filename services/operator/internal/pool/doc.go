@@ -1,4 +1,4 @@
-// Package pool is the controller of WorkerPool: it probes machines for OpenCL devices, and runs a
+// Package pool is the controller of WorkerPool: it probes Kubernetes nodes for OpenCL devices, and runs a
 // pod for each identity that package plan selects.
 //
 // Pods belong to the release's PodTemplate, so that an uninstall frees their devices. While the

@@ -103,13 +103,13 @@ func (p *pass) worker(base *corev1.Pod, i *api.Identity, job *plan.Job) *corev1.
 	return pod
 }
 
-// probe returns a pod that sees the devices of an initialising worker, but has none of its logins.
-func probe(initializer *corev1.Pod, name, machine string) *corev1.Pod {
+// probe returns a pod that sees the devices of an initializing worker, but has none of its logins.
+func probe(initializer *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
 	pod := initializer.DeepCopy()
 	pod.Name, pod.Labels[api.LabelRole], pod.Spec.RestartPolicy = name, roleProbe, corev1.RestartPolicyNever
 	pod.Spec.ActiveDeadlineSeconds = new(int64(600)) // drivers can hang
 	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity(corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{
-		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{machine}},
+		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{kubernetesNode}},
 	}})}
 	for n := range pod.Spec.Volumes {
 		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}

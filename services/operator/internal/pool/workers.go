@@ -75,7 +75,7 @@ func (p *pass) locate(ctx context.Context, i *api.Identity, job *plan.Job) bool 
 	var claim corev1.PersistentVolumeClaim
 	err := p.Get(ctx, p.Key(i.Claim()), &claim, client.UnsafeDisableDeepCopy)
 	if !slices.Contains(claim.Spec.AccessModes, corev1.ReadWriteMany) {
-		job.Machine = cmp.Or(claim.Annotations[selectedNode], i.Status.Machine)
+		job.KubernetesNode = cmp.Or(claim.Annotations[selectedNode], i.Status.KubernetesNode)
 	}
 	if class := claim.Spec.StorageClassName; class != nil {
 		job.StorageClass = *class

@@ -1,4 +1,4 @@
-# Machines are ready, workers start, and deleted pods end, all at once. The benchmark ends probes.
+# Kubernetes nodes are ready, workers start, and deleted pods end, all at once. The benchmark ends probes.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata: {name: boot}

@@ -10,10 +10,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Reasons of a retirement that a handover of the key ends.
+// Reasons of a retirement that a key transfer ends.
 const (
 	RetiredExported = "exported"
-	RetiredRestored = "it may have moved before the quarantine; confirm the handover that its Identity asks for"
+	RetiredRestored = "it may have moved before the quarantine; confirm the key transfer that its Identity asks for"
 )
 
 // AwaitsHandover reports whether a reason of a retirement is one of those.

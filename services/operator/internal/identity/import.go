@@ -22,9 +22,9 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-// admitted reports whether the node accepted the present spec.
-func admitted(i *api.Identity) bool {
-	c := meta.FindStatusCondition(i.Status.Conditions, api.Admitted)
+// imported reports whether the node accepted the present spec.
+func imported(i *api.Identity) bool {
+	c := meta.FindStatusCondition(i.Status.Conditions, api.KeyImported)
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == i.Generation
 }
 
@@ -45,7 +45,7 @@ func optionsOf(i *api.Identity, hrp string) (contract.IdentityOptions, error) {
 func (r *reconciler) admit(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
 	options, err := optionsOf(i, s.Network.HRP)
 	row := s.Identities[i.Status.ID]
-	if admitted(i) && row.Loaded && row.Retired == "" && row.Coinbase == *cmp.Or(options.Coinbase, new(wire.Address)) {
+	if imported(i) && row.Loaded && row.Retired == "" && row.Coinbase == *cmp.Or(options.Coinbase, new(wire.Address)) {
 		return nil
 	}
 	i.Status.Ticket = ""
@@ -119,7 +119,7 @@ func (a *admission) bring(ctx context.Context, reply *contract.AdmitReply) error
 	recovered := notes[api.RecoveredTo] == reply.Ticket
 	if !recovered && notes[api.MovedTo] != reply.Ticket {
 		i.Status.Ticket = reply.Ticket
-		return cluster.Problem("HandoverRequired", "another node may sign with this key, which would cancel the identity. Make sure that none does. "+
+		return cluster.Problem("KeyTransferRequired", "another node may sign with this key, which would cancel the identity. Make sure that none does. "+
 			"If the key never signed, or the Secret %s has all that it signed: kubectl -n %s annotate --overwrite secret %s %s=%s; "+
 			"otherwise use %s, which costs up to two epochs", i.RecordsSecret(), i.Namespace, i.KeySecret(), api.MovedTo, reply.Ticket, api.RecoveredTo)
 	}
@@ -138,7 +138,7 @@ func (a *admission) handOver(ctx context.Context, key signing.Key, recipient []b
 	return a.require(ctx)
 }
 
-// require sends the request, and fails unless the identity is admitted.
+// require sends the request, and fails unless the identity is imported.
 func (a *admission) require(ctx context.Context) error {
 	reply, err := a.send(ctx)
 	if err == nil && !reply.Admitted {

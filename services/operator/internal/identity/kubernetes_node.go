@@ -25,16 +25,16 @@ var lostOrBack = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool { return lost(e.ObjectOld) != lost(e.ObjectNew) },
 }
 
-// checkMachine reports a lost machine also between gaps, when there is time to repair it. A deleted
+// checkKubernetesNode reports a lost Kubernetes node also between gaps, when there is time to repair it. A deleted
 // one is no problem: autoscalers delete those whose volumes can be attached elsewhere.
-func (r *reconciler) checkMachine(ctx context.Context, i *api.Identity, worker *corev1.Pod) error {
-	if i.Status.Machine == "" || i.Spec.Volume.AccessMode == corev1.ReadWriteMany && worker.Spec.NodeName == "" {
+func (r *reconciler) checkKubernetesNode(ctx context.Context, i *api.Identity, worker *corev1.Pod) error {
+	if i.Status.KubernetesNode == "" || i.Spec.Volume.AccessMode == corev1.ReadWriteMany && worker.Spec.NodeName == "" {
 		return nil
 	}
 	var m corev1.Node
-	if err := r.Get(ctx, client.ObjectKey{Name: i.Status.Machine}, &m, client.UnsafeDisableDeepCopy); err != nil || !lost(&m) {
+	if err := r.Get(ctx, client.ObjectKey{Name: i.Status.KubernetesNode}, &m, client.UnsafeDisableDeepCopy); err != nil || !lost(&m) {
 		return client.IgnoreNotFound(err)
 	}
-	return cluster.Problem("MachineLost", "%s, which last mounted the claim %s, is not ready; repair it before the next cycle gap. "+
-		"If other machines can mount the volume, turn it off and delete its Node", m.Name, i.Claim())
+	return cluster.Problem("KubernetesNodeLost", "%s, which last mounted the claim %s, is not ready; repair it before the next cycle gap. "+
+		"If other Kubernetes nodes can mount the volume, turn it off and delete its Node", m.Name, i.Claim())
 }

@@ -30,7 +30,7 @@ const (
 	selectedNode = "volume.kubernetes.io/selected-node"
 )
 
-func machine(name string, cores, gpus int64) *corev1.Node {
+func kubernetesNode(name string, cores, gpus int64) *corev1.Node {
 	has := corev1.ResourceList{
 		"cpu": *resource.NewQuantity(cores, resource.DecimalSI), gpu: *resource.NewQuantity(gpus, resource.DecimalSI),
 		"memory": resource.MustParse("256Gi"), "pods": resource.MustParse("110"),
@@ -48,8 +48,8 @@ func (f onChange[T]) Reconcile(ctx context.Context, o T) (reconcile.Result, erro
 	return reconcile.Result{}, f(ctx, o)
 }
 
-// runMachines provisions local volumes, and calls pods for each change. It returns a cached client.
-func (w *world) runMachines(pods onChange[*corev1.Pod]) client.Client {
+// runKubernetesNodes provisions local volumes, and calls pods for each change. It returns a cached client.
+func (w *world) runKubernetesNodes(pods onChange[*corev1.Pod]) client.Client {
 	m, err := ctrl.NewManager(w.env.Config, ctrl.Options{
 		Metrics: server.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true), MaxConcurrentReconciles: 8},
 	})
@@ -64,7 +64,7 @@ func (w *world) runMachines(pods onChange[*corev1.Pod]) client.Client {
 	return m.GetClient()
 }
 
-// provision binds a claim to a volume on the machine that was selected for it, or to a shared one.
+// provision binds a claim to a volume on the Kubernetes node that was selected for it, or to a shared one.
 func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	at := claim.Annotations[selectedNode]
 	if at == "" || claim.Spec.VolumeName != "" {
@@ -88,7 +88,7 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 	return w.Update(ctx, claim)
 }
 
-// kubelet runs the containers of pods as processes, with a directory for each claim. Only machines
+// kubelet runs the containers of pods as processes, with a directory for each claim. Only Kubernetes nodes
 // whose names begin with "opencl" see the devices of this one.
 type kubelet struct {
 	*world

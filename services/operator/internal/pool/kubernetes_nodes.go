@@ -21,16 +21,16 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 )
 
-// Labels of machines. Each pool has its own, because its image and runtime decide what it sees.
+// Labels of Kubernetes nodes. Each pool has its own, because its image and runtime decide what it sees.
 const (
 	labelDevices  = "devices"
 	labelMemory   = "memory-mib" // of the pool's device; missing without one
 	labelVendor   = "vendor"
-	labelRevision = "revision" // of the probe, and the machine's boot
+	labelRevision = "revision" // of the probe, and the Kubernetes node's boot
 	labelProbed   = "probed"   // seconds since 1970
 )
 
-// probeAgain is for machines without the device: drivers are often installed after the boot.
+// probeAgain is for Kubernetes nodes without the device: drivers are often installed after the boot.
 const probeAgain = 30 * time.Minute
 
 func (p *pass) label(name string) string {
@@ -45,37 +45,37 @@ func (p *pass) number(m *corev1.Node, label string) int64 {
 // minMemory is in MiB.
 func (p *pass) minMemory() int64 { return max(1, p.pool.Spec.OpenCL.MinMemory.Value()>>20) }
 
-// checkMachines probes and counts them, and returns a problem if none can initialise.
-func (p *pass) checkMachines(ctx context.Context) error {
+// checkKubernetesNodes probes and counts them, and returns a problem if none can initialize.
+func (p *pass) checkKubernetesNodes(ctx context.Context) error {
 	base, status := p.initializer(), &p.pool.Status
 	var candidates int
 	var probing error
-	for n := range p.machines.Items {
-		m := &p.machines.Items[n]
+	for n := range p.kubernetesNodes.Items {
+		m := &p.kubernetesNodes.Items[n]
 		if !fits(base, m) {
 			continue
 		}
 		candidates++
 		if p.pool.Spec.OpenCL == nil {
-			status.Machines++
+			status.KubernetesNodes++
 			continue
 		}
 		if p.number(m, labelMemory) >= p.minMemory() {
-			status.Machines++
+			status.KubernetesNodes++
 		}
-		probing = cmp.Or(probing, p.probeMachine(ctx, base, m))
+		probing = cmp.Or(probing, p.probeKubernetesNode(ctx, base, m))
 	}
 	switch {
-	case status.Machines > 0:
+	case status.KubernetesNodes > 0:
 		return nil
 	case candidates == 0:
-		return cluster.Problem("NoMachine", "none of %d machines can initialise; compare spec.initialize and spec.tolerations with their labels, resources and taints", len(p.machines.Items))
+		return cluster.Problem("NoKubernetesNode", "none of %d Kubernetes nodes can initialize; compare spec.initialize and spec.tolerations with their labels, resources and taints", len(p.kubernetesNodes.Items))
 	}
-	return cmp.Or(probing, cluster.Problem("NoDevice", "none of %d machines has the OpenCL device; check spec.openCL, the driver and the runtime class. "+
+	return cmp.Or(probing, cluster.Problem("NoDevice", "none of %d Kubernetes nodes has the OpenCL device; check spec.openCL, the driver and the runtime class. "+
 		"To probe again at once: kubectl label nodes --all %s-", candidates, p.label(labelRevision)))
 }
 
-// fits reports whether the pod could run on the machine, if that was idle and had the device.
+// fits reports whether the pod could run on the Kubernetes node, if that was idle and had the device.
 func fits(pod *corev1.Pod, m *corev1.Node) bool {
 	for _, needs := range []corev1.ResourceList{pod.Spec.Containers[0].Resources.Requests, extended(pod)} {
 		for name, amount := range needs {
@@ -93,8 +93,8 @@ func fits(pod *corev1.Pod, m *corev1.Node) bool {
 	return labels.ValidatedSetSelector(pod.Spec.NodeSelector).Matches(labels.Set(m.Labels))
 }
 
-// probeMachine returns nil if the machine's labels are current.
-func (p *pass) probeMachine(ctx context.Context, base *corev1.Pod, m *corev1.Node) error {
+// probeKubernetesNode returns nil if the Kubernetes node's labels are current.
+func (p *pass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, m *corev1.Node) error {
 	current := hash(base.Annotations[revision], m.Status.NodeInfo.BootID)
 	probed := p.number(m, labelProbed)
 	if m.Labels[p.label(labelRevision)] == current && (p.number(m, labelMemory) > 0 || p.now.Sub(time.Unix(probed, 0)) < probeAgain) {
@@ -160,7 +160,7 @@ func parseProviders(output string, device uint32) (map[string]string, error) {
 	return found, nil
 }
 
-// setLabels replaces the pool's labels of a machine.
+// setLabels replaces the pool's labels of a Kubernetes node.
 func (p *pass) setLabels(ctx context.Context, m *corev1.Node, values map[string]string) {
 	p.writes.Go(func() error {
 		changed := m.DeepCopy()
@@ -172,10 +172,10 @@ func (p *pass) setLabels(ctx context.Context, m *corev1.Node, values map[string]
 	})
 }
 
-// removeLabels reports whether a machine had some.
+// removeLabels reports whether a Kubernetes node had some.
 func (p *pass) removeLabels(ctx context.Context) (found bool) {
-	for n := range p.machines.Items {
-		if m := &p.machines.Items[n]; p.number(m, labelProbed) != 0 {
+	for n := range p.kubernetesNodes.Items {
+		if m := &p.kubernetesNodes.Items[n]; p.number(m, labelProbed) != 0 {
 			p.setLabels(ctx, m, nil)
 			found = true
 		}

@@ -6,10 +6,10 @@ import "time"
 // (spec 05 §6.2). One more is for the block and its certificate.
 const busyRounds = 8
 
-// UntilHandover returns the time until work can move to another process without missing a
+// UntilGracefulShutdown returns the time until work can move to another process without missing a
 // proposal or hare's output; 0 if it can now. That is in the first quarter of what hare leaves of
 // a layer, so that the successor has the rest to recover (ADR 0027).
-func (p *Params) UntilHandover(now time.Time) time.Duration {
+func (p *Params) UntilGracefulShutdown(now time.Time) time.Duration {
 	layer := p.Clock().LayerAt(now)
 	hare := &p.Hare3
 	if p.Hare4.Enable && layer >= p.Hare4.EnableLayer {
