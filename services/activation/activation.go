@@ -23,12 +23,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/installation"
-	"github.com/smeshery/smeshery/services/activation/internal/intake"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
-	"github.com/smeshery/smeshery/services/activation/internal/postservice"
-	"github.com/smeshery/smeshery/services/activation/internal/tasks"
-	"github.com/smeshery/smeshery/services/activation/internal/verifying"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
 // Config is the service's configuration.

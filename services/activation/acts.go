@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 // serveActs handles the requests of operators that any replica can handle.

@@ -12,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 // admission accepts keys that are stored elsewhere, too (ADR 0025).

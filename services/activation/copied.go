@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/services/activation/internal/intake"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
 // checkCopied retires local identities whose ATXs another node signed. A repeat changes nothing.

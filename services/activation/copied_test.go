@@ -19,8 +19,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
 )
 
 // This node's consensus reports two ballots of a local identity. Peers get the proof, and the

@@ -18,9 +18,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/records"
-	"github.com/smeshery/smeshery/services/activation/internal/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 // ExportRecords retires an identity and returns its guard records as a JSON document, for tools

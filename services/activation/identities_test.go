@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 // noPostData is a PostProvider without data.

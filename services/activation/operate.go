@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/settings"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
 )
 
 // postOperator is a PostProvider whose tasks an operator may cancel, and whose data he may delete.

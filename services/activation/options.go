@@ -7,7 +7,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/settings"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
 )
 
 func (w *working) configureIdentity(ctx context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {

@@ -14,10 +14,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/postservice"
-	"github.com/smeshery/smeshery/services/activation/internal/settings"
-	"github.com/smeshery/smeshery/services/activation/internal/smeshing"
-	"github.com/smeshery/smeshery/services/activation/internal/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 // PostServices configures the listeners for post-services on other machines.

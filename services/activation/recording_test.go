@@ -17,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/intake"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
 type recordedATX struct {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 type (

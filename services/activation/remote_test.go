@@ -22,7 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
 )
 
 // easyPow finds every proof of work valid.

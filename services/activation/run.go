@@ -18,12 +18,12 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/installation"
-	"github.com/smeshery/smeshery/services/activation/internal/intake"
-	"github.com/smeshery/smeshery/services/activation/internal/poets"
-	"github.com/smeshery/smeshery/services/activation/internal/sharing"
-	"github.com/smeshery/smeshery/services/activation/internal/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
 // working is a running service.
@@ -33,7 +33,7 @@ type working struct {
 	intake   *intake.Intake
 	guard    *guard.Guard
 	leases   *lease.Holder
-	member   *sharing.Member
+	member   *sharding.Member
 	shares   shares
 	// gossip is nil where history is replayed.
 	gossip *bus.Polled[contract.GossipReply]
@@ -143,7 +143,7 @@ func (s *Service) assemble() (*working, error) {
 	if s.cfg.Identities != "" {
 		w.installation = installation.New(s.deps.DB, s.cfg.Identities, func() []string { return leaseNames(w.guard.All()) }, s.deps.Log)
 	}
-	w.member = sharing.New(s.deps.DB, s.cfg.Replica, s.cfg.LeaseTTL, func() time.Duration { return s.cfg.Network.UntilGracefulShutdown(s.deps.Now()) })
+	w.member = sharding.New(s.deps.DB, s.cfg.Replica, s.cfg.LeaseTTL, func() time.Duration { return s.cfg.Network.UntilHandover(s.deps.Now()) })
 	validity := atx.ValidityUnknown
 	if s.cfg.SkipPosts {
 		s.deps.Log.Warn("PoST proofs are not verified: any peer can claim any weight", "setting", "smeshing-opts-verifying-disable")

@@ -9,8 +9,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/cores"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/parallel"
 )
 
 // sign handles requests for signatures, all of a batch in one transaction of the guard. A repeat is
@@ -94,7 +94,7 @@ func (w *working) prove(ctx context.Context, calls []*bus.Call[contract.VRFReque
 	for _, call := range calls {
 		items := call.Request.Items
 		reply := contract.VRFReply{Results: make([]contract.VRFResult, len(items))}
-		err := cores.Spread(ctx, len(items), 16, func(from, to int) {
+		err := parallel.Spread(ctx, len(items), 16, func(from, to int) {
 			for i := from; i < to; i++ {
 				reply.Results[i].Outcome = contract.SignNotHeld
 				if proof, ok := w.guard.Prove(items[i].NodeID, items[i].Message); ok {

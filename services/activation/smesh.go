@@ -15,10 +15,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/intake"
-	"github.com/smeshery/smeshery/services/activation/internal/poets"
-	"github.com/smeshery/smeshery/services/activation/internal/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
 type (

@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/services/activation/internal/installation"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 )
 
 // ConfirmMoved states that the data directory or the database was moved, and that no

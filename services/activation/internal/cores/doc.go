@@ -1,2 +1,0 @@
-// Package cores spreads work over the processor's cores.
-package cores

@@ -1,0 +1,118 @@
+package sharding
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Member is a process that shares identities with others.
+type Member struct {
+	db       *store.DB
+	instance string
+	ttl      time.Duration
+	wait     func() time.Duration
+}
+
+// New returns a member with a name that no other process has. Others take over its identities if
+// its last heartbeat is older than ttl. wait returns how long after its first heartbeat it takes
+// identities from earlier members.
+func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Duration) *Member {
+	return &Member{db: db, instance: instance, ttl: ttl, wait: wait}
+}
+
+// Heartbeat renews the membership with the identities whose keys the process has, and returns those
+// that it should hold.
+func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.NodeID, error) {
+	flat := make([]byte, 0, 32*len(keys))
+	for i := range keys {
+		flat = append(flat, keys[i][:]...)
+	}
+	var others []other
+	var waits bool
+	retired := make(map[wire.NodeID]bool)
+	b := new(pgx.Batch)
+	b.Queue(`INSERT INTO members (instance, identities, expires_at, waits_until)
+		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3), now() + make_interval(secs => $4))
+		ON CONFLICT (instance) DO UPDATE SET identities = excluded.identities, expires_at = excluded.expires_at
+		RETURNING waits_until > now()`,
+		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds()).QueryRow(func(row pgx.Row) error { return row.Scan(&waits) })
+	b.Queue(`DELETE FROM members WHERE expires_at < clock_timestamp() - interval '1 day'`)
+	b.Queue(`SELECT instance, identities, waits_until > now() FROM members WHERE expires_at > clock_timestamp() AND instance <> $1`, m.instance).
+		Query(func(rows pgx.Rows) (err error) {
+			others, err = pgx.CollectRows(rows, scanOther)
+			return err
+		})
+	b.Queue(`SELECT node_id FROM retired`).Query(func(rows pgx.Rows) error {
+		var id []byte
+		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { retired[wire.NodeID(id)] = true; return nil })
+		return err
+	})
+	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
+		return nil, fmt.Errorf("share identities: %w", err)
+	}
+	return m.share(keys, waits, others, retired), nil
+}
+
+// other is another member whose heartbeat has not expired.
+type other struct {
+	instance string
+	waits    bool
+	keys     map[wire.NodeID]struct{}
+}
+
+func scanOther(row pgx.CollectableRow) (o other, err error) {
+	var flat []byte
+	if err = row.Scan(&o.instance, &flat, &o.waits); err != nil {
+		return o, err
+	}
+	o.keys = make(map[wire.NodeID]struct{}, len(flat)/32)
+	for ; len(flat) >= 32; flat = flat[32:] {
+		o.keys[wire.NodeID(flat[:32])] = struct{}{}
+	}
+	return o, nil
+}
+
+func (m *Member) share(keys []wire.NodeID, waits bool, others []other, retired map[wire.NodeID]bool) []wire.NodeID {
+	mine := make([]wire.NodeID, 0, len(keys))
+	for _, id := range keys {
+		if !retired[id] && m.wins(id, waits, others) {
+			mine = append(mine, id)
+		}
+	}
+	return mine
+}
+
+func (m *Member) wins(id wire.NodeID, waits bool, others []other) bool {
+	mine := weight(m.instance, id)
+	for i := range others {
+		if _, ok := others[i].keys[id]; !ok || others[i].waits && !waits {
+			continue
+		}
+		if waits && !others[i].waits {
+			return false
+		}
+		if w := weight(others[i].instance, id); bytes.Compare(w[:], mine[:]) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+func weight(instance string, id wire.NodeID) [32]byte {
+	return wire.Sum(append([]byte(instance), id[:]...))
+}
+
+// Leave ends the membership, so that others take over at once.
+func (m *Member) Leave(ctx context.Context) error {
+	if _, err := m.db.Exec(ctx, `DELETE FROM members WHERE instance = $1`, m.instance); err != nil {
+		return fmt.Errorf("delete member: %w", err)
+	}
+	return nil
+}

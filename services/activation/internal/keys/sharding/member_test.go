@@ -1,0 +1,90 @@
+package sharding
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+)
+
+func TestMember_EachIdentityHasOneOwner(t *testing.T) {
+	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	keys := make([]wire.NodeID, 1000)
+	for i := range keys {
+		keys[i] = wire.NodeID(wire.Sum([]byte{byte(i), byte(i >> 8)}))
+	}
+	var members []*Member
+	for i := range 4 {
+		members = append(members, New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
+		_, err := members[i].Heartbeat(t.Context(), keys)
+		require.NoError(t, err)
+	}
+	owners := func(of []*Member) map[wire.NodeID]*Member {
+		got := make(map[wire.NodeID]*Member)
+		for _, m := range of {
+			share, err := m.Heartbeat(t.Context(), keys)
+			require.NoError(t, err)
+			require.Greater(t, len(share), len(keys)/len(of)*3/4, "shares are about equal")
+			for _, id := range share {
+				require.Nil(t, got[id])
+				got[id] = m
+			}
+		}
+		require.Len(t, got, len(keys))
+		return got
+	}
+	before := owners(members)
+	require.NoError(t, members[3].Leave(t.Context()))
+	for id, m := range owners(members[:3]) {
+		if before[id] != members[3] {
+			require.Equal(t, before[id], m, "only what was left moves")
+		}
+	}
+	// A member without heartbeats loses its share.
+	_, err := database.Exec(t.Context(), "UPDATE members SET expires_at = now() - interval '1 s' WHERE instance <> 'process 0'")
+	require.NoError(t, err)
+	share, err := members[0].Heartbeat(t.Context(), keys)
+	require.NoError(t, err)
+	require.Len(t, share, len(keys))
+	// Members get neither exported identities nor those without a key.
+	_, err = database.Exec(t.Context(), "INSERT INTO retired VALUES ($1, now(), 'exported')", keys[7][:])
+	require.NoError(t, err)
+	_, err = members[1].Heartbeat(t.Context(), keys[:10])
+	require.NoError(t, err)
+	first, err := members[0].Heartbeat(t.Context(), keys)
+	require.NoError(t, err)
+	second, err := members[1].Heartbeat(t.Context(), keys[:10])
+	require.NoError(t, err)
+	require.Len(t, append(first, second...), len(keys)-1)
+	require.NotContains(t, append(first, second...), keys[7])
+}
+
+func TestMember_WaitsForTheHandover(t *testing.T) {
+	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
+	keys := make([]wire.NodeID, 100)
+	for i := range keys {
+		keys[i][0] = byte(i)
+	}
+	share := func(m *Member) int {
+		ids, err := m.Heartbeat(t.Context(), keys)
+		require.NoError(t, err)
+		return len(ids)
+	}
+	old := New(database, "old", time.Hour, func() time.Duration { return 0 })
+	next := New(database, "new", time.Hour, func() time.Duration { return time.Hour })
+	require.Equal(t, 100, share(next), "alone")
+	require.Equal(t, 100, share(old))
+	require.Zero(t, share(next))
+
+	_, err := database.Exec(t.Context(), "UPDATE members SET waits_until = waits_until - interval '1 hour'")
+	require.NoError(t, err)
+	require.InDelta(t, 50, share(next), 20)
+	require.Equal(t, 100, share(old)+share(next))
+}

@@ -1,0 +1,2 @@
+// Package parallel spreads work over the processor's cores.
+package parallel

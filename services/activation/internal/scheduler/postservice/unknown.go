@@ -1,0 +1,125 @@
+package postservice
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+)
+
+// reportInterval is how often an identity without a key is reported at most, however often its
+// post-service connects.
+const reportInterval = time.Hour
+
+// errNoKey refuses a post-service. It connects again, and is accepted once the key is added.
+var errNoKey = errors.New("the node has no key for this identity")
+
+// unknown are identities whose key no running activation has.
+type unknown struct {
+	mu sync.Mutex
+	// refused has at most maxRefused. Their rows remain for refusedTTL, so that operators can list them.
+	refused map[wire.NodeID]refusal
+	// reported has the times of reports; it is cleared at maxReported.
+	reported map[wire.NodeID]time.Time
+}
+
+type refusal struct {
+	link *tasks.Connection
+	at   time.Time
+}
+
+const (
+	maxReported = 16_384
+	maxRefused  = 256
+	refusedTTL  = time.Minute
+)
+
+// add reports whether there is room for a refusal.
+func (u *unknown) add(r refusal) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if _, ok := u.refused[r.link.Data.Node]; !ok && len(u.refused) >= maxRefused {
+		return false
+	}
+	u.refused[r.link.Data.Node] = r
+	return true
+}
+
+// expire removes and returns the old refusals, and returns the identities of the others.
+func (u *unknown) expire(now time.Time) (old []*tasks.Connection, recent []wire.NodeID) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for id, r := range u.refused {
+		if now.Sub(r.at) < refusedTTL {
+			recent = append(recent, id)
+			continue
+		}
+		old = append(old, r.link)
+		delete(u.refused, id)
+	}
+	return old, recent
+}
+
+// due reports whether an identity is to be reported now.
+func (u *unknown) due(id wire.NodeID, now time.Time) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if at, ok := u.reported[id]; ok && now.Sub(at) < reportInterval {
+		return false
+	}
+	if len(u.reported) >= maxReported {
+		clear(u.reported)
+	}
+	u.reported[id] = now
+	return true
+}
+
+// requireKey reports a post-service whose identity has no key, and fails with errNoKey.
+func (s *Server) requireKey(ctx context.Context, link *tasks.Connection) error {
+	data := &link.Data
+	if s.deps.Unknown == nil {
+		return nil
+	}
+	found, err := s.deps.Unknown(ctx, []wire.NodeID{data.Node})
+	if err != nil {
+		return fmt.Errorf("the node cannot register post services now: %w", err)
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	if s.unknown.due(data.Node, time.Now()) {
+		s.deps.Log.Warn("post-service refused for an identity without a key; add the key file to the node's identities",
+			"smesher", data.Node, "units", data.Units)
+		if s.deps.ReportUnknown != nil {
+			s.deps.ReportUnknown(ctx, data.Node, data.Units)
+		}
+	}
+	if s.unknown.add(refusal{link, time.Now()}) {
+		if _, err := s.deps.Queue.Connect(ctx, link); err != nil {
+			s.deps.Log.Debug("listing a refused post-service failed", "err", err)
+		}
+	}
+	return errNoKey
+}
+
+// countUnknown updates the metric and the rows: keys are also removed while post-services are connected.
+func (s *Server) countUnknown(ctx context.Context, connected []wire.NodeID) {
+	if s.deps.Unknown == nil {
+		return
+	}
+	old, recent := s.unknown.expire(time.Now())
+	for _, link := range old {
+		s.unregister(ctx, link)
+	}
+	found, err := s.deps.Unknown(ctx, slices.Concat(connected, recent))
+	if err != nil {
+		s.deps.Log.Debug("counting post-services without keys failed", "err", err)
+		return
+	}
+	s.metrics.unknown.Set(float64(len(found)))
+}

@@ -1,0 +1,91 @@
+package smeshing
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// Config of a Smesher.
+type Config struct {
+	Network network.Params
+	// Coinbase receives the rewards of identities without their own. An ATX has the one that was
+	// set when its PoST proof was stored.
+	Coinbase wire.Address
+	// InitKeys are the key files of identities whose PoST data post-workers initialise, with Units
+	// units. Others wait for their post-services.
+	InitKeys keyfile.Patterns
+	Units    uint32
+	// RetryInterval is the pause after all PoETs failed; default 25 s.
+	RetryInterval time.Duration
+	// Backoff is the first pause after an ATX could not be stored; it doubles up to a minute.
+	// Default 1 s.
+	Backoff time.Duration
+}
+
+// Intake validates and stores local ATXs like all others.
+type Intake interface {
+	Handle(ctx context.Context, items []intake.Item, current wire.EpochID) ([]atx.Outcome, error)
+	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, first bool) ([]bool, error)
+}
+
+// Deps are the dependencies of a Smesher; all but Registry, Name and Synced are required.
+type Deps struct {
+	DB           *store.DB
+	PostProvider PostProvider
+	PostVerifier intake.PostVerifier
+	Intake       Intake
+	PoETs        *poets.Servers
+	// Sign is guard.Guard.Sign.
+	Sign func(ctx context.Context, items []guard.Item) ([]guard.SignResult, error)
+	// Held returns the identities to run workers for, with the terms of their leases.
+	Held     func() map[wire.NodeID]lease.Term
+	Name     func(wire.NodeID) string
+	Clock    clock.Clock
+	Log      *slog.Logger
+	Registry prometheus.Registerer
+	// NotifyOutbox wakes the outbox relay.
+	NotifyOutbox func()
+	// Synced reports whether the node is synced; nil is always.
+	Synced func() bool
+}
+
+func (c *Config) setDefaults() {
+	if c.RetryInterval <= 0 {
+		c.RetryInterval = 25 * time.Second
+	}
+	if c.Backoff <= 0 {
+		c.Backoff = time.Second
+	}
+	if c.Units == 0 {
+		c.Units = c.Network.Post.MinNumUnits
+	}
+}
+
+func (d *Deps) check() error {
+	if d.DB == nil || d.PostProvider == nil || d.PostVerifier == nil || d.Intake == nil || d.PoETs == nil || d.Sign == nil ||
+		d.Held == nil || d.Clock.Now == nil || d.Log == nil || d.NotifyOutbox == nil {
+		return errors.New("smeshing: missing dependency")
+	}
+	if d.Synced == nil {
+		d.Synced = func() bool { return true }
+	}
+	if d.Name == nil {
+		d.Name = func(id wire.NodeID) string { return id.String() }
+	}
+	return nil
+}

@@ -1,0 +1,275 @@
+package smeshing
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
+)
+
+// prepare makes the data, the initial PoST proof and certificates (spec 04 §5.3–5.4). It requires a
+// post-service only when there is something to prove: some are started when PostInfoService reports
+// that.
+func (w *worker) prepare(ctx context.Context) error {
+	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return err
+	}
+	w.hasUnits = options.Units > 0
+	if !w.remote() {
+		if err := w.data(ctx); err != nil {
+			return err
+		}
+	}
+	rows, err := w.load(ctx)
+	if err != nil {
+		return err
+	}
+	if rows.initial == nil && rows.challenge == nil {
+		known, err := w.previous(ctx)
+		if err != nil {
+			return err
+		}
+		if known == nil {
+			if err := w.initialPost(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	w.certify(ctx)
+	return ctx.Err()
+}
+
+// remote reports whether the data is made by a post-service instead of the node's workers.
+func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
+
+// data initialises the identity's data unless there is some.
+func (w *worker) data(ctx context.Context) error {
+	_, ok, err := w.deps.PostProvider.Info(ctx, w.id)
+	switch {
+	case err != nil:
+		return fmt.Errorf("PoST data: %w", err)
+	case ok:
+		return nil
+	}
+	if never, err := w.neverHadData(ctx); err != nil || !never {
+		return err
+	}
+	return w.initialise(ctx)
+}
+
+func (w *worker) initialise(ctx context.Context) error {
+	setup, complete, err := w.setup(ctx)
+	if err != nil {
+		return err
+	}
+	w.setStep(ctx, read.StepInit, 0, time.Time{})
+	if !complete {
+		w.emit(ctx, "init", &events.InitStart{Node: w.id, Commitment: setup.Commitment})
+	}
+	if _, err = w.deps.PostProvider.Initialize(ctx, setup); err != nil {
+		if ctx.Err() == nil {
+			w.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{Node: w.id, Commitment: setup.Commitment, Error: err.Error()})
+		}
+		return fmt.Errorf("initialise: %w", err)
+	}
+	if complete {
+		return nil
+	}
+	return w.tx(ctx, "initialised", func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, `UPDATE initialisations SET complete = true WHERE node_id = $1`, w.id[:]); err != nil {
+			return err
+		}
+		return w.emitTx(ctx, tx, "init", &events.InitComplete{Node: w.id})
+	})
+}
+
+// setup returns the stored options of the identity's data, or stores new ones. A size that an
+// operator sets replaces the stored one; existing labels never grow in size (spec 02 §5.9).
+func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
+	options := w.dataOptionsFor(w.id)
+	setup, complete, err := w.storedSetup(ctx)
+	setup.Dir, setup.MaxFileSize = options.Dir, options.MaxFileSize
+	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
+		setup.Units = options.Units
+		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
+			_, err := tx.Exec(ctx, `UPDATE initialisations SET units = $2, complete = false WHERE node_id = $1`, w.id[:], int64(setup.Units))
+			return err
+		})
+	}
+	if err == nil || !errors.Is(err, pgx.ErrNoRows) {
+		return setup, complete, err
+	}
+	setup = PostSetup{Node: w.id, DataOptions: options}
+	if setup.Commitment, err = w.chooseCommitment(ctx); err != nil {
+		return setup, false, err
+	}
+	own, err := read.OptionsOf(ctx, w.deps.DB, w.id) // only now: syncing may have taken days
+	if err != nil {
+		return setup, false, err
+	}
+	setup.Units = cmp.Or(own.Units, options.Units, w.cfg.Units)
+	return setup, false, w.tx(ctx, "commitment", func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, `INSERT INTO initialisations (node_id, commitment, units) VALUES ($1, $2, $3)`,
+			w.id[:], setup.Commitment[:], int64(setup.Units))
+		return err
+	})
+}
+
+func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
+	var commitment []byte
+	var units int64
+	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initialisations WHERE node_id = $1`, w.id[:]).
+		Scan(&commitment, &units, &complete)
+	if err != nil {
+		return setup, false, err
+	}
+	return PostSetup{Node: w.id, Commitment: wire.ATXID(commitment), DataOptions: contract.DataOptions{Units: uint32(units)}}, complete, nil
+}
+
+// chooseCommitment returns the ATX that new data is bound to (spec 04 §6.5).
+func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
+	known, err := w.previous(ctx)
+	if err != nil {
+		return wire.ATXID{}, err
+	}
+	if known != nil {
+		return w.commitment(ctx)
+	}
+	if err := w.waitSynced(ctx); err != nil {
+		return wire.ATXID{}, err
+	}
+	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.calendar.EpochAt(w.now())}, wire.NodeID{}, time.Time{})
+	if err != nil || found == nil {
+		return w.cfg.Network.Genesis.GoldenATX(), err
+	}
+	return found.ID, nil
+}
+
+// commitment returns that of the identity's ATXs.
+func (w *worker) commitment(ctx context.Context) (wire.ATXID, error) {
+	var id []byte
+	err := w.deps.DB.QueryRow(ctx, `SELECT commitment FROM atxs WHERE node_id = $1 AND commitment IS NOT NULL
+		ORDER BY publish_epoch DESC, seq DESC LIMIT 1`, w.id[:]).Scan(&id)
+	if err != nil {
+		return wire.ATXID{}, fmt.Errorf("commitment of the identity's first ATX: %w", err)
+	}
+	return wire.ATXID(id), nil
+}
+
+// initialPost has no deadline: no epoch waits for the proof, which may take days.
+func (w *worker) initialPost(ctx context.Context) error {
+	w.setStep(ctx, read.StepInitialPost, 0, time.Time{})
+	proof, err := w.provePost(ctx, wire.Hash32{}, time.Time{})
+	if err != nil {
+		return err
+	}
+	i := proof.Info
+	return w.tx(ctx, "initial post", func(tx pgx.Tx) error {
+		return w.insertInitial(ctx, tx, &initialPost{
+			Post: proof.Post, Units: i.Units, Commitment: i.Commitment, VRFNonce: *i.Nonce,
+		})
+	})
+}
+
+func (w *worker) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
+	_, err := tx.Exec(ctx, `INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING`, w.id[:], int64(p.Post.Nonce), p.Post.Indices,
+		int64(p.Post.Pow), p.Challenge[:], int64(p.Units), p.Commitment[:], int64(p.VRFNonce))
+	return err
+}
+
+// checkInitial reports whether the initial PoST proof is valid for the data as it is now.
+func (w *worker) checkInitial(ctx context.Context, p *wire.PostV1, commitment wire.ATXID, units uint32) (bool, error) {
+	return w.valid(ctx, p, post.Statement{NodeID: w.id, CommitmentATX: commitment, NumUnits: units})
+}
+
+func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement) (bool, error) {
+	found, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, []atx.PostCheck{{Statement: about, Post: p, All: true}})
+	return found[0].Valid, errs[0]
+}
+
+// certify gets certificates from the certifiers of all PoETs. Registrations without one need a
+// proof of work.
+func (w *worker) certify(ctx context.Context) {
+	var group sync.WaitGroup
+	for _, server := range w.deps.PoETs.All() {
+		group.Go(func() {
+			if err := server.Certify(ctx, w.id, w.certifyRequest); err != nil && !errors.Is(err, poets.ErrNoCertifier) && ctx.Err() == nil {
+				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", err)
+			}
+		})
+	}
+	group.Wait()
+}
+
+// errNothingToCertify: the identity has no PoST proof yet.
+var errNothingToCertify = errors.New("no PoST proof to certify")
+
+// certifyRequest returns the proof for certifiers: the stored one, or that of the identity's last
+// ATX.
+func (w *worker) certifyRequest(ctx context.Context) (*rest.CertifyRequest, error) {
+	rows, err := w.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p := rows.initial
+	if p == nil {
+		if p, err = w.lastPost(ctx); err != nil {
+			return nil, err
+		}
+		if err = w.tx(ctx, "certified post", func(tx pgx.Tx) error { return w.insertInitial(ctx, tx, p) }); err != nil {
+			return nil, err
+		}
+	}
+	return &rest.CertifyRequest{
+		Post: p.Post, NodeID: w.id, CommitmentATX: p.Commitment, Challenge: p.Challenge[:], NumUnits: p.Units,
+	}, nil
+}
+
+func (w *worker) lastPost(ctx context.Context) (*initialPost, error) {
+	last, err := w.previous(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if last == nil {
+		return nil, errNothingToCertify
+	}
+	var blob []byte
+	if err := w.deps.DB.QueryRow(ctx, `SELECT blob FROM atxs WHERE id = $1`, last.ID[:]).Scan(&blob); err != nil {
+		return nil, fmt.Errorf("read last ATX: %w", err)
+	}
+	commitment, err := w.commitment(ctx)
+	if err != nil {
+		return nil, err
+	}
+	p := &initialPost{Commitment: commitment, VRFNonce: last.VRFNonce}
+	m, err := atx.Decode(blob, w.cfg.Network.ATXVersions)
+	switch {
+	case err != nil || len(blob) == 0:
+		return nil, errNothingToCertify
+	case m.V1 != nil && m.V1.NIPost != nil && m.V1.NIPost.Post != nil && m.V1.NIPost.PostMetadata != nil:
+		p.Post, p.Units = *m.V1.NIPost.Post, m.V1.NumUnits
+		p.Challenge = wire.Hash32(m.V1.NIPost.PostMetadata.PoetRef())
+	case m.V2 != nil && len(m.V2.NiPosts) > 0 && len(m.V2.NiPosts[0].Posts) > 0:
+		first := &m.V2.NiPosts[0]
+		p.Post, p.Units, p.Challenge = first.Posts[0].Post, first.Posts[0].NumUnits, wire.Hash32(first.Challenge)
+	default:
+		return nil, errNothingToCertify
+	}
+	return p, nil
+}

@@ -1,0 +1,222 @@
+package smeshing
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// Smesher runs a worker for each identity that this process holds: one goroutine, which sleeps
+// nearly all the time.
+type Smesher struct {
+	cfg      Config
+	deps     Deps
+	calendar atx.Calendar
+	search   search
+	metrics  *metrics
+	prefix   [20]byte
+	signing  batcher[guard.Item, guard.SignResult]
+	storing  batcher[intake.Item, atx.Outcome]
+
+	coinbase atomic.Pointer[wire.Address]
+	options  atomic.Pointer[contract.DataOptions]
+	running  atomic.Bool
+	waiting  atomic.Bool   // the supervised identity waits for its operator
+	updates  chan struct{} // wakes Run
+	stopped  chan struct{} // closed when Run ends
+	searches sync.WaitGroup
+
+	// supervisor restarts a worker that panics.
+	supervisor *actor.Supervisor
+
+	mu      sync.Mutex
+	workers map[wire.NodeID]*handle
+
+	// step is a hook of tests, which return an error to simulate a crash.
+	step func(place string) error
+}
+
+// handle is a running worker.
+type handle struct {
+	term     lease.Term
+	cancel   context.CancelFunc
+	done     chan struct{}
+	position *atomic.Pointer[position]
+}
+
+// New returns a Smesher that starts workers as soon as it runs.
+func New(cfg Config, deps Deps) (*Smesher, error) {
+	if err := deps.check(); err != nil {
+		return nil, err
+	}
+	cfg.setDefaults()
+	s := &Smesher{
+		cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network), prefix: cfg.Network.Genesis.ID(),
+		workers: make(map[wire.NodeID]*handle), updates: make(chan struct{}, 1),
+		stopped: make(chan struct{}), step: func(string) error { return nil },
+	}
+	s.signing = batcher[guard.Item, guard.SignResult]{run: deps.Sign, maxBatch: 1 << 12}
+	s.storing = batcher[intake.Item, atx.Outcome]{run: s.handle, maxBatch: 1 << 9}
+	s.SetCoinbase(cfg.Coinbase)
+	s.SetDataOptions(contract.DataOptions{})
+	s.running.Store(true)
+	s.metrics = newMetrics(s)
+	s.supervisor = actor.NewSupervisor(actor.DefaultBackoff(), deps.Log, s.metrics.restarts)
+	return s, s.metrics.register(deps.Registry)
+}
+
+// Coinbase returns the address for ATXs whose PoST proof is not stored yet.
+func (s *Smesher) Coinbase() wire.Address { return *s.coinbase.Load() }
+
+// SetCoinbase changes it for all identities.
+func (s *Smesher) SetCoinbase(a wire.Address) { s.coinbase.Store(&a) }
+
+// SetDataOptions changes how data of the supervised identity is initialised from now on. Others use
+// the defaults, because two identities must never share a directory.
+func (s *Smesher) SetDataOptions(o contract.DataOptions) { s.options.Store(&o) }
+
+// DataOptions returns the options that were set last.
+func (s *Smesher) DataOptions() contract.DataOptions { return *s.options.Load() }
+
+func (s *Smesher) dataOptionsFor(id wire.NodeID) contract.DataOptions {
+	if !s.isSupervised(id) {
+		return contract.DataOptions{}
+	}
+	return s.DataOptions()
+}
+
+// isSupervised reports whether an identity smeshes only after its operator starts it (spec 04
+// §6.5).
+func (s *Smesher) isSupervised(id wire.NodeID) bool { return s.deps.Name(id) == keyfile.LocalName }
+
+// Smeshing reports whether identities smesh, including the supervised one.
+func (s *Smesher) Smeshing() bool { return s.running.Load() && !s.waiting.Load() }
+
+// Wait holds the supervised identity back until SetSmeshing is called.
+func (s *Smesher) Wait() { s.waiting.Store(true) }
+
+// Waiting reports whether the supervised identity is held back.
+func (s *Smesher) Waiting() bool { return s.waiting.Load() }
+
+func (s *Smesher) mustWait(id wire.NodeID) bool { return s.waiting.Load() && s.isSupervised(id) }
+
+// SetSmeshing stops all workers, or lets them resume.
+func (s *Smesher) SetSmeshing(on bool) {
+	s.waiting.Store(false)
+	s.running.Store(on)
+	select {
+	case s.updates <- struct{}{}:
+	default:
+	}
+}
+
+// Stop stops all workers, waits for them and returns their identities.
+func (s *Smesher) Stop() []wire.NodeID {
+	s.SetSmeshing(false)
+	s.mu.Lock()
+	ids := slices.Collect(maps.Keys(s.workers))
+	s.mu.Unlock()
+	s.End(ids)
+	return ids
+}
+
+// reconcileInterval is how often Run compares workers with leases.
+const reconcileInterval = 100 * time.Millisecond
+
+// Run runs workers until ctx ends, and returns when all have stopped. It is called once.
+func (s *Smesher) Run(ctx context.Context) error {
+	tick := time.NewTicker(reconcileInterval)
+	defer tick.Stop()
+	defer s.endAll()
+	for {
+		s.reconcile(ctx)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		case <-s.updates:
+		}
+	}
+}
+
+// reconcile starts and stops workers according to leases.
+func (s *Smesher) reconcile(ctx context.Context) {
+	held := s.deps.Held()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.running.Load() { // under the lock: no worker starts after Stop has listed them
+		held = nil
+	}
+	for id, r := range s.workers {
+		if held[id] != r.term {
+			r.cancel()
+		}
+		select {
+		case <-r.done:
+			delete(s.workers, id)
+		default:
+		}
+	}
+	for id, term := range held {
+		if _, ok := s.workers[id]; ok || ctx.Err() != nil || s.mustWait(id) {
+			continue // the old worker must end first
+		}
+		workerCtx, cancel := context.WithCancel(ctx)
+		r := &handle{term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position])}
+		s.workers[id] = r
+		go func() {
+			defer close(r.done)
+			defer cancel()
+			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {
+				s.newWorker(id, term, r.position).run(ctx)
+				return nil
+			})
+		}()
+	}
+}
+
+// End stops the workers of identities whose leases are about to be released, and waits for them.
+func (s *Smesher) End(ids []wire.NodeID) {
+	for _, r := range s.cancel(ids) {
+		r.cancel()
+		<-r.done
+	}
+}
+
+func (s *Smesher) cancel(ids []wire.NodeID) (out []*handle) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, id := range ids {
+		if r, ok := s.workers[id]; ok {
+			r.cancel()
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+func (s *Smesher) endAll() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, r := range s.workers {
+		r.cancel()
+	}
+	for id, r := range s.workers {
+		<-r.done
+		delete(s.workers, id)
+	}
+	close(s.stopped)
+	s.searches.Wait()
+}

@@ -1,0 +1,190 @@
+package smeshing
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+)
+
+// Errors of an attempt besides those of package atx (spec 04 §5.5).
+var (
+	// errLost: another process holds the identity now.
+	errLost = errors.New("identity's lease lost")
+	// errInitialPost: the initial PoST proof is not valid any more.
+	errInitialPost = errors.New("initial PoST proof is not valid")
+	// errPermanent: retries for this epoch are useless.
+	errPermanent = errors.New("no ATX can be published for this epoch")
+)
+
+// worker publishes the ATXs of one identity. All its state is in rows, from which it can always be
+// restored.
+type worker struct {
+	*Smesher
+	id    wire.NodeID
+	term  lease.Term
+	lease string
+	log   *slog.Logger
+	// hasUnits is set if the identity's options have units.
+	hasUnits bool
+	// lastStep is the step that was stored last.
+	lastStep read.Step
+	position *atomic.Pointer[position]
+}
+
+func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[position]) *worker {
+	return &worker{
+		Smesher: s, id: id, term: term, lease: guard.LeaseName(id), position: at,
+		log: s.deps.Log.With("smesher", id.String()),
+	}
+}
+
+// run publishes ATXs until ctx ends or the lease is lost.
+func (w *worker) run(ctx context.Context) {
+	next := w.prepare
+	for ctx.Err() == nil {
+		err := next(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case err == nil:
+			next = w.attempt
+			continue
+		case errors.Is(err, errLost):
+			w.log.Warn("identity worker stopped: lease lost", "err", err)
+			return
+		}
+		next = w.handleFailure(ctx, err, next)
+	}
+}
+
+// handleFailure applies the policy for a failed attempt, and returns what to do next.
+func (w *worker) handleFailure(ctx context.Context, err error, now func(context.Context) error) func(context.Context) error {
+	w.log.Warn("ATX attempt failed; retrying", "err", err)
+	w.setNote(ctx, err)
+	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
+	switch {
+	case errors.Is(err, errCrash):
+		<-ctx.Done()
+	case errors.Is(err, atx.ErrPoetUnstable):
+		_ = w.deps.Clock.Sleep(ctx, w.now().Add(w.cfg.RetryInterval))
+	case errors.Is(err, errInitialPost):
+		if w.resetDone(ctx, w.resetAll(ctx)) {
+			return w.prepare
+		}
+	case errors.Is(err, atx.ErrChallengeExpired), errors.Is(err, errPermanent):
+		w.resetDone(ctx, w.reset(ctx))
+		w.nextLayer(ctx)
+	default:
+		w.nextLayer(ctx)
+	}
+	return now
+}
+
+// errCrash is returned by hooks of tests.
+var errCrash = errors.New("crash")
+
+// resetDone reports whether a reset succeeded. If not, the rows are unchanged, and the next attempt
+// fails in the same way.
+func (w *worker) resetDone(ctx context.Context, err error) bool {
+	if err != nil && ctx.Err() == nil {
+		w.log.Warn("resetting progress failed", "err", err)
+		w.nextLayer(ctx)
+	}
+	return err == nil
+}
+
+func (w *worker) now() time.Time { return w.deps.Clock.Now() }
+
+func (w *worker) nextLayer(ctx context.Context) {
+	clock := w.calendar.Clock
+	at := clock.Genesis
+	if now := w.now(); !now.Before(at) {
+		at = clock.Start(clock.LayerAt(now) + 1)
+	}
+	_ = w.deps.Clock.Sleep(ctx, at)
+}
+
+// pollInterval is how often conditions are checked for which there is no notification.
+const pollInterval = 2 * time.Second
+
+func (w *worker) waitSynced(ctx context.Context) error {
+	for !w.deps.Synced() {
+		if w.lastStep != read.StepWaitSync { // thousands of identities may wait for days
+			w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+		}
+		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// attempt continues from the stored rows to a published ATX (spec 04 §5.5).
+func (w *worker) attempt(ctx context.Context) error {
+	if err := w.waitSynced(ctx); err != nil {
+		return err
+	}
+	rows, err := w.load(ctx)
+	if err != nil {
+		return err
+	}
+	c := rows.challenge
+	if c != nil && c.Publish < w.calendar.EpochAt(w.now()) {
+		return atx.ErrChallengeExpired
+	}
+	if c == nil {
+		if c, err = w.challenge(ctx); err != nil {
+			return err
+		}
+	}
+	end := w.calendar.PublishEnds(c.Publish)
+	ctx, cancel := w.deps.Clock.WithDeadline(ctx, end)
+	defer cancel()
+	err = w.advance(ctx, c, rows)
+	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
+		return errors.Join(atx.ErrChallengeExpired, err)
+	}
+	return err
+}
+
+// advance does the steps that are missing.
+func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
+	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
+	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
+	registered := rows.registrations
+	for rows.nipost == nil {
+		progress.Registered = progress.Registered[:0]
+		for i := range registered {
+			progress.Registered = append(progress.Registered, registered[i].Poet)
+		}
+		step, err := w.calendar.NextStep(c.Publish, w.now(), w.deps.PoETs.Names(), progress)
+		if err != nil {
+			return err
+		}
+		switch {
+		case len(step.Register) > 0:
+			var more []registration
+			if more, err = w.register(ctx, c, hash, &step); err == nil {
+				registered, progress.Tried = append(registered, more...), true
+			}
+		case len(step.Fetch) > 0:
+			if err = w.fetch(ctx, c, hash, registered); err == nil {
+				progress.ProofChosen = true
+			}
+		default:
+			rows.nipost, err = w.prove(ctx, c, rows.initial, step.Abort)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return w.publish(ctx, c, rows.nipost)
+}

@@ -1,0 +1,232 @@
+package smeshing
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	guardmetrics "github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
+)
+
+var schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
+
+// testNetwork is fastnet with labels that cost nothing.
+func testNetwork() network.Params {
+	n := network.Fastnet()
+	n.Genesis.Time = time.Unix(1_700_000_000, 0).UTC()
+	n.RegossipATXInterval = 0
+	return n
+}
+
+func postParams(n *network.Params) post.Params {
+	return post.Params{
+		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits, LabelsPerUnit: n.Post.LabelsPerUnit,
+		K1: n.Post.K1, K2: n.Post.K2, K3: n.Post.K3, PowDifficulty: n.Post.PowDifficulty,
+		Scrypt: post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
+	}
+}
+
+// site is what outlives processes: PoETs, disks, and time.
+type site struct {
+	network network.Params
+	clock   *clocktest.Manual
+	poets   []*poetstest.Server
+	disk    *disk
+	keys    []signing.Key
+}
+
+func newSite(t testing.TB, n network.Params, identities int, leaves ...uint64) *site {
+	p := &site{network: n, clock: clocktest.At(n.Genesis.Time), disk: newDisk(t, postParams(&n))}
+	for _, l := range leaves {
+		p.poets = append(p.poets, poetstest.Start(t, p.clock, &n, l))
+	}
+	for i := range identities {
+		p.keys = append(p.keys, signing.NewKey([32]byte{byte(i), byte(i >> 8), 9}))
+	}
+	return p
+}
+
+func (p *site) addresses() (out []string) {
+	for _, s := range p.poets {
+		out = append(out, s.URL)
+	}
+	return out
+}
+
+// process is one activation's smeshing.
+type process struct {
+	*site
+	*Smesher
+	db     *store.DB
+	leases *lease.Holder
+	guard  *guard.Guard
+	stop   func()
+}
+
+func (p *site) start(t testing.TB, db *store.DB, change func(*Config), hook func(string) error) *process {
+	t.Helper()
+	return p.startWith(t, db, p.disk, change, hook)
+}
+
+func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, change func(*Config), hook func(string) error) *process {
+	t.Helper()
+	metrics, err := guardmetrics.New(nil)
+	require.NoError(t, err)
+	leases, err := lease.New(db, lease.Config{Replica: "test", ExclusiveID: "one", TTL: time.Hour}, nil)
+	require.NoError(t, err)
+	prefix := p.network.Genesis.ID()
+	g := guard.New(db, leases, prefix[:], p.keys, metrics)
+	for _, k := range p.keys {
+		leases.Request(guard.LeaseName(k.NodeID()))
+	}
+	require.NoError(t, leases.Renew(t.Context()))
+	_, err = db.Exec(t.Context(), "DELETE FROM steps") // earlier steps must not move the clock
+	require.NoError(t, err)
+	verifier, err := post.NewVerifier(postParams(&p.network), noPow{}, 2)
+	require.NoError(t, err)
+	verify := intake.CPU{Verifier: verifier, Pool: verifying.New(verifier, verifying.Config{Workers: 2}), Seed: []byte("seed")}
+	in := intake.New(db, intake.Config{
+		Rules:        &atx.Rules{Params: atx.ParamsOf(&p.network), Verifier: signing.NewVerifier(prefix[:])},
+		PostVerifier: verify, IsLocal: g.HasKey, Metrics: metrics,
+	})
+	w := &process{site: p, db: db, leases: leases, guard: g}
+	servers, err := poets.New(p.addresses(), poets.Config{
+		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: 5 * time.Second, InfoTTL: time.Minute, PowParamsTTL: time.Minute,
+		MaxRetries: 1, RetryDelay: time.Millisecond, Registrations: 16, PowWorkers: 2,
+	}, poets.Deps{
+		Now: p.clock.Now, Certificates: Certificates{DB: db},
+		Store: func(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error {
+			results, err := in.Poets(ctx, []intake.PoetItem{{Ref: ref, Blob: encoded}})
+			if err == nil {
+				err = results[0]
+			}
+			return err
+		},
+		Downloaded: func(a, r string, l uint64) { w.Downloaded(a, r, l) },
+	})
+	require.NoError(t, err)
+	cfg := Config{Network: p.network, Coinbase: wire.Address{1, 2, 3}, InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second}
+	if change != nil {
+		change(&cfg)
+	}
+	log := slog.New(slog.DiscardHandler)
+	if os.Getenv("SMESHING_LOG") != "" {
+		log = slog.New(slog.NewTextHandler(os.Stderr, nil))
+	}
+	w.Smesher, err = New(cfg, Deps{
+		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
+		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
+	})
+	require.NoError(t, err)
+	if hook != nil {
+		w.step = hook
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	var group sync.WaitGroup
+	group.Go(func() { _ = w.Run(ctx) })
+	w.stop = sync.OnceFunc(func() { cancel(); group.Wait(); servers.Close() })
+	t.Cleanup(w.stop)
+	return w
+}
+
+// drive moves the clock from one wait to the next until done. It moves only when all identities
+// wait for it.
+func (w *process) drive(t testing.TB, done func() bool) {
+	t.Helper()
+	require.Eventually(t, func() bool {
+		if done() {
+			return true
+		}
+		if next, ok := w.next(t); ok {
+			w.clock.Set(next)
+		}
+		return false
+	}, 2*time.Minute, time.Millisecond)
+}
+
+// next returns when the next wait ends, if all identities wait for the clock.
+func (w *process) next(t testing.TB) (time.Time, bool) {
+	steps, err := read.Steps(t.Context(), w.db)
+	require.NoError(t, err)
+	now := w.clock.Now()
+	var next time.Time
+	for _, s := range steps {
+		at := now.Add(20 * time.Millisecond)
+		switch waits := s.Step == read.StepWaitWindow || s.Step == read.StepWaitPoet || s.Step == read.StepWaitPublish; {
+		case s.Note != "":
+			// It may be working again: the note stays until the next step. So advance slowly.
+			at = now.Add(100 * time.Millisecond)
+		case !waits:
+			return now, false
+		case s.Until.After(now):
+			at = s.Until
+		}
+		if next.IsZero() || at.Before(next) {
+			next = at
+		}
+	}
+	return next, len(steps) == len(w.keys)
+}
+
+// storedATX is an ATX of the site's identities.
+type storedATX struct {
+	Node    wire.NodeID
+	Publish wire.EpochID
+	Blob    string
+}
+
+func (w *process) atxs(t testing.TB) (out []storedATX) {
+	rows, err := w.db.Query(t.Context(), "SELECT node_id, publish_epoch, blob FROM atxs ORDER BY publish_epoch, node_id")
+	require.NoError(t, err)
+	defer rows.Close()
+	for rows.Next() {
+		var node, blob []byte
+		var publish int64
+		require.NoError(t, rows.Scan(&node, &publish, &blob))
+		out = append(out, storedATX{wire.NodeID(node), wire.EpochID(publish), string(blob)})
+	}
+	return out
+}
+
+func (w *process) count(t testing.TB, sql string) (n int) {
+	require.NoError(t, w.db.QueryRow(t.Context(), "SELECT count(*) FROM "+sql).Scan(&n))
+	return n
+}
+
+// published counts what went to gossip.
+func (w *process) published(t testing.TB) int {
+	return w.count(t, "outbox WHERE subject = 'gossip.out.atx'")
+}
+
+// sane checks that no identity equivocated and nothing was refused.
+func (w *process) sane(t testing.TB) {
+	require.Zero(t, w.count(t, "audit WHERE event = 'refused'"))
+	require.Zero(t, w.count(t, "malicious"))
+	require.Equal(t, w.count(t, "atxs"), w.count(t, fmt.Sprintf("signed_slots WHERE kind = %d", signing.SlotATX)))
+}
+
+func newDB(t testing.TB) *store.DB { return storetest.DB(t, schema) }

@@ -1,0 +1,174 @@
+package tasks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+)
+
+// ErrTask means that a task failed; the text has the reason. Submitting it again retries it.
+var ErrTask = errors.New("PoST task failed")
+
+// Provider implements smeshing.PostProvider with the queue: connected post-services are preferred,
+// then post-workers.
+type Provider struct {
+	Queue *Queue
+	// Now returns the time that deadlines refer to.
+	Now func() time.Time
+}
+
+var _ smeshing.PostProvider = (*Provider)(nil)
+
+// Info implements smeshing.PostProvider.
+func (s *Provider) Info(ctx context.Context, id wire.NodeID) (smeshing.PostInfo, bool, error) {
+	return s.Queue.Info(ctx, id)
+}
+
+// Initialize implements smeshing.PostProvider. Existing data retains its commitment, which is
+// returned. It also returns when a post-service with the data connects.
+func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (smeshing.PostInfo, error) {
+	input := codec.MustEncode(&contract.PostInitInput{
+		Commitment: setup.Commitment, Units: setup.Units, Dir: setup.Dir, MaxFileSize: setup.MaxFileSize,
+	})
+	for again := false; ; again = true {
+		info, ok, remote, err := s.Queue.info(ctx, setup.Node)
+		if err != nil || ok && (remote || again || info.Units == setup.Units) {
+			return info, err
+		}
+		if err := s.initialize(ctx, setup.Node, input, again); err != nil {
+			return info, err
+		}
+	}
+}
+
+// errConnected ends the wait for a worker.
+var errConnected = errors.New("the identity's post-service connected")
+
+// initialize has a worker make the data, unless a post-service connects before it is done.
+func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte, again bool) error {
+	working, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	go func() {
+		tick := time.NewTicker(10 * s.Queue.cfg.Poll)
+		defer tick.Stop()
+		for {
+			select {
+			case <-working.Done():
+				return
+			case <-tick.C:
+			}
+			if _, _, remote, err := s.Queue.info(working, id); err == nil && remote {
+				end(errConnected)
+			}
+		}
+	}()
+	_, _, err := s.do(working, contract.PostInit, id, input, 0, again)
+	if errors.Is(context.Cause(working), errConnected) {
+		return s.Queue.CancelInit(ctx, id)
+	}
+	return err
+}
+
+// Prove implements smeshing.PostProvider.
+func (s *Provider) Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time) (smeshing.PostProof, error) {
+	var timeout time.Duration
+	if !deadline.IsZero() {
+		if timeout = deadline.Sub(s.Now()); timeout <= 0 {
+			return smeshing.PostProof{}, fmt.Errorf("prove: %w: the deadline has passed", context.DeadlineExceeded)
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+		defer cancel()
+	}
+	proof, stored, err := s.proof(ctx, id, challenge, timeout, false)
+	if err != nil || !stored {
+		return proof, err
+	}
+	// The data may have been replaced since the proof was stored.
+	now, ok, err := s.Queue.Info(ctx, id)
+	if err != nil || !ok || now.Commitment == proof.Info.Commitment && now.Units == proof.Info.Units {
+		return proof, err
+	}
+	proof, _, err = s.proof(ctx, id, challenge, timeout, true)
+	return proof, err
+}
+
+// proof also reports whether the proof was stored before.
+func (s *Provider) proof(ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool) (p smeshing.PostProof, stored bool, err error) {
+	raw, stored, err := s.do(ctx, contract.PostProve, id, codec.MustEncode(&contract.PostProveInput{Challenge: challenge}), timeout, again)
+	if err != nil {
+		return p, false, err
+	}
+	var r contract.PostProveResult
+	if err := codec.Decode(raw, &r); err != nil {
+		return p, false, fmt.Errorf("stored proof: %w", err)
+	}
+	return smeshing.PostProof{Post: r.Post, Info: infoOf(&r.Data)}, stored, nil
+}
+
+// ErrElsewhere means that no worker of this node can delete the data.
+var ErrElsewhere = errors.New("a post-service has the identity's PoST data; delete it there")
+
+// ErrAbsent means that the data is on a disk that no worker has mounted.
+var ErrAbsent = errors.New("the disk with the identity's PoST data is not mounted; mount it before deleting")
+
+// Stop cancels the tasks of identities whose workers are stopped.
+func (s *Provider) Stop(ctx context.Context, ids []wire.NodeID) error {
+	return s.Queue.Cancel(ctx, ids...)
+}
+
+// Delete deletes an identity's data permanently, and returns when it is deleted. A repeat joins, or
+// finds nothing to delete.
+func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
+	_, ok, remote, err := s.Queue.info(ctx, id)
+	if err != nil {
+		return err
+	}
+	if ok && remote {
+		return ErrElsewhere
+	}
+	begun, absent, err := s.Queue.begun(ctx, id)
+	switch {
+	case err != nil:
+		return err
+	case absent:
+		return ErrAbsent
+	case !begun: // no data: the order allows to initialise it again
+		if err := Reinitialize(ctx, s.Queue.db, id); !errors.Is(err, ErrComplete) {
+			return err
+		}
+		return nil
+	}
+	_, _, err = s.do(ctx, contract.PostDelete, id, []byte{}, 0, true)
+	return err
+}
+
+func infoOf(d *contract.PostData) smeshing.PostInfo {
+	return smeshing.PostInfo{
+		Node: d.Node, Commitment: d.Commitment, Units: d.Units, LabelsPerUnit: d.LabelsPerUnit, Nonce: d.Nonce,
+	}
+}
+
+// do submits a task and returns its result, and whether that was stored before.
+func (s *Provider) do(ctx context.Context, kind contract.TaskKind, id wire.NodeID, input []byte, timeout time.Duration, again bool) (result []byte, stored bool, err error) {
+	r, err := s.Queue.Submit(ctx, kind, id, input, timeout, again)
+	if err != nil {
+		return nil, false, err
+	}
+	if r.State == contract.TaskCompleted {
+		return r.Result, true, nil
+	}
+	if r, err = s.Queue.Await(ctx, r.ID); err != nil {
+		return nil, false, fmt.Errorf("wait for %s: %w", kind, err)
+	}
+	if r.State != contract.TaskCompleted {
+		return nil, false, fmt.Errorf("%s: %w: %s", kind, ErrTask, r.Text)
+	}
+	return r.Result, false, nil
+}

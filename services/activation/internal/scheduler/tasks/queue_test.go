@@ -1,0 +1,397 @@
+package tasks
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+)
+
+func queue(t *testing.T, cfg Config) *Queue {
+	t.Helper()
+	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), db.Part()}})
+	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
+	require.NoError(t, err)
+	t.Cleanup(server.Stop)
+	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})
+	require.NoError(t, err)
+	t.Cleanup(conn.Close)
+	q, err := New(d, conn, cfg, slog.New(slog.DiscardHandler), nil)
+	require.NoError(t, err)
+	return q
+}
+
+func running(t *testing.T, q *Queue) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan struct{})
+	go func() { defer close(ended); _ = q.Run(ctx) }()
+	t.Cleanup(func() { cancel(); <-ended })
+}
+
+func node(n byte) wire.NodeID { return wire.NodeID{n, 1} }
+
+func data(n byte) contract.PostData {
+	nonce := uint64(3)
+	return contract.PostData{Node: node(n), Commitment: wire.ATXID{2}, Units: 1, LabelsPerUnit: 64, Nonce: &nonce, Complete: true}
+}
+
+func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.TaskKind) *contract.Task {
+	t.Helper()
+	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{Worker: worker, Store: disk, Kinds: kinds, Max: 1})
+	require.NoError(t, err)
+	if len(tasks) == 0 {
+		return nil
+	}
+	return &tasks[0]
+}
+
+func done(task *contract.Task, result codec.Serializer) contract.FinishRequest {
+	return contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: codec.MustEncode(result)}
+}
+
+func challenge(n byte) []byte {
+	return codec.MustEncode(&contract.PostProveInput{Challenge: wire.Hash32{n}})
+}
+
+func TestAcquire_NearestDeadlineFirst(t *testing.T) {
+	q := queue(t, Config{})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1), data(2), data(3)}})
+	require.NoError(t, err)
+	for n, left := range map[byte]time.Duration{1: 3 * time.Hour, 2: time.Hour, 3: 2 * time.Hour} {
+		_, err := q.Submit(t.Context(), contract.PostProve, node(n), challenge(n), left, false)
+		require.NoError(t, err)
+	}
+	require.Nil(t, q.takeOne(t, "w", "elsewhere", contract.PostProve))
+	require.Nil(t, q.takeOne(t, "w", "disk", contract.PostInit))
+	for _, n := range []byte{2, 3, 1} {
+		task := q.takeOne(t, "w", "disk", contract.PostProve)
+		require.NotNil(t, task)
+		require.Equal(t, node(n), task.Node)
+		require.NotZero(t, task.Timeout)
+	}
+	require.Nil(t, q.takeOne(t, "w", "disk", contract.PostProve))
+}
+
+func TestFinish_AcceptsOneResult(t *testing.T) {
+	q := queue(t, Config{})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	require.NoError(t, err)
+	submit := func() contract.TaskReply {
+		r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+		require.NoError(t, err)
+		return r
+	}
+	first := submit()
+	require.Equal(t, contract.TaskWaiting, first.State)
+	old := q.takeOne(t, "a", "disk", contract.PostProve)
+	require.Equal(t, contract.TaskRunning, submit().State)
+	back := contract.FinishRequest{ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskRetry, Text: "disk is full", Delay: 3600_000}
+	require.NoError(t, q.Finish(t.Context(), back))
+	require.Nil(t, q.takeOne(t, "b", "disk", contract.PostProve)) // not yet
+	back.Delay = 0
+	require.ErrorIs(t, q.Finish(t.Context(), back), bus.Conflict)
+	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET not_before = '-infinity'")
+	require.NoError(t, err)
+	task := q.takeOne(t, "b", "disk", contract.PostProve)
+	require.Equal(t, old.ID, task.ID)
+
+	result := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{1}}, Data: data(1)}
+	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.PostProveResult{Data: data(2)})), bus.BadRequest)
+	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{})), bus.BadRequest)
+	failed := contract.FinishRequest{ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskFailed}
+	require.ErrorIs(t, q.Finish(t.Context(), failed), bus.Conflict)
+	require.NoError(t, q.Finish(t.Context(), done(old, result)), "a proof is accepted from any worker")
+	require.ErrorIs(t, q.Finish(t.Context(), done(old, result)), bus.Conflict)
+	require.NoError(t, q.Finish(t.Context(), done(task, result))) // the other one made the same
+	other := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{2}}, Data: data(1)}
+	require.ErrorIs(t, q.Finish(t.Context(), done(task, other)), bus.Conflict)
+	again := submit()
+	require.Equal(t, contract.TaskCompleted, again.State)
+	require.Equal(t, codec.MustEncode(result), again.Result)
+}
+
+func TestAcquire_TaskOfLostWorker(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: 200 * time.Millisecond})
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+	require.NoError(t, err)
+	lost := q.takeOne(t, "lost", "disk", contract.PostInit)
+	require.NotNil(t, lost)
+	running(t, q)
+	var next *contract.Task
+	require.Eventually(t, func() bool { next = q.takeOne(t, "next", "disk", contract.PostInit); return next != nil },
+		20*time.Second, 5*time.Millisecond)
+	require.Equal(t, lost.ID, next.ID)
+	stop, err := q.Heartbeat(t.Context(), []contract.Heartbeat{
+		{ID: next.ID, Attempt: next.Attempt, Done: 4, Total: 5}, {ID: 99},
+	})
+	require.NoError(t, err)
+	require.Equal(t, []uint64{99}, stop)
+	stop, err = q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: lost.ID, Attempt: lost.Attempt}})
+	require.NoError(t, err)
+	require.Equal(t, []uint64{lost.ID}, stop)
+	d := data(1)
+	require.ErrorIs(t, q.Finish(t.Context(), done(lost, &d)), bus.Conflict)
+	require.NoError(t, q.Finish(t.Context(), done(next, &d)))
+	info, ok, err := q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.True(t, ok)
+	require.Equal(t, infoOf(&d), info)
+}
+
+// Data stays on the disk where its initialisation started, unless nothing was written.
+func TestPostInit_StaysOnItsDisk(t *testing.T) {
+	q := queue(t, Config{})
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+	require.NoError(t, err)
+	require.Nil(t, q.takeOne(t, "w", "", contract.PostInit))
+	back := func(task *contract.Task, release bool) {
+		require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
+			ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskRetry, Text: "no room", Release: release,
+		}))
+	}
+	back(q.takeOne(t, "w", "a", contract.PostInit), false)
+	require.Nil(t, q.takeOne(t, "w", "b", contract.PostInit))
+	back(q.takeOne(t, "w", "a", contract.PostInit), true)
+	task := q.takeOne(t, "w", "b", contract.PostInit)
+	require.NotNil(t, task)
+	// Data in progress is not missing, though there is no file yet.
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "b"})
+	require.NoError(t, err)
+	d := data(1)
+	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
+	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "a", Data: []contract.PostData{d}})
+	require.NoError(t, err)
+	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "b"}) // it was deleted
+	require.NoError(t, err)
+	_, ok, err := q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.False(t, ok)
+}
+
+func TestReap_EndsLateTasks(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: 300 * time.Millisecond, Poll: 10 * time.Millisecond})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	require.NoError(t, err)
+	r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	task := q.takeOne(t, "w", "disk", contract.PostProve)
+	running(t, q)
+	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET deadline = clock_timestamp()")
+	require.NoError(t, err)
+	ended, err := q.Await(t.Context(), r.ID)
+	require.NoError(t, err)
+	require.Equal(t, contract.TaskRefused, ended.State)
+	require.Equal(t, "not done in time", ended.Text)
+
+	// A late proof is stored, and a repeated request returns it.
+	result := &contract.PostProveResult{Data: data(1)}
+	require.NoError(t, q.Finish(t.Context(), done(task, result)))
+	r, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	require.Equal(t, contract.TaskCompleted, r.State)
+	require.Equal(t, codec.MustEncode(result), r.Result)
+}
+
+// After the queue was unavailable for longer than the timeout, workers continue their tasks.
+func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: 100 * time.Millisecond})
+	_, err := q.Submit(t.Context(), contract.K2Pow, node(1), []byte{1}, time.Hour, false)
+	require.NoError(t, err)
+	task := q.takeOne(t, "w", "", contract.K2Pow)
+	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET heartbeat = heartbeat - interval '1 hour'")
+	require.NoError(t, err)
+	require.NoError(t, q.Reap(t.Context()))
+	stop, err := q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt}})
+	require.NoError(t, err)
+	require.Empty(t, stop)
+	require.Nil(t, q.takeOne(t, "other", "", contract.K2Pow))
+}
+
+func TestProvider_WaitsForWorkers(t *testing.T) {
+	q := queue(t, Config{Poll: 10 * time.Millisecond})
+	require.NoError(t, q.Serve(t.Context()))
+	running(t, q)
+	provider := &Provider{Queue: q, Now: time.Now}
+	type answer struct {
+		info smeshing.PostInfo
+		err  error
+	}
+	initialized := make(chan answer, 2)
+	for range 2 { // both join one task
+		go func() {
+			info, err := provider.Initialize(t.Context(), smeshing.PostSetup{Node: node(1), Commitment: wire.ATXID{9}, DataOptions: contract.DataOptions{Units: 1}})
+			initialized <- answer{info, err}
+		}()
+	}
+	take := func(kind contract.TaskKind) *contract.Task {
+		var task *contract.Task
+		require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", kind); return task != nil },
+			20*time.Second, time.Millisecond)
+		return task
+	}
+	d := data(1)
+	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostInit), &d)))
+	for range 2 {
+		require.Equal(t, answer{infoOf(&d), nil}, <-initialized)
+	}
+	proved := make(chan error, 1)
+	prove := func() {
+		p, err := provider.Prove(t.Context(), node(1), wire.Hash32{5}, time.Now().Add(time.Hour))
+		if err == nil {
+			require.Equal(t, infoOf(&d), p.Info)
+			require.Equal(t, []byte{7}, p.Post.Indices)
+		}
+		proved <- err
+	}
+	go prove()
+	task := take(contract.PostProve)
+	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskFailed, Text: "file 3 is altered"}))
+	err := <-proved
+	require.ErrorIs(t, err, ErrTask)
+	require.ErrorContains(t, err, "file 3 is altered")
+	go prove() // asking again tries again
+	result := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{7}}, Data: d}
+	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostProve), result)))
+	require.NoError(t, <-proved)
+	prove() // stored
+	require.NoError(t, <-proved)
+	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Now())
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+
+	// A proof of replaced data is made again.
+	d.Units = 2
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{d}})
+	require.NoError(t, err)
+	go prove()
+	result.Data = d
+	require.NoError(t, q.Finish(t.Context(), done(take(contract.PostProve), result)))
+	require.NoError(t, <-proved)
+
+	go prove2(t, provider, proved)
+	take(contract.PostProve)
+	require.NoError(t, q.Cancel(t.Context(), node(1)))
+	require.ErrorContains(t, <-proved, "cancelled")
+}
+
+func TestDelete_RemovesAllData(t *testing.T) {
+	q := queue(t, Config{Poll: 10 * time.Millisecond})
+	running(t, q)
+	provider := &Provider{Queue: q, Now: time.Now}
+	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	require.NoError(t, err)
+	_, err = q.db.Exec(t.Context(), "INSERT INTO initialisations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM spaces")
+	require.NoError(t, err)
+	deleted := make(chan error, 2)
+	for range 2 {
+		go func() { deleted <- provider.Delete(t.Context(), node(1)) }()
+	}
+	var task *contract.Task
+	require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", contract.PostDelete); return task != nil }, 20*time.Second, time.Millisecond)
+	require.Nil(t, q.takeOne(t, "w", "other", contract.PostDelete))
+	require.NoError(t, q.Cancel(t.Context(), node(1)), "stopping does not cancel deletions")
+	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: node(2)})), bus.BadRequest)
+	// A request just before the end repeats the task.
+	require.Eventually(t, func() bool {
+		if task != nil {
+			require.NoError(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: node(1)})))
+		}
+		task = q.takeOne(t, "w", "disk", contract.PostDelete)
+		return len(deleted) == 2
+	}, 20*time.Second, time.Millisecond)
+	require.NoError(t, <-deleted)
+	require.NoError(t, <-deleted)
+	_, ok, err := q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.False(t, ok)
+	var begun int
+	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT count(*) FROM initialisations").Scan(&begun))
+	require.Zero(t, begun)
+
+	_, err = q.Connect(t.Context(), &Connection{Holder: "here", Number: 1, Data: data(1)})
+	require.NoError(t, err)
+	require.ErrorIs(t, provider.Delete(t.Context(), node(1)), ErrElsewhere)
+}
+
+func prove2(t *testing.T, provider *Provider, proved chan error) {
+	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Now().Add(time.Hour))
+	proved <- err
+}
+
+// A post-service that proved is preferred to data on disks; before that, it is only requested as
+// well.
+func TestPostServices_AreUsedFirst(t *testing.T) {
+	q := queue(t, Config{Poll: 10 * time.Millisecond, WorkerTimeout: time.Hour})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	require.NoError(t, err)
+	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	c := &Connection{Holder: "here", Number: 1, Data: data(1)}
+	c.Data.Units = 2
+	ok, err := q.Connect(t.Context(), c)
+	require.NoError(t, err)
+	require.True(t, ok)
+	other := *c
+	other.Holder = "there"
+	ok, err = q.Connect(t.Context(), &other)
+	require.NoError(t, err)
+	require.False(t, ok)
+	info, ok, err := q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.True(t, ok)
+	require.EqualValues(t, 1, info.Units)
+	require.NoError(t, q.MarkProved(t.Context(), &other)) // it is not registered
+	require.NoError(t, q.MarkProved(t.Context(), c))
+	require.Nil(t, q.takeOne(t, "w", "disk", contract.PostProve))
+	info, _, err = q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.EqualValues(t, 2, info.Units)
+	require.False(t, info.Claimed)
+	tasks, err := q.AcquireRemote(t.Context(), "here", []wire.NodeID{node(1), node(2)})
+	require.NoError(t, err)
+	require.Empty(t, tasks, "a disk has the data")
+	tasks, err = q.OpenProofs(t.Context(), []wire.NodeID{node(1), node(2)})
+	require.NoError(t, err)
+	require.Len(t, tasks, 1)
+	require.Zero(t, tasks[0].Attempt)
+	proving, err := q.Proving(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, map[wire.NodeID]bool{node(1): true}, proving)
+	require.NoError(t, q.RenewConnections(t.Context(), "here", []wire.NodeID{node(1)}))
+	require.NoError(t, q.Disconnect(t.Context(), &other)) // not its own
+	require.NoError(t, q.Disconnect(t.Context(), c))
+	info, _, err = q.Info(t.Context(), node(1))
+	require.NoError(t, err)
+	require.EqualValues(t, 1, info.Units)
+	require.NotNil(t, q.takeOne(t, "w", "disk", contract.PostProve))
+	require.NoError(t, q.Reap(t.Context()))
+}
+
+func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
+	q := queue(t, Config{})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	require.NoError(t, err)
+	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	before := q.takeOne(t, "gone", "disk", contract.PostProve)
+	require.NotNil(t, before)
+	require.Nil(t, q.takeOne(t, "next", "disk", contract.PostProve))
+	require.NoError(t, q.RequeueAll(t.Context()))
+	again := q.takeOne(t, "next", "disk", contract.PostProve)
+	require.NotNil(t, again, "it is not waited for")
+	require.Greater(t, again.Attempt, before.Attempt)
+}

@@ -1,0 +1,63 @@
+package intake
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+)
+
+// recordTx retires local identities that are new among the malicious ones, and submits messages and
+// the events of the stored rows.
+func (in *Intake) recordTx(
+	ctx context.Context, tx pgx.Tx, changes *db.Changes, fresh []wire.NodeID, current wire.EpochID, messages []contract.Outgoing,
+) error {
+	if local := slices.DeleteFunc(slices.Clone(fresh), func(id wire.NodeID) bool { return !in.isLocal(id) }); len(local) > 0 {
+		if err := guard.RetireTx(ctx, tx, local, guard.ReasonMalicious); err != nil {
+			return err
+		}
+	}
+	events, err := in.eventsOf(changes, fresh, current)
+	if err != nil {
+		return err
+	}
+	return outbox.AddTx(ctx, tx, append(events, messages...)...)
+}
+
+// eventsOf returns the events of rows that are being stored: ATXs that target the current epoch or
+// a later one, new malicious identities, and local ones among those.
+func (in *Intake) eventsOf(changes *db.Changes, fresh []wire.NodeID, current wire.EpochID) ([]contract.Outgoing, error) {
+	var out []contract.Outgoing
+	add := func(at int64, id string, body events.Body) error {
+		m, err := events.New(contract.ActivationService, time.Unix(0, at), id, body)
+		out = append(out, m)
+		return err
+	}
+	for i := range changes.ATXs {
+		if row := changes.ATXs[i].Row; row.TargetEpoch() >= current {
+			if err := add(row.Received, row.ID.String(), &events.ActivationStored{ID: row.ID}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	for _, id := range fresh {
+		at := changes.Malicious[slices.IndexFunc(changes.Malicious, func(m db.Malicious) bool { return m.Node == id })].Received
+		if err := add(at, id.String(), &events.MalfeasanceStored{Node: id}); err != nil {
+			return nil, err
+		}
+		if in.isLocal(id) {
+			if err := add(at, id.String(), &events.LocalMalfeasance{Node: id}); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return out, nil
+}

@@ -1,0 +1,225 @@
+package intake
+
+import (
+	"bytes"
+	"context"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/parallel"
+)
+
+// Config of an Intake. Received and Stored may be nil.
+type Config struct {
+	Rules        *atx.Rules
+	PostVerifier PostVerifier
+	// SkipPosts accepts the PoST proofs of new ATXs unverified. VerifyChains still verifies them.
+	SkipPosts bool
+	// IsLocal reports whether this node has the identity's key.
+	IsLocal func(wire.NodeID) bool
+	// Validity is stored for ATXs whose proofs PostVerifier verified.
+	Validity atx.Validity
+	Metrics  *metrics.Metrics
+	// Received, if set, returns when an ATX was received originally, for a replay.
+	Received func(wire.ATXID) (time.Time, bool)
+	// Stored is called after each commit, with the feeds that have new rows.
+	Stored func(atxs, malicious bool)
+}
+
+// Intake validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent
+// use; batches of ATXs take turns where they need state.
+type Intake struct {
+	db        *store.DB
+	rules     *atx.Rules
+	verifier  PostVerifier
+	skipPosts bool
+	isLocal   func(wire.NodeID) bool
+	validity  atx.Validity
+	metrics   *metrics.Metrics
+	received  func(wire.ATXID) (time.Time, bool)
+	stored    func(atxs, malicious bool)
+	memo      *memo
+
+	mu    sync.Mutex
+	poets map[wire.PoetProofRef]known[atx.PoetProof] // guarded by mu; rows that never change
+}
+
+const (
+	memoSize  = 1 << 15 // results per generation
+	poetsSize = 1 << 12
+)
+
+// New returns an Intake on a database with activation's schema.
+func New(db *store.DB, cfg Config) *Intake {
+	in := &Intake{
+		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts, isLocal: cfg.IsLocal, validity: cfg.Validity,
+		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
+		memo: newMemo(memoSize), poets: make(map[wire.PoetProofRef]known[atx.PoetProof]),
+	}
+	if in.stored == nil {
+		in.stored = func(bool, bool) {}
+	}
+	return in
+}
+
+// Item is an ATX as it was received.
+type Item struct {
+	Blob   []byte
+	Source atx.Source
+	// Received is when it arrived, before any processing.
+	Received time.Time
+}
+
+// entry is an item during validation.
+type entry struct {
+	*Item
+	msg       *atx.Message
+	out       atx.Outcome
+	signed    bool   // the signature is valid
+	validated bool   // msg was validated, which changes it
+	same      *entry // an equal item that comes first
+	next      *entry // another item with this ID
+}
+
+// Handle validates ATXs, each after those that it depends on, and stores the valid ones. It returns
+// an outcome for each item, in their order. After an error the outcomes are void, though part of
+// the batch may be stored.
+func (in *Intake) Handle(ctx context.Context, items []Item, current wire.EpochID) ([]atx.Outcome, error) {
+	entries, err := in.prepare(ctx, items)
+	if err != nil {
+		return nil, err
+	}
+	return in.finish(ctx, entries, current)
+}
+
+// prepare does the work that needs no state.
+func (in *Intake) prepare(ctx context.Context, items []Item) ([]entry, error) {
+	entries := make([]entry, len(items))
+	if err := in.decode(ctx, items, entries); err != nil {
+		return nil, err
+	}
+	return entries, in.verifySignatures(ctx, entries)
+}
+
+func (in *Intake) finish(ctx context.Context, entries []entry, current wire.EpochID) ([]atx.Outcome, error) {
+	todo := arrange(entries, in.rules.Params.Golden)
+	if err := in.handle(ctx, todo, current); err != nil {
+		return nil, err
+	}
+	out := make([]atx.Outcome, len(entries))
+	for i := range entries {
+		e := &entries[i]
+		for e.same != nil {
+			e = e.same
+		}
+		out[i] = e.out
+	}
+	return out, nil
+}
+
+func (in *Intake) handle(ctx context.Context, todo []*entry, current wire.EpochID) error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for len(todo) > 0 {
+		n, err := in.segment(ctx, todo, current)
+		if err != nil {
+			return err
+		}
+		todo = todo[n:]
+	}
+	return nil
+}
+
+func (in *Intake) decode(ctx context.Context, items []Item, entries []entry) error {
+	return parallel.Spread(ctx, len(items), 32, func(from, to int) {
+		for i := from; i < to; i++ {
+			e := &entries[i]
+			e.Item = &items[i]
+			var err error
+			if e.msg, err = atx.Decode(items[i].Blob, in.rules.Params.Versions); err != nil {
+				e.out = atx.DecodeFailed(err)
+			}
+		}
+	})
+}
+
+// verifySignatures verifies signatures in batches.
+func (in *Intake) verifySignatures(ctx context.Context, entries []entry) error {
+	return parallel.Spread(ctx, len(entries), signatureBatch, func(from, to int) {
+		start := time.Now()
+		batch := in.rules.Verifier.NewBatch(to - from)
+		some := entries[from:to]
+		for i := range some {
+			if some[i].msg != nil {
+				some[i].msg.AddTo(batch)
+			}
+		}
+		valid := batch.Verify()
+		n := 0
+		for i := range some {
+			if some[i].msg != nil {
+				some[i].signed = valid[n]
+				some[i].msg.SetSignature(valid[n])
+				n++
+			}
+		}
+		in.metrics.Verified(metrics.Ed25519, n, time.Since(start))
+	})
+}
+
+// signatureBatch is how many signatures are verified in one equation.
+const signatureBatch = 128
+
+// refresh decodes the message again if a validation has changed it.
+func (e *entry) refresh(versions atx.Versions) {
+	if e.validated {
+		e.msg, _ = atx.Decode(e.Blob, versions) // it could be decoded before
+		e.msg.SetSignature(e.signed)
+	}
+	e.validated = true
+}
+
+// arrange lists the entries to validate, each after those that it depends on. An entry that equals
+// another one shares its outcome.
+func arrange(entries []entry, golden wire.ATXID) []*entry {
+	byID := make(map[wire.ATXID]*entry, len(entries))
+	for i := range entries {
+		e := &entries[i]
+		if e.msg == nil {
+			continue
+		}
+		for other := byID[e.msg.ID]; other != nil && e.same == nil; other = other.next {
+			if other.Source == e.Source && bytes.Equal(other.Blob, e.Blob) {
+				e.same = other
+			}
+		}
+		if e.same == nil {
+			e.next, byID[e.msg.ID] = byID[e.msg.ID], e
+		}
+	}
+	order := make([]*entry, 0, len(entries))
+	placed := make(map[*entry]bool, len(entries))
+	var place func(e *entry)
+	place = func(e *entry) {
+		if placed[e] || e.same != nil {
+			return
+		}
+		placed[e] = true // before its dependencies, so that cycles end
+		for _, id := range e.msg.Dependencies(golden).ATXs {
+			for other := byID[id]; other != nil; other = other.next {
+				place(other)
+			}
+		}
+		order = append(order, e)
+	}
+	for i := range entries {
+		if entries[i].msg != nil {
+			place(&entries[i])
+		}
+	}
+	return order
+}

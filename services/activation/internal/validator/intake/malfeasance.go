@@ -1,0 +1,176 @@
+package intake
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/malfeasance"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/parallel"
+)
+
+// ProofItem is a malfeasance proof as it was received: by gossip, or fetched as the proof against
+// Expected.
+type ProofItem struct {
+	Body     []byte
+	Sync     bool
+	Expected wire.NodeID
+	// Reported: this node's consensus made the proof.
+	Reported bool
+	// Publish: gossip the proof if it is the first against its identity.
+	Publish  bool
+	Received time.Time
+}
+
+// Malfeasance validates proofs and stores the first against each identity (spec 04 §15.3). After an
+// error nothing is stored.
+func (in *Intake) Malfeasance(ctx context.Context, posts malfeasance.Posts, items []ProofItem) ([]malfeasance.Outcome, error) {
+	view := newView(ctx, in.db, in.isLocal, len(items))
+	if err := view.fetch(proofQuery(items)); err != nil {
+		return nil, err
+	}
+	reader := &proofReader{view: view}
+	validator := malfeasance.Validator{Verifier: in.rules.Verifier, Reader: reader, Posts: timedPosts{posts, in.metrics}}
+	out := make([]malfeasance.Outcome, len(items))
+	err := parallel.Spread(ctx, len(items), 1, func(i, _ int) {
+		if it := &items[i]; it.Sync {
+			out[i] = validator.ValidateSync(it.Body, it.Expected)
+		} else {
+			out[i] = validator.ValidateGossip(it.Body, false)
+		}
+	})
+	if err == nil {
+		err = view.failed
+	}
+	if err != nil {
+		return nil, fmt.Errorf("validate malfeasance proofs: %w", err)
+	}
+	return out, in.storeProofs(ctx, items, out)
+}
+
+// proofQuery returns what validation reads about the identities in proofs.
+func proofQuery(items []ProofItem) *query {
+	w, seen := new(query), make(map[wire.NodeID]struct{})
+	for i := range items {
+		var p wire.MalfeasanceGossip
+		if _, err := codec.DecodePrefix(items[i].Body, &p.MalfeasanceProof); err != nil {
+			continue
+		}
+		id := p.Data.MaliciousID()
+		if _, twice := seen[id]; !twice {
+			seen[id] = struct{}{}
+			w.nodes, w.commitments, w.malicious = append(w.nodes, id), append(w.commitments, id), append(w.malicious, id)
+		}
+	}
+	return w
+}
+
+// storeProofs stores new proofs and notifies followers.
+func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, out []malfeasance.Outcome) error {
+	changes, accepted := new(db.Changes), false
+	for i := range out {
+		e := out[i].Effects
+		if e == nil {
+			continue
+		}
+		accepted = true
+		if e.Store != nil {
+			changes.Malicious = append(changes.Malicious, db.Malicious{
+				Node: e.NodeID, Received: items[i].Received.UnixNano(), Proof: e.Store,
+			})
+		}
+	}
+	if len(changes.Malicious) > 0 {
+		err := store.InTx(ctx, in.db, func(tx pgx.Tx) error {
+			if _, err := db.LockTx(ctx, tx); err != nil {
+				return err
+			}
+			fresh, err := db.WriteTx(ctx, tx, changes)
+			if err != nil {
+				return err
+			}
+			gossip, err := published(items, out, fresh)
+			if err != nil {
+				return err
+			}
+			return in.recordTx(ctx, tx, changes, fresh, 0, gossip)
+		})
+		if err != nil {
+			return fmt.Errorf("store malfeasance proofs: %w", err)
+		}
+	}
+	if accepted {
+		in.stored(false, true)
+	}
+	return nil
+}
+
+// published returns the gossip messages of proofs that are the first against their identities.
+func published(items []ProofItem, out []malfeasance.Outcome, fresh []wire.NodeID) (messages []contract.Outgoing, err error) {
+	for i := range items {
+		if e := out[i].Effects; !items[i].Publish || e == nil || !slices.Contains(fresh, e.NodeID) {
+			continue
+		}
+		m, err := contract.GossipOut(contract.TopicMalfeasance).Outgoing(items[i].Body)
+		if err != nil {
+			return nil, err
+		}
+		messages = append(messages, m)
+	}
+	return messages, nil
+}
+
+// proofReader makes a view safe for concurrent use.
+type proofReader struct {
+	mu   sync.Mutex
+	view *View
+}
+
+// HasATX implements malfeasance.Reader.
+func (r *proofReader) HasATX(id wire.NodeID) (bool, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if _, ok := r.view.rows.nodes[id]; !ok {
+		if err := r.view.fetch(&query{nodes: []wire.NodeID{id}}); err != nil {
+			return false, err
+		}
+	}
+	return r.view.rows.nodes[id], nil
+}
+
+// Commitment implements malfeasance.Reader.
+func (r *proofReader) Commitment(id wire.NodeID) (wire.ATXID, bool, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.view.Commitment(id)
+}
+
+// Malicious implements malfeasance.Reader.
+func (r *proofReader) Malicious(id wire.NodeID) (bool, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.view.Malicious(id)
+}
+
+type timedPosts struct {
+	malfeasance.Posts
+	metrics *metrics.Metrics
+}
+
+// IndexValid counts the time of the verification.
+func (p timedPosts) IndexValid(s post.Statement, proof *wire.PostV1, index uint32) (bool, error) {
+	start := time.Now()
+	defer func() { p.metrics.Verified(metrics.Post, 1, time.Since(start)) }()
+	return p.Posts.IndexValid(s, proof, index)
+}

@@ -1,0 +1,133 @@
+package intake
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/parallel"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
+)
+
+// PostVerifier verifies PoST proofs and VRF nonces. It is safe for
+// concurrent use. Its errors are internal ones.
+type PostVerifier interface {
+	Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error)
+	Nonce(claim *post.NonceClaim) (bool, error)
+}
+
+// CPU is the PostVerifier for production.
+type CPU struct {
+	Verifier *post.Verifier
+	Pool     *verifying.Pool
+	// Seed selects which labels of others' proofs are verified.
+	Seed []byte
+}
+
+// Posts verifies proofs in the pool.
+func (c CPU) Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+	tasks := make([]post.Task, len(checks))
+	for i := range checks {
+		p := checks[i].Post
+		tasks[i] = post.Task{
+			Proof:     post.Proof{Nonce: p.Nonce, Indices: p.Indices, Pow: p.Pow},
+			Statement: checks[i].Statement,
+			Select:    post.All(),
+		}
+		if !checks[i].All {
+			tasks[i].Select = post.Subset(c.Verifier.Params().K3, c.Seed)
+		}
+	}
+	found, errs := make([]atx.PostFinding, len(checks)), make([]error, len(checks))
+	for i, err := range c.Pool.Verify(ctx, priority, tasks) {
+		found[i], errs[i] = findingOf(err)
+	}
+	return found, errs
+}
+
+func findingOf(err error) (atx.PostFinding, error) {
+	if err == nil {
+		return atx.PostFinding{Valid: true}, nil
+	}
+	if ordinal, ok := post.InvalidIndex(err); ok {
+		return atx.PostFinding{BadIndex: true, Index: uint32(ordinal)}, nil
+	}
+	if post.RuleOf(err) != "" {
+		return atx.PostFinding{}, nil
+	}
+	return atx.PostFinding{}, err
+}
+
+// Nonce verifies a VRF nonce.
+func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) {
+	err := c.Verifier.VerifyNonce(claim)
+	if _, ok := errors.AsType[*post.RuleError](err); ok {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// priorityOf returns that of the most urgent entry.
+func priorityOf(entries []*entry) verifying.Priority {
+	priority := verifying.Sync
+	for _, e := range entries {
+		switch {
+		case e.Source.Local:
+			return verifying.Local
+		case !e.Source.Sync:
+			priority = verifying.Gossip
+		}
+	}
+	return priority
+}
+
+// resolve verifies the deferred proofs, and reports whether all are valid.
+func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *deferredProofs) (bool, error) {
+	start := time.Now()
+	posts := in.posts(ctx, priority, q.posts)
+	middle := time.Now()
+	in.metrics.Waited(metrics.Post, middle.Sub(start))
+	nonces := make([]checkResult, len(q.nonces))
+	if err := parallel.Spread(ctx, len(q.nonces), 1, func(i, _ int) { nonces[i] = in.nonce(&q.nonces[i]) }); err != nil {
+		return false, err
+	}
+	in.metrics.Waited(metrics.VRFNonce, time.Since(middle))
+	all := q.store(q.postKeys, posts)
+	return q.store(q.nonceKeys, nonces) && all, nil
+}
+
+func (in *Intake) posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) []checkResult {
+	if in.skipPosts {
+		return slices.Repeat([]checkResult{{post: atx.PostFinding{Valid: true}}}, len(checks))
+	}
+	results := make([]checkResult, len(checks))
+	found, errs := in.verifier.Posts(ctx, priority, checks)
+	for i := range results {
+		results[i] = checkResult{post: found[i], err: errs[i]}
+	}
+	return results
+}
+
+func (in *Intake) nonce(claim *post.NonceClaim) checkResult {
+	start := time.Now()
+	valid, err := in.verifier.Nonce(claim)
+	in.metrics.Verified(metrics.VRFNonce, 1, time.Since(start))
+	return checkResult{post: atx.PostFinding{Valid: valid}, err: err}
+}
+
+// store caches results, and reports whether all are valid.
+func (q *deferredProofs) store(keys []key, results []checkResult) bool {
+	all := true
+	for i, a := range results {
+		q.results[keys[i]] = a
+		if a.err == nil { // an internal error is not cached beyond the batch
+			q.memo.set(keys[i], a)
+		}
+		all = all && a.err == nil && a.post.Valid
+	}
+	return all
+}
