@@ -21,14 +21,16 @@ const root = "github.com/smeshery/smeshery/"
 // levels of modules that share a package change together.
 func LogModules() telemetry.Modules {
 	const (
-		smeshing, intake = "services/activation/internal/scheduler/smeshing", "services/activation/internal/validator/intake"
-		engine, blocks   = "services/consensus/internal/engine", "services/consensus/internal/blocks"
+		activation           = "services/activation"
+		validator, scheduler = activation + "/internal/validator", activation + "/internal/scheduler"
+		smeshing, intake     = scheduler + "/smeshing", validator + "/intake"
+		engine, blocks       = "services/consensus/internal/engine", "services/consensus/internal/blocks"
 	)
 	out := telemetry.Modules{
-		"atxBuilder": {smeshing}, "nipostBuilder": {smeshing, "services/activation/internal/scheduler/poets"},
-		"atxHandler": {"services/activation", intake}, "nipostValidator": {intake}, "malfeasance": {intake},
-		"poetDb": {"services/activation/internal/scheduler/poets"}, "postService": {"services/activation/internal/scheduler/postservice"},
-		"post":   {"services/post-worker", "services/activation/internal/scheduler/tasks"},
+		"atxBuilder": {smeshing}, "nipostBuilder": {smeshing, scheduler + "/poets"},
+		"atxHandler": {activation, validator, intake}, "nipostValidator": {intake}, "malfeasance": {intake},
+		"poetDb": {scheduler + "/poets"}, "postService": {scheduler + "/postservice"},
+		"post":   {"services/post-worker", scheduler + "/tasks"},
 		"beacon": {"services/consensus/internal/beacons"}, "hare": {"services/consensus/internal/hare"}, "hareOracle": {engine},
 		"mesh": {"services/consensus", engine}, "trtl": {engine}, "proposalListener": {engine}, "proposalStore": {engine},
 		"proposalBuilder": {"services/consensus/internal/proposing"}, "blockHandler": {engine}, "blockGenerator": {blocks}, "blockCert": {blocks, engine},

@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -23,12 +21,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
-	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/keys"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
-	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
-	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
+	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
 // Config is the service's configuration.
@@ -93,34 +89,28 @@ type Deps struct {
 	// Received returns when an ATX was received originally, for a replay; nil or false use the
 	// clock.
 	Received func(wire.ATXID) (time.Time, bool)
-	// PostProvider makes PoST data and proofs. If it is nil, the task queue does where it is
-	// configured (InitKeys, PostServices); otherwise no identity smeshes.
-	PostProvider PostProvider
 	// Pow verifies proofs of work; nil loads the RandomX library at the first one.
 	Pow post.PowHasher
 	// Proving, if set, reports whether this process makes a PoST proof.
 	Proving func() bool
 }
 
+// PostServices configures the listeners for post-services on other machines.
+type PostServices = postservice.Config
+
 // Service is the activation service of one process.
 type Service struct {
-	cfg          Config
-	deps         Deps
-	metrics      *metrics.Metrics
-	lifecycle    telemetry.Lifecycle
-	outbox       *outbox.Relay
-	pow          *randomx.Lazy // nil if Deps.Pow is used
-	post         *post.Verifier
-	postVerifier intake.PostVerifier
-	tasks        *tasks.Queue
-	// listeners serve post-services; nil while they are closed.
-	listeners atomic.Pointer[postservice.Server]
-	changes   leaseChanges
-	// holder has the leases of identities; nil until Run starts.
-	holder atomic.Pointer[lease.Holder]
-	names  keyNames
-	// suspended is why signing is suspended; nil if it is not.
-	suspended atomic.Pointer[installation.MismatchError]
+	cfg       Config
+	deps      Deps
+	lifecycle telemetry.Lifecycle
+	outbox    *outbox.Relay
+	// gossip is nil before Run, and where history is replayed.
+	gossip *bus.Polled[contract.GossipReply]
+
+	keyring   *keys.Keyring
+	validator *validator.Validator
+	scheduler *scheduler.Scheduler
+	holder    *keys.Holder
 }
 
 // Schema returns the service's tables in Postgres.
@@ -139,40 +129,10 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	cfg.setDefaults()
 	s := &Service{cfg: cfg, deps: deps}
-	var err error
-	if s.metrics, err = metrics.New(deps.Registry); err != nil {
-		return nil, err
-	}
-	if s.outbox, err = outbox.New(deps.DB, deps.Bus, outbox.Config{}, deps.Log, deps.Registry); err != nil {
-		return nil, err
-	}
-	s.tasks, err = tasks.New(deps.DB, deps.Bus, tasks.Config{WorkerTimeout: cfg.WorkerTimeout}, deps.Log, deps.Registry)
-	if err != nil {
-		return nil, err
-	}
-	if deps.PostProvider == nil && s.usesQueue() {
-		s.deps.PostProvider = s.PostProvider()
-	}
-	pow := deps.Pow
-	if pow == nil {
-		s.pow = randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: cfg.Workers}, time.Minute)
-		pow = s.pow
-	}
-	if s.post, err = post.NewVerifier(postParams(&cfg.Network), pow, cfg.Workers); err != nil {
+	if err := s.compose(); err != nil {
 		return nil, fmt.Errorf("activation: %w", err)
 	}
-	pool := verifying.New(s.post, verifying.Config{
-		Workers: cfg.Workers, MinWorkers: cfg.MinWorkers, Proving: deps.Proving,
-		Verified: func(proofs int, took time.Duration) { s.metrics.Verified(metrics.Post, proofs, took) },
-	})
-	s.postVerifier = intake.CPU{Verifier: s.post, Pool: pool, Seed: cfg.Seed}
 	return s, nil
-}
-
-func (s *Service) closePow() {
-	if s.pow != nil {
-		s.pow.Close()
-	}
 }
 
 func validate(cfg *Config, deps *Deps) error {
@@ -215,29 +175,11 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// postParams returns the PoST parameters of a network.
-func postParams(n *network.Params) post.Params {
-	return post.Params{
-		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits,
-		LabelsPerUnit: n.Post.LabelsPerUnit,
-		K1:            n.Post.K1, K2: n.Post.K2, K3: n.Post.K3,
-		PowDifficulty: n.Post.PowDifficulty,
-		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
-	}
-}
+// Degraded returns nil while this process holds the leases of its shard of the identities.
+func (s *Service) Degraded() error { return s.holder.Degraded() }
 
-// Degraded returns nil while this process holds the leases of its share of the identities.
-func (s *Service) Degraded() error {
-	if err := s.Stalled(); err != nil {
-		return err
-	}
-	if leases := s.holder.Load(); leases != nil {
-		if n := leases.Missing(); n > 0 {
-			return fmt.Errorf("leases of %d identities not acquired", n)
-		}
-	}
-	return nil
-}
+// Stalled returns why no identity signs: they may be signing elsewhere, too.
+func (s *Service) Stalled() error { return s.holder.Stalled() }
 
 // Ready returns nil while the service validates and signs.
 func (s *Service) Ready() error {

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
 // This node's consensus reports two ballots of a local identity. Peers get the proof, and the
@@ -73,7 +74,7 @@ func TestCopiedKey_IsRetired(t *testing.T) {
 				s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 				s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 			}}
-			f.services = []*postService{newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), postParams(&n), 3)}
+			f.services = []*postService{newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3)}
 			f.restart()
 			f.connect(false)
 			f.reach(read.StepWaitPoet)

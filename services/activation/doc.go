@@ -1,8 +1,10 @@
-// Package activation is the service that owns ATXs, PoET proofs and malfeasance
-// proofs, and the keys of identities.
+// Package activation is the service that owns ATXs, PoET proofs and malfeasance proofs, and the keys
+// of identities. It composes three parts:
 //
-// It validates these objects from gossip and sync in batches (internal/intake), stores
-// them (internal/db) and notifies followers. It signs for identities, behind the guard
-// that prevents equivocation (internal/guard). README.md has its subjects, tables,
-// metrics and queues, and what happens when things fail.
+//	internal/keys       holds keys and leases, and signs behind the guard against equivocation
+//	internal/validator  validates and stores what the network sends, and notifies followers
+//	internal/scheduler  leads each identity to its ATX, and assigns PoST work
+//
+// It also exports what commands need to change the database of a stopped node. README.md has the
+// subjects, tables, metrics and queues, and what happens when things fail.
 package activation

@@ -1,9 +1,7 @@
 package activation
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -24,20 +22,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
-// noPostData is a PostProvider without data.
-type noPostData struct{}
-
-func (noPostData) Info(context.Context, wire.NodeID) (PostInfo, bool, error) {
-	return PostInfo{}, false, nil
-}
-
-func (noPostData) Initialize(context.Context, PostSetup) (PostInfo, error) {
-	return PostInfo{}, errors.New("no disk")
-}
-
-func (noPostData) Prove(context.Context, wire.NodeID, wire.Hash32, time.Time) (PostProof, error) {
-	return PostProof{}, errors.New("no disk")
-}
+// noInitKeys lets identities smesh, but matches none of their keys: all wait for post-services.
+var noInitKeys = keyfile.Patterns{"none.key"}
 
 // heldBy counts identities by the process that holds them.
 func (w *world) heldBy(t testing.TB) map[string]int {
@@ -65,7 +51,7 @@ func (w *world) startReplica(t testing.TB, holder string) (stop func()) {
 func TestReplicas_ShareIdentities(t *testing.T) {
 	dir, _ := identities(t, 20)
 	w := start(t, network.Fastnet(), func(s *setup) {
-		s.config.Identities, s.config.LeaseTTL, s.deps.PostProvider = dir, time.Second, noPostData{}
+		s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys = dir, time.Second, noInitKeys
 	})
 	own := w.cfg.Replica
 	require.Equal(t, map[string]int{own: 20}, w.heldBy(t), "at once, as the only process")
@@ -98,7 +84,7 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 func TestIdentities_AddExportImport(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), keyfile.Dir)
 	params := network.Fastnet()
-	w := start(t, params, func(s *setup) { s.config.Identities, s.deps.PostProvider = dir, noPostData{} })
+	w := start(t, params, func(s *setup) { s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys })
 	holder := w.cfg.Replica
 	add := func(name string, create bool) (contract.IdentityReply, error) {
 		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder), contract.AddIdentityRequest{Name: name, Create: create})
@@ -201,7 +187,7 @@ func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
 
 func TestSmeshing_StopAndCoinbase(t *testing.T) {
 	dir, _ := identities(t, 1)
-	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities, s.deps.PostProvider = dir, noPostData{} })
+	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys })
 	ask := func(r contract.SmeshingRequest) contract.SmeshingReply {
 		reply, err := bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica), r)
 		require.NoError(t, err)
@@ -221,7 +207,7 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 	one, two, other := wire.Address{1}, wire.Address{2}, wire.Address{7}
 	run := func(coinbase wire.Address) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.deps.PostProvider = url, dir, coinbase, time.Second, noPostData{}
+			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.Smeshing.InitKeys = url, dir, coinbase, time.Second, noInitKeys
 		})
 	}
 	ask := func(w *world, holder string, r contract.SmeshingRequest) contract.SmeshingReply {
@@ -261,7 +247,7 @@ func TestSmeshingOff_HoldsBackLocalKeyOnly(t *testing.T) {
 	url := storetest.URL(t, Schema())
 	run := func() *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.LeaseTTL, s.deps.PostProvider = url, dir, time.Second, noPostData{}
+			s.url, s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys = url, dir, time.Second, noInitKeys
 			s.config.Smeshing.Off = true
 		})
 	}

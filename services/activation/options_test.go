@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) (input []byte) {
@@ -64,12 +65,14 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
 	require.EqualValues(t, 4, units(old))
 
+	queue, err := tasks.New(w.db, w.deps.Bus, tasks.Config{}, w.deps.Log, nil)
+	require.NoError(t, err)
 	take := func(place string) (ids []wire.NodeID) {
-		_, err := w.tasks.Announce(t.Context(), contract.AnnounceRequest{Store: "at " + place, Place: place})
+		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Store: "at " + place, Place: place})
 		require.NoError(t, err)
-		tasks, err := w.tasks.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Store: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
+		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Store: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
 		require.NoError(t, err)
-		for _, task := range tasks {
+		for _, task := range taken {
 			ids = append(ids, task.Node)
 		}
 		return ids

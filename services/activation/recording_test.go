@@ -157,14 +157,11 @@ func compareFeed(t *testing.T, w *world, atxs []recordedATX) {
 
 // All recorded ATXs are valid with all labels verified: their networks were honest.
 func compareValidity(t *testing.T, w *world, atxs []recordedATX) {
-	w.deps.Registry = nil // a second time
-	work, err := w.assemble()
-	require.NoError(t, err)
 	var ids []wire.ATXID
 	for i := range atxs {
 		ids = append(ids, wire.ATXID(atxs[i].ID))
 	}
-	valid, err := work.intake.VerifyChains(t.Context(), ids, intake.Trust{}, false)
+	valid, err := w.validator.Intake().VerifyChains(t.Context(), ids, intake.Trust{}, false)
 	require.NoError(t, err)
 	for i, row := range rowsOf(t, w, atxs) {
 		require.Equal(t, atx.ValidityValid, row.Validity, "%v", i)

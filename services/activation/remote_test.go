@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
+	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
 // easyPow finds every proof of work valid.
@@ -146,7 +147,7 @@ func (f *farm) connect(held bool) {
 	f.disconnect()
 	for _, p := range f.services {
 		p.hold(held)
-		p.run(f.t, f.PostAddr("post").String())
+		p.run(f.t, f.scheduler.PostAddr("post").String())
 	}
 	if held {
 		f.eventually(func() bool {
@@ -226,7 +227,7 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 		s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 	}}
 	for _, k := range keys {
-		f.services = append(f.services, newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), postParams(&n), 3))
+		f.services = append(f.services, newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3))
 	}
 
 	f.restart()

@@ -134,7 +134,7 @@ func (w *world) metric(t testing.TB, name, label, value string) float64 {
 func TestGossip_IgnoredUntilSynced(t *testing.T) {
 	w := start(t, network.Fastnet(), func(s *setup) { s.config.Live = true })
 	for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicMalfeasance} {
-		require.Equal(t, notSynced, w.offer(t, topic, "peer", []byte("x")))
+		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "not_synced"}, w.offer(t, topic, "peer", []byte("x")))
 	}
 	require.Equal(t, validation.Reject, w.sync(t, wire.HintATX, wire.Hash32{}, nil).Action)
 }

@@ -21,7 +21,7 @@ type home struct{ keys, url, replica string }
 func (h home) start(t *testing.T) *world {
 	return start(t, network.Fastnet(), func(s *setup) {
 		s.config.Identities, s.url, s.config.Replica = h.keys, h.url, h.replica
-		s.config.LeaseTTL, s.deps.PostProvider = 5*time.Second, noPostData{}
+		s.config.LeaseTTL, s.config.Smeshing.InitKeys = 5*time.Second, noInitKeys
 	})
 }
 
@@ -48,7 +48,7 @@ func copiedDatabase(t *testing.T, url string) string {
 	return to
 }
 
-const note = "installation.json"
+const marker = "installation.json"
 
 func held(t *testing.T, w *world) (n int) {
 	list, err := bus.Request(t.Context(), w.supervisor, contract.ListIdentities(w.cfg.Replica), contract.None{})
@@ -88,20 +88,20 @@ func TestSuspended(t *testing.T) {
 			require.NoError(t, err)
 		}, "the database was restored or copied"},
 		"note damaged": {func(t *testing.T, h *home) {
-			require.NoError(t, os.WriteFile(filepath.Join(h.keys, note), []byte("{"), 0o600))
+			require.NoError(t, os.WriteFile(filepath.Join(h.keys, marker), []byte("{"), 0o600))
 		}, "is damaged"},
-		"database and note restored in place": {func(t *testing.T, h *home) {
+		"database and marker file restored in place": {func(t *testing.T, h *home) {
 			database, files := copiedDatabase(t, h.url), copied(t, h.keys)
 			h.start(t).stop()
 			h.url = database
-			require.NoError(t, os.Remove(filepath.Join(h.keys, note))) // as tar does
-			command(t, "cp", "-a", filepath.Join(files, note), h.keys)
+			require.NoError(t, os.Remove(filepath.Join(h.keys, marker))) // as tar does
+			command(t, "cp", "-a", filepath.Join(files, marker), h.keys)
 		}, "is not the file that the database knows"},
-		"database and note restored over the newer ones": {func(t *testing.T, h *home) {
+		"database and marker file restored over the newer ones": {func(t *testing.T, h *home) {
 			database, files := copiedDatabase(t, h.url), copied(t, h.keys)
 			h.start(t).stop()
 			h.url = database
-			command(t, "cp", "-a", filepath.Join(files, note), h.keys)
+			command(t, "cp", "-a", filepath.Join(files, marker), h.keys)
 		}, "is not the file that the database knows"},
 		"database copied, keys on a disk that both copies use": {func(t *testing.T, h *home) {
 			database := copiedDatabase(t, h.url)
@@ -111,9 +111,9 @@ func TestSuspended(t *testing.T) {
 				SELECT 'lease_acquired', '' FROM generate_series(1, 100)`) // this copy ran, too
 			require.NoError(t, err)
 		}, "is not the file that the database knows"},
-		"database copied, keys without their note": {func(t *testing.T, h *home) {
+		"database copied, keys without their marker file": {func(t *testing.T, h *home) {
 			h.url = copiedDatabase(t, h.url)
-			require.NoError(t, os.Remove(filepath.Join(h.keys, note)))
+			require.NoError(t, os.Remove(filepath.Join(h.keys, marker)))
 		}, "is missing, though the database has guarded these keys"},
 	}
 	for name, accident := range accidents {
@@ -186,15 +186,15 @@ func TestSuspended_NotAfterACrash(t *testing.T) {
 	keys, _ := identities(t, 1)
 	h := home{keys: keys, url: storetest.URL(t, Schema())}
 	h.start(t).stop()
-	// The database has noted the next file, which did not get its name: the old one stays.
+	// The database has marker filed the next file, which did not get its name: the old one stays.
 	old := filepath.Join(filepath.Dir(keys), "old")
-	require.NoError(t, os.Link(filepath.Join(keys, note), old))
+	require.NoError(t, os.Link(filepath.Join(keys, marker), old))
 	h.start(t).stop()
-	require.NoError(t, os.Rename(old, filepath.Join(keys, note)))
+	require.NoError(t, os.Rename(old, filepath.Join(keys, marker)))
 	holds(t, h.start(t), 1)
 }
 
-// Processes that share a directory and a database replace the note for each other.
+// Processes that share a directory and a database replace the marker file for each other.
 func TestSuspended_NotByItsOwnReplicas(t *testing.T) {
 	keys, _ := identities(t, 3)
 	h := home{keys: keys, url: storetest.URL(t, Schema())}

@@ -118,11 +118,6 @@ var ErrElsewhere = errors.New("a post-service has the identity's PoST data; dele
 // ErrAbsent means that the data is on a disk that no worker has mounted.
 var ErrAbsent = errors.New("the disk with the identity's PoST data is not mounted; mount it before deleting")
 
-// Stop cancels the tasks of identities whose workers are stopped.
-func (s *Provider) Stop(ctx context.Context, ids []wire.NodeID) error {
-	return s.Queue.Cancel(ctx, ids...)
-}
-
 // Delete deletes an identity's data permanently, and returns when it is deleted. A repeat joins, or
 // finds nothing to delete.
 func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {

@@ -1,4 +1,4 @@
-package activation
+package scheduler
 
 import (
 	"context"
@@ -10,39 +10,39 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
 )
 
-func (w *working) configureIdentity(ctx context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {
-	if !w.guard.HasKey(r.Node) {
+func (s *Scheduler) configureIdentity(ctx context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {
+	if !s.deps.Keys.HasKey(r.Node) {
 		return contract.None{}, bus.Errorf(bus.NotFound, "identity %s has no key on this node", r.Node)
 	}
-	if err := w.checkOptions(&r.Options); err != nil {
+	if err := s.CheckOptions(&r.Options); err != nil {
 		return contract.None{}, err
 	}
-	return contract.None{}, w.saveOptions(ctx, r.Node, w.names.of(r.Node), &r.Options)
+	return contract.None{}, s.SaveOptions(ctx, r.Node, s.deps.Keys.Name(r.Node), &r.Options)
 }
 
-// checkOptions accepts nil.
-func (w *working) checkOptions(o *contract.IdentityOptions) error {
+// CheckOptions implements keys.Scheduler.
+func (s *Scheduler) CheckOptions(o *contract.IdentityOptions) error {
 	switch {
 	case o == nil:
 		return nil
-	case o.Units > 0 && w.smesher == nil:
+	case o.Units > 0 && s.smesher == nil:
 		return bus.Errorf(bus.BadRequest, "no PoST provider configured: post-init-keys must not be empty")
 	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
 		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
 	case !contract.ValidVolume(o.Volume):
 		return bus.Errorf(bus.BadRequest, "volume %q, expected a name of lower-case letters, digits, dots and dashes", o.Volume)
 	}
-	return w.checkData(&contract.DataOptions{Units: o.Units})
+	return s.checkData(&contract.DataOptions{Units: o.Units})
 }
 
-// saveOptions changes nothing if o is nil.
-func (w *working) saveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error {
+// SaveOptions implements keys.Scheduler.
+func (s *Scheduler) SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error {
 	if o == nil {
 		return nil
 	}
-	restart, err := settings.SaveIdentity(ctx, w.deps.DB, id, keyFile, o)
+	restart, err := settings.SaveIdentity(ctx, s.deps.DB, id, keyFile, o)
 	if restart {
-		w.smesher.End([]wire.NodeID{id}) // its lease is held, so another worker starts
+		s.StopWorkers([]wire.NodeID{id}) // its lease is held, so another worker starts
 	}
 	return err
 }

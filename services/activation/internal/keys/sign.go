@@ -1,10 +1,12 @@
-package activation
+package keys
 
 import (
 	"bytes"
 	"context"
+	"errors"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -13,9 +15,24 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/parallel"
 )
 
+
+// queueBytes limits each queue of requests.
+const queueBytes = 64 << 20
+
+func (h *Holder) serveSigning(ctx context.Context) error {
+	// A round of hare must not wait for the transaction of proposals or certificates.
+	signatures := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 4}
+	proving := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 2}
+	listing := bus.Queue{Length: 64, Full: actor.Reject}
+	_, e1 := bus.ServeBatch(ctx, h.deps.Bus, contract.Sign(h.cfg.Replica), signatures, h.sign)
+	_, e2 := bus.ServeBatch(ctx, h.deps.Bus, contract.ProveVRF(h.cfg.Replica), proving, h.prove)
+	_, e3 := bus.Serve(ctx, h.deps.Bus, contract.Identities(h.cfg.Replica), listing, h.identities)
+	return errors.Join(e1, e2, e3)
+}
+
 // sign handles requests for signatures, all of a batch in one transaction of the guard. A repeat is
 // harmless: the same bytes get the same signature.
-func (w *working) sign(ctx context.Context, calls []*bus.Call[contract.SignRequest, contract.SignReply]) {
+func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignRequest, contract.SignReply]) {
 	replies := make([]contract.SignReply, len(calls))
 	var items []guard.Item
 	var results []*contract.SignResult
@@ -23,18 +40,21 @@ func (w *working) sign(ctx context.Context, calls []*bus.Call[contract.SignReque
 		replies[i].Results = make([]contract.SignResult, len(call.Request.Items))
 		for j := range call.Request.Items {
 			it, result := &call.Request.Items[j], &replies[i].Results[j]
-			request := requestOf(signing.Domain(it.Domain), it.Body)
+			request := RequestOf(signing.Domain(it.Domain), it.Body)
 			if request == nil {
 				*result = contract.SignResult{Outcome: contract.SignRefused, Reason: guard.ReasonNoRule}
-				w.metrics.Signing.WithLabelValues("", guard.Refused.String()).Inc()
+				h.deps.Metrics.Signing.WithLabelValues("", guard.Refused.String()).Inc()
 				continue
 			}
 			items, results = append(items, guard.Item{NodeID: it.NodeID, Request: request}), append(results, result)
 		}
 	}
-	signed, err := w.guard.Sign(ctx, items)
+	signed, err := h.guard.Sign(ctx, items)
 	if err != nil {
-		failAll(w, calls, "signing", err)
+		h.deps.Log.Error("signing failed", "err", err)
+		for _, call := range calls {
+			call.Fail(err)
+		}
 		return
 	}
 	for i, v := range signed {
@@ -50,9 +70,9 @@ var outcomes = [...]contract.SignOutcome{
 	guard.Unknown: contract.SignUnknown, guard.Signed: contract.Signed, guard.Refused: contract.SignRefused, guard.NotHeld: contract.SignNotHeld,
 }
 
-// requestOf decodes what another service requests to sign; nil if its domain is not accepted. ATXs,
+// RequestOf decodes what another service requests to sign; nil if its domain is not accepted. ATXs,
 // marriages and registrations at PoETs are signed only by this service itself.
-func requestOf(domain signing.Domain, body []byte) signing.Request {
+func RequestOf(domain signing.Domain, body []byte) signing.Request {
 	switch domain {
 	case signing.Proposal:
 		var r signing.SignProposal
@@ -90,14 +110,14 @@ func decoded[T any, P codec.Pointer[T]](body []byte, into P, request func() sign
 }
 
 // prove handles requests for VRF proofs. A repeat returns the same bytes.
-func (w *working) prove(ctx context.Context, calls []*bus.Call[contract.VRFRequest, contract.VRFReply]) {
+func (h *Holder) prove(ctx context.Context, calls []*bus.Call[contract.VRFRequest, contract.VRFReply]) {
 	for _, call := range calls {
 		items := call.Request.Items
 		reply := contract.VRFReply{Results: make([]contract.VRFResult, len(items))}
 		err := parallel.Spread(ctx, len(items), 16, func(from, to int) {
 			for i := from; i < to; i++ {
 				reply.Results[i].Outcome = contract.SignNotHeld
-				if proof, ok := w.guard.Prove(items[i].NodeID, items[i].Message); ok {
+				if proof, ok := h.guard.Prove(items[i].NodeID, items[i].Message); ok {
 					reply.Results[i] = contract.VRFResult{Outcome: contract.Signed, Proof: proof}
 				}
 			}
@@ -106,12 +126,12 @@ func (w *working) prove(ctx context.Context, calls []*bus.Call[contract.VRFReque
 			call.Fail(err)
 			continue
 		}
-		w.metrics.Signing.WithLabelValues("vrf", guard.Signed.String()).Add(float64(len(items)))
+		h.deps.Metrics.Signing.WithLabelValues("vrf", guard.Signed.String()).Add(float64(len(items)))
 		call.Reply(reply)
 	}
 }
 
 // identities lists the identities that this process holds now.
-func (w *working) identities(context.Context, contract.None) (contract.IdentitiesReply, error) {
-	return contract.IdentitiesReply{NodeIDs: append([]wire.NodeID{}, w.guard.Held()...)}, nil
+func (h *Holder) identities(context.Context, contract.None) (contract.IdentitiesReply, error) {
+	return contract.IdentitiesReply{NodeIDs: append([]wire.NodeID{}, h.guard.Held()...)}, nil
 }

@@ -84,7 +84,7 @@ func (o *owner) signs(layer wire.LayerID) (signed bool) {
 	return signed
 }
 
-func TestAdmit_TicketIsValidOnce(t *testing.T) {
+func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 	dir := t.TempDir()
 	o := newOwner(t, dir, "")
 	first := o.handover(nil, true)
@@ -117,7 +117,7 @@ func TestAdmit_TicketIsValidOnce(t *testing.T) {
 	require.ErrorContains(t, err, "signing is suspended", "this database lacks the records")
 }
 
-func TestAdmit_BackupDoesNotUndoRetirement(t *testing.T) {
+func TestKeyImport_BackupDoesNotUndoRetirement(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.admitted(o.handover(nil, true)))
 	// Database and key file are from before the retirement.
@@ -138,7 +138,7 @@ func (o *owner) quarantine() Quarantine {
 }
 
 // The backup lacks a retirement, and no operator runs that could repeat it.
-func TestAdmit_RestoreRequiresHandover(t *testing.T) {
+func TestKeyImport_RestoreRequiresHandover(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.admitted(o.handover(nil, true)))
 	require.True(t, o.signs(1))
@@ -152,7 +152,7 @@ func TestAdmit_RestoreRequiresHandover(t *testing.T) {
 }
 
 // Snapshots of both volumes are from before the key was generated. Its Secret still has the ticket.
-func TestAdmit_RestoreInvalidatesTickets(t *testing.T) {
+func TestKeyImport_RestoreInvalidatesTickets(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	for range 2 {
 		ticket := o.handover(nil, true).Ticket
@@ -161,7 +161,7 @@ func TestAdmit_RestoreInvalidatesTickets(t *testing.T) {
 	}
 }
 
-func TestAdmit_GuardsWhatWasSigned(t *testing.T) {
+func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
 	require.True(t, from.admitted(from.handover(nil, false)))
 	require.False(t, from.signs(1), "its records were lost")
@@ -189,7 +189,7 @@ func TestAdmit_GuardsWhatWasSigned(t *testing.T) {
 	require.False(t, to.signs(1), "its ATX shows that it is not new")
 }
 
-func TestAdmit_OneNameForOneKey(t *testing.T) {
+func TestKeyImport_OneNameForOneKey(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	h := o.handover(nil, true)
 	require.True(t, o.admitted(h))

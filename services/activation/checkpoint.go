@@ -2,18 +2,13 @@ package activation
 
 import (
 	"context"
-	"errors"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
-	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
 // replacedByCheckpoint reports whether a checkpoint replaces a table. All others are about this
@@ -65,40 +60,4 @@ func preserved(ctx context.Context, tx pgx.Tx, n *network.Params, s *checkpoint.
 		return db.LinksTx(ctx, tx, id, golden, n.ATXVersions)
 	})
 	return &out, ctx.Err()
-}
-
-// preservedBatch is how many preserved ATXs are validated together.
-const preservedBatch = 256
-
-// revalidatePreserved validates preserved ATXs like fetched ones. Those that are rejected are
-// logged and deleted. After a crash it resumes; ATXs that are stored already are accepted.
-func (w *working) revalidatePreserved(ctx context.Context) error {
-	for {
-		rows, err := db.ReadPreserved(ctx, w.deps.DB, preservedBatch)
-		if err != nil || len(rows) == 0 {
-			return err
-		}
-		items := make([]intake.Item, len(rows))
-		for i := range rows {
-			items[i] = intake.Item{
-				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)}, Received: time.Unix(0, rows[i].Received),
-			}
-		}
-		results, err := w.intake.Handle(ctx, items, w.epoch(w.deps.Now()))
-		if err != nil {
-			return err
-		}
-		accepted := 0
-		for i := range results {
-			if results[i].Action == validation.Accept || errors.Is(results[i].Err, atx.ErrKnown) {
-				accepted++
-				continue
-			}
-			w.deps.Log.Warn("preserved ATX rejected", "atx", rows[i].ID, "err", results[i].Err)
-		}
-		w.deps.Log.Info("preserved ATXs validated", "accepted", accepted, "total", len(rows))
-		if err := db.DeletePreserved(ctx, w.deps.DB, rows[len(rows)-1].Place); err != nil {
-			return err
-		}
-	}
 }

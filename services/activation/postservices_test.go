@@ -57,7 +57,7 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 			return nil
 		})
 	}()
-	address := w.PostAddr("post").String()
+	address := w.scheduler.PostAddr("post").String()
 	connectPostService(t, address, keys[0].NodeID())
 	stranger := wire.NodeID{7, 7}
 	connectPostService(t, address, stranger)

@@ -1,4 +1,4 @@
-package activation
+package scheduler
 
 import (
 	"strings"
@@ -14,16 +14,16 @@ import (
 
 // Options that no task can carry, or no data can be made with, are rejected at once.
 func TestDataOptions_ImpossibleAreRejected(t *testing.T) {
-	w := &working{Service: &Service{cfg: Config{Network: network.Fastnet()}}}
+	s := &Scheduler{cfg: Config{Network: network.Fastnet()}}
 	for _, o := range []contract.DataOptions{
 		{Units: 1 << 31}, {Dir: "relative"}, {Dir: "/" + strings.Repeat("d", 1<<13)}, {MaxFileSize: 1023},
 	} {
-		require.ErrorIs(t, w.checkData(&o), bus.BadRequest)
+		require.ErrorIs(t, s.checkData(&o), bus.BadRequest)
 	}
-	w.cfg.Smeshing.DataRoots = postdata.Roots{"/data/post", "/mnt/disk"}
-	require.NoError(t, w.checkData(&contract.DataOptions{Dir: "/mnt/disk/mine"}))
+	s.cfg.DataRoots = postdata.Roots{"/data/post", "/mnt/disk"}
+	require.NoError(t, s.checkData(&contract.DataOptions{Dir: "/mnt/disk/mine"}))
 	for _, dir := range []string{"/etc", "/data/post/../../etc", "/mnt/disk2"} {
-		err := w.checkData(&contract.DataOptions{Dir: dir})
+		err := s.checkData(&contract.DataOptions{Dir: dir})
 		require.ErrorIs(t, err, bus.BadRequest)
 		require.ErrorContains(t, err, "--post-data-roots")
 	}

@@ -1,4 +1,4 @@
-package activation
+package keys
 
 import (
 	"testing"
@@ -22,7 +22,7 @@ func FuzzRequestOf(f *testing.F) {
 	key, prefix := signing.NewKey([32]byte{1}), []byte("net")
 	verifier := signing.NewVerifier(prefix)
 	f.Fuzz(func(t *testing.T, domain uint8, body []byte) {
-		r := requestOf(signing.Domain(domain), body)
+		r := RequestOf(signing.Domain(domain), body)
 		if r == nil {
 			return
 		}
@@ -38,9 +38,9 @@ func TestRequestOf_AcceptsSomeDomainsOnly(t *testing.T) {
 	for domain := range 256 {
 		d := signing.Domain(domain)
 		open := d == signing.Ballot || d == signing.Proposal
-		require.Equal(t, open, requestOf(d, body) != nil, d.String())
+		require.Equal(t, open, RequestOf(d, body) != nil, d.String())
 	}
-	require.Nil(t, requestOf(signing.ATX, make([]byte, 32)))
-	require.Nil(t, requestOf(signing.Marriage, make([]byte, 32)))
-	require.Nil(t, requestOf(signing.Poet, make([]byte, 32)))
+	require.Nil(t, RequestOf(signing.ATX, make([]byte, 32)))
+	require.Nil(t, RequestOf(signing.Marriage, make([]byte, 32)))
+	require.Nil(t, RequestOf(signing.Poet, make([]byte, 32)))
 }

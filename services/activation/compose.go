@@ -1,0 +1,84 @@
+package activation
+
+import (
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/services/activation/internal/keys"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/validator"
+)
+
+// compose creates the parts of the service. Each depends only on those before it.
+func (s *Service) compose() error {
+	cfg, deps := &s.cfg, &s.deps
+	shared, err := metrics.New(deps.Registry)
+	if err != nil {
+		return err
+	}
+	if s.outbox, err = outbox.New(deps.DB, deps.Bus, outbox.Config{}, deps.Log, deps.Registry); err != nil {
+		return err
+	}
+	s.keyring, err = keys.NewKeyring(cfg.keys(), keys.Deps{
+		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
+	})
+	if err != nil {
+		return err
+	}
+	s.validator, err = validator.New(cfg.validator(), validator.Deps{
+		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Metrics: shared, Now: deps.Now,
+		Keys: s.keyring, Listening: s.listening, NotifyOutbox: s.outbox.Notify,
+		Received: deps.Received, Pow: deps.Pow, Proving: deps.Proving,
+	})
+	if err != nil {
+		return err
+	}
+	s.scheduler, err = scheduler.New(cfg.scheduler(), scheduler.Deps{
+		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry,
+		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
+		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
+		Synced: s.synced, NotifyOutbox: s.outbox.Notify,
+	})
+	if err != nil {
+		return err
+	}
+	s.holder = keys.NewHolder(s.keyring, s.scheduler)
+	return nil
+}
+
+func (c *Config) keys() keys.Config {
+	return keys.Config{
+		Network: c.Network, Dir: c.Identities, Replica: c.Replica, ExclusiveID: c.ExclusiveID, LeaseTTL: c.LeaseTTL,
+	}
+}
+
+func (c *Config) validator() validator.Config {
+	return validator.Config{
+		Network: c.Network, Seed: c.Seed, Workers: c.Workers, MinWorkers: c.MinWorkers, SkipPosts: c.SkipPosts,
+		GossipQueue: c.GossipQueue, SyncQueue: c.SyncQueue, Batch: c.Batch,
+	}
+}
+
+func (c *Config) scheduler() scheduler.Config {
+	s := &c.Smeshing
+	return scheduler.Config{
+		Network: c.Network, Replica: c.Replica, Exclusive: c.ExclusiveID != "", SettingsInterval: c.LeaseTTL / 5,
+		Off: s.Off, Coinbase: c.Coinbase, InitKeys: s.InitKeys, Units: s.Units, DataRoots: s.DataRoots,
+		RetryInterval: s.RetryInterval,
+		PoETAddresses: c.PoETs,
+		PoETs: poets.Config{
+			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: s.RequestTimeout,
+			InfoTTL: s.InfoTTL, PowParamsTTL: s.PowParamsTTL, MaxRetries: s.MaxRetries, RetryDelay: s.RetryDelay,
+			Certifier: poetclient.CertifierConfig{
+				MaxRetries: s.CertifierRetries, RetryDelay: s.CertifierRetryDelay,
+				MaxRetryDelay: s.CertifierMaxRetryDelay,
+			},
+			Registrations: int64(s.Registrations), PowWorkers: int64(s.PowWorkers),
+		},
+		Tasks:        tasks.Config{WorkerTimeout: c.WorkerTimeout},
+		PostServices: c.PostServices,
+	}
+}

@@ -1,0 +1,66 @@
+package keys
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+)
+
+// serveAudit records the actions of operators; any replica can.
+func (h *Holder) serveAudit(ctx context.Context) error {
+	_, err := bus.Serve(ctx, h.deps.Bus, contract.Audit(), bus.Queue{Length: 64, Full: actor.Reject}, h.audit)
+	return err
+}
+
+func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.AuditReply, error) {
+	id, err := db.InsertAct(ctx, h.deps.DB, r)
+	return contract.AuditReply{ID: id}, err
+}
+
+// auditLeaseChanges writes changes of leases to the audit table.
+func (h *Holder) auditLeaseChanges(ctx context.Context) error {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+		h.deps.Metrics.Held.Set(float64(len(h.guard.Held())))
+		changes := h.changes.drain()
+		if err := h.guard.AuditLeases(ctx, h.deps.DB, changes); err != nil {
+			h.changes.add(changes...)
+			if ctx.Err() == nil {
+				h.deps.Log.Warn("writing lease changes to the audit failed; retrying", "err", err)
+			}
+		}
+	}
+}
+
+// leaseChanges are changes that are not in the audit table yet. There are few, because no lease
+// changes while Postgres is unavailable.
+type leaseChanges struct {
+	mu   sync.Mutex
+	list []lease.Change
+}
+
+func (l *leaseChanges) add(c ...lease.Change) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.list = append(l.list, c...)
+}
+
+func (l *leaseChanges) drain() []lease.Change {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	list := l.list
+	l.list = nil
+	return list
+}

@@ -1,0 +1,96 @@
+package keys
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
+)
+
+// Scheduler does the work of identities, and follows what happens to their keys.
+type Scheduler interface {
+	// CheckOptions returns why options are not acceptable. It accepts nil.
+	CheckOptions(*contract.IdentityOptions) error
+	// SaveOptions stores the options of an identity. It changes nothing if they are nil.
+	SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error
+	// StopWorkers returns when the workers of identities have ended.
+	StopWorkers([]wire.NodeID)
+	// CancelTasks cancels the PoST tasks of an identity that has left the node.
+	CancelTasks(context.Context, wire.NodeID) error
+}
+
+// Holder holds the leases of this process's shard of a Keyring, signs for other services, and adds
+// and retires keys.
+type Holder struct {
+	*Keyring
+	scheduler Scheduler
+	member    *sharding.Member
+	shard     shard
+	// installation is nil without a directory of keys.
+	installation *installation.Checker
+}
+
+// NewHolder returns the Holder of a Keyring; it does no I/O.
+func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
+	h := &Holder{Keyring: k, scheduler: scheduler}
+	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.LeaseTTL, func() time.Duration {
+		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
+	})
+	if k.cfg.Dir != "" {
+		leases := func() []string { return leaseNames(k.All()) }
+		h.installation = installation.New(k.deps.DB, k.cfg.Dir, leases, k.deps.Log)
+	}
+	return h
+}
+
+// Start acquires the leases of this process's shard. The Keyring must be loaded.
+func (h *Holder) Start(ctx context.Context) error { return h.rebalance(ctx) }
+
+// Run renews, rebalances and audits the leases until ctx ends.
+func (h *Holder) Run(ctx context.Context) error {
+	var group errgroup.Group
+	group.Go(func() error { return h.leases.Run(ctx) })
+	group.Go(func() error { return h.runRebalancing(ctx) })
+	group.Go(func() error { return h.auditLeaseChanges(ctx) })
+	return group.Wait()
+}
+
+// Serve handles requests for signatures and about keys, until the connection drains.
+func (h *Holder) Serve(ctx context.Context) error {
+	return errors.Join(h.serveSigning(ctx), h.serveIdentities(ctx), h.serveImports(ctx), h.serveAudit(ctx))
+}
+
+// Close leaves the identities to other processes. Call it after Run has returned.
+func (h *Holder) Close(ctx context.Context) error {
+	err := errors.Join(h.member.Leave(ctx), h.leases.Resign(ctx), h.guard.AuditLeases(ctx, h.deps.DB, h.changes.drain()))
+	if h.installation != nil {
+		h.installation.Close(ctx)
+	}
+	return err
+}
+
+// Stalled returns an error while signing is suspended.
+func (h *Holder) Stalled() error {
+	if err := h.Suspended(); err != nil {
+		return fmt.Errorf("signing is suspended: %w", err)
+	}
+	return nil
+}
+
+// Degraded returns nil while this process holds the leases of its shard.
+func (h *Holder) Degraded() error {
+	if err := h.Stalled(); err != nil {
+		return err
+	}
+	if n := h.leases.Missing(); n > 0 {
+		return fmt.Errorf("leases of %d identities not acquired", n)
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+package keys
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+)
+
+// Config of a Keyring. The fields are described at activation.Config.
+type Config struct {
+	Network network.Params
+	// Dir has the key files; without it nothing is signed.
+	Dir                  string
+	Replica, ExclusiveID string
+	LeaseTTL             time.Duration
+}
+
+// Deps are the dependencies of a Keyring; all but Registry are required.
+type Deps struct {
+	DB       *store.DB
+	Bus      *bus.Conn
+	Log      *slog.Logger
+	Registry prometheus.Registerer
+	Metrics  *metrics.Metrics
+	Now      func() time.Time
+}
+
+// Keyring has the keys of the local identities, and signs for those whose leases its Holder has
+// acquired. It is safe for concurrent use.
+type Keyring struct {
+	cfg     Config
+	deps    Deps
+	guard   *guard.Guard
+	leases  *lease.Holder
+	changes leaseChanges
+	// suspended is why signing is suspended; nil if it is not.
+	suspended atomic.Pointer[installation.MismatchError]
+
+	mu    sync.Mutex
+	names map[wire.NodeID]string // of key files
+}
+
+// NewKeyring returns a Keyring without keys; it does no I/O.
+func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
+	k := &Keyring{cfg: cfg, deps: deps, names: make(map[wire.NodeID]string)}
+	var err error
+	k.leases, err = lease.New(deps.DB, lease.Config{
+		Replica: cfg.Replica, ExclusiveID: cfg.ExclusiveID, TTL: cfg.LeaseTTL, Registry: deps.Registry,
+		Changed: func(c lease.Change) { k.changes.add(c) },
+	}, deps.Log)
+	if err != nil {
+		return nil, err
+	}
+	genesis := cfg.Network.Genesis.ID()
+	k.guard = guard.New(deps.DB, k.leases, genesis[:], nil, deps.Metrics)
+	return k, nil
+}
+
+// Load reads the key files.
+func (k *Keyring) Load() error {
+	if k.cfg.Dir == "" {
+		return nil
+	}
+	files, err := keyfile.Load(k.cfg.Dir)
+	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+		return err
+	}
+	k.add(files...)
+	return nil
+}
+
+func (k *Keyring) add(files ...keyfile.Identity) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	var added []signing.Key
+	for _, file := range files {
+		k.names[file.Key.NodeID()] = file.Name
+		if !k.HasKey(file.Key.NodeID()) {
+			added = append(added, file.Key)
+		}
+	}
+	if len(added) > 0 { // Add copies all keys
+		k.guard.Add(added...)
+	}
+}
+
+// HasKey reports whether this process has the identity's key, with or without its lease.
+func (k *Keyring) HasKey(id wire.NodeID) bool { return k.guard.HasKey(id) }
+
+// All returns the identities whose keys this process has, in no order.
+func (k *Keyring) All() []wire.NodeID { return k.guard.All() }
+
+// Name returns the name of an identity's key file.
+func (k *Keyring) Name(id wire.NodeID) string {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.names[id]
+}
+
+// Terms returns the identities that may sign now, with the terms of their leases.
+func (k *Keyring) Terms() map[wire.NodeID]lease.Term { return k.guard.Terms() }
+
+// Sign passes items to the guard, and returns a result for each.
+func (k *Keyring) Sign(ctx context.Context, items []guard.Item) ([]guard.SignResult, error) {
+	return k.guard.Sign(ctx, items)
+}
+
+// Suspended returns why no identity signs: they may be signing elsewhere, too. It returns nil while
+// signing is not suspended.
+func (k *Keyring) Suspended() error {
+	if mismatch := k.suspended.Load(); mismatch != nil {
+		return mismatch
+	}
+	return nil
+}

@@ -1,0 +1,17 @@
+// Package scheduler is the part of activation that leads local identities to an ATX in each epoch,
+// and assigns the PoST work that they need (spec 04 §4–6).
+//
+//	smeshing      a worker for each identity that this process holds
+//	  ├─ poets    registrations, certificates and proofs of PoET servers
+//	  └─ tasks    the queue of PoST work, taken by post-workers over the bus
+//	       └─ postservice   and by post-services that connect to the node
+//
+// This package connects them, and applies what operators set (package settings): whether identities
+// smesh, their coinbase, and the options of their PoST data.
+//
+// It has no keys: Keys signs, and reports which identities are held. It stores no ATX or PoET proof
+// itself: the validator's intake does. A node with neither post-workers nor post-services runs only
+// the queue.
+//
+// Failure: all progress is in rows, from which an identity resumes in any process.
+package scheduler

@@ -1,0 +1,195 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// Config of a Scheduler. The fields are described at activation.Config and activation.Smeshing.
+type Config struct {
+	Network network.Params
+	Replica string
+	// Exclusive is set where no other activation can run.
+	Exclusive bool
+	// SettingsInterval is how often the settings that other processes store are read.
+	SettingsInterval time.Duration
+
+	Off           bool
+	Coinbase      wire.Address
+	InitKeys      keyfile.Patterns
+	Units         uint32
+	DataRoots     postdata.Roots
+	RetryInterval time.Duration
+
+	PoETAddresses []string
+	PoETs         poets.Config
+	Tasks         tasks.Config
+	PostServices  postservice.Config
+}
+
+// Keys are the local identities. *keys.Keyring implements it.
+type Keys interface {
+	HasKey(wire.NodeID) bool
+	All() []wire.NodeID
+	Name(wire.NodeID) string
+	Terms() map[wire.NodeID]lease.Term
+	Sign(context.Context, []guard.Item) ([]guard.SignResult, error)
+	Suspended() error
+}
+
+// Deps are the dependencies of a Scheduler; all but Registry are required.
+type Deps struct {
+	DB       *store.DB
+	Bus      *bus.Conn
+	Log      *slog.Logger
+	Registry prometheus.Registerer
+	Clock    clock.Clock
+	Keys     Keys
+	// Intake validates and stores local ATXs and downloaded PoET proofs like all others.
+	Intake *intake.Intake
+	// Posts verifies the proofs of post-workers and post-services.
+	Posts intake.CPU
+	// Synced reports whether identities take part in the network.
+	Synced func() bool
+	// NotifyOutbox wakes the outbox relay.
+	NotifyOutbox func()
+}
+
+// Scheduler leads the identities that this process holds to their ATXs, and assigns the PoST work
+// that they need.
+type Scheduler struct {
+	cfg      Config
+	deps     Deps
+	tasks    *tasks.Queue
+	provider *tasks.Provider
+	// These are nil where neither post-workers nor post-services are configured.
+	smesher *smeshing.Smesher
+	poets   *poets.Servers
+	// listeners serve post-services; nil if none is configured, and before Start.
+	listeners *postservice.Server
+	// settingsTurn is held from reading or writing the settings until identities follow them.
+	settingsTurn sync.Mutex
+}
+
+// New returns a Scheduler; it does no I/O.
+func New(cfg Config, deps Deps) (*Scheduler, error) {
+	queue, err := tasks.New(deps.DB, deps.Bus, cfg.Tasks, deps.Log, deps.Registry)
+	if err != nil {
+		return nil, err
+	}
+	s := &Scheduler{cfg: cfg, deps: deps, tasks: queue, provider: &tasks.Provider{Queue: queue, Now: deps.Clock.Now}}
+	if len(cfg.InitKeys) == 0 && !s.listens() {
+		return s, nil
+	}
+	return s, s.newSmesher()
+}
+
+func (s *Scheduler) newSmesher() (err error) {
+	cfg, deps := &s.cfg, &s.deps
+	s.poets, err = poets.New(cfg.PoETAddresses, cfg.PoETs, poets.Deps{
+		Now: deps.Clock.Now, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
+		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
+	})
+	if err != nil {
+		return err
+	}
+	s.smesher, err = smeshing.New(smeshing.Config{
+		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
+		RetryInterval: cfg.RetryInterval,
+	}, smeshing.Deps{
+		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
+		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
+		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
+	})
+	if err == nil && cfg.Off {
+		s.smesher.Wait()
+	}
+	return err
+}
+
+// storePoet validates and stores a proof that this node downloaded from a PoET, like a fetched one.
+func (s *Scheduler) storePoet(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error {
+	results, err := s.deps.Intake.Poets(ctx, []intake.PoetItem{{Ref: ref, Blob: encoded}})
+	if err == nil {
+		err = results[0]
+	}
+	return err
+}
+
+// Start resumes from the rows, and opens the listeners for post-services. If it succeeds, Run must be
+// called.
+func (s *Scheduler) Start(ctx context.Context) error {
+	if s.cfg.Exclusive {
+		// Where no other activation can run, none of its workers is left either.
+		if err := s.tasks.RequeueAll(ctx); err != nil {
+			return err
+		}
+	}
+	if err := s.cancelInits(ctx); err != nil {
+		return err
+	}
+	if err := s.restoreSettings(ctx); err != nil {
+		return err
+	}
+	return s.listen()
+}
+
+// Run runs the identity workers, the task queue and the listeners until ctx ends.
+func (s *Scheduler) Run(ctx context.Context) error {
+	var group errgroup.Group
+	group.Go(func() error { return s.tasks.Run(ctx) })
+	if s.listeners != nil {
+		group.Go(func() error { return s.listeners.Run(ctx) })
+	}
+	if s.smesher != nil {
+		defer s.poets.Close()
+		group.Go(func() error { return s.smesher.Run(ctx) })
+		group.Go(func() error { return s.smesher.Regossip(ctx) })
+		group.Go(func() error { return s.followSettings(ctx) })
+	}
+	return group.Wait()
+}
+
+// Serve handles the requests of post-workers and operators, until the connection drains.
+func (s *Scheduler) Serve(ctx context.Context) error {
+	queue := bus.Queue{Length: 64, Full: actor.Reject}
+	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshing)
+	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
+	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.OrderData(), queue, s.orderData)
+	return errors.Join(e1, e2, e3, s.tasks.Serve(ctx))
+}
+
+// StopWorkers implements keys.Scheduler.
+func (s *Scheduler) StopWorkers(ids []wire.NodeID) {
+	if s.smesher != nil {
+		s.smesher.End(ids)
+	}
+}
+
+// CancelTasks implements keys.Scheduler.
+func (s *Scheduler) CancelTasks(ctx context.Context, id wire.NodeID) error {
+	return s.tasks.Cancel(ctx, id)
+}

@@ -1,0 +1,150 @@
+package scheduler
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
+)
+
+// configured returns the settings that hold unless an operator sets others.
+func (s *Scheduler) configured() contract.SmeshingRequest {
+	on := !s.cfg.Off
+	return contract.SmeshingRequest{Smeshing: &on, Coinbase: &s.cfg.Coinbase, Data: &contract.DataOptions{Units: s.cfg.Units}}
+}
+
+// restoreSettings applies what operators set before this start, unless the configuration was
+// changed since.
+func (s *Scheduler) restoreSettings(ctx context.Context) error {
+	if s.smesher == nil {
+		return nil
+	}
+	old, err := settings.Expire(ctx, s.deps.DB, s.configured())
+	if err != nil {
+		return err
+	}
+	if len(old) > 0 {
+		s.deps.Log.Info("settings replaced by newer configuration", "settings", old)
+	}
+	if err := s.applySettings(ctx); err != nil {
+		return err
+	}
+	if s.smesher.Smeshing() {
+		return nil
+	}
+	s.deps.Log.Warn("smeshing stopped; start it with StartSmeshing of the private API")
+	stopped := s.deps.Keys.All()
+	if id := s.supervised(); id != nil && s.smesher.Waiting() {
+		stopped = []wire.NodeID{*id}
+	}
+	return s.smesher.MarkStopped(ctx, stopped)
+}
+
+// followSettings applies the stored settings, which another process may have written, until ctx ends.
+func (s *Scheduler) followSettings(ctx context.Context) error {
+	tick := time.NewTicker(s.cfg.SettingsInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+		if err := s.applySettings(ctx); err != nil && ctx.Err() == nil {
+			s.deps.Log.Warn("updating smeshing settings failed; retrying", "err", err)
+		}
+	}
+}
+
+func (s *Scheduler) applySettings(ctx context.Context) error {
+	s.settingsTurn.Lock()
+	defer s.settingsTurn.Unlock()
+	return s.applySettingsLocked(ctx)
+}
+
+func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
+	set, err := settings.Load(ctx, s.deps.DB)
+	if err != nil {
+		return err
+	}
+	byDefault := s.configured()
+	s.smesher.SetCoinbase(*cmp.Or(set.Coinbase, byDefault.Coinbase))
+	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
+	// The configuration concerns the supervised identity only, an operator's setting all.
+	if on := *cmp.Or(set.Smeshing, byDefault.Smeshing); on != s.smesher.Smeshing() || set.Smeshing != nil && s.smesher.Waiting() {
+		return s.setSmeshing(ctx, on)
+	}
+	return nil
+}
+
+// smeshing stores the requested settings and returns those that hold. A repeat changes nothing.
+func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (contract.SmeshingReply, error) {
+	if s.smesher == nil {
+		if r.Smeshing != nil && *r.Smeshing || r.Delete != nil {
+			return contract.SmeshingReply{}, bus.Errorf(bus.BadRequest, "no PoST provider configured")
+		}
+		return contract.SmeshingReply{Coinbase: s.cfg.Coinbase, Supervised: s.supervised()}, nil
+	}
+	if r.Data != nil {
+		if err := s.checkData(r.Data); err != nil {
+			return contract.SmeshingReply{}, err
+		}
+	}
+	if r.Data != nil || r.Coinbase != nil || r.Smeshing != nil {
+		if err := s.setSettings(ctx, r); err != nil {
+			return contract.SmeshingReply{}, err
+		}
+	}
+	if r.Delete != nil {
+		if err := s.deleteData(ctx, *r.Delete); err != nil {
+			return contract.SmeshingReply{}, err
+		}
+	}
+	reply := contract.SmeshingReply{Smeshing: s.smesher.Smeshing(), Coinbase: s.smesher.Coinbase(), Supervised: s.supervised()}
+	if o := s.smesher.DataOptions(); o != (contract.DataOptions{}) {
+		reply.Data = &o
+	}
+	if err := s.deps.Keys.Suspended(); err != nil {
+		reply.Suspended = err.Error()
+	}
+	return reply, nil
+}
+
+func (s *Scheduler) setSettings(ctx context.Context, r contract.SmeshingRequest) error {
+	s.settingsTurn.Lock()
+	defer s.settingsTurn.Unlock()
+	if err := settings.Save(ctx, s.deps.DB, s.configured(), r); err != nil {
+		return err
+	}
+	return s.applySettingsLocked(ctx)
+}
+
+// setSmeshing starts the identity workers, or stops them and cancels their tasks.
+func (s *Scheduler) setSmeshing(ctx context.Context, on bool) error {
+	if on {
+		s.smesher.SetSmeshing(true)
+		return nil
+	}
+	ids := s.smesher.Stop()
+	if len(ids) > 0 {
+		if err := s.tasks.Cancel(ctx, ids...); err != nil {
+			return err
+		}
+	}
+	return s.smesher.MarkStopped(ctx, ids)
+}
+
+// supervised returns the identity whose key file is local.key; nil if there is none.
+func (s *Scheduler) supervised() *wire.NodeID {
+	for _, id := range s.deps.Keys.All() {
+		if s.deps.Keys.Name(id) == keyfile.LocalName {
+			return &id
+		}
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+package validator
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// preservedBatch is how many preserved ATXs are validated together.
+const preservedBatch = 256
+
+// Recover validates the ATXs that a checkpoint or an import preserved, like fetched ones. Those that
+// are rejected are logged and deleted. After a crash it resumes; ATXs that are stored already are accepted.
+func (v *Validator) Recover(ctx context.Context) error {
+	for {
+		rows, err := db.ReadPreserved(ctx, v.deps.DB, preservedBatch)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		items := make([]intake.Item, len(rows))
+		for i := range rows {
+			items[i] = intake.Item{
+				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)}, Received: time.Unix(0, rows[i].Received),
+			}
+		}
+		results, err := v.intake.Handle(ctx, items, v.calendar.EpochAt(v.deps.Now()))
+		if err != nil {
+			return err
+		}
+		accepted := 0
+		for i := range results {
+			if results[i].Action == validation.Accept || errors.Is(results[i].Err, atx.ErrKnown) {
+				accepted++
+				continue
+			}
+			v.deps.Log.Warn("preserved ATX rejected", "atx", rows[i].ID, "err", results[i].Err)
+		}
+		v.deps.Log.Info("preserved ATXs validated", "accepted", accepted, "total", len(rows))
+		if err := db.DeletePreserved(ctx, v.deps.DB, rows[len(rows)-1].Place); err != nil {
+			return err
+		}
+	}
+}

@@ -1,0 +1,189 @@
+package validator
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/malfeasance"
+	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// Limits of queues in bytes.
+const (
+	gossipBytes = 64 << 20
+	syncBytes   = 256 << 20
+)
+
+// Serve validates what gossip, sync and consensus send, until the connection drains.
+func (v *Validator) Serve(ctx context.Context) error {
+	gossip := bus.Queue{Length: v.cfg.GossipQueue, Full: actor.DropOldest, Bytes: gossipBytes, Batch: v.cfg.Batch}
+	sync := bus.Queue{
+		Length: v.cfg.SyncQueue, Full: actor.Reject, Bytes: syncBytes, Batch: v.cfg.Batch,
+		Workers: intake.PipelineDepth,
+	}
+	proofs := bus.Queue{Length: 1024, Full: actor.Reject, Bytes: gossipBytes, Batch: 64}
+	conn := v.deps.Bus
+	_, e1 := bus.ServeBatch(ctx, conn, contract.GossipIn(contract.TopicATX), gossip, validateATXs(v, gossipedATX))
+	_, e2 := bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintATX), sync, validateATXs(v, fetchedATX))
+	_, e3 := bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintPoet), proofs, v.validatePoets)
+	_, e4 := bus.ServeBatch(ctx, conn, contract.GossipIn(contract.TopicMalfeasance), proofs,
+		validateProofs(v, gossipedProof))
+	_, e5 := bus.ServeBatch(ctx, conn, contract.ReportMalfeasance(), proofs, validateProofs(v, reportedProof))
+	_, e6 := bus.ServeBatch(ctx, conn, contract.SyncIn(wire.HintMalfeasance), proofs, validateProofs(v, fetchedProof))
+	return errors.Join(e1, e2, e3, e4, e5, e6)
+}
+
+func gossipedATX(m contract.PeerMessage, at time.Time) intake.Item {
+	return intake.Item{Blob: m.Body, Received: at}
+}
+
+func fetchedATX(o contract.FetchedObject, at time.Time) intake.Item {
+	return intake.Item{Blob: o.Body, Source: atx.Source{Sync: true, Expected: o.Hash}, Received: at}
+}
+
+// validateATXs handles a batch. A repeat finds the ATX stored, or validates it again.
+func validateATXs[Req any](v *Validator, item func(Req, time.Time) intake.Item) bus.BatchHandler[Req, validation.Result] {
+	pipeline := v.intake.Pipeline()
+	return func(ctx context.Context, calls []*bus.Call[Req, validation.Result]) {
+		now := v.deps.Now()
+		items := make([]intake.Item, len(calls))
+		for i, call := range calls {
+			items[i] = item(call.Request, now)
+		}
+		if !items[0].Source.Sync && !v.deps.Listening() {
+			replyAll(calls, notSynced)
+			return
+		}
+		v.deps.Metrics.Batch("atx", len(items))
+		outcomes, err := pipeline.Handle(ctx, items, v.calendar.EpochAt(now))
+		if err == nil {
+			err = v.checkCopied(ctx, items, outcomes)
+		}
+		if err != nil {
+			failAll(v, calls, "ATXs", err)
+			return
+		}
+		for i, call := range calls {
+			v.replyATX(call.Reply, call.Fail, &outcomes[i])
+		}
+	}
+}
+
+var notSynced = validation.Result{Action: validation.Ignore, Rule: "not_synced"}
+
+func replyAll[Req any](calls []*bus.Call[Req, validation.Result], j validation.Result) {
+	for _, call := range calls {
+		call.Reply(j)
+	}
+}
+
+func (v *Validator) replyATX(reply func(validation.Result), fail func(error), out *atx.Outcome) {
+	j, err := validation.Of(out.Action, out.Err, out.Missing.Objects()...)
+	v.deps.Metrics.Validated("atx", j.Action.String(), j.Rule)
+	if err != nil {
+		v.deps.Log.Error("ATX validation failed", "err", err)
+		fail(err)
+		return
+	}
+	reply(j)
+}
+
+// failAll replies to all calls of a batch with an internal error.
+func failAll[Req, Rep any](v *Validator, calls []*bus.Call[Req, Rep], what string, err error) {
+	v.deps.Log.Error("batch failed", "kind", what, "err", err)
+	for _, call := range calls {
+		call.Fail(err)
+	}
+}
+
+// validatePoets handles a batch. An invalid proof is ignored, not rejected: peers are not penalised
+// for it (spec 03 §17.2). A repeat finds the proof stored.
+func (v *Validator) validatePoets(ctx context.Context, calls []*bus.Call[contract.FetchedObject, validation.Result]) {
+	items := make([]intake.PoetItem, len(calls))
+	for i, call := range calls {
+		items[i] = intake.PoetItem{Ref: wire.PoetProofRef(call.Request.Hash), Blob: call.Request.Body}
+	}
+	v.deps.Metrics.Batch("poet", len(items))
+	results, err := v.intake.Poets(ctx, items)
+	if err != nil {
+		failAll(v, calls, "PoET proofs", err)
+		return
+	}
+	for i, call := range calls {
+		j := validation.Result{Action: validation.Accept}
+		if e, ok := errors.AsType[*poet.RuleError](results[i]); ok {
+			j = validation.Result{Action: validation.Ignore, Rule: string(e.Rule), Detail: e.Error()}
+		} else if results[i] != nil {
+			call.Fail(results[i])
+			continue
+		}
+		v.deps.Metrics.Validated("poet", j.Action.String(), j.Rule)
+		call.Reply(j)
+	}
+}
+
+func gossipedProof(m contract.PeerMessage, at time.Time) intake.ProofItem {
+	return intake.ProofItem{Body: m.Body, Received: at}
+}
+
+// reportedProof is to be published, except that of hare's messages, which peers have seen (spec 04
+// §15.4).
+func reportedProof(p wire.MalfeasanceProof, at time.Time) intake.ProofItem {
+	return intake.ProofItem{
+		Body: codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: p}), Reported: true, Publish: p.Type != wire.HareEquivocation, Received: at,
+	}
+}
+
+func fetchedProof(o contract.FetchedObject, at time.Time) intake.ProofItem {
+	return intake.ProofItem{Body: o.Body, Sync: true, Expected: wire.NodeID(o.Hash), Received: at}
+}
+
+// validateProofs handles a batch of malfeasance proofs. A repeat finds the identity malicious.
+func validateProofs[Req any](v *Validator, item func(Req, time.Time) intake.ProofItem) bus.BatchHandler[Req, validation.Result] {
+	return func(ctx context.Context, calls []*bus.Call[Req, validation.Result]) {
+		now := v.deps.Now()
+		items := make([]intake.ProofItem, len(calls))
+		for i, call := range calls {
+			items[i] = item(call.Request, now)
+		}
+		if !items[0].Sync && !items[0].Reported && !v.deps.Listening() {
+			replyAll(calls, notSynced)
+			return
+		}
+		v.deps.Metrics.Batch("malfeasance", len(items))
+		outcomes, err := v.intake.Malfeasance(ctx, malfeasance.PostVerifier{Verifier: v.posts.Verifier}, items)
+		if err != nil {
+			failAll(v, calls, "malfeasance proofs", err)
+			return
+		}
+		for i, call := range calls {
+			v.replyProof(call.Reply, call.Fail, &outcomes[i])
+		}
+	}
+}
+
+func (v *Validator) replyProof(reply func(validation.Result), fail func(error), out *malfeasance.Outcome) {
+	r, err := validation.Of(out.Action, out.Err)
+	if err != nil {
+		v.deps.Log.Error("malfeasance proof validation failed", "err", err)
+		fail(err)
+		return
+	}
+	if out.Effects != nil && v.deps.Keys.HasKey(out.Effects.NodeID) {
+		v.deps.Metrics.Retired.WithLabelValues(metrics.Malicious).Inc()
+		v.deps.Log.Error("identity retired: proven malicious", telemetry.KeySmesher, out.Effects.NodeID)
+	}
+	v.deps.Metrics.Validated("malfeasance", r.Action.String(), r.Rule)
+	reply(r)
+}

@@ -1,0 +1,140 @@
+package validator
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
+)
+
+// Config of a Validator. The fields are described at activation.Config.
+type Config struct {
+	Network                       network.Params
+	Seed                          []byte
+	Workers, MinWorkers           int
+	SkipPosts                     bool
+	GossipQueue, SyncQueue, Batch int
+}
+
+// Keys is what validation needs to know and report about local identities.
+type Keys interface {
+	// HasKey reports whether an identity is local.
+	HasKey(wire.NodeID) bool
+	// RetireCopied retires a local identity if another node signed this ATX of it.
+	RetireCopied(ctx context.Context, m *atx.Message, gossiped bool) error
+}
+
+// Deps are the dependencies of a Validator. Received, Pow and Proving may be nil; they are described
+// at activation.Deps.
+type Deps struct {
+	DB      *store.DB
+	Bus     *bus.Conn
+	Log     *slog.Logger
+	Metrics *metrics.Metrics
+	Now     func() time.Time
+	Keys    Keys
+	// Listening reports whether gossip is validated: the node has what ATXs build on.
+	Listening func() bool
+	// NotifyOutbox wakes the outbox relay.
+	NotifyOutbox func()
+	Received     func(wire.ATXID) (time.Time, bool)
+	Pow          post.PowHasher
+	Proving      func() bool
+}
+
+// Validator validates and stores ATXs, PoET proofs and malfeasance proofs. It is safe for concurrent use.
+type Validator struct {
+	cfg      Config
+	deps     Deps
+	calendar atx.Calendar
+	pow      *randomx.Lazy // nil if Deps.Pow is used
+	posts    intake.CPU
+	intake   *intake.Intake
+}
+
+// New returns a Validator; it does no I/O.
+func New(cfg Config, deps Deps) (*Validator, error) {
+	v := &Validator{cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network)}
+	pow := deps.Pow
+	if pow == nil {
+		v.pow = randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: cfg.Workers}, time.Minute)
+		pow = v.pow
+	}
+	verifier, err := post.NewVerifier(PostParams(&cfg.Network), pow, cfg.Workers)
+	if err != nil {
+		return nil, err
+	}
+	pool := verifying.New(verifier, verifying.Config{
+		Workers: cfg.Workers, MinWorkers: cfg.MinWorkers, Proving: deps.Proving,
+		Verified: func(proofs int, took time.Duration) { deps.Metrics.Verified(metrics.Post, proofs, took) },
+	})
+	v.posts = intake.CPU{Verifier: verifier, Pool: pool, Seed: cfg.Seed}
+	validity := atx.ValidityUnknown
+	if cfg.SkipPosts {
+		deps.Log.Warn("PoST proofs are not verified: any peer can claim any weight",
+			"setting", "smeshing-opts-verifying-disable")
+	} else if cfg.Network.Post.K3 >= cfg.Network.Post.K2 {
+		validity = atx.ValidityValid
+	}
+	genesis := cfg.Network.Genesis.ID()
+	v.intake = intake.New(deps.DB, intake.Config{
+		Rules:        &atx.Rules{Params: atx.ParamsOf(&cfg.Network), Verifier: signing.NewVerifier(genesis[:])},
+		PostVerifier: v.posts, IsLocal: deps.Keys.HasKey, Validity: validity, Metrics: deps.Metrics,
+		Received: deps.Received, Stored: v.notifyFollowers, SkipPosts: cfg.SkipPosts,
+	})
+	return v, nil
+}
+
+// Intake returns what validates and stores the objects that this node makes or downloads itself.
+func (v *Validator) Intake() *intake.Intake { return v.intake }
+
+// Posts returns the verifier of PoST proofs, whose cores all parts of the service share.
+func (v *Validator) Posts() intake.CPU { return v.posts }
+
+// Close frees the memory of RandomX.
+func (v *Validator) Close() {
+	if v.pow != nil {
+		v.pow.Close()
+	}
+}
+
+// PostParams returns the PoST parameters of a network.
+func PostParams(n *network.Params) post.Params {
+	return post.Params{
+		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits,
+		LabelsPerUnit: n.Post.LabelsPerUnit,
+		K1:            n.Post.K1, K2: n.Post.K2, K3: n.Post.K3,
+		PowDifficulty: n.Post.PowDifficulty,
+		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
+	}
+}
+
+// notifyFollowers publishes a best-effort notification of new rows and wakes the outbox. Followers
+// that miss it poll.
+func (v *Validator) notifyFollowers(atxs, malicious bool) {
+	notify := func(feed string) {
+		err := bus.Notify(v.deps.Bus, contract.NewRows(contract.ActivationService, feed), contract.None{})
+		if err != nil {
+			v.deps.Log.Debug("followers not notified", "feed", feed, "err", err)
+		}
+	}
+	if atxs {
+		notify(contract.FeedATXs)
+	}
+	if malicious {
+		notify(contract.FeedMalicious)
+	}
+	v.deps.NotifyOutbox()
+}
