@@ -210,7 +210,7 @@ func (n *Node) serveAdmin(ctx, running context.Context) error {
 	for _, m := range n.modules {
 		admin.Ready[m.name] = func() error { return n.ready(m.name) }
 	}
-	n.runs.Go(func() {
+	n.spawn(func() {
 		if err := admin.Serve(running, l); err != nil {
 			n.log.Error("admin server failed", "err", err)
 		}

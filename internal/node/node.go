@@ -77,7 +77,7 @@ type Node struct {
 	client   *bus.Conn
 
 	cancel     context.CancelFunc
-	runs       sync.WaitGroup
+	runs       actor.Group
 	supervisor *actor.Supervisor
 
 	mu      sync.Mutex
@@ -263,15 +263,15 @@ func (n *Node) startServices(ctx context.Context) error {
 	n.cancel = cancel
 	context.AfterFunc(running, PauseBySignals(n.proofs, n.log))
 	if n.database != nil {
-		n.runs.Go(func() { n.database.Supervise(running, n.fail) })
+		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
-	n.runs.Go(func() { n.monitorDatabase(running) })
+	n.spawn(func() { n.monitorDatabase(running) })
 	if err := n.serveAdmin(ctx, running); err != nil {
 		return err
 	}
 	for _, m := range n.modules {
 		ready := make(chan struct{})
-		n.runs.Go(func() { n.supervise(running, m, ready) })
+		n.spawn(func() { n.supervise(running, m, ready) })
 		select {
 		case <-ready:
 		case <-n.failed:
@@ -309,6 +309,15 @@ func (n *Node) fail(err error) {
 	}
 }
 
+// spawn starts a goroutine that Stop waits for. It has no supervisor above it, so a panic stops the node.
+func (n *Node) spawn(f func()) {
+	n.runs.Spawn(func() {
+		if err := actor.Safely(func() error { f(); return nil }); err != nil {
+			n.fail(err)
+		}
+	})
+}
+
 // Gather collects the metrics of all services that run.
 func (n *Node) Gather() (prometheus.Gatherers, error) {
 	n.mu.Lock()
@@ -328,7 +337,7 @@ func (n *Node) Gather() (prometheus.Gatherers, error) {
 func (n *Node) Stop(ctx context.Context) {
 	if n.cancel != nil {
 		n.cancel()
-		n.runs.Wait()
+		n.runs.Join()
 	}
 	n.pow.Close()
 	if n.client != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -37,7 +38,8 @@ func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func()) {
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, hostos.Pause, hostos.Resume)
-	go func() {
+	var listener actor.Group
+	listener.Spawn(func() {
 		for s := range signals {
 			paused := s == hostos.Pause
 			if scheduler.SetPaused(paused); paused {
@@ -46,9 +48,10 @@ func PauseBySignals(scheduler *postdata.Scheduler, log *slog.Logger) (stop func(
 				log.Info("proving resumed")
 			}
 		}
-	}()
+	})
 	return func() {
 		signal.Stop(signals)
 		close(signals)
+		listener.Join()
 	}
 }

@@ -72,25 +72,18 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 		return err
 	}
 	n.register(m.name, running{s, w.db, w.registry})
-	ended := make(chan error, 1)
-	go func() { ended <- actor.Safely(func() error { return s.Run(ctx) }) }()
-	return await(s, ended, isReady)
-}
-
-func await(s service, ended <-chan error, isReady func()) error {
-	tick := time.NewTicker(pollReady)
-	defer tick.Stop()
-	for {
-		select {
-		case err := <-ended:
-			return err
-		case <-tick.C:
+	watch, starting := actor.NewGroup(ctx)
+	defer watch.Stop()
+	watch.Spawn(func() {
+		for actor.Sleep(starting, pollReady) == nil {
 			if s.Ready() == nil {
 				isReady()
-				return <-ended
+				return
 			}
 		}
-	}
+	})
+	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
+	return actor.Safely(func() error { return s.Run(following) })
 }
 
 func (n *Node) register(name string, r running) {

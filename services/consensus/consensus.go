@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -216,10 +216,11 @@ func (s *Service) runFollower(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return e.Run(ctx) })
 	if _, err := s.serve(ctx, e); err != nil {
-		return errors.Join(err, group.Wait())
+		group.Stop()
+		return err
 	}
 	group.Go(func() error { return s.follow(ctx, e) })
 	s.engine.Store(e)

@@ -7,9 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -113,20 +112,20 @@ func (l *candidate) lead(ctx context.Context, term lease.Leadership) error {
 		return err
 	}
 	// Handlers and the writer outlive ctx until the queues are drained.
-	work, abort := context.WithCancel(context.WithoutCancel(ctx))
-	defer abort()
-	var background errgroup.Group
+	background, work, ctx := actor.NewBackground(ctx)
+	defer background.Stop()
 	background.Go(func() error { return t.engine.Run(work) })
 	background.Go(func() error { return l.relay.Run(work) })
 	background.Go(func() error { return l.follow(work, t.engine) })
 	subs, err := t.subscribe(work)
 	if err == nil {
-		t.runDuties(ctx)
+		// The next leader must not find this one's subscriptions, also after a panic.
+		err = actor.Safely(func() error { return t.runDuties(ctx) })
 	}
 	l.leadership.Store(nil)
 	l.Service.engine.Store(nil)
 	bus.DrainAll(subs, l.cfg.Drain)
-	abort()
+	background.Stop()
 	err = errors.Join(err, background.Wait())
 	flush, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
@@ -140,8 +139,9 @@ func (l *candidate) lead(ctx context.Context, term lease.Leadership) error {
 const gossipPatience = 2 * time.Second
 
 // runDuties runs the duties until ctx ends.
-func (t *leadership) runDuties(ctx context.Context) {
-	var duties errgroup.Group
+func (t *leadership) runDuties(ctx context.Context) error {
+	duties, ctx := actor.NewGroup(ctx)
+	defer duties.Stop()
 	patience, cancel := context.WithTimeout(ctx, gossipPatience)
 	t.gossip.Wait(patience)
 	cancel()
@@ -152,20 +152,18 @@ func (t *leadership) runDuties(ctx context.Context) {
 		return t.beacons.Run(ctx, beacons.Participant{Signer: t.signer, Publisher: t.deps.Bus, Metrics: t.metrics.beacon})
 	})
 	updates := t.updater()
-	duties.Go(func() error { updates.Run(ctx); return nil })
+	duties.Spawn(func() { updates.Run(ctx) })
 	next := t.next()
 	duties.Go(func() error { return t.layers(ctx, next) })
 	duties.Go(func() error { return t.processing(ctx) })
 	duties.Go(func() error { return t.fetching(ctx) })
-	duties.Go(func() error { t.pruning(ctx); return nil })
+	duties.Spawn(func() { t.pruning(ctx) })
 	t.candidate.Service.engine.Store(t.engine)
 	t.term.Serving()
 	t.leadership.Store(t)
 	t.deps.Log.Info("leadership started", telemetry.KeyTerm, t.term.Term, "identities", len(t.signer.Identities()))
 	<-ctx.Done()
-	if err := duties.Wait(); err != nil {
-		t.deps.Log.Error("leader failed", telemetry.KeyErr, err)
-	}
+	return duties.Wait()
 }
 
 func (t *leadership) updater() *bootstrap.Updater {

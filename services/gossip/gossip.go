@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -132,7 +131,8 @@ var requests = bus.Queue{Length: 256, Full: actor.Reject}
 // Run serves until ctx ends. It returns after all its goroutines.
 func (s *Service) Run(ctx context.Context) error {
 	defer s.life.Advance(telemetry.Stopped)
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
 	for _, kind := range contract.Hints() {
 		q := bus.Queue{Length: 256, Full: actor.Reject, Workers: 64}
 		if _, err := bus.Serve(ctx, s.deps.Bus, contract.Fetch(kind), q, s.fetch(kind)); err != nil {

@@ -2,18 +2,17 @@ package poet
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/reflection"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/registry"
@@ -22,7 +21,7 @@ import (
 
 // serveRPC starts the front end over gRPC and the operator's listener, if they are
 // configured (spec 03 §12.3).
-func (s *Service) serveRPC(ctx context.Context, group *errgroup.Group, r *registry.Registry) error {
+func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.Registry) error {
 	if s.cfg.ListenRPC != "" {
 		handle := func(ctx context.Context, request rest.Request) rest.Response {
 			var from net.Addr
@@ -53,7 +52,7 @@ func (s *Service) serveRPC(ctx context.Context, group *errgroup.Group, r *regist
 const maxStreams = 256
 
 // listen starts a gRPC server that runs until ctx ends, and stores its address in at.
-func (s *Service) listen(ctx context.Context, group *errgroup.Group, name, address string, at *atomic.Pointer[net.TCPAddr], register func(*grpc.Server)) error {
+func (s *Service) listen(ctx context.Context, group *actor.Group, name, address string, at *atomic.Pointer[net.TCPAddr], register func(*grpc.Server)) error {
 	l, err := connlimit.Listen(ctx, address, name, s.cfg.Admission, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
@@ -67,17 +66,10 @@ func (s *Service) listen(ctx context.Context, group *errgroup.Group, name, addre
 	reflection.Register(server)
 	at.Store(l.Addr().(*net.TCPAddr))
 	group.Go(func() error {
-		if err := server.Serve(l); err != nil && !errors.Is(err, grpc.ErrServerStopped) {
-			return fmt.Errorf("serve gRPC: %w", err)
-		}
-		return nil
-	})
-	group.Go(func() error {
-		<-ctx.Done()
-		timer := time.AfterFunc(time.Second, server.Stop)
-		defer timer.Stop()
-		server.GracefulStop()
-		return nil
+		return actor.Serve(ctx, func() error { return server.Serve(l) }, func() {
+			defer time.AfterFunc(time.Second, server.Stop).Stop()
+			server.GracefulStop()
+		})
 	})
 	return nil
 }

@@ -11,8 +11,7 @@ import (
 	"net/netip"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
@@ -31,7 +30,7 @@ const submitPath = "/v1/submit"
 const refreshEvery = 2 * time.Second
 
 // serve starts the front end over HTTP.
-func (s *Service) serve(ctx context.Context, group *errgroup.Group, identity db.Server, proved <-chan struct{}) error {
+func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Server, proved <-chan struct{}) error {
 	info := rest.Info{
 		ServicePubkey: identity.Key.Public().(ed25519.PublicKey), PhaseShift: s.schedule.PhaseShift, CycleGap: s.schedule.CycleGap,
 	}
@@ -61,17 +60,8 @@ func (s *Service) serve(ctx context.Context, group *errgroup.Group, identity db.
 		WriteTimeout: 2 * requestTimeout, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 16 << 10,
 	})
 	group.Go(func() error {
-		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		if err := actor.ServeHTTP(ctx, server, l, 2*time.Second); err != nil {
 			return fmt.Errorf("serve registrations: %w", err)
-		}
-		return nil
-	})
-	group.Go(func() error {
-		<-ctx.Done()
-		stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
-		defer cancel()
-		if server.Shutdown(stop) != nil {
-			_ = server.Close()
 		}
 		return nil
 	})

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/errgroup"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -270,7 +270,7 @@ func (s *Service) Run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("poet: %w", err)
 	}
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	proved := make(chan struct{}, 1)
 	if s.cfg.Listen != "" {
 		if err := s.serve(ctx, group, identity, proved); err != nil {
@@ -303,7 +303,7 @@ func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	return db.Claim(ctx, s.deps.DB, db.Server{Key: key, PowChallenge: challenge}, calendar)
 }
 
-func (s *Service) work(ctx context.Context, group *errgroup.Group, identity db.Server, proved chan<- struct{}) error {
+func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved chan<- struct{}) error {
 	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return fmt.Errorf("work directory: %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -123,13 +124,13 @@ func (r *running) on(id wire.NodeID) bool {
 
 // announceFirst announces the disk until the queue replies.
 func (s *Service) announceFirst(ctx context.Context) {
-	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+	for failures := 1; ; failures++ {
 		err := s.announce(ctx, true)
 		if err == nil || ctx.Err() != nil {
 			return
 		}
 		s.deps.Log.Warn("announcing PoST data failed; retrying", "err", err)
-		sleep(ctx, pause)
+		_ = requestBackoff.Sleep(ctx, failures)
 	}
 }
 
@@ -137,8 +138,7 @@ func (s *Service) announceFirst(ctx context.Context) {
 // Scans use a twentieth of the time at most.
 func (s *Service) watch(ctx context.Context) {
 	for pause := s.cfg.Scan; s.disk != nil; {
-		sleep(ctx, pause)
-		if ctx.Err() != nil {
+		if actor.Sleep(ctx, pause) != nil {
 			return
 		}
 		began := time.Now()

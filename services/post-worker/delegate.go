@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -34,7 +35,7 @@ func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error
 			}
 			return out.Pow, nil
 		}
-		sleep(ctx, min(d.s.cfg.Poll, time.Second))
+		_ = actor.Sleep(ctx, min(d.s.cfg.Poll, time.Second))
 		if err := ctx.Err(); err != nil {
 			return 0, err
 		}

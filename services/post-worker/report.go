@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -26,7 +27,7 @@ func (s *Service) report(ctx context.Context) {
 			s.deps.Log.Debug("worker report failed", "err", err)
 		}
 		cancel()
-		sleep(ctx, contract.WorkerReportInterval)
+		_ = actor.Sleep(ctx, contract.WorkerReportInterval)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -13,6 +12,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
+
+// requestBackoff is for requests to activation that must succeed.
+var requestBackoff = actor.Backoff{Initial: 100 * time.Millisecond, Max: 5 * time.Second}
 
 // errStopping stops tasks when the worker stops; they are requeued at once.
 var errStopping = errors.New("worker is stopping")
@@ -40,15 +42,15 @@ func (s *Service) Run(ctx context.Context) error {
 		return fmt.Errorf("post-worker: %w", err)
 	}
 	// Heartbeats continue until the last task has ended.
-	background, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
-	var heartbeats, work sync.WaitGroup
-	heartbeats.Go(func() { s.heartbeat(background) })
+	heartbeats, background, ctx := actor.NewBackground(ctx)
+	defer heartbeats.Stop()
+	work, ctx := actor.NewGroup(ctx)
+	heartbeats.Spawn(func() { s.heartbeat(background) })
 	s.announceFirst(ctx)
-	work.Go(func() { s.watch(ctx) })
-	work.Go(func() { s.report(ctx) })
+	work.Spawn(func() { s.watch(ctx) })
+	work.Spawn(func() { s.report(ctx) })
 	for _, l := range lanes {
-		work.Go(func() { s.work(ctx, background, l) })
+		work.Spawn(func() { s.work(ctx, background, l) })
 	}
 	if ctx.Err() == nil {
 		s.lifecycle.Advance(telemetry.Serving)
@@ -57,9 +59,8 @@ func (s *Service) Run(ctx context.Context) error {
 	<-ctx.Done()
 	s.lifecycle.Advance(telemetry.Draining)
 	s.running.stopAll(errStopping)
-	work.Wait()
-	stop()
-	heartbeats.Wait()
+	work.Join()
+	heartbeats.Stop()
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 	s.deps.Bus.Drain(drain)
@@ -101,20 +102,11 @@ func (l *lane) notify() {
 	}
 }
 
-func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
-	}
-}
-
 // work takes tasks while the lane has free slots. Tasks run under background, so that they can be
 // requeued in order.
 func (s *Service) work(ctx, background context.Context, l *lane) {
-	var running sync.WaitGroup
-	defer running.Wait()
+	running, ctx := actor.NewGroup(ctx)
+	defer running.Join()
 	free := make(chan struct{}, l.slots)
 	for range l.slots {
 		free <- struct{}{}
@@ -126,7 +118,7 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 			tasks, store := s.take(ctx, l, room)
 			for _, t := range tasks {
 				<-free
-				running.Go(func() {
+				running.Spawn(func() {
 					s.do(background, &t, store)
 					free <- struct{}{}
 					l.notify()

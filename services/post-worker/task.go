@@ -233,7 +233,7 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
-	for pause := 50 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
+	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
 		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
 		switch {
@@ -247,7 +247,7 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 			return
 		}
 		s.deps.Log.Warn("finishing task failed; retrying", "task", j.task.ID, "err", err)
-		sleep(ctx, pause)
+		_ = requestBackoff.Sleep(ctx, failures)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"runtime"
-	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -52,17 +51,15 @@ func (s *Service) serve(ctx context.Context, term lease.Leadership) error {
 		bus.DrainAll(subs, 0)
 		return err
 	}
-	var background sync.WaitGroup
-	relayCtx, stopRelay := context.WithCancel(work)
-	background.Go(func() { _ = s.relay.Run(relayCtx) })
-	background.Go(func() { s.reloadMempool(relayCtx) })
-	background.Go(func() { s.updateLists(relayCtx) })
+	background, relayCtx, ctx := actor.NewBackground(ctx)
+	background.Spawn(func() { _ = s.relay.Run(relayCtx) })
+	background.Spawn(func() { s.reloadMempool(relayCtx) })
+	background.Spawn(func() { s.updateLists(relayCtx) })
 	term.Serving()
 	s.log.Info("serving", "layer", s.ledger.Tip().ID, "term", term.Term)
 	<-ctx.Done()
 	bus.DrainAll(subs, s.cfg.Drain)
-	stopRelay()
-	background.Wait()
+	background.Stop()
 	flush, cancel := context.WithTimeout(work, 5*time.Second)
 	defer cancel()
 	if _, err := s.relay.Flush(flush); err != nil {

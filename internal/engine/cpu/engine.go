@@ -1,10 +1,10 @@
 package cpu
 
 import (
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -42,13 +42,13 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	}
 	searches := make([]post.NonceSearch, e.workers)
 	var next atomic.Uint64
-	var wg sync.WaitGroup
+	var wg actor.Group
 	lanes, started := e.trial.lanes(), time.Now()
 	for w := range e.workers {
 		e.labelers[w].SetLanes(lanes)
-		wg.Go(func() { e.work(w, job, out, &next, &searches[w]) })
+		wg.Spawn(func() { e.work(w, job, out, &next, &searches[w]) })
 	}
-	wg.Wait()
+	wg.Join()
 	if len(out) >= e.workers*runLabels*post.LabelSize { // else some were idle
 		e.trial.record(float64(len(out)) / time.Since(started).Seconds())
 	}

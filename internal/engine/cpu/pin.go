@@ -1,5 +1,7 @@
 package cpu
 
+import "github.com/smeshery/smeshery/internal/platform/actor"
+
 // Cores has the numbers of the cores that threads are pinned to. Without any, the kernel chooses.
 type Cores []int
 
@@ -13,10 +15,10 @@ func (c Cores) Pin(i int) {
 
 // Validate returns an error if threads cannot be pinned to one of the cores.
 func (c Cores) Validate() error {
-	result := make(chan error)
 	for _, core := range c {
-		go func() { result <- pin(core) }()
-		if err := <-result; err != nil {
+		var thread actor.Group
+		thread.Go(func() error { return pin(core) })
+		if err := thread.Wait(); err != nil {
 			return err
 		}
 	}

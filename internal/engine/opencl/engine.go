@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -82,13 +83,12 @@ func (e *Engine) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error)
 	}
 	c := newCall(job, out, e.labeler)
 	done, driver := make(chan error, 1), e.driver
-	go func() {
-		err := driver.compute(c)
+	actor.Detach(func() error { return driver.compute(c) }, func(err error) {
 		if !c.end() {
 			driver.close() // no other engine uses it
 		}
 		done <- err
-	}()
+	})
 	if err := e.wait(c, done); err != nil {
 		return post.NonceSearch{}, fmt.Errorf("%s: %w", &e.device, err)
 	}

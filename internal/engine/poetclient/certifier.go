@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
@@ -34,7 +35,7 @@ func Certify(ctx context.Context, cfg CertifierConfig, at rest.CertifierInfo, re
 	if cfg.HTTP == nil {
 		cfg.HTTP = http.DefaultClient
 	}
-	delay := cfg.RetryDelay
+	backoff := actor.Backoff{Initial: cfg.RetryDelay, Max: cfg.MaxRetryDelay}
 	for retry := 0; ; retry++ {
 		status, body, err := exchange(ctx, cfg.HTTP, http.MethodPost, target, request.Body())
 		switch {
@@ -45,9 +46,8 @@ func Certify(ctx context.Context, cfg CertifierConfig, at rest.CertifierInfo, re
 		case err == nil && !rest.RetryableCertify(status), err != nil && isPermanent(err), retry >= cfg.MaxRetries:
 			return poet.SignedCertificate{}, fmt.Errorf("certifier: status %d: %.200q: %w", status, body, orNone(err))
 		}
-		if err := pause(ctx, delay); err != nil {
+		if err := actor.Sleep(ctx, backoff.Longest(retry+1)); err != nil {
 			return poet.SignedCertificate{}, err
 		}
-		delay = min(2*delay, cfg.MaxRetryDelay)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
@@ -114,7 +115,7 @@ func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int
 			c.cfg.HTTP.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
 			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status, orNone(err))
 		}
-		if err := pause(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())); err != nil {
+		if err := actor.Sleep(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())); err != nil {
 			return nil, err
 		}
 	}
@@ -149,17 +150,6 @@ func isPermanent(err error) bool {
 		}
 	}
 	return false
-}
-
-func pause(ctx context.Context, wait time.Duration) error {
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
 }
 
 func exchange(ctx context.Context, client *http.Client, method, target string, body []byte) (int, []byte, error) {

@@ -11,8 +11,7 @@ import (
 	"os"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -118,7 +117,7 @@ type fileCheck struct {
 
 // share compares positions of one file, with a thread for each labeler.
 func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, labelers []*post.Labeler) error {
-	threads, ctx := errgroup.WithContext(ctx)
+	threads, ctx := actor.NewGroup(ctx)
 	for i, labeler := range labelers {
 		part := *c
 		part.labeler = labeler

@@ -1,12 +1,14 @@
 package postdata
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -222,15 +224,7 @@ func (s *Session) compute(ctx context.Context, start uint64, out []byte, difficu
 		if err == nil || errors.Is(err, post.ErrScryptParams) || try == engineTries {
 			return found, err
 		}
-		delay := s.opts.RetryDelay
-		if delay == 0 {
-			delay = time.Second
-		}
-		timer := time.NewTimer(delay)
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
-			timer.Stop()
+		if actor.Sleep(ctx, cmp.Or(s.opts.RetryDelay, time.Second)) != nil {
 			return found, fmt.Errorf("%w: %w", ErrCanceled, err)
 		}
 	}

@@ -1,14 +1,15 @@
 package postdata
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"path/filepath"
-	"sync"
 	"syscall"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -49,20 +50,20 @@ func (f *folder) filesByDisk(layout post.Layout) (map[uint64][]uint64, error) {
 }
 
 // readDisk reads the files of one disk in order. It calls start when it has the disk.
-func (s *scan) readDisk(device uint64, files []uint64, start func()) {
+func (s *scan) readDisk(ctx context.Context, device uint64, files []uint64, start func()) {
 	disk := s.cfg.Scheduler.disk(device).turn(s.cfg.Deadline)
 	defer disk.release()
 	for _, k := range files {
-		if !disk.acquire(s.ctx) {
+		if !disk.acquire(ctx) {
 			return
 		}
 		start()
-		s.readFile(disk, k)
+		s.readFile(ctx, disk, k)
 	}
 }
 
 // readFile reads what is not scanned of a file into free buffers.
-func (s *scan) readFile(disk *turn, k uint64) {
+func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
 	f, err := s.dir.open(FileName(k))
 	if err != nil {
 		s.stop(fmt.Errorf("prove: %w", err))
@@ -73,18 +74,22 @@ func (s *scan) readFile(disk *turn, k uint64) {
 	if s.layout.Labels*post.LabelSize > maxCached {
 		from = uncached(f)
 	}
-	var reading sync.WaitGroup
-	defer reading.Wait()
-	requests := make(chan struct{}, readers)
+	reading, ctx := actor.NewGroup(ctx)
+	defer reading.Join()
+	reading.SetLimit(readers)
 	size := s.layout.InFile(k) * post.LabelSize
-	for off := s.scanned[k]; off < size && disk.acquire(s.ctx); off += s.size {
-		requests <- struct{}{}
-		b := batch{file: k, off: off, data: (<-s.free)[:min(s.size, size-off)]}
-		reading.Go(func() {
+	for off := s.scanned[k]; off < size && disk.acquire(ctx); off += s.size {
+		b := batch{file: k, off: off}
+		select {
+		case buffer := <-s.free:
+			b.data = buffer[:min(s.size, size-off)]
+		case <-ctx.Done():
+			return
+		}
+		reading.Spawn(func() {
 			if err := s.read(from, b); err != nil {
 				s.stop(fmt.Errorf("prove: %w", err))
 			}
-			<-requests
 			s.filled <- b
 		})
 		s.saveSometimes()

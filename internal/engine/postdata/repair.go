@@ -8,8 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -51,7 +50,7 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 		return err
 	}
 	defer unlock()
-	var group errgroup.Group
+	var group actor.Group
 	group.SetLimit(max(cfg.Threads, 1))
 	for k := cfg.Files[0]; k <= cfg.Files[1] && k < layout.Files; k++ {
 		group.Go(func() error {

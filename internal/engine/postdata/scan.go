@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -66,21 +67,25 @@ func newScan(ctx context.Context, p *prover, scanner *post.Scanner) *scan {
 // run scans until a nonce has won, the data ends, or an error occurs. Afterwards, the
 // prover's work has what was found.
 func (s *scan) run(scanner *post.Scanner) error {
-	var reading, scanning sync.WaitGroup
+	var reading actor.Group
+	scanning, ctx := actor.NewGroup(s.ctx)
+	defer scanning.Join() // also after a panic of a reader
+	finish := sync.OnceFunc(func() { close(s.filled) })
+	defer finish()
 	start := sync.OnceFunc(func() { // a thousand proofs may wait for a disk, without buffers and threads
 		for range cap(s.free) {
 			s.free <- make([]byte, s.size)
 		}
 		for thread := range s.cfg.Threads {
-			scanning.Go(func() { s.scanAll(thread, scanner.Clone()) })
+			scanning.Spawn(func() { s.scanAll(thread, scanner.Clone()) })
 		}
 	})
 	for device, files := range s.disks {
-		reading.Go(func() { s.readDisk(device, files, start) })
+		reading.Spawn(func() { s.readDisk(ctx, device, files, start) })
 	}
-	reading.Wait()
-	close(s.filled)
-	scanning.Wait()
+	reading.Join()
+	finish()
+	scanning.Join()
 	s.record()
 	if s.won {
 		return nil

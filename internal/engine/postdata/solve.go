@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -39,7 +38,7 @@ func (p *prover) solveLocally(ctx context.Context, from, to uint32) error {
 }
 
 func (p *prover) solveRemotely(ctx context.Context, from, to uint32) error {
-	requests, ctx := errgroup.WithContext(ctx)
+	requests, ctx := actor.NewGroup(ctx)
 	requests.SetLimit(p.cfg.RemotePows)
 	var mu sync.Mutex
 	found, next := make(map[uint32]uint64), from

@@ -4,6 +4,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -18,7 +19,7 @@ type writer struct {
 	free     chan []byte
 	full     chan []byte
 	ended    chan struct{}
-	err      error // is set when ended is closed
+	writing  actor.Group
 }
 
 // newWriter returns a writer for batches of at most size bytes. The caller must close it.
@@ -27,10 +28,10 @@ func newWriter(f *os.File, size uint64) *writer {
 	for range cap(w.free) {
 		w.free <- make([]byte, size)
 	}
-	go func() {
+	w.writing.Go(func() error {
 		defer close(w.ended)
-		w.err = diskError(w.run())
-	}()
+		return diskError(w.run())
+	})
 	return w
 }
 
@@ -47,8 +48,7 @@ func (w *writer) buffer(size uint64) []byte {
 // close returns when all batches are on disk.
 func (w *writer) close() error {
 	close(w.full)
-	<-w.ended
-	return w.err
+	return w.writing.Wait()
 }
 
 func (w *writer) run() error {

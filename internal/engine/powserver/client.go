@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -49,9 +50,7 @@ func (c *Client) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 		default:
 			return 0, fmt.Errorf("%s: status %d: %q", c.URL, status, text)
 		}
-		select {
-		case <-time.After(c.Backoff):
-		case <-ctx.Done():
+		if actor.Sleep(ctx, c.Backoff) != nil {
 			return 0, context.Cause(ctx)
 		}
 	}

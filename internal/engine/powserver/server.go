@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -31,7 +32,7 @@ type result struct {
 type server struct {
 	ctx     context.Context //nolint:containedctx // of the task that is solved, which outlives its request
 	solver  Solver
-	solving sync.WaitGroup
+	solving *actor.Group
 
 	mu      sync.Mutex
 	busy    bool
@@ -42,12 +43,11 @@ type server struct {
 
 // Serve serves on a listener until ctx ends, and closes it.
 func Serve(ctx context.Context, l net.Listener, solver Solver) error {
-	s := &server{ctx: ctx, solver: solver, results: make(map[post.PowTask]result)}
-	defer s.solving.Wait()
+	solving, ctx := actor.NewGroup(ctx)
+	defer solving.Stop()
+	s := &server{ctx: ctx, solver: solver, solving: solving, results: make(map[post.PowTask]result)}
 	web := &http.Server{Handler: s.handler(), ReadTimeout: 10 * time.Second}
-	stop := context.AfterFunc(ctx, func() { _ = web.Close() })
-	defer stop()
-	if err := web.Serve(l); ctx.Err() == nil {
+	if err := actor.ServeHTTP(ctx, web, l, 0); err != nil {
 		return fmt.Errorf("serve proofs of work: %w", err)
 	}
 	return nil
@@ -79,7 +79,7 @@ func (s *server) job(w http.ResponseWriter, r *http.Request) {
 	default:
 		if !s.busy {
 			s.busy, s.task = true, task
-			s.solving.Go(s.solve)
+			s.solving.Spawn(s.solve)
 		}
 		w.WriteHeader(http.StatusCreated)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/opencl"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -55,9 +56,9 @@ type engine interface {
 
 type device struct {
 	engine
-	speed float64       // labels per second of its last part
-	delay time.Duration // before the next retry; 0 if it works
-	retry time.Time
+	speed    float64 // labels per second of its last part
+	failures int     // in a row
+	retry    time.Time
 }
 
 // Open returns a pool of providers. It fails with ErrUnknown for an id without device; the
@@ -156,11 +157,11 @@ func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post
 			}
 			continue
 		}
-		var running sync.WaitGroup
+		var running actor.Group
 		for _, d := range ready {
-			running.Go(func() { p.run(d, w, ready) })
+			running.Spawn(func() { p.run(d, w, ready) })
 		}
-		running.Wait()
+		running.Join()
 	}
 	return w.found, nil
 }
@@ -169,7 +170,7 @@ func (p *Pool) labels(done <-chan struct{}, job post.LabelJob, out []byte) (post
 func (p *Pool) ready() (out []*device) {
 	now := p.now()
 	for _, d := range p.devices {
-		if d.delay == 0 || !now.Before(d.retry) {
+		if d.failures == 0 || !now.Before(d.retry) {
 			out = append(out, d)
 		}
 	}
@@ -193,9 +194,10 @@ func (p *Pool) run(d *device, w *work, all []*device) {
 }
 
 func (p *Pool) fail(d *device, err error) {
-	d.delay = min(max(2*d.delay, firstRetry), lastRetry)
-	d.retry = p.now().Add(d.delay)
+	d.failures++
+	delay := actor.Backoff{Initial: firstRetry, Max: lastRetry}.Longest(d.failures)
+	d.retry = p.now().Add(delay)
 	if p.failed != nil {
-		p.failed(err, d.delay)
+		p.failed(err, delay)
 	}
 }

@@ -87,7 +87,7 @@ func (w *work) share(d *device, all []*device) part {
 func (w *work) worked(d *device, speed float64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.speed, d.delay = speed, 0
+	d.speed, d.failures = speed, 0
 }
 
 // do computes a part. After an error it is missing again.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Hasher computes RandomX hashes under one key. It implements post.PowHasher.
@@ -114,9 +116,9 @@ const fillStep = 1 << 16
 func (h *Hasher) fillDataset(ctx context.Context, cores int) error {
 	items := h.lib.items()
 	var next atomic.Uint64
-	var wg sync.WaitGroup
+	var wg actor.Group
 	for range cores {
-		wg.Go(func() {
+		wg.Spawn(func() {
 			for ctx.Err() == nil {
 				from := next.Add(fillStep) - fillStep
 				if from >= items {
@@ -126,7 +128,7 @@ func (h *Hasher) fillDataset(ctx context.Context, cores int) error {
 			}
 		})
 	}
-	wg.Wait()
+	wg.Join()
 	return ctx.Err()
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -84,21 +85,27 @@ func (l *Lazy) begin(solving bool) <-chan struct{} {
 		ctx, l.abort = context.WithCancel(context.Background())
 		l.built = make(chan struct{})
 		l.users++
-		go l.build(ctx)
+		l.build(ctx)
 	}
 	return l.built
 }
 
+// build builds the dataset in the background. If that fails, hashes are computed without it.
 func (l *Lazy) build(ctx context.Context) {
-	defer l.done()
-	h, err := l.buildFast(ctx, l.cfg)
-	if err != nil && ctx.Err() == nil && l.cfg.NoDataset != nil {
-		l.cfg.NoDataset(err)
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.fast = h
-	close(l.built)
+	var h *Hasher
+	actor.Detach(func() (err error) {
+		h, err = l.buildFast(ctx, l.cfg)
+		return err
+	}, func(err error) {
+		defer l.done()
+		if err != nil && ctx.Err() == nil && l.cfg.NoDataset != nil {
+			l.cfg.NoDataset(err)
+		}
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.fast = h
+		close(l.built)
+	})
 }
 
 // hasher returns the fastest one that is open, or opens the light one. Other callers wait

@@ -3,8 +3,8 @@ package randomx
 import (
 	"context"
 	"errors"
-	"sync"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -16,8 +16,8 @@ var ErrNoSolution = errors.New("randomx: no solution")
 // the solutions. It fails with ErrNoSolution, or when ctx ends.
 func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	input := post.PowInput(0, uint32(task.Group), task.Challenge, task.NodeID)
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	searches, ctx := actor.NewGroup(ctx)
+	defer searches.Stop()
 	type result struct {
 		pow   uint64
 		found bool
@@ -25,23 +25,21 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 	}
 	workers := uint64(h.solvers)
 	results := make(chan result, workers)
-	var wg sync.WaitGroup
 	for w := range workers {
 		from, to := post.MaxPow/workers*w, post.MaxPow/workers*(w+1)
-		wg.Go(func() {
+		searches.Spawn(func() {
+			var r result
+			defer func() { results <- r }()
 			if h.pin != nil {
 				h.pin(int(w))
 			}
-			pow, found, err := h.Search(ctx, input, task.Difficulty, from, to)
-			results <- result{pow, found, err}
+			r.pow, r.found, r.err = h.Search(ctx, input, task.Difficulty, from, to)
 		})
 	}
-	defer wg.Wait()
 	err := ErrNoSolution
 	for range workers {
 		r := <-results
 		if r.found {
-			cancel()
 			return r.pow, nil
 		}
 		if r.err != nil {

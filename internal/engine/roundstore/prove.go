@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -77,7 +76,7 @@ func recompute(ctx context.Context, opening *poet.Opening, workers int) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", ErrLost, err)
 	}
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	group.SetLimit(max(1, workers))
 	for i := range subtrees {
 		group.Go(func() error {

@@ -33,6 +33,9 @@ func DefaultBackoff() Backoff {
 // many actors that failed together do not retry together.
 func (b Backoff) Pause(n int) time.Duration { return b.pause(n, rand.Float64()) }
 
+// Longest is Pause without the random part, for a caller that is alone or whose pauses are specified.
+func (b Backoff) Longest(n int) time.Duration { return b.pause(n, 1) }
+
 // Sleep sleeps for the pause after the nth consecutive failure.
 func (b Backoff) Sleep(ctx context.Context, n int) error { return Sleep(ctx, b.Pause(n)) }
 

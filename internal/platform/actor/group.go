@@ -27,6 +27,15 @@ func NewGroup(ctx context.Context) (*Group, context.Context) {
 	return &Group{cancel: cancel}, ctx
 }
 
+// NewBackground is NewGroup for goroutines that outlive ctx, such as a writer that is needed until the queues are
+// drained. They use the context background, which ends with Stop. The caller goes by foreground, which ends with ctx.
+// Both also end with the first error or panic in the group.
+func NewBackground(ctx context.Context) (g *Group, background, foreground context.Context) {
+	background, endBackground := context.WithCancelCause(context.WithoutCancel(ctx))
+	foreground, endForeground := context.WithCancelCause(ctx)
+	return &Group{cancel: func(cause error) { endForeground(cause); endBackground(cause) }}, background, foreground
+}
+
 // SetLimit makes Go and Spawn block while n goroutines run. Call it before both.
 func (g *Group) SetLimit(n int) { g.slots = make(chan struct{}, n) }
 

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // ErrDone is returned by actors that have completed, such as a PoET round. The supervisor does not restart them.
@@ -95,7 +93,7 @@ func (s *Supervisor) Supervise(ctx context.Context, name string, f func(context.
 			s.restarts.Inc()
 		}
 		pause := s.backoff.Pause(failures)
-		s.log.Error("actor failed; restarting", "actor", name, "failures", failures, "pause", pause, telemetry.KeyErr, err)
+		s.log.Error("actor failed; restarting", "actor", name, "failures", failures, "pause", pause, "err", err)
 		if Sleep(ctx, pause) != nil {
 			return
 		}

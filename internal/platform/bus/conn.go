@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -150,7 +151,11 @@ func (c *Conn) options(cfg Config) []nats.Option {
 		nats.ReconnectHandler(func(nc *nats.Conn) {
 			c.log.Info("nats reconnected", "server", nc.ConnectedUrlRedacted())
 			if c.ensured.Load() {
-				go c.restoreStreams()
+				actor.Detach(c.restoreStreams, func(err error) {
+					if err != nil {
+						c.log.Warn("restoring streams failed", telemetry.KeyErr, err)
+					}
+				})
 			}
 		}),
 	}
@@ -180,22 +185,22 @@ func (c *Conn) Ready() error {
 
 // Drain drains all subscriptions: see Subscription.Drain.
 func (c *Conn) Drain(ctx context.Context) {
-	var wg sync.WaitGroup
+	var wg actor.Group
 	for _, s := range c.subscriptions() {
-		wg.Go(func() { s.Drain(ctx) })
+		wg.Spawn(func() { s.Drain(ctx) })
 	}
-	wg.Wait()
+	wg.Join()
 }
 
 // DrainAll drains subscriptions: see Subscription.Drain, whose context ends after timeout.
 func DrainAll(subs []*Subscription, timeout time.Duration) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	var wg sync.WaitGroup
+	var wg actor.Group
 	for _, s := range subs {
-		wg.Go(func() { s.Drain(ctx) })
+		wg.Spawn(func() { s.Drain(ctx) })
 	}
-	wg.Wait()
+	wg.Join()
 }
 
 // Close cancels all handlers, flushes buffered messages and disconnects. It returns after the

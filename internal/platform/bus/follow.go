@@ -58,7 +58,7 @@ func Follow[M any](ctx context.Context, c *Conn, t contract.Topic[M], from uint6
 			return stop.err
 		}
 		c.log.Warn("follower failed; resuming", telemetry.KeySubject, t.Subject(), "from", from, telemetry.KeyErr, err)
-		pause(ctx, followRetry)
+		_ = actor.Sleep(ctx, followRetry)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Polled has the latest reply of an endpoint that Poll polls.
@@ -37,7 +38,7 @@ const firstPolls = 100 * time.Millisecond
 // service is unavailable, the latest reply stays.
 func Poll[Rep any](ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration) *Polled[Rep] {
 	p := &Polled[Rep]{first: make(chan struct{})}
-	go func() {
+	_ = actor.NewSupervisor(actor.DefaultBackoff(), c.log, nil).Go(ctx, "poll", func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			request, cancel := context.WithTimeout(ctx, max(interval, time.Second))
 			rep, err := Request(request, c, e, contract.None{})
@@ -53,8 +54,9 @@ func Poll[Rep any](ctx context.Context, c *Conn, e contract.Endpoint[contract.No
 			case !known:
 				wait = min(interval, firstPolls)
 			}
-			pause(ctx, wait)
+			_ = actor.Sleep(ctx, wait)
 		}
-	}()
+		return nil
+	})
 	return p
 }

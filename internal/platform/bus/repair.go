@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"context"
 	"errors"
 	"os"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	natsd "github.com/nats-io/nats-server/v2/server"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -21,17 +23,12 @@ const (
 
 // repair restarts JetStream after a failed write, when the disk is writable again: JetStream
 // rejects all writes after the first failure. Clients stay connected; their consumers resume.
-func (s *Server) repair() {
-	pause := repairInterval
-	for {
-		select {
-		case <-s.stopping:
-			return
-		case <-time.After(pause):
-		}
+func (s *Server) repair(ctx context.Context) error {
+	backoff := actor.Backoff{Initial: repairInterval, Max: repairMax}
+	for restarts := 0; actor.Sleep(ctx, backoff.Longest(restarts+1)) == nil; {
 		cause := s.writeError()
 		if cause == "" {
-			pause = repairInterval
+			restarts = 0
 			continue
 		}
 		if !writable(s.storeDir) {
@@ -39,8 +36,9 @@ func (s *Server) repair() {
 		}
 		err := s.restartStreams()
 		s.log.Warn("streams restarted after a failed write", "cause", cause, telemetry.KeyErr, err)
-		pause = min(2*pause, repairMax)
+		restarts++
 	}
+	return nil
 }
 
 // writeError returns why JetStream cannot write; empty if it can.

@@ -12,6 +12,7 @@ import (
 	natsd "github.com/nats-io/nats-server/v2/server"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // MaxPayload is the maximum size of a message in bytes. External NATS servers need at least
@@ -38,8 +39,7 @@ type Server struct {
 	temp     string
 	log      *slog.Logger
 	once     sync.Once
-	stopping chan struct{}
-	repairs  sync.WaitGroup
+	repairs  *actor.Supervisor
 }
 
 // StartServer starts an embedded server and creates its streams.
@@ -52,10 +52,11 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{keys: keys, log: cfg.Log, stopping: make(chan struct{})}
+	s := &Server{keys: keys, log: cfg.Log}
 	if s.log == nil {
 		s.log = slog.New(slog.DiscardHandler)
 	}
+	s.repairs = actor.NewSupervisor(actor.DefaultBackoff(), s.log, nil)
 	opts := &natsd.Options{
 		ServerName: cfg.Name,
 		DontListen: true,
@@ -97,8 +98,7 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		s.Stop()
 		return nil, fmt.Errorf("start nats: %w", err)
 	}
-	s.repairs.Go(s.repair)
-	return s, nil
+	return s, s.repairs.Go(context.Background(), "repair", s.repair)
 }
 
 // RunServer runs a server for other processes, with a configuration file of nats-server, until ctx
@@ -132,8 +132,7 @@ func (s *Server) makeStreams() error {
 // Stop stops the server and waits for it. It may be called more than once.
 func (s *Server) Stop() {
 	s.once.Do(func() {
-		close(s.stopping)
-		s.repairs.Wait()
+		s.repairs.Stop("repair")
 		s.ns.Shutdown()
 		s.ns.WaitForShutdown()
 		s.removeTemp()

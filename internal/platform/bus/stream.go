@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -30,15 +31,15 @@ func EnsureStreams(ctx context.Context, c *Conn) error {
 
 // restoreStreams creates lost streams again after the server restarted. If JetStream is not
 // ready within the timeout, Publish does it.
-func (c *Conn) restoreStreams() {
+func (c *Conn) restoreStreams() (err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 	defer cancel()
-	for ctx.Err() == nil && !c.nc.IsClosed() {
-		if err := EnsureStreams(ctx, c); err == nil {
-			return
+	for !c.nc.IsClosed() {
+		if err = EnsureStreams(ctx, c); err == nil || actor.Sleep(ctx, followRetry) != nil {
+			return err
 		}
-		pause(ctx, followRetry)
 	}
+	return nil
 }
 
 // StreamMessage is a message for a stream.

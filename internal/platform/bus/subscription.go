@@ -39,7 +39,7 @@ type Subscription struct {
 	abort   context.CancelFunc
 	sub     *nats.Subscription
 	left    chan struct{} // closed when NATS delivers no more
-	workers sync.WaitGroup
+	workers actor.Group
 	drain   sync.Once
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
@@ -97,8 +97,9 @@ func (s *Subscription) start(group string) error {
 	s.conn.mu.Lock()
 	s.conn.subs[s] = struct{}{}
 	s.conn.mu.Unlock()
+	restarts := actor.NewSupervisor(actor.DefaultBackoff(), s.conn.log, nil)
 	for range s.queue.Workers {
-		s.workers.Go(s.work)
+		s.workers.Spawn(func() { restarts.Supervise(s.ctx, s.subject, s.work) })
 	}
 	context.AfterFunc(s.ctx, func() {
 		_ = sub.Unsubscribe()
@@ -137,12 +138,12 @@ func (s *Subscription) allowed(m *nats.Msg) bool {
 	return slices.ContainsFunc(s.senders, func(inbox string) bool { return strings.HasPrefix(m.Reply, inbox) })
 }
 
-func (s *Subscription) work() {
+func (s *Subscription) work(context.Context) error {
 	batch := make([]*inbound, s.queue.Batch)
 	for {
 		n, err := s.box.ReceiveBatch(context.Background(), batch)
 		if err != nil {
-			return
+			return actor.ErrDone
 		}
 		s.handle(batch[:n])
 		clear(batch[:n])
@@ -187,7 +188,7 @@ func (s *Subscription) Drain(ctx context.Context) {
 		s.leave(ctx)
 		s.box.Close()
 	})
-	s.workers.Wait()
+	s.workers.Join()
 	s.abort()
 	s.conn.mu.Lock()
 	delete(s.conn.subs, s)

@@ -126,17 +126,10 @@ func Consume[M any](ctx context.Context, c *Conn, t contract.Topic[M], o Consume
 				c.log.Warn("consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
 			}
 		}
-		pause(ctx, followRetry)
+		_ = actor.Sleep(ctx, followRetry)
 		consumer, err = c.consumer(ctx, t.Subject(), t.Stream(), &o)
 	}
 	return nil
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // errNoID is the error for stream messages that Publish did not send.
@@ -209,18 +202,21 @@ func (c *Conn) pull(ctx context.Context, consumer jetstream.Consumer, o Consumer
 	if err != nil {
 		return fmt.Errorf("consume %s: %w", o.Subject, err)
 	}
-	stop := context.AfterFunc(ctx, iter.Stop)
-	defer stop()
-	finished := make(chan struct{})
-	go func() {
-		defer close(finished)
-		work(ctx, o.Workers, box, func(m jetstream.Msg) { c.settleDelivery(ctx, m, o, h) })
-	}()
+	workers, ctx := actor.NewGroup(ctx)
+	defer workers.Join()
+	defer box.Close()
+	defer context.AfterFunc(ctx, iter.Stop)()
+	for range o.Workers {
+		workers.Spawn(func() {
+			// Messages that are left when ctx ends are redelivered.
+			for m, err := box.Receive(ctx); err == nil && ctx.Err() == nil; m, err = box.Receive(ctx) {
+				c.settleDelivery(ctx, m, o, h)
+			}
+		})
+	}
 	for {
 		m, err := iter.Next()
 		if err != nil {
-			box.Close()
-			<-finished
 			if ctx.Err() != nil {
 				return nil
 			}

@@ -1,8 +1,11 @@
 package clock
 
 import (
+	"cmp"
 	"context"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // recheck is how long a timer is trusted until the wall clock is read again.
@@ -66,10 +69,6 @@ func (c Clock) WithDeadline(ctx context.Context, at time.Time) (context.Context,
 	if !c.Now().Before(at) {
 		cancel(context.DeadlineExceeded)
 	}
-	go func() {
-		if c.Sleep(ctx, at) == nil {
-			cancel(context.DeadlineExceeded)
-		}
-	}()
+	actor.Detach(func() error { return cmp.Or(c.Sleep(ctx, at), context.DeadlineExceeded) }, cancel)
 	return ctx, func() { cancel(context.Canceled) }
 }

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Listener is a net.Listener with limits for its connections.
@@ -67,12 +69,12 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 		waiting: newSlots(waiting, waiting), served: newSlots(limits.Connections, limits.PerAddress),
 	}
 	l.close = sync.OnceFunc(func() { close(l.closed) })
-	go l.run()
+	actor.Detach(l.run, l.end)
 	return l, nil
 }
 
 // run accepts until the listener is closed.
-func (l *Listener) run() {
+func (l *Listener) run() error {
 	for {
 		raw, err := l.Listener.Accept()
 		if err == nil {
@@ -81,11 +83,10 @@ func (l *Listener) run() {
 		}
 		var transient interface{ Temporary() bool }
 		if errors.Is(err, net.ErrClosed) || !errors.As(err, &transient) || !transient.Temporary() {
-			l.end(err)
-			return
+			return err
 		}
 		l.freeDescriptor()
-		time.Sleep(5 * time.Millisecond)
+		pause(5*time.Millisecond, l.closed)
 	}
 }
 
@@ -106,7 +107,11 @@ func (l *Listener) admit(raw net.Conn) {
 		victim.evict(reason)
 	}
 	c.first.Reset(l.limits.FirstRequest)
-	go c.await()
+	actor.Detach(func() error { c.await(); return nil }, func(panicked error) {
+		if panicked != nil {
+			l.end(panicked) // the server fails, and its supervisor restarts it
+		}
+	})
 }
 
 // freeDescriptor closes a connection because the process has no file descriptors left.

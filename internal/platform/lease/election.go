@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -98,7 +96,7 @@ const retryAfter = time.Second
 // the term or with ctx; the lease is renewed until lead returns, so that it can drain. If lead
 // fails, it is called again, unless the error is Permanent: Run returns that.
 func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadership) error) error {
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	renewing, end := context.WithCancel(context.WithoutCancel(ctx))
 	e.holder.Request(e.name)
 	group.Go(func() error { return e.holder.Run(renewing) })
@@ -125,7 +123,7 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 			if contested {
 				e.status.Store(nil)
 			}
-			wait(ctx, changed, 0)
+			wait(ctx, changed)
 			continue
 		}
 		err := e.term(ctx, term, lead)
@@ -135,7 +133,7 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 		if err != nil && ctx.Err() == nil {
 			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
 			e.set("recovering: " + err.Error())
-			wait(ctx, nil, retryAfter)
+			_ = actor.Sleep(ctx, retryAfter)
 		}
 	}
 	return nil
@@ -146,17 +144,17 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 func (e *Election) term(ctx context.Context, term Term, lead func(context.Context, Leadership) error) error {
 	recovering := "recovering"
 	e.status.Store(&recovering)
-	var watch sync.WaitGroup
-	defer watch.Wait()
+	watch, ctx := actor.NewGroup(ctx)
+	defer watch.Join()
 	ctx, lost := context.WithCancelCause(ctx)
 	defer lost(nil)
-	watch.Go(func() {
+	watch.Spawn(func() {
 		for ctx.Err() == nil {
 			changed := e.holder.changed()
 			if now, _ := e.holder.holds(e.name); now != term {
 				lost(ErrLost)
 			}
-			wait(ctx, changed, 0)
+			wait(ctx, changed)
 		}
 		e.set("draining")
 	})
@@ -165,17 +163,10 @@ func (e *Election) term(ctx context.Context, term Term, lead func(context.Contex
 	})
 }
 
-// wait returns when ctx ends, changed is closed, or after d if that is not 0.
-func wait(ctx context.Context, changed <-chan struct{}, d time.Duration) {
-	var after <-chan time.Time
-	if d > 0 {
-		timer := time.NewTimer(d)
-		defer timer.Stop()
-		after = timer.C
-	}
+// wait returns when ctx ends or changed is closed.
+func wait(ctx context.Context, changed <-chan struct{}) {
 	select {
 	case <-ctx.Done():
 	case <-changed:
-	case <-after:
 	}
 }

@@ -2,7 +2,6 @@ package telemetry
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -16,6 +15,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // NewRegistry returns a registry for one instance of a service.
@@ -87,9 +88,7 @@ func (a Admin) ready(w http.ResponseWriter, _ *http.Request) {
 
 // awaitGracefulShutdown only waits, so it needs no authentication.
 func (a Admin) awaitGracefulShutdown(w http.ResponseWriter, r *http.Request) {
-	select {
-	case <-r.Context().Done():
-	case <-time.After(a.UntilGracefulShutdown()):
+	if actor.Sleep(r.Context(), a.UntilGracefulShutdown()) == nil {
 		_, _ = fmt.Fprintln(w, "now")
 	}
 }
@@ -98,19 +97,7 @@ func (a Admin) awaitGracefulShutdown(w http.ResponseWriter, r *http.Request) {
 // to complete.
 func (a Admin) Serve(ctx context.Context, l net.Listener) error {
 	server := &http.Server{Handler: a.Handler(), ReadHeaderTimeout: 5 * time.Second}
-	ended := make(chan error, 1)
-	go func() { ended <- server.Serve(l) }()
-	select {
-	case err := <-ended:
-		return fmt.Errorf("admin server: %w", err)
-	case <-ctx.Done():
-	}
-	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*time.Second)
-	defer cancel()
-	if err := server.Shutdown(grace); errors.Is(err, context.DeadlineExceeded) {
-		_ = server.Close() // for example a long profile
-	}
-	if err := <-ended; !errors.Is(err, http.ErrServerClosed) {
+	if err := actor.ServeHTTP(ctx, server, l, 2*time.Second); err != nil {
 		return fmt.Errorf("admin server: %w", err)
 	}
 	return nil

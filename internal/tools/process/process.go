@@ -1,7 +1,9 @@
 package process
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,6 +12,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Process is a supervised program.
@@ -26,34 +30,20 @@ type Process struct {
 // PID is the current process id; 0 while the program is not running.
 func (p *Process) PID() int { return int(p.pid.Load()) }
 
-const (
-	initialBackoff = time.Second
-	maxBackoff     = 30 * time.Second
-	resetAfter     = time.Minute     // a run of this length resets the backoff
-	stopTimeout    = 4 * time.Second // from SIGTERM to SIGKILL
-)
+// stopTimeout is the time from SIGTERM to SIGKILL.
+const stopTimeout = 4 * time.Second
 
 // Supervise runs the program, and restarts it when it exits, until ctx ends. It calls notify
 // for each exit.
 func (p *Process) Supervise(ctx context.Context, notify func(format string, args ...any)) {
-	backoff := initialBackoff
-	for {
-		began := time.Now()
-		err := p.run(ctx)
-		if ctx.Err() != nil {
-			return
+	backoff := actor.Backoff{Initial: 2 * time.Second, Max: 30 * time.Second, ResetAfter: time.Minute}
+	actor.NewSupervisor(backoff, nil, nil).Supervise(ctx, p.Name, func(ctx context.Context) error {
+		err := cmp.Or(p.run(ctx), errors.New("exit status 0"))
+		if ctx.Err() == nil {
+			notify("%s exited (%v); restarting it; its log is %s", p.Name, err, p.Log)
 		}
-		if time.Since(began) > resetAfter {
-			backoff = initialBackoff
-		}
-		notify("%s exited (%v); restarting it; its log is %s", p.Name, err, p.Log)
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(backoff):
-		}
-		backoff = min(2*backoff, maxBackoff)
-	}
+		return err
+	})
 }
 
 // run runs the program once. The kernel kills it when the thread that started it exits

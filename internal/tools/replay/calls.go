@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -25,7 +26,7 @@ const (
 // service or its database is busy or unavailable. All subjects that are used here are
 // idempotent.
 func (r *run) retry(ctx context.Context, what string, request func(context.Context) error) error {
-	w := wait{began: time.Now(), backoff: time.Millisecond}
+	w := wait{began: time.Now()}
 	for failed := 0; ; {
 		err := r.once(ctx, request)
 		switch {
@@ -58,10 +59,11 @@ func (r *run) retry(ctx context.Context, what string, request func(context.Conte
 // wait is the state of a request that is retried.
 type wait struct {
 	began, noticed time.Time
-	backoff        time.Duration
+	failures       int
+	least          time.Duration
 }
 
-func (w *wait) atLeast(d time.Duration) { w.backoff = max(w.backoff, d) }
+func (w *wait) atLeast(d time.Duration) { w.least = max(w.least, d) }
 
 func (r *run) once(ctx context.Context, request func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
@@ -75,9 +77,9 @@ func (r *run) pause(ctx context.Context, w *wait, what string, why error) error 
 		w.noticed = now
 		r.progress.Notice("waiting since %s: %s: %v", time.Since(w.began).Round(time.Second), what, why)
 	}
-	timer := time.NewTimer(w.backoff)
+	w.failures++
+	timer := time.NewTimer(max(w.least, actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}.Pause(w.failures)))
 	defer timer.Stop()
-	w.backoff = min(2*w.backoff, 2*time.Second)
 	select {
 	case <-ctx.Done():
 		return context.Cause(ctx)

@@ -6,9 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -98,7 +97,7 @@ func (r *run) deliver(ctx context.Context, k source.Kind, objects []object, dept
 // round submits each object once, and returns those with missing dependencies.
 func (r *run) round(ctx context.Context, k source.Kind, objects []object) (waiting []object, err error) {
 	results := make([]validation.Result, len(objects))
-	group, validating := errgroup.WithContext(ctx)
+	group, validating := actor.NewGroup(ctx)
 	group.SetLimit(inFlight)
 	for i := range objects {
 		group.Go(func() (err error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/discovery/routing"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Namespaces of spec 08 §3.2.
@@ -76,10 +77,8 @@ func (h *Host) discover(start func(func(context.Context))) {
 func (h *Host) advertise(ctx context.Context, namespace string, when func() bool) {
 	c, wait := h.cfg.Discovery, h.cfg.Discovery.AdvertiseDelay
 	for {
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, wait) != nil {
 			return
-		case <-time.After(wait):
 		}
 		if !when() {
 			wait = time.Minute

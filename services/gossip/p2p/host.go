@@ -103,7 +103,7 @@ func (h *Host) listen() error {
 	for _, p := range h.direct {
 		h.gate.direct[p.ID] = true
 	}
-	options, err := h.cfg.options()
+	options, err := h.cfg.options(h.log)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func newHost(queue int, options ...libp2p.Option) (host.Host, error) {
 
 // options returns those that depend on settings alone. All that the library has defaults
 // for is set, because they differ from the protocol's (spec 08 §16.3).
-func (c *Config) options() ([]libp2p.Option, error) {
+func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 	manager, err := c.connectionManager()
 	if err != nil {
 		return nil, err
@@ -160,7 +160,7 @@ func (c *Config) options() ([]libp2p.Option, error) {
 		options = append(options, c.tcpOptions())
 	}
 	if c.QUIC {
-		options = append(options, c.quicOptions())
+		options = append(options, c.quicOptions(log))
 	}
 	if !c.DisableNATPort {
 		options = append(options, libp2p.NATPortMap())

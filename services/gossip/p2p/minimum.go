@@ -2,11 +2,12 @@ package p2p
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 const (
@@ -62,12 +63,12 @@ func (h *Host) disconnects() (lost <-chan struct{}, forget func()) {
 func (h *Host) dial(ctx context.Context, peers []libpeer.AddrInfo) {
 	ctx, cancel := context.WithTimeout(ctx, searchTime)
 	defer cancel()
-	var dials sync.WaitGroup
+	var dials actor.Group
 	for _, p := range peers {
 		if p.ID == h.libp2p.ID() || h.gate.blocked.contains(p.ID) {
 			continue
 		}
-		dials.Go(func() {
+		dials.Spawn(func() {
 			if h.libp2p.Network().Connectedness(p.ID) == network.Limited {
 				// Holes are punched only for a new relayed connection.
 				_ = h.libp2p.Network().ClosePeer(p.ID)
@@ -77,5 +78,5 @@ func (h *Host) dial(ctx context.Context, peers []libpeer.AddrInfo) {
 			}
 		})
 	}
-	dials.Wait()
+	dials.Join()
 }

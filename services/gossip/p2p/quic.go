@@ -3,6 +3,7 @@ package p2p
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"time"
 
 	"github.com/libp2p/go-libp2p"
@@ -16,6 +17,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/transport/quicreuse"
 	"github.com/multiformats/go-multiaddr"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	spacemesh "github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
 )
@@ -31,14 +33,14 @@ const (
 
 // quicOptions are QUIC, which separates networks with a cookie: its handshake has no
 // prologue.
-func (c *Config) quicOptions() libp2p.Option {
+func (c *Config) quicOptions(log *slog.Logger) libp2p.Option {
 	cookie := []byte(c.prologue())
 	if c.Network.Genesis.Time.Equal(spacemesh.Mainnet().Genesis.Time) {
 		return libp2p.Transport(quic.NewTransport) // mainnet has no cookie
 	}
 	return libp2p.Transport(func(key crypto.PrivKey, m *quicreuse.ConnManager, psk pnet.PSK, gater connmgr.ConnectionGater, limits network.ResourceManager) (transport.Transport, error) {
 		t, err := quic.NewTransport(key, m, psk, gater, limits)
-		return &cookieTransport{t, cookie}, err
+		return &cookieTransport{t, cookie, log}, err
 	})
 }
 
@@ -46,6 +48,7 @@ func (c *Config) quicOptions() libp2p.Option {
 type cookieTransport struct {
 	transport.Transport
 	cookie []byte
+	log    *slog.Logger
 }
 
 // Dial implements transport.Transport.
@@ -76,10 +79,8 @@ func (t *cookieTransport) offer(ctx context.Context, c transport.CapableConn) (e
 		if err == nil || !peer.Retryable(err) {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, cookiePause) != nil {
 			return ctx.Err()
-		case <-time.After(cookiePause):
 		}
 	}
 	return err
@@ -135,7 +136,10 @@ func (t *cookieTransport) Listen(address multiaddr.Multiaddr) (transport.Listene
 		return nil, err
 	}
 	l := &cookieListener{Listener: inner, transport: t, accepted: make(chan transport.CapableConn), ended: make(chan struct{})}
-	go l.run()
+	l.accepting.Spawn(func() {
+		defer close(l.ended)
+		l.err = actor.Safely(l.run)
+	})
 	return l, nil
 }
 
@@ -147,23 +151,25 @@ type cookieListener struct {
 	accepted  chan transport.CapableConn
 	ended     chan struct{}
 	err       error // after ended is closed
+	accepting actor.Group
 }
 
-func (l *cookieListener) run() {
-	defer close(l.ended)
+func (l *cookieListener) run() error {
 	exchanges := make(chan struct{}, maxExchanges)
 	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
-			l.err = err
-			return
+			return err
 		}
 		select {
 		case exchanges <- struct{}{}:
-			go func() {
-				l.check(c)
-				<-exchanges
-			}()
+			l.accepting.Spawn(func() {
+				defer func() { <-exchanges }()
+				if err := actor.Safely(func() error { l.check(c); return nil }); err != nil {
+					l.transport.log.Error("cookie exchange failed", "err", err)
+					_ = c.Close() // like a handler of a request, a panic ends only this exchange
+				}
+			})
 		default:
 			_ = c.Close()
 		}

@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
@@ -61,12 +60,9 @@ func stopped(ctx context.Context, err error) error {
 // work does what the host does by itself, and the given task, until ctx ends or the clock is found
 // wrong.
 func (h *Host) work(ctx context.Context, task func(context.Context)) error {
-	tasks, ctx := errgroup.WithContext(ctx)
+	tasks, ctx := actor.NewGroup(ctx)
 	start := func(task func(context.Context)) {
-		tasks.Go(func() error {
-			task(ctx)
-			return nil
-		})
+		tasks.Spawn(func() { task(ctx) })
 	}
 	start(func(ctx context.Context) { h.enforceBlocked(ctx, start) })
 	start(func(ctx context.Context) { h.activity.measure(ctx, h.libp2p.Network()) })

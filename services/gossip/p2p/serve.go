@@ -12,6 +12,7 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -108,15 +109,11 @@ func (s *server) admit(ctx context.Context, from libpeer.ID) bool {
 	if !ok || wait == 0 {
 		return ok
 	}
-	turn := time.NewTimer(wait)
-	defer turn.Stop()
-	select {
-	case <-turn.C:
-		return true
-	case <-ctx.Done():
+	if actor.Sleep(ctx, wait) != nil {
 		s.finish(from)
 		return false
 	}
+	return true
 }
 
 func (s *server) enqueue(from libpeer.ID) (wait time.Duration, ok bool) {

@@ -11,6 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -37,10 +38,8 @@ func (h *Host) checkTime(ctx context.Context) error {
 	check := peer.TimeCheck{Params: h.cfg.Time}
 	pause := h.cfg.Time.RetryInterval
 	for id := uint64(0); ; {
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, pause) != nil {
 			return nil
-		case <-time.After(pause):
 		}
 		if len(h.Peers()) < h.cfg.Time.Required {
 			pause = h.cfg.Time.RetryInterval
@@ -73,7 +72,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Time.RoundTimeout)
 	defer cancel()
 	var (
-		asked sync.WaitGroup
+		asked actor.Group
 		mu    sync.Mutex
 		round = peer.NewTimeRound(id, h.now())
 	)
@@ -81,7 +80,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 		if !h.connected(p) {
 			continue
 		}
-		asked.Go(func() {
+		asked.Spawn(func() {
 			response, err := h.timeOf(ctx, p, id)
 			received := h.now()
 			if err != nil {
@@ -92,7 +91,7 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 			round.Add(response.ID, response.Timestamp, received)
 		})
 	}
-	asked.Wait()
+	asked.Join()
 	return round
 }
 

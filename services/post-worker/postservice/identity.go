@@ -23,7 +23,7 @@ type identity struct {
 	meta    *post.Metadata // at the start
 	cfg     postdata.ProveConfig
 	log     *slog.Logger
-	proving sync.WaitGroup
+	proving *actor.Group // of the service
 
 	mu      sync.Mutex
 	attempt *attempt // nil while idle
@@ -80,7 +80,7 @@ func (id *identity) poll(ctx context.Context, challenge []byte) (*pb.GenProofRes
 	case a == nil:
 		a = &attempt{challenge: wire.Hash32(challenge)}
 		id.attempt = a
-		id.proving.Go(func() { id.run(ctx, a) })
+		id.proving.Spawn(func() { id.run(ctx, a) })
 	case a.result != nil:
 		id.attempt = nil
 	}

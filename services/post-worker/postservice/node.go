@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
@@ -71,9 +72,7 @@ func (n *node) serve(ctx context.Context, id *identity) error {
 			failures++
 			id.log.Warn("connecting to node failed; retrying", "err", err)
 		}
-		select {
-		case <-time.After(n.reconnect):
-		case <-ctx.Done():
+		if actor.Sleep(ctx, n.reconnect) != nil {
 			return nil
 		}
 	}

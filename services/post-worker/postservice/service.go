@@ -8,9 +8,8 @@ import (
 	"log/slog"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -74,13 +73,10 @@ func New(cfg Config, log *slog.Logger) (*Service, error) {
 
 // Run serves until ctx ends or MaxRetries is reached. It returns when proofs have saved their work.
 func (s *Service) Run(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	for _, id := range s.identities {
+		id.proving = group
 		group.Go(func() error { return s.node.serve(ctx, id) })
 	}
-	err := group.Wait()
-	for _, id := range s.identities {
-		id.proving.Wait()
-	}
-	return err
+	return group.Wait()
 }

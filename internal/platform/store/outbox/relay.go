@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -99,20 +99,18 @@ func (r *Relay) Notify() {
 // Run publishes rows until ctx ends. Errors of Postgres and NATS are logged and retried;
 // it does not return them.
 func (r *Relay) Run(ctx context.Context) error {
-	var running sync.WaitGroup
-	defer running.Wait()
+	running, ctx := actor.NewGroup(ctx)
+	defer running.Stop()
 	for _, l := range r.lanes {
-		running.Go(func() { l.run(ctx) })
+		running.Spawn(func() { l.run(ctx) })
 	}
-	running.Go(func() { r.pending.run(ctx, r.db) })
+	running.Spawn(func() { r.pending.run(ctx, r.db) })
 	for {
 		if err := r.prune(ctx); err != nil && ctx.Err() == nil {
 			r.log.Warn("deleting sent outbox rows failed", telemetry.KeySchema, r.db.Schema(), telemetry.KeyErr, err)
 		}
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, r.cfg.Retention/10) != nil {
 			return nil
-		case <-time.After(r.cfg.Retention / 10):
 		}
 	}
 }
@@ -120,12 +118,12 @@ func (r *Relay) Run(ctx context.Context) error {
 // Flush publishes all pending rows and returns how many were published. A service calls it
 // before it stops.
 func (r *Relay) Flush(ctx context.Context) (int, error) {
-	var flushing sync.WaitGroup
+	var flushing actor.Group
 	sent, errs := make([]int, len(r.lanes)), make([]error, len(r.lanes))
 	for i, l := range r.lanes {
-		flushing.Go(func() { sent[i], errs[i] = l.flush(ctx) })
+		flushing.Spawn(func() { sent[i], errs[i] = l.flush(ctx) })
 	}
-	flushing.Wait()
+	flushing.Join()
 	total := 0
 	for _, n := range sent {
 		total += n

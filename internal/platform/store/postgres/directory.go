@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
@@ -201,10 +202,8 @@ func stopOld(ctx context.Context, dataDir string, log *slog.Logger) error {
 func waitGone(ctx context.Context, dataDir string, limit time.Duration) error {
 	deadline := time.Now().Add(limit)
 	for len(inside(dataDir)) > 0 && time.Now().Before(deadline) {
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, 20*time.Millisecond) != nil {
 			return context.Cause(ctx)
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"syscall"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
@@ -15,18 +16,16 @@ import (
 func runCommand(ctx context.Context, cmd *exec.Cmd) (string, error) {
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
-	done := make(chan error)
-	go func() {
+	var thread actor.Group
+	thread.Go(func() error {
 		runtime.LockOSThread()
-		err := cmd.Start()
-		if err == nil {
-			stop := context.AfterFunc(ctx, func() { _ = hostos.Kill(-cmd.Process.Pid, syscall.SIGTERM) })
-			err = cmd.Wait()
-			stop()
+		if err := cmd.Start(); err != nil {
+			return err
 		}
-		done <- err
-	}()
-	err := <-done
+		defer context.AfterFunc(ctx, func() { _ = hostos.Kill(-cmd.Process.Pid, syscall.SIGTERM) })()
+		return cmd.Wait()
+	})
+	err := thread.Wait()
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}

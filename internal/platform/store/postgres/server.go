@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
@@ -128,16 +129,19 @@ func (s *Server) launch(bin string) error {
 	}
 	cmd.Stdout, cmd.Stderr = out, out
 	started := make(chan error)
-	go func() {
+	actor.Detach(func() error {
 		runtime.LockOSThread()
 		err := cmd.Start()
 		_ = closer.Close() // the server has its own copy
 		started <- err
-		if err == nil {
-			s.err = cmd.Wait()
-			close(s.done)
+		if err != nil {
+			return err
 		}
-	}()
+		return cmd.Wait()
+	}, func(err error) {
+		s.err = err
+		close(s.done)
+	})
 	if err := <-started; err != nil {
 		return err
 	}

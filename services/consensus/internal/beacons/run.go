@@ -4,12 +4,12 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
@@ -60,8 +60,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 // Run drives the protocol by the clock, requests signatures for its messages and
 // publishes them, until ctx ends. It returns when no request for signatures is running.
 func (s *Service) Run(ctx context.Context, node Participant) error {
-	var group sync.WaitGroup
-	defer group.Wait()
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
 	for {
 		effects, err := s.tick(ctx)
 		if ctx.Err() != nil {
@@ -72,7 +72,7 @@ func (s *Service) Run(ctx context.Context, node Participant) error {
 		}
 		s.publish(ctx, node, effects.Publish)
 		if len(effects.Sign) > 0 {
-			group.Go(func() { s.sign(ctx, node, effects.Sign) })
+			group.Spawn(func() { s.sign(ctx, node, effects.Sign) })
 		}
 		at := effects.WakeAt
 		if err != nil {

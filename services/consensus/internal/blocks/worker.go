@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
@@ -106,12 +107,9 @@ func (w *Worker) Notify() {
 
 // Run makes and certifies blocks until ctx ends.
 func (w *Worker) Run(ctx context.Context) error {
-	certifying := make(chan struct{})
-	go func() {
-		defer close(certifying)
-		w.certifyAll(ctx)
-	}()
-	defer func() { <-certifying }()
+	certifying, ctx := actor.NewGroup(ctx)
+	defer certifying.Stop()
+	certifying.Spawn(func() { w.certifyAll(ctx) })
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 	for {

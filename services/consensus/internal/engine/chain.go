@@ -6,9 +6,8 @@ import (
 	"runtime"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -61,15 +60,12 @@ func (e *Engine) tryChain(ctx context.Context, ballots []contract.FetchedBallot)
 // verifyProofs returns the number of ballots before the first with a wrong proof. It uses all cores.
 func (e *Engine) verifyProofs(links []*link) int {
 	keys, valid := keysOf(links), make([]bool, len(links)+1)
-	var group errgroup.Group
+	var group actor.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, l := range links {
-		group.Go(func() error {
-			valid[i] = l.verifyProofs(keys[l.accepted.row.Node])
-			return nil
-		})
+		group.Spawn(func() { valid[i] = l.verifyProofs(keys[l.accepted.row.Node]) })
 	}
-	_ = group.Wait() // without errors
+	group.Join()
 	return slices.Index(valid, false)
 }
 

@@ -71,11 +71,11 @@ func (d *Driver) prepare(v *version, layer wire.LayerID, beacon wire.Beacon, ide
 	a.reach.Store(1)
 	v.ahead[layer] = a
 	chunks := make(chan chunk, proofChunks)
-	d.tasks.Go(func() {
+	d.tasks.Spawn(func() {
 		defer close(chunks)
 		d.proveAhead(ctx, a, chunks)
 	})
-	d.tasks.Go(func() { d.countAhead(ctx, a, chunks) })
+	d.tasks.Spawn(func() { d.countAhead(ctx, a, chunks) })
 	return a
 }
 

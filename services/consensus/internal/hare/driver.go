@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -121,7 +121,7 @@ type Driver struct {
 	ended  chan struct{}
 
 	ctx   context.Context //nolint:containedctx // Run's
-	tasks sync.WaitGroup
+	tasks *actor.Group
 }
 
 // version is hare3 or hare4.
@@ -182,13 +182,12 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 // Run drives sessions until ctx ends, and returns when everything that it started has
 // ended. Call it once.
 func (d *Driver) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
+	d.tasks, ctx = actor.NewGroup(ctx)
 	d.ctx = ctx
-	defer d.tasks.Wait()
+	defer d.tasks.Stop()
 	defer close(d.ended)
-	defer cancel()
-	d.tasks.Go(d.storeCoins)
-	d.tasks.Go(d.publish)
+	d.tasks.Spawn(d.storeCoins)
+	d.tasks.Spawn(d.publish)
 	timer := roundTimer{clock: clock.Clock{Now: d.deps.Now, Timer: d.deps.Timer}}
 	defer timer.disarm()
 	for {

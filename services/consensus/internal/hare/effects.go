@@ -2,16 +2,16 @@ package hare
 
 import (
 	"context"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // spawn runs slow work outside of the driver's goroutine.
-func (d *Driver) spawn(f func(context.Context)) { d.tasks.Go(func() { f(d.ctx) }) }
+func (d *Driver) spawn(f func(context.Context)) { d.tasks.Spawn(func() { f(d.ctx) }) }
 
 // do carries out the effects of a core, except Publish, which only signed messages have.
 func (d *Driver) do(v *version, effects []protocol.Effect) {
@@ -76,10 +76,8 @@ func (d *Driver) storeCoin(e protocol.WeakCoin) {
 			return
 		}
 		d.deps.Log.Warn("storing weak coin failed; retrying", telemetry.KeyLayer, e.Layer, telemetry.KeyErr, err)
-		select {
-		case <-d.ctx.Done():
+		if actor.Sleep(d.ctx, coinPause) != nil {
 			return
-		case <-time.After(coinPause):
 		}
 	}
 }

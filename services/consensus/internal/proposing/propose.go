@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -102,19 +102,18 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 	ctx, cancel := context.WithTimeout(ctx, acceptLimit)
 	defer cancel()
 	accepted := make([]bool, len(works))
-	var group errgroup.Group
+	var group actor.Group
 	group.SetLimit(selectors)
 	for i, w := range works {
-		group.Go(func() error {
+		group.Spawn(func() {
 			err := b.acceptOne(ctx, w)
 			if accepted[i] = err == nil; err != nil {
 				b.deps.Log.Error("local proposal invalid", telemetry.KeySmesher, w.member.node, telemetry.KeyErr, err)
 				b.deps.Metrics.invalid.Inc()
 			}
-			return nil
 		})
 	}
-	_ = group.Wait()
+	group.Join()
 	var out []*work
 	for i, w := range works {
 		if accepted[i] {
@@ -140,12 +139,8 @@ func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 		case err == nil:
 			err = fmt.Errorf("%d objects are missing", len(r.Missing))
 		}
-		pause := time.NewTimer(250 * time.Millisecond)
-		select {
-		case <-ctx.Done():
-			pause.Stop()
+		if actor.Sleep(ctx, 250*time.Millisecond) != nil {
 			return err
-		case <-pause.C:
 		}
 	}
 }
@@ -214,20 +209,19 @@ func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*m
 		}
 		return out
 	}
-	var group errgroup.Group
+	var group actor.Group
 	group.SetLimit(selectors)
 	for i, m := range due {
-		group.Go(func() error {
+		group.Spawn(func() {
 			reply, err := b.deps.Select(ctx, contract.SelectRequest{Layer: layer, Count: count(m), Seed: b.seed(layer, m.node)})
 			if err != nil {
 				b.deps.Log.Warn("selecting transactions failed; proposal has none", telemetry.KeySmesher, m.node, telemetry.KeyErr, err)
-				return nil
+				return
 			}
 			out[i] = reply.Transactions
-			return nil
 		})
 	}
-	_ = group.Wait() // no function returns an error
+	group.Join()
 	return out
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -143,11 +144,11 @@ func (s *Signer) snapshot() map[wire.NodeID]string {
 
 // forEachHolder calls request for all holders in parallel, with the indices of their items.
 func forEachHolder(by map[string][]int, request func(holder string, at []int)) {
-	var group sync.WaitGroup
+	var group actor.Group
 	for holder, at := range by {
-		group.Go(func() { request(holder, at) })
+		group.Spawn(func() { request(holder, at) })
 	}
-	group.Wait()
+	group.Join()
 }
 
 func pick[T any](items []T, at []int) []T {

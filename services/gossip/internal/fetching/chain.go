@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -73,10 +74,10 @@ func (f *Fetcher) downloadChain(ctx context.Context, ids []wire.BallotID) (bodie
 		return f.peers.target(hash, func(peer.ID) bool { return true })
 	})
 	bodies = make(map[wire.Hash32][]byte, len(ids))
-	var requests sync.WaitGroup
+	var requests actor.Group
 	var lock sync.Mutex
 	for i := range batches {
-		requests.Go(func() {
+		requests.Spawn(func() {
 			items, acquired, _ := f.askBatch(ctx, &batches[i]) // Fetch retries
 			lock.Lock()
 			defer lock.Unlock()
@@ -86,6 +87,6 @@ func (f *Fetcher) downloadChain(ctx context.Context, ids []wire.BallotID) (bodie
 			}
 		})
 	}
-	requests.Wait()
+	requests.Join()
 	return bodies, size
 }

@@ -7,10 +7,10 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -71,7 +71,7 @@ type Fetcher struct {
 
 	ctx     context.Context //nolint:containedctx // of work that callers share; ends with Run
 	stop    context.CancelFunc
-	working sync.WaitGroup
+	working *actor.Group
 
 	mu      sync.Mutex
 	queue   *fetch.Queue
@@ -95,6 +95,7 @@ func New(cfg Config, deps Deps) *Fetcher {
 		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: newQueue(), objects: make(map[wire.Hash32]*object),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
+	f.working, f.ctx = actor.NewGroup(f.ctx)
 	return f
 }
 
@@ -106,13 +107,16 @@ func newQueue() *fetch.Queue {
 
 // Run sends the queued requests until ctx ends. It returns after all its goroutines.
 func (f *Fetcher) Run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(f.ctx, cancel)() // after a panic
 	for f.collect(ctx) {
 		f.flush()
 	}
 	f.mu.Lock() // no object starts after this
 	f.stop()
 	f.mu.Unlock()
-	f.working.Wait()
+	f.working.Join()
 	return nil
 }
 
@@ -160,18 +164,15 @@ func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchReq
 // fetch has the outcomes of objects that are needed by others at the given depth.
 func (f *Fetcher) fetch(ctx context.Context, kind wire.Hint, hashes []wire.Hash32, holders []peer.ID, depth int) []contract.FetchOutcome {
 	outcomes := make([]contract.FetchOutcome, len(hashes))
-	var group errgroup.Group
+	var group actor.Group
 	group.SetLimit(window)
 	for i, hash := range hashes {
 		if ctx.Err() != nil {
 			break
 		}
-		group.Go(func() error {
-			outcomes[i] = f.fetchOne(ctx, kind, hash, holders, depth)
-			return nil
-		})
+		group.Spawn(func() { outcomes[i] = f.fetchOne(ctx, kind, hash, holders, depth) })
 	}
-	_ = group.Wait() // without errors
+	group.Join()
 	return outcomes
 }
 

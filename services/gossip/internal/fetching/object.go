@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -64,7 +65,7 @@ func (f *Fetcher) join(kind wire.Hint, hash wire.Hash32, depth int) *object {
 			absent: make(map[peer.ID]bool), failed: make(map[peer.ID]bool),
 		}
 		f.objects[hash] = o
-		f.working.Go(func() { f.obtain(ctx, o) })
+		f.working.Spawn(func() { f.obtain(ctx, o) })
 	}
 	o.callers++
 	return o
@@ -143,9 +144,7 @@ func (f *Fetcher) download(ctx context.Context, o *object) (d delivery, ok bool)
 		if !f.mayRetry(o) {
 			return delivery{}, false
 		}
-		select {
-		case <-time.After(f.cfg.RetryDelay):
-		case <-ctx.Done():
+		if actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
 			return delivery{}, false
 		}
 	}

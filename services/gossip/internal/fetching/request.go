@@ -37,7 +37,7 @@ func (f *Fetcher) flush() {
 		f.deliver(f.objects[hash], delivery{})
 	}
 	for i := range batches {
-		f.working.Go(func() { f.request(f.ctx, &batches[i]) })
+		f.working.Spawn(func() { f.request(f.ctx, &batches[i]) })
 	}
 }
 

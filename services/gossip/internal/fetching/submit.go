@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -43,9 +44,7 @@ func (f *Fetcher) validate(ctx context.Context, kind wire.Hint, object contract.
 		if !errors.Is(err, bus.Busy) && !errors.Is(err, bus.Unavailable) && !errors.Is(err, bus.Draining) {
 			return r, err
 		}
-		select {
-		case <-time.After(busyDelay):
-		case <-ctx.Done():
+		if actor.Sleep(ctx, busyDelay) != nil {
 			return r, err
 		}
 	}

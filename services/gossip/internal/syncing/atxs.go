@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -28,7 +29,7 @@ func (s *Syncer) followATXs(ctx context.Context) {
 			<-epoch.Done()
 		} else if epoch.Err() == nil {
 			s.deps.Log.Warn("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
-			sleep(epoch, s.cfg.Interval)
+			_ = actor.Sleep(epoch, s.cfg.Interval)
 		}
 		cancel()
 	}
@@ -99,7 +100,7 @@ func (s *Syncer) finish(ctx context.Context, d *download) error {
 			s.deps.Log.Info("ATXs complete", telemetry.KeyEpoch, d.publish, "count", len(d.stored))
 			return nil
 		}
-		if !sleep(ctx, vary(d.Wait())) {
+		if actor.Sleep(ctx, vary(d.Wait())) != nil {
 			return ctx.Err()
 		}
 		if err := s.listATXs(ctx, d); err != nil {

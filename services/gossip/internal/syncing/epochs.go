@@ -6,8 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -47,7 +46,7 @@ func (s *Syncer) fetchAndList(ctx context.Context, listed []*download, end wire.
 	if last.Len() >= largeEpoch {
 		count = 1
 	}
-	var listing errgroup.Group
+	var listing actor.Group
 	listing.Go(func() (err error) {
 		next, err = s.listEpochs(ctx, last.publish+1, min(last.publish+1+count, end))
 		return err
@@ -114,7 +113,7 @@ func (s *Syncer) fetchInOrder(ctx context.Context, parts []part) error {
 }
 
 func forAll(ctx context.Context, downloads []*download, f func(context.Context, *download) error) error {
-	var group errgroup.Group
+	var group actor.Group
 	for _, d := range downloads {
 		group.Go(func() error { return f(ctx, d) })
 	}

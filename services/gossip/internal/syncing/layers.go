@@ -8,8 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -30,7 +29,7 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 	listed, end := gap{last: s.complete}, max(p.Current, 1)-1
 	for {
 		var next gap
-		var stages errgroup.Group
+		var stages actor.Group
 		stages.Go(func() (err error) {
 			next, err = s.findGap(ctx, listed.last, end, s.bestPeers)
 			return err
@@ -88,7 +87,7 @@ type gap struct {
 func (s *Syncer) findGap(ctx context.Context, after, end wire.LayerID, peers func() []peer.ID) (gap, error) {
 	g := gap{last: max(after, min(after+ahead, end)), holders: make(holders)}
 	missing := make([]holders, g.last-after)
-	var lists errgroup.Group
+	var lists actor.Group
 	lists.SetLimit(maxLists)
 	for i := range missing {
 		lists.Go(func() (err error) {
@@ -153,10 +152,10 @@ func (s *Syncer) listBallots(ctx context.Context, layer wire.LayerID, peers []pe
 
 // each calls f concurrently for all peers, with a lock for its results.
 func each(peers []peer.ID, f func(peer.ID, *sync.Mutex)) {
-	var calls sync.WaitGroup
+	var calls actor.Group
 	var lock sync.Mutex
 	for _, id := range peers {
-		calls.Go(func() { f(id, &lock) })
+		calls.Spawn(func() { f(id, &lock) })
 	}
-	calls.Wait()
+	calls.Join()
 }

@@ -4,13 +4,14 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // followMalfeasance fetches malfeasance proofs in intervals, until ctx ends (spec 08 §8.7).
 func (s *Syncer) followMalfeasance(ctx context.Context) {
-	for sleep(ctx, vary(s.cfg.MalfeasanceInterval)) {
+	for actor.Sleep(ctx, vary(s.cfg.MalfeasanceInterval)) == nil {
 		if err := s.fetchProofs(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("fetching malfeasance proofs failed; retrying", telemetry.KeyErr, err)
 		}

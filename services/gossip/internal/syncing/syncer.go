@@ -9,9 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -123,8 +122,8 @@ const startInterval = 250 * time.Millisecond
 
 // Run syncs until ctx ends. It returns after all its goroutines.
 func (s *Syncer) Run(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
-	defer func() { _ = group.Wait() }() // without errors
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
 	for following := false; ; {
 		pause, err := s.cfg.Interval, s.sync(ctx)
 		switch {
@@ -137,10 +136,10 @@ func (s *Syncer) Run(ctx context.Context) error {
 			s.deps.Log.Warn("syncing failed; retrying", telemetry.KeyErr, err)
 		case !following:
 			following = true
-			group.Go(func() error { s.followATXs(ctx); return nil })
-			group.Go(func() error { s.followMalfeasance(ctx); return nil })
+			group.Spawn(func() { s.followATXs(ctx) })
+			group.Spawn(func() { s.followMalfeasance(ctx) })
 		}
-		if !sleep(ctx, pause) {
+		if actor.Sleep(ctx, pause) != nil {
 			return nil
 		}
 	}
@@ -215,18 +214,6 @@ func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
 	}
 	s.compare(ctx, p)
 	return s.review(ctx, p)
-}
-
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // vary returns a duration that differs from d by at most 10 %, so that nodes do not send their

@@ -61,11 +61,10 @@ func (w *Worker) Leaves() (round uint32, leaves uint64) {
 func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 	w.log.Info("worker started", "term", term.Term)
 	term.Serving()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	rounds, ctx := actor.NewGroup(ctx)
 	var busy chan error
 	defer func() {
-		if cancel(); busy == nil {
+		if rounds.Stop(); busy == nil {
 			return
 		}
 		if err := <-busy; err != nil && !errors.Is(err, context.Canceled) {
@@ -83,7 +82,7 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 				return err
 			}
 			if next != nil {
-				busy = w.start(ctx, term, *next)
+				busy = w.start(ctx, rounds, term, *next)
 			}
 		}
 		timer := time.NewTimer(min(w.cfg.Schedule.RoundStart(open).Sub(w.now()), time.Second))
@@ -147,12 +146,12 @@ func (w *Worker) dir(round uint32) string {
 
 // start works on a round on its own thread, which ends with the work, so that nothing
 // else inherits its priority.
-func (w *Worker) start(ctx context.Context, term lease.Leadership, c db.Closed) chan error {
+func (w *Worker) start(ctx context.Context, rounds *actor.Group, term lease.Leadership, c db.Closed) chan error {
 	done := make(chan error, 1)
-	go func() {
+	rounds.Spawn(func() {
 		lowerPriority(w.cfg.Nice)
-		done <- actor.Safely(func() error { return w.work(ctx, term, c) })
-	}()
+		done <- w.work(ctx, term, c)
+	})
 	return done
 }
 

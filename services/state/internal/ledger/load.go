@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
@@ -66,9 +65,9 @@ func (l *Ledger) load(ctx context.Context, blocks []*wire.Block) (*input, error)
 	if err := l.loadBeneficiaries(ctx, in, atxs); err != nil {
 		return nil, err
 	}
-	var mu sync.Mutex                           // of in.known
-	group, loading := errgroup.WithContext(ctx) // in.read uses ctx after the group has ended
-	group.SetLimit(2 * l.cores)                 // half of them wait for the database
+	var mu sync.Mutex                     // of in.known
+	group, loading := actor.NewGroup(ctx) // in.read uses ctx after the group has ended
+	group.SetLimit(2 * l.cores)           // half of them wait for the database
 	for start := 0; start < len(in.ids); start += chunk {
 		end := min(start+chunk, len(in.ids))
 		group.Go(func() error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/wire"
 
@@ -31,24 +32,20 @@ func (p *Pool) Applying(ctx context.Context, a ledger.Application) ([]db.Header,
 	p.beginReload()
 	// Read in parallel to the layer's commit: executed transactions are left out either
 	// way.
-	ctx, cancel := context.WithCancel(ctx)
-	read := make(chan struct{})
+	read, ctx := actor.NewGroup(ctx)
 	var snapshots []mempool.Snapshot
-	var readErr error
-	go func() {
-		defer close(read)
-		snapshots, readErr = p.snapshots(ctx, a, settlement.Reload)
-	}()
+	read.Go(func() (err error) {
+		snapshots, err = p.snapshots(ctx, a, settlement.Reload)
+		return err
+	})
 	return headers, func(committed bool) {
 		defer p.reload.Unlock()
-		defer cancel()
 		if !committed {
-			cancel()
-			<-read
+			read.Stop()
 			p.endReload(nil)
 			return
 		}
-		<-read
+		readErr := read.Wait()
 		p.endReload(func() {
 			p.applied, p.selected = a.Effects.Layer, sequence{}
 			p.proposed.apply(p.applied)

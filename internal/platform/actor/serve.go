@@ -1,0 +1,40 @@
+package actor
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"time"
+)
+
+// Serve runs a server of a library until ctx ends: serve blocks, and stop makes it return. Serve returns after both,
+// with the error of serve if that returned before ctx ended.
+func Serve(ctx context.Context, serve func() error, stop func()) error {
+	stopper, serving := NewGroup(ctx)
+	defer stopper.Stop()
+	stopper.Spawn(func() {
+		<-serving.Done()
+		stop()
+	})
+	if err := serve(); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// ServeHTTP is Serve for an HTTP server. When ctx ends, requests in progress have the time grace to finish.
+func ServeHTTP(ctx context.Context, server *http.Server, l net.Listener, grace time.Duration) error {
+	return Serve(ctx, func() error { return server.Serve(l) }, func() {
+		patience, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
+		defer cancel()
+		if server.Shutdown(patience) != nil {
+			_ = server.Close()
+		}
+	})
+}
+
+// Detach runs f in a goroutine that no group waits for, and passes its error or PanicError to done. It is for calls
+// that may never return or have no caller that could wait, such as those of a device's driver. Services use a Group.
+func Detach(f func() error, done func(error)) {
+	go func() { done(Safely(f)) }()
+}
