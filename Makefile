@@ -14,6 +14,7 @@ export GOTOOLCHAIN := local
 GOLANGCI_VERSION := v2.15.0
 GOVULNCHECK_VERSION := v1.11.0
 DEADCODE_VERSION := v0.46.0
+BUF_VERSION := v1.66.0
 HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
 KWOK := sigs.k8s.io/kwok/cmd/kwok@v0.8.0
@@ -157,9 +158,10 @@ conformance: libpost ## run the tests of Spacemesh's Go module post with bin/lib
 fuzz: setup ## run every fuzz target for FUZZTIME
 	@scripts/fuzz $(FUZZTIME)
 
-lint: ## vet, the architecture's rules, golangci-lint, dead code
+lint: ## vet, the architecture's rules, buf, golangci-lint, dead code
 	$(GO) vet ./... ./test/...
 	$(GO) test ./internal/testutil/lint
+	@scripts/buf $(BUF_VERSION)
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
 
