@@ -65,7 +65,7 @@ func Sign(replica string) Endpoint[SignRequest, SignReply] {
 func ReportMalfeasance() Endpoint[wire.MalfeasanceProof, validation.Result] {
 	return Endpoint[wire.MalfeasanceProof, validation.Result]{
 		subject: "activation.report_malfeasance", owner: ActivationService,
-		Request: scale[wire.MalfeasanceProof](), Reply: result(),
+		Request: object[wire.MalfeasanceProof](), Reply: result(),
 	}
 }
 

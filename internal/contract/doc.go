@@ -1,9 +1,9 @@
-// Package contract defines the NATS subjects of the services and the types of their
-// messages, one file per service.
+// Package contract defines the NATS subjects of the services, and has the types of their
+// messages, which are generated from api/bus/v1 (ADR 0033).
 //
 // A subject is a function that returns an Endpoint (request and reply) or a Topic
-// (publish and subscribe), next to its types. No other package writes subjects as
-// strings. Package bus sends the messages.
+// (publish and subscribe). No other package writes subjects as strings. Package bus sends
+// the messages.
 //
 // Invariants:
 //   - accounts.go lists which service may use which subject; the NATS server enforces it.
@@ -11,5 +11,7 @@
 //     outbox of the service that committed them. All others may be lost, and are repeated.
 //   - Handlers are idempotent; each subject describes why.
 //   - Messages may get new fields, and services new subjects: each release must be able to
-//     run beside the previous one.
+//     run beside the previous one. Decoders skip the fields that they do not know.
 package contract
+
+//go:generate go run ../tools/busgen

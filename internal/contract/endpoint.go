@@ -1,10 +1,6 @@
 package contract
 
-import (
-	"fmt"
-
-	"github.com/nats-io/nats.go"
-)
+import "fmt"
 
 // Endpoint is a request-reply subject with the types of both messages.
 type Endpoint[Req, Rep any] struct {
@@ -56,9 +52,9 @@ type Outgoing struct {
 
 // Outgoing encodes m for the outbox.
 func (t Topic[M]) Outgoing(m M) (Outgoing, error) {
-	msg := &nats.Msg{Subject: t.subject}
-	if err := t.Form.Put(msg, &m); err != nil {
+	body, err := t.Form.Encode(&m)
+	if err != nil {
 		return Outgoing{}, fmt.Errorf("encode %s: %w", t.subject, err)
 	}
-	return Outgoing{t.subject, msg.Data}, nil
+	return Outgoing{t.subject, body}, nil
 }

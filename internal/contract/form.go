@@ -4,42 +4,77 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/nats-io/nats.go"
-
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/codec"
 )
 
-// Form encodes a type into a NATS message, and decodes it.
+// Form encodes a Go type as a message of api/bus/v1, and decodes it.
 type Form[T any] struct {
-	Put func(m *nats.Msg, v *T) error
-	Get func(m *nats.Msg, v *T) error
+	Encode func(v *T) ([]byte, error)
+	// Decode may retain b.
+	Decode func(b []byte, v *T) error
 }
 
-// scale is the SCALE encoding (spec 01 §2), for frequent messages.
-func scale[T any, P codec.Pointer[T]]() Form[T] {
+// message is the form of a generated type.
+func message[T any, P protobuf.Pointer[T]]() Form[T] {
 	return Form[T]{
-		Put: func(m *nats.Msg, v *T) (err error) { m.Data, err = codec.Append(nil, P(v)); return },
-		Get: func(m *nats.Msg, v *T) error { return codec.Decode(m.Data, P(v)) },
+		Encode: func(v *T) ([]byte, error) { return protobuf.Marshal(P(v)) },
+		Decode: func(b []byte, v *T) error { return protobuf.Unmarshal(b, P(v)) },
 	}
 }
 
-// versioned is the envelope of JSON messages. Readers ignore unknown fields, so that newer
-// releases can add some; V is increased for incompatible changes.
+// raw is a ProtocolObject, given as its bytes.
+func raw() Form[[]byte] {
+	return Form[[]byte]{
+		Encode: func(v *[]byte) ([]byte, error) { return protobuf.Marshal(&ProtocolObject{Body: *v}) },
+		Decode: func(b []byte, v *[]byte) error {
+			var m ProtocolObject
+			err := protobuf.Unmarshal(b, &m)
+			*v = m.Body
+			return err
+		},
+	}
+}
+
+// object is a ProtocolObject, given as a type of package wire.
+func object[T any, P codec.Pointer[T]]() Form[T] {
+	return Form[T]{
+		Encode: func(v *T) ([]byte, error) {
+			body, err := codec.Encode(P(v))
+			if err != nil {
+				return nil, err
+			}
+			return raw().Encode(&body)
+		},
+		Decode: func(b []byte, v *T) error {
+			if err := raw().Decode(b, &b); err != nil {
+				return err
+			}
+			return codec.Decode(b, P(v))
+		},
+	}
+}
+
+// scale is the SCALE encoding (spec 01 §2), for messages that are not in api/bus/v1 yet.
+func scale[T any, P codec.Pointer[T]]() Form[T] {
+	return Form[T]{
+		Encode: func(v *T) ([]byte, error) { return codec.Encode(P(v)) },
+		Decode: func(b []byte, v *T) error { return codec.Decode(b, P(v)) },
+	}
+}
+
 type versioned[T any] struct {
 	V    int `json:"v"`
 	Body T   `json:"body"`
 }
 
-// asJSON is for rare messages, and for those that people read.
+// asJSON is for messages that are not in api/bus/v1 yet.
 func asJSON[T any](version int) Form[T] {
 	return Form[T]{
-		Put: func(m *nats.Msg, v *T) (err error) {
-			m.Data, err = json.Marshal(versioned[*T]{version, v})
-			return
-		},
-		Get: func(m *nats.Msg, v *T) error {
+		Encode: func(v *T) ([]byte, error) { return json.Marshal(versioned[*T]{version, v}) },
+		Decode: func(b []byte, v *T) error {
 			in := versioned[T]{}
-			if err := json.Unmarshal(m.Data, &in); err != nil {
+			if err := json.Unmarshal(b, &in); err != nil {
 				return err
 			}
 			if in.V > version {
@@ -51,20 +86,4 @@ func asJSON[T any](version int) Form[T] {
 	}
 }
 
-// raw uses the bytes as they are.
-func raw[T ~[]byte]() Form[T] {
-	return Form[T]{
-		Put: func(m *nats.Msg, v *T) error { m.Data = *v; return nil },
-		Get: func(m *nats.Msg, v *T) error { *v = m.Data; return nil },
-	}
-}
-
-// None is a request or a reply without content.
-type None struct{}
-
-func none() Form[None] {
-	return Form[None]{
-		Put: func(*nats.Msg, *None) error { return nil },
-		Get: func(*nats.Msg, *None) error { return nil },
-	}
-}
+func none() Form[None] { return message[None]() }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -79,31 +78,4 @@ func Of(a Action, err error, missing ...Missing) (Result, error) {
 type Missing struct {
 	Hint wire.Hint
 	Hash wire.Hash32
-}
-
-// Bounds of a Result on the wire.
-const (
-	MaxRule   = 1 << 10
-	MaxDetail = 1 << 16
-	// maxMissing: an active set of a whole epoch.
-	maxMissing = 1 << 23
-)
-
-// Serialize implements codec.Serializer.
-func (r *Result) Serialize(c *codec.Coder) {
-	a := uint8(r.Action)
-	c.U8(&a)
-	if a > uint8(Reject) {
-		c.Fail(fmt.Errorf("action %d", a))
-	}
-	r.Action = Action(a)
-	c.String(&r.Rule, MaxRule)
-	c.String(&r.Detail, MaxDetail)
-	codec.List(c, &r.Missing, maxMissing)
-}
-
-// Serialize implements codec.Serializer.
-func (m *Missing) Serialize(c *codec.Coder) {
-	c.String((*string)(&m.Hint), wire.MaxHint)
-	c.Fixed(m.Hash[:])
 }

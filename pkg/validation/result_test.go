@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -36,15 +35,4 @@ func TestOf(t *testing.T) {
 	}
 	_, err := validation.Of(validation.Unknown, late)
 	require.ErrorIs(t, err, late)
-}
-
-func FuzzResult(f *testing.F) {
-	f.Add(codec.MustEncode(&validation.Result{Action: validation.Reject, Rule: "late", Missing: []validation.Missing{{Hint: wire.HintPoet}}}))
-	f.Fuzz(func(t *testing.T, raw []byte) {
-		var r validation.Result
-		if codec.Decode(raw, &r) == nil {
-			require.LessOrEqual(t, r.Action, validation.Reject)
-			require.Equal(t, raw, codec.MustEncode(&r))
-		}
-	})
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -88,9 +89,9 @@ func FuzzRequests(f *testing.F) {
 	add(askCertificate, z.certificate)
 	id, coin := wire.BlockID{7}, true
 	for _, layer := range []wire.LayerID{1, z.now, 1 << 31} {
-		add(askImport, codec.MustEncode(&contract.LayerData{Layer: layer, Output: &id, Coin: &coin}))
-		add(askImport, codec.MustEncode(&contract.LayerData{Layer: layer, Certificate: z.certificate}))
-		add(askProcess, codec.MustEncode(&contract.ProcessRequest{Layer: layer}))
+		add(askImport, protobuf.MustMarshal(&contract.LayerData{Layer: layer, Output: &id, Coin: &coin}))
+		add(askImport, protobuf.MustMarshal(&contract.LayerData{Layer: layer, Certificate: z.certificate}))
+		add(askProcess, protobuf.MustMarshal(&contract.ProcessRequest{Layer: layer}))
 	}
 	f.Fuzz(func(t *testing.T, kind uint8, named bool, name []byte, layer uint32, body []byte) {
 		switch kind % askKinds {
@@ -100,14 +101,14 @@ func FuzzRequests(f *testing.F) {
 			z.fuzzActiveSet(t, named, name, body)
 		case askImport:
 			var n contract.LayerData
-			if codec.Decode(body, &n) == nil {
+			if protobuf.Unmarshal(body, &n) == nil {
 				z.fuzzImport(t, n)
 			}
 		case askCertificate:
 			z.fuzzImport(t, contract.LayerData{Layer: wire.LayerID(layer), Certificate: body})
 		case askProcess:
 			var r contract.ProcessRequest
-			if codec.Decode(body, &r) == nil {
+			if protobuf.Unmarshal(body, &r) == nil {
 				z.fuzzProcess(t, r)
 			}
 		}

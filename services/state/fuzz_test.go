@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
@@ -55,12 +56,12 @@ func FuzzRequests(f *testing.F) {
 		add(askTransaction, vectors.Rows[struct{ Raw vectors.Hex }](f, name, "transactions")[0].Raw)
 	}
 	f.Add(uint8(askTransaction), false, []byte{1, 2, 3}, wallets[0].spawn())
-	add(askExecute, codec.MustEncode(&contract.ExecuteRequest{Layer: first, Block: made.ID()}))
-	add(askExecute, codec.MustEncode(&contract.ExecuteRequest{Layer: first}))
-	add(askExecute, codec.MustEncode(&contract.ExecuteRequest{Layer: 1 << 31, Block: wire.BlockID{1}}))
-	add(askRevert, codec.MustEncode(&contract.RevertRequest{To: first}))
-	add(askRevert, codec.MustEncode(&contract.RevertRequest{To: 1}))
-	add(askSelect, codec.MustEncode(&contract.SelectRequest{Layer: first, Count: 1 << 31}))
+	add(askExecute, protobuf.MustMarshal(&contract.ExecuteRequest{Layer: first, Block: made.ID()}))
+	add(askExecute, protobuf.MustMarshal(&contract.ExecuteRequest{Layer: first}))
+	add(askExecute, protobuf.MustMarshal(&contract.ExecuteRequest{Layer: 1 << 31, Block: wire.BlockID{1}}))
+	add(askRevert, protobuf.MustMarshal(&contract.RevertRequest{To: first}))
+	add(askRevert, protobuf.MustMarshal(&contract.RevertRequest{To: 1}))
+	add(askSelect, protobuf.MustMarshal(&contract.SelectRequest{Layer: first, Count: 1 << 31}))
 	f.Fuzz(func(t *testing.T, kind uint8, named bool, name, body []byte) {
 		switch kind %= askKinds; kind {
 		case askGossip, askSubmit:
@@ -165,7 +166,7 @@ func (w *world) fuzzLayers(t *testing.T, kind uint8, body []byte) {
 	switch kind {
 	case askExecute:
 		var r contract.ExecuteRequest
-		if codec.Decode(body, &r) != nil {
+		if protobuf.Unmarshal(body, &r) != nil {
 			return
 		}
 		done, err := bus.Request(t.Context(), w.caller, contract.Execute(), r)
@@ -175,14 +176,14 @@ func (w *world) fuzzLayers(t *testing.T, kind uint8, body []byte) {
 		require.Equal(t, done, again)
 	case askRevert:
 		var r contract.RevertRequest
-		if codec.Decode(body, &r) != nil {
+		if protobuf.Unmarshal(body, &r) != nil {
 			return
 		}
 		_, err := bus.Request(t.Context(), w.caller, contract.Revert(), r)
 		requireCode(t, err, bus.Conflict)
 	case askSelect:
 		var r contract.SelectRequest
-		if codec.Decode(body, &r) != nil {
+		if protobuf.Unmarshal(body, &r) != nil {
 			return
 		}
 		selected, err := bus.Request(t.Context(), w.caller, contract.Select(), r)

@@ -155,8 +155,10 @@ func TestDeputies_RepliesInStreamsAreNotConsumed(t *testing.T) {
 		span, err := bus.SpanOf(t.Context(), supervisor, contract.AllEvents())
 		return err == nil && span.Last == 1
 	}, 10*time.Second, time.Millisecond, "the forged event was not received")
+	atx, err := topic.Outgoing([]byte("atx"))
+	require.NoError(t, err)
 	require.NoError(t, errors.Join(connect(t, s, contract.ActivationService).Publish(t.Context(), []bus.StreamMessage{
-		{ID: "1", Outgoing: contract.Outgoing{Subject: topic.Subject(), Body: []byte("atx")}},
+		{ID: "1", Outgoing: atx},
 	})...))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -16,7 +16,7 @@
 //     queue replies Busy. Block is not allowed for gossip.
 //   - An error reply has a code and a text in its headers, and no body. It is never a
 //     validation result: after an error the caller has the zero Result, which is Unknown.
-//   - Bodies have the encoding of their endpoint. Those that do not decode get BadRequest.
+//   - Bodies are the protobuf messages of api/bus/v1. Those that do not decode get BadRequest.
 //
 // Delivery. Requests are delivered at most once; callers may retry them after a timeout, so
 // handlers are idempotent. Stream messages (stream.go) are delivered at least once: the

@@ -10,7 +10,7 @@ import (
 
 // Garbled returns an endpoint that sends body as its request.
 func Garbled[Req, Rep any](e contract.Endpoint[Req, Rep], body []byte) contract.Endpoint[Req, Rep] {
-	e.Request.Put = func(m *nats.Msg, _ *Req) error { m.Data = body; return nil }
+	e.Request.Encode = func(*Req) ([]byte, error) { return body, nil }
 	return e
 }
 

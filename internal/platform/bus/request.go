@@ -23,11 +23,11 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	}
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
-	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 2)}
+	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 1)}
 	if at, ok := ctx.Deadline(); ok {
 		m.Header[budgetHeader] = []string{strconv.FormatInt(time.Until(at).Microseconds(), 10)}
 	}
-	if err := e.Request.Put(m, &req); err != nil {
+	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
 	reply, err := c.nc.RequestMsgWithContext(ctx, m)
@@ -37,7 +37,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	if e := getError(reply); e != nil {
 		return rep, fmt.Errorf("request %s: %w", m.Subject, e)
 	}
-	if err := e.Reply.Get(reply, &rep); err != nil {
+	if err := e.Reply.Decode(reply.Data, &rep); err != nil {
 		var zero Rep
 		return zero, fmt.Errorf("reply of %s: %w", e.Subject(), err)
 	}

@@ -54,12 +54,12 @@ func (c *Call[Req, Rep]) Reply(rep Rep) {
 	if !c.replied.CompareAndSwap(false, true) {
 		return
 	}
-	m := &nats.Msg{Subject: c.in.msg.Reply}
-	if err := c.rep.Put(m, &rep); err != nil {
+	body, err := c.rep.Encode(&rep)
+	if err != nil {
 		c.sub.fail(c.in, &Error{Internal, "encode reply: " + err.Error()})
 		return
 	}
-	c.sub.reply(c.in, m)
+	c.sub.reply(c.in, &nats.Msg{Subject: c.in.msg.Reply, Data: body})
 }
 
 // Fail sends an error reply. Only the first call of Reply or Fail has an effect.
@@ -116,7 +116,7 @@ func decodeCalls[Req, Rep any](s *Subscription, e contract.Endpoint[Req, Rep], b
 	for i, in := range batch {
 		call := &storage[i]
 		call.in, call.rep, call.sub, call.Deadline = in, e.Reply, s, in.deadline
-		if err := e.Request.Get(in.msg, &call.Request); err != nil {
+		if err := e.Request.Decode(in.msg.Data, &call.Request); err != nil {
 			call.Fail(&Error{BadRequest, err.Error()})
 			continue
 		}

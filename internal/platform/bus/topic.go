@@ -20,11 +20,12 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 	if err := c.account.Publishes(t.Subject()); err != nil {
 		return err
 	}
-	// The inbox shows the sender; there are no replies.
-	msg := &nats.Msg{Subject: t.Subject(), Reply: contract.InboxOf(c.service) + ".hint"}
-	if err := t.Form.Put(msg, &m); err != nil {
-		return fmt.Errorf("encode %s: %w", t.Subject(), err)
+	out, err := t.Outgoing(m)
+	if err != nil {
+		return err
 	}
+	// The inbox shows the sender; there are no replies.
+	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + ".hint", Data: out.Body}
 	if err := c.nc.PublishMsg(msg); err != nil {
 		return fmt.Errorf("publish %s: %w", t.Subject(), err)
 	}
@@ -42,7 +43,7 @@ func Subscribe[M any](ctx context.Context, c *Conn, t contract.Topic[M], shared 
 		for _, in := range batch {
 			s.notify(ctx, in, func(ctx context.Context) error {
 				var m M
-				if err := t.Form.Get(in.msg, &m); err != nil {
+				if err := t.Form.Decode(in.msg.Data, &m); err != nil {
 					return err
 				}
 				h(ctx, m)
@@ -141,7 +142,7 @@ func read[M any](t contract.Topic[M], m jetstream.Msg, v *M) error {
 	if first(m.Headers(), jetstream.MsgIDHeader) == "" {
 		return errNoID
 	}
-	return t.Form.Get(&nats.Msg{Subject: m.Subject(), Header: m.Headers(), Data: m.Data()}, v)
+	return t.Form.Decode(m.Data(), v)
 }
 
 // deliver returns a handler that decodes messages for h.

@@ -58,11 +58,13 @@ func (c *counter) second() {
 }
 
 func (t *traffic) describe() contract.Traffic {
-	out := contract.Traffic{Sent: t.sent.total, Received: t.received.total}
-	for i := range ratePeriods {
-		out.SendRate[i], out.ReceiveRate[i] = uint64(t.sent.rates[i]), uint64(t.received.rates[i])
+	return contract.Traffic{
+		Sent: t.sent.total, SendRate: t.sent.describe(), Received: t.received.total, ReceiveRate: t.received.describe(),
 	}
-	return out
+}
+
+func (c *counter) describe() contract.Rates {
+	return contract.Rates{Short: uint64(c.rates[0]), Long: uint64(c.rates[1])}
 }
 
 // of returns the traffic of a protocol. The caller holds the lock.

@@ -61,7 +61,7 @@ func TestDescribe(t *testing.T) {
 	require.Contains(t, server.Addrs()[0], p.Connections[0].Address)
 	require.Greater(t, of.Traffic["a/1"].Received, uint64(2000))
 	require.Greater(t, of.Traffic[contract.TotalTraffic].Received, of.Traffic["a/1"].Received)
-	require.Eventually(t, func() bool { return client.Describe().Peers[0].Traffic.ReceiveRate[0] > 0 }, patience, tick)
+	require.Eventually(t, func() bool { return client.Describe().Peers[0].Traffic.ReceiveRate.Short > 0 }, patience, tick)
 	require.True(t, server.Describe().DHTServer)
 	require.False(t, server.Describe().Peers[0].Connections[0].Outbound)
 

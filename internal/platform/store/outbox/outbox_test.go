@@ -172,13 +172,9 @@ func TestRelay_EventsDelayNoOtherLane(t *testing.T) {
 	t.Parallel()
 	db := storetest.DB(t, schema)
 	to := &events{stream: stream{got: make(chan string, 8)}, release: make(chan struct{})}
-	event, err := contract.Events(contract.ActivationService, "test").Outgoing(contract.Event{})
-	require.NoError(t, err)
-	event.Body = []byte("event")
-	proposal, err := contract.GossipOut(contract.TopicProposal).Outgoing([]byte("proposal"))
-	require.NoError(t, err)
-	atx, err := contract.GossipOut(contract.TopicATX).Outgoing([]byte("atx"))
-	require.NoError(t, err)
+	event := contract.Outgoing{Subject: contract.Events(contract.StateService, "x").Subject(), Body: []byte("event")}
+	proposal := contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject(), Body: []byte("proposal")}
+	atx := contract.Outgoing{Subject: contract.GossipOut(contract.TopicATX).Subject(), Body: []byte("atx")}
 	put := func(m contract.Outgoing) {
 		require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error { return outbox.AddTx(t.Context(), tx, event, m) }))
 	}
@@ -231,8 +227,13 @@ func TestRelay_CrashBeforeMark(t *testing.T) {
 		return c
 	}
 	conn := connect(contract.ActivationService)
+	atx := func(body string) string {
+		out, err := contract.GossipOut(contract.TopicATX).Outgoing([]byte(body))
+		require.NoError(t, err)
+		return string(out.Body)
+	}
 
-	add(t, db, "a", "b")
+	add(t, db, atx("a"), atx("b"))
 	lost := relay(t, db, crashing{conn, db}, outbox.Config{})
 	n, err := lost.Flush(t.Context())
 	require.NoError(t, err)
@@ -240,7 +241,7 @@ func TestRelay_CrashBeforeMark(t *testing.T) {
 	n, err = relay(t, db, conn, outbox.Config{}).Flush(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, 2, n)
-	add(t, db, "end")
+	add(t, db, atx("end"))
 	_, err = relay(t, db, conn, outbox.Config{}).Flush(t.Context())
 	require.NoError(t, err)
 

@@ -34,11 +34,11 @@ func networkInfo(host *contract.HostReply) *pb.NetworkInfoResponse {
 }
 
 // rates returns nothing if both are 0 (spec 09 §6.5).
-func rates(r [2]uint64) []uint64 {
-	if r == [2]uint64{} {
+func rates(r contract.Rates) []uint64 {
+	if r == (contract.Rates{}) {
 		return nil
 	}
-	return r[:]
+	return []uint64{r.Short, r.Long}
 }
 
 func peerInfo(p *contract.HostPeer) *pb.PeerInfo {

@@ -2,6 +2,7 @@ package blocks_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/stretchr/testify/require"
@@ -77,7 +78,7 @@ func (w *world) activation() {
 			if err := codec.Decode(item.Body, &c); err != nil {
 				return reply, err
 			}
-			slot := item.NodeID.String() + string(codec.MustEncode(&contract.Tick{Layer: c.LayerID}))
+			slot := fmt.Sprint(item.NodeID, c.LayerID)
 			if held, taken := w.signed[slot]; taken && string(held) != string(item.Body) {
 				reply.Results = append(reply.Results, contract.SignResult{Outcome: contract.SignRefused, Reason: "conflict"})
 				continue

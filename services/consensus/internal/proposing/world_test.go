@@ -180,6 +180,7 @@ func (w *world) proposals() (out []*wire.Proposal) {
 	bodies, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
 	require.NoError(w.tb, err)
 	for _, body := range bodies {
+		require.NoError(w.tb, contract.GossipOut(contract.TopicProposal).Form.Decode(body, &body))
 		p := new(wire.Proposal)
 		require.NoError(w.tb, codec.Decode(body, p))
 		out = append(out, p)

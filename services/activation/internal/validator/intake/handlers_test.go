@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -265,6 +266,7 @@ func (c *handlerCase) check(t *testing.T, w *world) {
 
 	var gossip []vectors.Hex
 	for _, body := range texts[[]byte](t, w.db, "SELECT body FROM outbox WHERE subject LIKE 'gossip.%' ORDER BY id") {
+		require.NoError(t, contract.GossipOut(contract.TopicMalfeasance).Form.Decode(body, &body))
 		gossip = append(gossip, body)
 	}
 	require.Equal(t, want.Gossiped, gossip)
