@@ -30,7 +30,7 @@ import (
 )
 
 // farm is a gateway on the rows of testdata/farm.sql and the API's seed. Gossip and activation have
-// constant replies; TestConsole_Acts has the real services.
+// constant replies; TestConsole_Actions has the real services.
 type farm struct {
 	tb       testing.TB
 	url      string

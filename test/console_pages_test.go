@@ -92,7 +92,7 @@ func (b *browser) checkList() {
 	b.shows(first, "rack2-0099.key")
 	b.press("#filter select", "i")
 	b.shows("#matches", "2 of 10,000")
-	require.Equal(b.tb, "?q=rack2-00&state=initialising&sort=-name", b.eval(`location.search`))
+	require.Equal(b.tb, "?q=rack2-00&state=initializing&sort=-name", b.eval(`location.search`))
 	b.do(chromedp.Reload())
 	b.shows(first, "rack2-0009.key")
 	b.open("/identities?offset=2500")

@@ -32,7 +32,7 @@ func BenchmarkConsole(b *testing.B) {
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)
 	}
-	paths = append(paths, "/identities?sort=-weight&offset=5000", "/identities?q=rack7&state=proving", "/accounts/"+f.coinbase, "/acts")
+	paths = append(paths, "/identities?sort=-weight&offset=5000", "/identities?q=rack7&state=proving", "/accounts/"+f.coinbase, "/actions")
 	b.Run("Server", func(b *testing.B) { measurePages(b, f, paths) })
 	b.Run("FirstPaint", func(b *testing.B) { measurePaint(b, f, paths) })
 	b.Run("OpenPages", func(b *testing.B) { measureOpen(b, f, paths) })

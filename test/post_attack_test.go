@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 )
 
-// An attacker deletes data over the API, and has it initialised in another directory, through a
+// An attacker deletes data over the API, and has it initialized in another directory, through a
 // link or an option of the API, to overwrite a file of the node's user.
 func TestPostData_StaysInItsDirectories(t *testing.T) {
 	s := newStandalone(t)

@@ -19,7 +19,7 @@ import (
 	postworker "github.com/smeshery/smeshery/services/post-worker"
 )
 
-// BenchmarkProofsOfAHundred initialises the PoST data of a hundred identities of the standalone
+// BenchmarkProofsOfAHundred initializes the PoST data of a hundred identities of the standalone
 // network, then repeatedly proves all of it. An operation must take less than the cycle gap, 30 s.
 func BenchmarkProofsOfAHundred(b *testing.B) {
 	params := network.Standalone()

@@ -62,7 +62,7 @@ func running(t testing.TB, s interface {
 	return stop
 }
 
-// slow computes labels slowly, so that a worker can be killed during initialisation.
+// slow computes labels slowly, so that a worker can be killed during initialization.
 type slow struct {
 	post.Engine
 	gate <-chan time.Time
@@ -96,7 +96,7 @@ func TestBeAWorker(t *testing.T) {
 	require.NoError(t, w.Run(t.Context()))
 }
 
-// TestPostWorkerKilled kills a worker during initialisation. Another one resumes with the existing
+// TestPostWorkerKilled kills a worker during initialization. Another one resumes with the existing
 // files, and returns a valid proof.
 func TestPostWorkerKilled(t *testing.T) {
 	params := smallPost()

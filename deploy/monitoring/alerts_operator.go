@@ -20,7 +20,7 @@ func operatorAlerts() Group {
 			Name: "ResourcesNotReady", For: 10 * time.Minute, Severity: Critical,
 			Expr:       "max by (network, kind, reason) (" + OperatorResources + `{reason!~"Ready|Probing|Quarantined|WaitingForKubernetesNode"}) > 0`,
 			Summary:    "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}",
-			Meaning:    "Identities are not initialised, or may miss their next proof.",
+			Meaning:    "Identities are not initialized, or may miss their next proof.",
 			Diagnosis:  "`kubectl get smeshery`, then `kubectl describe` of one with that status.",
 			Resolution: "Do what the message of its condition says; docs/operations/operator.md lists all reasons.",
 		},

@@ -89,9 +89,9 @@ func workAlerts() Group {
 			Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical,
 			Expr:       "max by (network) (smeshery_activation_post_data_unavailable) > 0",
 			Summary:    "The PoST data of {{ $value | humanize }} identities is missing or damaged",
-			Meaning:    "Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialised again automatically. The identities cannot prove, and will lose their next ATX.",
+			Meaning:    "Existing data is not available: a disk is not mounted, a directory was moved, a file is truncated or belongs to other data. It is not initialized again automatically. The identities cannot prove, and will lose their next ATX.",
 			Diagnosis:  "`smeshery identity list --data-dir …` or `activation.steps`, `activation.spaces.trouble` for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, `data directory is not available`.",
-			Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. If it is permanently lost, `smeshery identity reinitialize NAME.key` initialises the missing part again.",
+			Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. If it is permanently lost, `smeshery identity reinitialize NAME.key` initializes the missing part again.",
 		},
 		{
 			Name: "TasksPileUp", For: 10 * time.Minute, Severity: Warning,
@@ -99,7 +99,7 @@ func workAlerts() Group {
 			Summary:    "A task of kind {{ $labels.kind }} has waited {{ $value | humanizeDuration }}",
 			Meaning:    "Workers are too slow. Proofs must be ready within the cycle gap.",
 			Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
-			Resolution: "Add workers. Proofs have priority over initialisation.",
+			Resolution: "Add workers. Proofs have priority over initialization.",
 		},
 		{
 			Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning,
@@ -124,7 +124,7 @@ func workAlerts() Group {
 			Summary:    "Tasks of kind {{ $labels.kind }} ended {{ $labels.event }}",
 			Meaning:    "`failed`: no attempt can succeed, for example because the data is damaged. `late`: the deadline has passed.",
 			Diagnosis:  "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
-			Resolution: "For damaged data run `smeshery post verify`, delete corrupt files, and initialise them again.",
+			Resolution: "For damaged data run `smeshery post verify`, delete corrupt files, and initialize them again.",
 		},
 		{
 			Name: "PostServiceProofsFailing", Severity: Warning,

@@ -64,7 +64,7 @@ func postBoard() Dashboard {
 			{Title: "Running", Unit: "short", Queries: []Query{{"sum by (kind) (smeshery_post_worker_tasks_running)", "{{kind}}"}}},
 			{Title: "Attempts", Unit: "short", Queries: []Query{{"sum by (kind, outcome) (increase(smeshery_post_worker_tasks_total" + rate + "))", "{{kind}} {{outcome}}"}}},
 			{Title: "Duration of attempts, 95th percentile", Unit: "s", Queries: []Query{{quantile("smeshery_post_worker_task_seconds", "kind"), "{{kind}}"}}},
-			{Title: "Initialised labels", Unit: "ops", Queries: []Query{{"sum(rate(smeshery_post_worker_labels_total" + rate + "))", "labels"}}},
+			{Title: "Initialized labels", Unit: "ops", Queries: []Query{{"sum(rate(smeshery_post_worker_labels_total" + rate + "))", "labels"}}},
 			{Title: "Data read for proofs", Unit: "Bps", Queries: []Query{{"sum(rate(smeshery_post_worker_scanned_bytes_total" + rate + "))", "read"}}},
 			{Title: "Identities without PoST data", Help: "It is missing or damaged; see PostDataUnavailable.", Unit: "short", Queries: []Query{
 				{"max(smeshery_activation_post_data_unavailable)", "identities"},

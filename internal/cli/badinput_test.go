@@ -168,7 +168,7 @@ func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
 	before, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
 	require.NoError(t, err)
 	out, stop = start(t, append(ports("127.0.0.1:18233"), "--data-dir", second)...)
-	await(t, out, `identity local [0-9a-f]{8}: initialising \(.*the data belongs to another identity`)
+	await(t, out, `identity local [0-9a-f]{8}: initializing \(.*the data belongs to another identity`)
 	require.Zero(t, stop(), out)
 	after, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
 	require.NoError(t, err)

@@ -10,7 +10,7 @@ import (
 )
 
 func identityReinitialize(e *env) *cobra.Command {
-	f := newIdentityFlags("reinitialize NAME.key [flags]", "initialise lost PoST data again", `Has missing or damaged PoST data initialised again. Without this command a node waits
+	f := newIdentityFlags("reinitialize NAME.key [flags]", "initialize lost PoST data again", `Has missing or damaged PoST data initialized again. Without this command a node waits
 	for data that an identity had before, since its disk may not be mounted. Only missing labels
 	are computed; postdata_metadata.json is restored from existing ones. Delete a corrupt label
 	file first; "smeshery post verify" finds it. A running node starts within seconds, another
@@ -31,7 +31,7 @@ func identityReinitialize(e *env) *cobra.Command {
 		if err := activation.Reinitialize(ctx, db, k.Key.NodeID()); err != nil {
 			return exitError, err
 		}
-		fmt.Fprintf(e.stdout, "missing PoST data of %s will be initialised again\n", k.Key.NodeID())
+		fmt.Fprintf(e.stdout, "missing PoST data of %s will be initialized again\n", k.Key.NodeID())
 		return exitOK, nil
 	})
 }

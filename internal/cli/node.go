@@ -30,7 +30,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
-// nodeTimeout is longer than any act.
+// nodeTimeout is longer than any action.
 const nodeTimeout = 6 * time.Minute
 
 // nodeClient has the flags with which commands reach a node's smeshery.v1.
@@ -43,8 +43,8 @@ type nodeClient struct {
 
 func nodeCommand(e *env) *cobra.Command {
 	n := &nodeClient{env: e}
-	return e.parent("node", "inspect and change a running node", "Does what the console does, over the private API. Acts are written to the audit.",
-		slices.Concat(n.queries(), n.acts())...)
+	return e.parent("node", "inspect and change a running node", "Does what the console does, over the private API. Actions are written to the audit.",
+		slices.Concat(n.queries(), n.actions())...)
 }
 
 // nodeCall returns a command that calls a method and shows its reply. Its arguments are the words of

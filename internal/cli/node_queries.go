@@ -20,7 +20,7 @@ import (
 )
 
 func (n *nodeClient) queries() []*cobra.Command {
-	filter, queue, wallet, older := new(pb.ListIdentitiesRequest), new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActsRequest)
+	filter, queue, wallet, older := new(pb.ListIdentitiesRequest), new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActionsRequest)
 	overview := nodeCall(n, "status", "show what needs attention; the exit code is 1 if anything does", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
 		return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
 	}, showStatus)
@@ -39,10 +39,10 @@ func (n *nodeClient) queries() []*cobra.Command {
 	coinbases := nodeCall(n, "coinbases", "list coinbases with balances and rewards", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
 		return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
 	}, showCoinbases)
-	audit := nodeCall(n, "audit", "list the acts of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActsResponse, error) {
-		return pb.NewActServiceClient(c).ListActs(ctx, older)
-	}, showActs)
-	audit.Flags().Int64Var(&older.Before, "before", 0, "only acts before this `id`")
+	audit := nodeCall(n, "audit", "list the actions of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
+		return pb.NewActionServiceClient(c).ListActions(ctx, older)
+	}, showActions)
+	audit.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
 	for c, offset := range map[*cobra.Command]*uint32{list: &filter.Offset, work: &queue.Offset, coinbases: &wallet.Offset} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
 	}
@@ -138,9 +138,9 @@ func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
 	fmt.Fprintf(w, "%d of %d\n", len(r.Coinbases), r.Total)
 }
 
-func showActs(w io.Writer, r *pb.ListActsResponse) {
-	printRow(w, "id", "time", "actor", "act", "result")
-	for _, a := range r.Acts {
+func showActions(w io.Writer, r *pb.ListActionsResponse) {
+	printRow(w, "id", "time", "actor", "action", "result")
+	for _, a := range r.Actions {
 		printRow(w, a.Id, localTime(a.Time), a.Actor, a.Description, cmp.Or(a.Error, [...]string{"unknown", "done"}[bit(a.Ended)]))
 	}
 }

@@ -29,7 +29,7 @@ import (
 const postKeyFile = "identity.key"
 
 func postCommand(e *env) *cobra.Command {
-	return e.parent("post", "initialise, prove and verify PoST data manually", "",
+	return e.parent("post", "initialize, prove and verify PoST data manually", "",
 		postInit(e), postProve(e), postVerify(e), postInfo(e), postProviders(e), postBench(e), postServiceFlags(e),
 		postNonce(e), postRepair(e), postMerge(e), postReset(e))
 }

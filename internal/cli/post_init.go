@@ -30,13 +30,13 @@ type initFlags struct {
 }
 
 func postInit(e *env) *cobra.Command {
-	f := &initFlags{postFlags: newPostFlags("init --dir DIR [flags]", "initialise PoST data, or resume",
-		"Initialises PoST data on the CPU, or on the devices of --provider. Existing data is resumed, so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\nIf labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n--num-units restore it, after they were verified against the labels.")}
+	f := &initFlags{postFlags: newPostFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
+		"Initializes PoST data on the CPU, or on the devices of --provider. Existing data is resumed, so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\nIf labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n--num-units restore it, after they were verified against the labels.")}
 	f.id = f.set.String("id", "", "`identity`, in hex or base64")
 	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
 	f.units = f.set.Uint32("num-units", 0, "`number` of units")
 	f.maxFileSize = f.set.Uint64("max-file-size", 4<<30, "`bytes` of a label file")
-	f.files = newFileFlags(f.set, "initialise")
+	f.files = newFileFlags(f.set, "initialize")
 	f.threads = f.set.Int("threads", postThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
 	f.jsonFlag()
@@ -90,13 +90,13 @@ func postInit(e *env) *cobra.Command {
 }
 
 // report prints the state of the data, which is incomplete if only some files were
-// initialised.
+// initialized.
 func (f *initFlags) report(e *env, session *postdata.Session) {
 	meta, layout := session.Metadata(), session.Layout()
 	if missing, first := postdata.Incomplete(postdata.At(*f.dir), layout); missing > 0 {
 		fmt.Fprintf(e.stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
 			*f.dir, missing, layout.Files, meta.NodeID, first)
-		fmt.Fprintln(e.stdout, "copy them from where they were initialised, or run post init without --from-file and --to-file")
+		fmt.Fprintln(e.stdout, "copy them from where they were initialized, or run post init without --from-file and --to-file")
 		return
 	}
 	fmt.Fprintf(e.stdout, "%s holds %d units of %d labels for %s\n", *f.dir, meta.NumUnits, meta.LabelsPerUnit, meta.NodeID)
@@ -145,7 +145,7 @@ func (f *initFlags) lostMetadata() error {
 		return err
 	}
 	if (*f.id == "" && !key) || *f.commitment == "" || *f.units == 0 {
-		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, --commitment and --num-units to the values that the labels were initialised with",
+		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, --commitment and --num-units to the values that the labels were initialized with",
 			*f.dir, post.MetadataFile)
 	}
 	if first, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(0))); err == nil && !f.isSet("max-file-size") {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// smallData initialises data with the names of postcli's flags.
+// smallData initializes data with the names of postcli's flags.
 func smallData(t *testing.T) (dir string) {
 	dir = t.TempDir()
 	code, stdout, stderr := postRun(t, "init", "--preset", "fastnet", "--datadir", dir, "--numUnits", "2", "--commitmentAtxId", strings.Repeat("ab", 32), "--json")

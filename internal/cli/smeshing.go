@@ -44,7 +44,7 @@ func supervised(identities string) bool {
 	return err == nil
 }
 
-// workerOf configures initialisation and proving of PoST data. Defaults depend on its size.
+// workerOf configures initialization and proving of PoST data. Defaults depend on its size.
 func workerOf(cfg *config.Config) postworker.Config {
 	const proving = "smeshing.smeshing-proving-opts.smeshing-opts-proving-"
 	w := postworker.Config{MaxFileSize: cfg.Smeshing.Opts.MaxFileSize, DataRoots: config.Unique(cfg.Smeshery.PostDataRoots), RemotePow: cfg.Smeshery.RemoteK2Pow}

@@ -24,7 +24,7 @@ import (
 const standaloneText = `Usage: smeshery standalone [flags]
 
 Runs a whole Spacemesh network in this process: PoET, identities whose PoST data is
-initialised on the CPU, consensus, state and APIs, with an embedded NATS server and a
+initialized on the CPU, consensus, state and APIs, with an embedded NATS server and a
 private Postgres. The first start creates a data directory with the identities' keys and a
 wallet for rewards; later starts resume the same network. Ctrl-C stops it.
 
@@ -43,7 +43,7 @@ The network:
 
 Addresses:
   --console-listener ADDRESS       web console (default 127.0.0.1:10088, or a free port if that is taken)
-  --console-auth MODE              local (default): users of this machine can read, acts need the token of
+  --console-auth MODE              local (default): users of this machine can read, actions need the token of
                                    the private API; session or proxy: for other addresses than loopback
   --grpc-public-listener ADDRESS   public API (default 0.0.0.0:10092)
   --grpc-private-listener ADDRESS  private API (default 127.0.0.1:10093)

@@ -161,7 +161,7 @@ func (r *Ratio) read(raw any) error {
 	return r.UnmarshalText(fmt.Append(nil, raw))
 }
 
-// Provider is the number of the device for initialisation; nil if none is selected.
+// Provider is the number of the device for initialization; nil if none is selected.
 type Provider struct{ id *uint32 }
 
 // ID returns the number; ok is false if none is selected.

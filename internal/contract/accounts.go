@@ -69,7 +69,7 @@ func contracts() map[string]contract {
 		APIService: {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
-				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), OrderData(), Audit(),
+				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(),
 			},
 			publishes:  []subject{LogLevels()},
 			subscribes: []subject{LayerTick()},

@@ -99,7 +99,7 @@ type SmeshingRequest struct {
 	Smeshing *bool `json:"smeshing,omitempty"`
 	// Coinbase is for ATXs whose PoST proof is not stored yet.
 	Coinbase *wire.Address `json:"coinbase,omitempty"`
-	// Data is how data is made from now on.
+	// Data is how data is initialized from now on.
 	Data *DataOptions `json:"data,omitempty"`
 	// Delete permanently deletes an identity's PoST data. Smeshing must be stopped before.
 	Delete *wire.NodeID `json:"delete,omitempty"`
@@ -109,7 +109,7 @@ type SmeshingRequest struct {
 // are the node's defaults.
 type DataOptions struct {
 	Units uint32 `json:"units,omitempty"`
-	// Dir is an absolute path on the machine of the worker that initialises the data.
+	// Dir is an absolute path on the machine of the worker that initializes the data.
 	Dir string `json:"dir,omitempty"`
 	// MaxFileSize is in bytes.
 	MaxFileSize uint64 `json:"max_file_size,omitempty"`

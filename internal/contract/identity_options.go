@@ -8,7 +8,7 @@ import (
 
 // IdentityOptions are the settings of one identity. Zero values are those of the node.
 type IdentityOptions struct {
-	// Units is the size of new PoST data. Post-workers initialise the data of an identity with
+	// Units is the size of new PoST data. Post-workers initialize the data of an identity with
 	// units, whatever the name of its key file is.
 	Units uint32 `json:"units,omitempty"`
 	// Coinbase is for ATXs whose PoST proof is not stored yet.
@@ -18,7 +18,7 @@ type IdentityOptions struct {
 }
 
 // VolumePlace, followed by a volume's name, is the AnnounceRequest.Place of its workers on any
-// machine. They initialise only identities with that IdentityOptions.Volume.
+// machine. They initialize only identities with that IdentityOptions.Volume.
 const VolumePlace = "volume/"
 
 var volumeName = regexp.MustCompile(`^[a-z0-9.-]{0,253}$`)
@@ -33,8 +33,8 @@ type ConfigureIdentityRequest struct {
 }
 
 // ConfigureIdentity stores an identity's options for all replicas. An identity that waited for its
-// post-service starts to initialise only if the called replica holds it. NotFound: the replica lacks
-// the key. Conflict: initialisation began with other units. A repeat changes nothing.
+// post-service starts to initialize only if the called replica holds it. NotFound: the replica lacks
+// the key. Conflict: initialization began with other units. A repeat changes nothing.
 func ConfigureIdentity(replica string) Endpoint[ConfigureIdentityRequest, None] {
 	return Endpoint[ConfigureIdentityRequest, None]{
 		subject: "activation.identity.configure." + replica, owner: ActivationService,

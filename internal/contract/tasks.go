@@ -10,7 +10,7 @@ type TaskKind uint8
 
 // Kinds.
 const (
-	// PostInit initialises an identity's PoST data: PostInitInput, PostData.
+	// PostInit initializes an identity's PoST data: PostInitInput, PostData.
 	PostInit TaskKind = 1 + iota
 	// PostProve makes a PoST proof: PostProveInput, PostProveResult.
 	PostProve

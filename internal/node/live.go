@@ -50,7 +50,7 @@ type Live struct {
 	// Smeshing configures identities: whether they wait for an operator, the size of their
 	// PoST data, how often requests are retried.
 	Smeshing activation.Smeshing
-	// Worker configures how PoST data is initialised and proved; the node sets its other
+	// Worker configures how PoST data is initialized and proved; the node sets its other
 	// fields.
 	Worker postworker.Config
 	// Verifiers is how many PoST proofs are verified at a time, MinVerifiers that while the process
@@ -182,7 +182,7 @@ func live() []module {
 // workerTimeout is the time without heartbeats after which a local worker is lost.
 const workerTimeout = 5 * time.Second
 
-// workerConfig configures the post-worker. Small PoST data is initialised for several
+// workerConfig configures the post-worker. Small PoST data is initialized for several
 // identities in parallel.
 func workerConfig(cfg *Config) postworker.Config {
 	out := cfg.Live.Worker

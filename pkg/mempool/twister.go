@@ -17,7 +17,7 @@ const (
 	twisterLower  = 0x000000007FFFFFFF
 )
 
-// newTwister initialises the generator with the seed's four little-endian words.
+// newTwister initializes the generator with the seed's four little-endian words.
 func newTwister(seed [32]byte) *twister {
 	var key [4]uint64
 	for i := range key {
@@ -42,7 +42,7 @@ func newTwister(seed [32]byte) *twister {
 	return t
 }
 
-// advance increments an initialisation index, and copies the last word when it wraps.
+// advance increments an initialization index, and copies the last word when it wraps.
 func advance(s *[twisterSize]uint64, i int) int {
 	if i++; i >= twisterSize {
 		s[0] = s[twisterSize-1]

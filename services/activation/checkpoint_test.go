@@ -53,7 +53,7 @@ func restoreRecording(t *testing.T, name string) {
 	newest := slices.MaxFunc(slices.Collect(maps.Values(before)), func(a, b atx.Row) int {
 		return cmp.Or(cmp.Compare(a.PublishEpoch, b.PublishEpoch), wire.Compare(a.ID, b.ID))
 	})
-	_, err := w.db.Exec(t.Context(), `INSERT INTO initialisations (node_id, commitment, units) VALUES ($1, $1, 4)`, newest.NodeID[:])
+	_, err := w.db.Exec(t.Context(), `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $1, 4)`, newest.NodeID[:])
 	require.NoError(t, err)
 	snapshot := new(checkpoint.Snapshot)
 	for a, err := range read.CheckpointATXs(t.Context(), w.db) {

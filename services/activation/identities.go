@@ -62,7 +62,7 @@ func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Param
 	return q, err
 }
 
-// Reinitialize orders that missing PoST data of an identity is initialised again. Without it, the
+// Reinitialize requests that missing PoST data of an identity is initialized again. Without it, the
 // identity waits until the data is available. Labels on disk are retained. db connects as
 // activation; a running service follows within seconds.
 func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {

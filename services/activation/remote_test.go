@@ -293,5 +293,5 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 	require.Equal(t, 3, found)
 	var inits int
 	require.NoError(t, f.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1").Scan(&inits))
-	require.Zero(t, inits, "no other data is made")
+	require.Zero(t, inits, "no other data is initialized")
 }

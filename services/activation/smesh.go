@@ -13,7 +13,7 @@ import (
 type Smeshing struct {
 	// Off makes the supervised identity wait until an operator starts smeshing.
 	Off bool
-	// InitKeys are the key files of identities whose PoST data post-workers initialise, with Units
+	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
 	// units; 0 is the network's minimum. Other identities wait for their post-services.
 	InitKeys keyfile.Patterns
 	Units    uint32

@@ -34,7 +34,7 @@ const (
 	viewerToken   = "0123456789abcdef0123456789abcdef-viewer"
 )
 
-// visitor is a client of a console, with cookies. No activation runs, so acts that are allowed fail
+// visitor is a client of a console, with cookies. No activation runs, so actions that are allowed fail
 // with status 503.
 type visitor struct {
 	t testing.TB
@@ -87,7 +87,7 @@ const unaudited = "nothing was done, because activation did not write the audit"
 func TestConsole_Sessions(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "session"})
-	for _, line := range []string{"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /acts/stop", "POST /login token=wrong", "POST /login"} {
+	for _, line := range []string{"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /actions/stop", "POST /login token=wrong", "POST /login"} {
 		v.expect(401, "Sign in", line, "X-Forwarded-Email", "root")
 	}
 	v.expect(401, "Sign in", "GET /", "Accept", "text/event-stream")
@@ -95,15 +95,15 @@ func TestConsole_Sessions(t *testing.T) {
 		require.Equal(t, expected, v.expect(303, "", "POST /login token="+viewerToken+"&next="+next).Get("Location"))
 	}
 	v.expect(200, "Rewards per epoch", "GET /")
-	for _, act := range []string{"start", "stop", "coinbase", "add-identities", "make-data", "check-data", "log-level"} {
-		v.expect(403, "acts need the operator", "POST /acts/"+act)
+	for _, action := range []string{"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "log-level"} {
+		v.expect(403, "actions need the operator", "POST /actions/"+action)
 	}
 	require.Contains(t, v.expect(303, "", "POST /login token="+operatorToken).Get("Set-Cookie"), "HttpOnly; SameSite=Lax")
-	v.expect(503, unaudited, "POST /acts/log-level module=hare&level=debug")
-	v.expect(200, "logs at <code>info</code>.", "GET /acts/log-level")
-	v.expect(403, "another site", "POST /acts/stop", "Sec-Fetch-Site", "same-site")
-	v.expect(403, "another site", "POST /acts/stop", "Origin", "http://127.0.0.1:1")
-	v.expect(200, `name="coinbase" value=""`, "GET /acts/coinbase?coinbase=thief")
+	v.expect(503, unaudited, "POST /actions/log-level module=hare&level=debug")
+	v.expect(200, "logs at <code>info</code>.", "GET /actions/log-level")
+	v.expect(403, "another site", "POST /actions/stop", "Sec-Fetch-Site", "same-site")
+	v.expect(403, "another site", "POST /actions/stop", "Origin", "http://127.0.0.1:1")
+	v.expect(200, `name="coinbase" value=""`, "GET /actions/coinbase?coinbase=thief")
 
 	replica := visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "session"})
 	replica.client = v.client
@@ -120,9 +120,9 @@ func TestConsole_Proxy(t *testing.T) {
 	v.expect(401, "behind a proxy", "POST /login token="+operatorToken)
 	v.expect(401, "behind a proxy", "GET /", "User", "ada", "User", "bob")
 	v.expect(200, "bob (viewer)", "GET /", "User", "bob")
-	v.expect(403, "console-operators", "POST /acts/stop", "User", "group:ops", "Groups", "ada")
-	v.expect(503, unaudited, "POST /acts/stop", "User", "ada")
-	v.expect(503, unaudited, "POST /acts/stop", "User", "bob", "Groups", "staff, ops")
+	v.expect(403, "console-operators", "POST /actions/stop", "User", "group:ops", "Groups", "ada")
+	v.expect(503, unaudited, "POST /actions/stop", "User", "ada")
+	v.expect(503, unaudited, "POST /actions/stop", "User", "bob", "Groups", "staff, ops")
 	c.Proxies = []string{"10.0.0.0/8"}
 	visit(t, v.gateway, c).expect(401, "behind a proxy", "GET /", "User", "ada", "X-Forwarded-For", "10.0.0.1")
 }
@@ -132,7 +132,7 @@ func TestConsole_Local(t *testing.T) {
 	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
 	v.expect(200, "Sign in", "GET /", "Host", "localhost:1")
 	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
-	v.expect(403, "acts need the operator", "POST /acts/stop")
+	v.expect(403, "actions need the operator", "POST /actions/stop")
 	taken := v.service.Addr(apigateway.Console).String()
 	visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "local", Listener: taken, AnyPort: true}).expect(200, "Overview", "GET /")
 }
@@ -163,23 +163,23 @@ func TestConsole_BadInput(t *testing.T) {
 		"GET /identities?sort=age": "expected one of data,", "GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
 		"GET /accounts?offset=999999999": "from 0 to 200000",
 
-		"POST /acts/add-identities count=101&prefix=a": "expected 1 to 100", "POST /acts/add-identities count=1&prefix=../a": "prefix is",
-		"POST /acts/coinbase": "coinbase is missing", "POST /acts/coinbase coinbase=sm1": "expected an address",
-		"POST /acts/check-data percent=NaN": "0.0001 to 100", "POST /acts/log-level module=x&level=info": "*, hare, mesh",
-		"POST /acts/stop identity=%zz": "invalid URL escape", "POST /acts/stop " + strings.Repeat("a", 65<<10): "too large",
+		"POST /actions/add-identities count=101&prefix=a": "expected 1 to 100", "POST /actions/add-identities count=1&prefix=../a": "prefix is",
+		"POST /actions/coinbase": "coinbase is missing", "POST /actions/coinbase coinbase=sm1": "expected an address",
+		"POST /actions/check-data percent=NaN": "0.0001 to 100", "POST /actions/log-level module=x&level=info": "*, hare, mesh",
+		"POST /actions/stop identity=%zz": "invalid URL escape", "POST /actions/stop " + strings.Repeat("a", 65<<10): "too large",
 
-		"POST /acts/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the empty address",
+		"POST /actions/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the empty address",
 	} {
 		v.expect(400, text, line)
 	}
 	id := strings.Repeat("ab", 32)
-	for _, path := range []string{"/a/b", "/identities/a", "/layers/4294967295", "/blocks/" + id[:40], "/atxs/" + id, "/transactions/" + id, "/acts/a", "/search?q=" + id} {
+	for _, path := range []string{"/a/b", "/identities/a", "/layers/4294967295", "/blocks/" + id[:40], "/atxs/" + id, "/transactions/" + id, "/actions/a", "/search?q=" + id} {
 		v.expect(404, "The search above finds", "GET "+path)
 	}
 }
 
 func FuzzConsole_Addresses(f *testing.F) {
-	paths := []string{"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=", "/work?offset=", "/acts?before=", "/transactions.csv?account="}
+	paths := []string{"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=", "/work?offset=", "/actions?before=", "/transactions.csv?account="}
 	for i := range paths {
 		f.Add(uint8(i), "<injected>\x00\xff")
 		f.Add(uint8(i), "200000")

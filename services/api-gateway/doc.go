@@ -12,7 +12,7 @@
 //	internal/v2        v2alpha1 and v2beta1, with the same handlers
 //	internal/v1        v1
 //	internal/monitor   the node's state and problems: smeshery.v1.NodeService
-//	internal/acts      audited changes: smeshery.v1.ActService
+//	internal/actions      audited changes: smeshery.v1.ActionService
 //	internal/console   the operator's web page
 //	internal/live      subscriptions fed from the stream of events
 //

@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/jsongw"
@@ -32,7 +32,7 @@ type Service struct {
 	node    *node.Node
 	hub     *live.Hub
 	monitor *monitor.Monitor
-	acts    *acts.Server
+	actions *actions.Server
 	metrics *serve.Metrics
 	json    *jsongw.Metrics
 	// connections counts the connections of all listeners.
@@ -88,7 +88,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
 	s.monitor = monitor.New(s.node, cfg.DataDir)
-	s.acts = &acts.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
+	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
 	if cfg.Console.Listener != "" {
 		// A panic restarts the gateway, instead of ending the process of a whole node.
 		s.background = append(s.background, func(ctx context.Context) error { return actor.Safely(func() error { return s.monitor.Run(ctx) }) })
@@ -233,7 +233,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	}
 	if s.cfg.Console.Listener != "" {
 		pages, err := console.Listen(ctx, console.Options{
-			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Acts: s.acts, Log: s.deps.Log, Registry: s.deps.Registry,
+			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Actions: s.actions, Log: s.deps.Log, Registry: s.deps.Registry,
 			Admission: s.cfg.Admission, Connections: s.connections,
 		})
 		if err != nil {

@@ -34,7 +34,7 @@ func (s *Service) services() (serve.Catalogue, error) {
 		v2.Services(s.node, s.hub),
 		[]serve.Service{{Name: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
 			pb.RegisterNodeServiceServer(r, monitor.Server{Monitor: s.monitor})
-			pb.RegisterActServiceServer(r, s.acts)
+			pb.RegisterActionServiceServer(r, s.actions)
 		}}},
 	), nil
 }

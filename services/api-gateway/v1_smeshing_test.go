@@ -104,7 +104,7 @@ func (g *gateway) activation(t *testing.T, local wire.NodeID, others ...wire.Nod
 
 // Wallets request the status of the identity local.key, wherever its data was created and
 // whatever other identities there are.
-func TestPostSetupStatus_OfDataMadeElsewhere(t *testing.T) {
+func TestPostSetupStatus_OfDataInitializedElsewhere(t *testing.T) {
 	g := startWithRequests(t)
 	local := wire.NodeID{1}
 	g.activation(t, local, wire.NodeID{2}, wire.NodeID{3})
@@ -153,7 +153,7 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 	node := wire.NodeID{1, 2, 3}
 	requested := g.activation(t, node)
 	g.write(t, "activation", "INSERT INTO steps (node_id, name, step) VALUES ($1, 'local.key', 'proving')", node[:])
-	g.write(t, "activation", "INSERT INTO initialisations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
 	smesher := v1.NewSmesherServiceClient(g.conn)
 	ctx := within(t)
 	is := func(expected bool) {
@@ -190,20 +190,20 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 		state  v1.PostSetupStatus_State
 		labels uint64
 	}{
-		{"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, node_id, '', commitment || '\\x04000000', 'w', now(), 2, 1, 77 FROM initialisations", v1.PostSetupStatus_STATE_IN_PROGRESS, 77},
+		{"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, node_id, '', commitment || '\\x04000000', 'w', now(), 2, 1, 77 FROM initializations", v1.PostSetupStatus_STATE_IN_PROGRESS, 77},
 		{"UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, ended_at = now(), error = 'cancelled'", v1.PostSetupStatus_STATE_PAUSED, 77},
 		{"UPDATE tasks SET error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
 		{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
-		{"DELETE FROM initialisations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
+		{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
 	} {
-		g.write(t, "activation", "UPDATE initialisations SET complete = false")
+		g.write(t, "activation", "UPDATE initializations SET complete = false")
 		g.write(t, "activation", c.sql)
 		setup, err := smesher.PostSetupStatus(ctx, &emptypb.Empty{})
 		require.NoError(t, err)
 		require.Equal(t, c.state, setup.Status.State)
 		require.Equal(t, c.labels, setup.Status.NumLabelsWritten)
 	}
-	g.write(t, "activation", "INSERT INTO initialisations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
 	ids, err := smesher.SmesherIDs(ctx, &emptypb.Empty{})
 	require.NoError(t, err)
 	require.Equal(t, [][]byte{node[:]}, ids.PublicKeys)

@@ -25,7 +25,7 @@ func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
 	}
 	replace := func(name string, by func(path, secret string) error) func(t *testing.T, dir, secret string) {
 		return func(t *testing.T, dir, secret string) {
-			makeData(t, dir, node(1), wire.ATXID{1}, 2)
+			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 			path := filepath.Join(dir, name)
 			require.NoError(t, os.Remove(path))
 			require.NoError(t, by(path, secret))
@@ -49,7 +49,7 @@ func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
 			require.NoError(t, os.Symlink("identity.key", filepath.Join(dir, first)))
 		}, "is a link"},
 		"label file of another user": {func(t *testing.T, dir, _ string) {
-			makeData(t, dir, node(1), wire.ATXID{1}, 2)
+			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 			require.NoError(t, os.Chown(filepath.Join(dir, first), 4321, -1), "needs root")
 		}, "belongs to user 4321"},
 		"directory of another user": {func(t *testing.T, dir, _ string) {
@@ -114,7 +114,7 @@ func TestAttack_HardLinks(t *testing.T) {
 // Links of an earlier version to data in an allowed directory are used, others rejected.
 func TestLinks_OfEarlierVersions(t *testing.T) {
 	root, allowed := t.TempDir(), t.TempDir()
-	makeData(t, filepath.Join(allowed, "there"), node(1), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(allowed, "there"), node(1), wire.ATXID{1}, 2)
 	require.NoError(t, os.Symlink(filepath.Join(allowed, "there"), filepath.Join(root, node(1).String())))
 	w := start(t, root, nil)
 	announced := <-w.queue.announced

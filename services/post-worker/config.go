@@ -36,13 +36,13 @@ type Config struct {
 	Name string
 	// Kinds are the accepted tasks; default all that the worker can do.
 	Kinds []contract.TaskKind
-	// Inits is how many identities' data is initialised at a time; default 1.
+	// Inits is how many identities' data is initialized at a time; default 1.
 	Inits int
 	// Proofs is how many PoST proofs are made or verified at a time; default 2 for DataDir and each of DataRoots.
 	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
-	// Providers are the OpenCL devices that initialise data, by their ids (package provider);
+	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32
 	// Nonces is how many nonces one pass over the data tries, a multiple of 16; default 288, or 16
@@ -72,7 +72,7 @@ type Config struct {
 	// is the host's name.
 	Place string
 	// Volume names the disk's mount point in place of machine and directory. The worker then
-	// initialises only identities with this volume in their options.
+	// initializes only identities with this volume in their options.
 	Volume string
 }
 

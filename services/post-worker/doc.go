@@ -1,4 +1,4 @@
-// Package postworker is the service that does identities' heavy work: it initialises and
+// Package postworker is the service that does identities' heavy work: it initializes and
 // proves PoST data, solves proofs of work and verifies proofs.
 //
 // It has no tables. It takes tasks from activation's queue over the bus, sends heartbeats

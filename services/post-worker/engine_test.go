@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// TestPostData_OnDevice initialises data on the OpenCL device that make setup installs. Without the
+// TestPostData_OnDevice initializes data on the OpenCL device that make setup installs. Without the
 // selected device the cores do it.
 func TestPostData_OnDevice(t *testing.T) {
 	for _, c := range []struct {

@@ -79,7 +79,7 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
 			t.Parallel()
 			root := t.TempDir()
 			dir := filepath.Join(root, node(1).String())
-			makeData(t, dir, node(1), wire.ATXID{1}, 2)
+			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
 			whole := snapshot(t, dir)
 			fast := func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond }
 			w := start(t, root, fast)

@@ -71,7 +71,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (codec.Serializer, err
 	return &data, nil
 }
 
-// adopt sets the options that existing data was made with: its commitment and file size. It fails
+// adopt sets the options that existing data was initialized with: its commitment and file size. It fails
 // if the task would destroy data. Lost metadata is restored if the labels match the task.
 func (s *Service) adopt(ctx context.Context, o *postdata.Options) error {
 	labels, err := postdata.HasLabels(o.Dir)

@@ -20,7 +20,7 @@ import (
 func TestDisk_NotMountedAtAStart(t *testing.T) {
 	root := t.TempDir()
 	dir, disk := filepath.Join(root, "post"), filepath.Join(root, "disk")
-	makeData(t, filepath.Join(disk, node(1).String()), node(1), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(disk, node(1).String()), node(1), wire.ATXID{1}, 2)
 	require.NoError(t, os.WriteFile(filepath.Join(disk, storeFile), []byte("known\n"), 0o600))
 	for _, point := range []string{"missing", "empty"} {
 		if point == "empty" {
@@ -82,7 +82,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 func TestDisk_ReadOnly(t *testing.T) {
 	disk := smalldisk.New(t, 16)
 	dir := filepath.Join(disk.Dir, "post")
-	makeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, storeFile), []byte("known\n"), 0o600))
 	disk.ReadOnly(true)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond })

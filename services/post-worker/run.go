@@ -19,7 +19,7 @@ var requestBackoff = actor.Backoff{Initial: 100 * time.Millisecond, Max: 5 * tim
 // errStopping stops tasks when the worker stops; they are requeued at once.
 var errStopping = errors.New("worker is stopping")
 
-// lane is a limit for tasks of some kinds: initialising data takes days and must not delay proofs.
+// lane is a limit for tasks of some kinds: initializing data takes days and must not delay proofs.
 type lane struct {
 	kinds    []contract.TaskKind
 	slots    int

@@ -181,8 +181,8 @@ func proveTask(id uint64, n byte) contract.Task {
 	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostProve, Node: node(n), Input: codec.MustEncode(&contract.PostProveInput{Challenge: wire.Hash32{4}})}
 }
 
-// makeData initialises a directory as another tool would.
-func makeData(t *testing.T, dir string, id wire.NodeID, commitment wire.ATXID, units uint32) {
+// initializeData initializes a directory as another tool would.
+func initializeData(t *testing.T, dir string, id wire.NodeID, commitment wire.ATXID, units uint32) {
 	n := small()
 	session, err := postdata.Open(postdata.Options{
 		Dir: postdata.At(dir), NodeID: id, CommitmentATX: commitment, NumUnits: units, MaxFileSize: 2048, BatchSize: 64,
@@ -231,9 +231,9 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 func TestPostData_IsNeverHarmed(t *testing.T) {
 	dir := t.TempDir()
 	of := func(n byte) string { return filepath.Join(dir, node(n).String()) }
-	makeData(t, of(1), node(7), wire.ATXID{1}, 2) // another identity's
-	makeData(t, of(2), node(2), wire.ATXID{1}, 3)
-	makeData(t, of(3), node(3), wire.ATXID{1}, 2)
+	initializeData(t, of(1), node(7), wire.ATXID{1}, 2) // another identity's
+	initializeData(t, of(2), node(2), wire.ATXID{1}, 3)
+	initializeData(t, of(3), node(3), wire.ATXID{1}, 2)
 	require.NoError(t, os.MkdirAll(of(4), 0o700))
 	require.NoError(t, os.WriteFile(filepath.Join(of(4), post.MetadataFile), []byte("{"), 0o600))
 	before := []map[string]string{snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4))}
@@ -266,7 +266,7 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 // Existing data retains its commitment, also in the layout of a node with one identity.
 func TestPostData_ExistingIsUsed(t *testing.T) {
 	dir := t.TempDir()
-	makeData(t, dir, node(1), wire.ATXID{42}, 2)
+	initializeData(t, dir, node(1), wire.ATXID{42}, 2)
 	w := start(t, dir, nil)
 	require.Len(t, (<-w.queue.announced).Data, 1)
 	w.give(initTask(1, 1, 2))
@@ -308,7 +308,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	w.stop()
 	w = start(t, w.dir, nil) // finds it there, also if no other data may come there
 	require.Len(t, (<-w.queue.announced).Data, 1)
-	makeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
 	w.give(contract.Task{ID: 5, Attempt: 1, Kind: contract.PostDelete, Node: node(2)})
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskFailed, end.Outcome)
@@ -367,7 +367,7 @@ func TestDisk_Full(t *testing.T) {
 func TestProve_WrongLabels(t *testing.T) {
 	dir := t.TempDir()
 	of := filepath.Join(dir, node(1).String())
-	makeData(t, of, node(1), wire.ATXID{1}, 2)
+	initializeData(t, of, node(1), wire.ATXID{1}, 2)
 	for name, raw := range snapshot(t, of) {
 		if name != post.MetadataFile {
 			b := []byte(raw)
@@ -405,12 +405,12 @@ func TestTasks_AreCancelled(t *testing.T) {
 	w := start(t, t.TempDir(), func(_ *Config, d *Deps) {
 		d.Engine = func() post.Engine { return &gated{cpu.New(1), gate} }
 	})
-	makeData(t, filepath.Join(w.dir, node(2).String()), node(2), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(w.dir, node(2).String()), node(2), wire.ATXID{1}, 2)
 	w.give(initTask(1, 1, 2))
 	gate <- struct{}{}
 	require.Eventually(t, func() bool { return w.heartbeat(1).Done > 0 }, 20*time.Second, time.Millisecond)
 	require.EqualValues(t, 512, w.heartbeat(1).Total)
-	// Initialising data delays other initialisations, but no proofs.
+	// Initializing data delays other initializations, but no proofs.
 	w.give(initTask(2, 3, 2))
 	w.give(proveTask(3, 2))
 	end := <-w.queue.finished
@@ -513,7 +513,7 @@ func TestWorker_WithoutDisk(t *testing.T) {
 
 func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 	dir := t.TempDir()
-	makeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow, c.Nonces = true, 32 })
 	var mu sync.Mutex
 	asked := make(map[uint8]int)
@@ -545,7 +545,7 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 
 func TestRemotePow_AServerSolves(t *testing.T) {
 	dir := t.TempDir()
-	makeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	solver := &counted{Pow: pow}

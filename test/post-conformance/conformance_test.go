@@ -58,7 +58,7 @@ func prove(t *testing.T, dir string) (*shared.Proof, *shared.ProofMetadata) {
 	return proof, metadata
 }
 
-func TestPost_InitialisesProvesAndVerifies(t *testing.T) {
+func TestPost_InitializesProvesAndVerifies(t *testing.T) {
 	dir, nonce := initialized(t)
 	require.NoError(t, verifying.VerifyVRFNonce(&nonce, &shared.VRFNonceMetadata{
 		NodeId: nodeID, CommitmentAtxId: commitment, NumUnits: 2, LabelsPerUnit: 256,

@@ -5,9 +5,9 @@ CREATE TEMP TABLE farm AS
 SELECT n, sha256(int4send(n)) AS id, format('rack%s-%s.key', n / 1250 + 1, to_char(n % 1250 + 1, 'FM0000')) AS name,
 	'rack' || n / 1250 + 1 AS rack, 4 * (1 + n % 7 % 4) AS units,
 	'\x00000000'::bytea || substr(sha256(int4send(-(n / 4000))), 1, 20) AS coinbase,
-	CASE WHEN n % 1250 IN (3, 8) THEN 'initialising' WHEN n % 9 IN (1, 5) THEN 'proving' ELSE 'waiting_for_window' END AS step
+	CASE WHEN n % 1250 IN (3, 8) THEN 'initializing' WHEN n % 9 IN (1, 5) THEN 'proving' ELSE 'waiting_for_window' END AS step
 FROM generate_series(0, 9999) AS n;
-CREATE TEMP TABLE active AS SELECT * FROM farm WHERE step <> 'initialising';
+CREATE TEMP TABLE active AS SELECT * FROM farm WHERE step <> 'initializing';
 
 INSERT INTO consensus.lease VALUES ('leader', 1, 'consensus', now() + '1 day');
 INSERT INTO state.lease VALUES ('writer', 1, 'state', now() + '1 day');
@@ -20,13 +20,13 @@ SELECT id, e, s.step, now() - (30 - e) * interval '14 days' - s.ago::interval,
 FROM active, generate_series(27, 30) AS e,
 	(VALUES ('waiting_for_window', '337 h'), ('registering', '329 h'), ('waiting_for_poet', '328 h 58 min'), ('proving', '4 h'), ('published', '1 h')) AS s (step, ago)
 WHERE (n < 10 OR {epochs} > 2) AND NOT (e = 30 AND s.step = 'published' AND active.step = 'proving')
-UNION ALL SELECT id, 0, s.step, now() - s.ago::interval, '' FROM active, (VALUES ('initialising', '400 days'), ('initial_proof', '398 days')) AS s (step, ago) WHERE n < 10;
+UNION ALL SELECT id, 0, s.step, now() - s.ago::interval, '' FROM active, (VALUES ('initializing', '400 days'), ('initial_proof', '398 days')) AS s (step, ago) WHERE n < 10;
 INSERT INTO activation.steps (node_id, name, step, publish_epoch, since)
-SELECT id, name, step, CASE step WHEN 'initialising' THEN 0 WHEN 'proving' THEN 30 ELSE 31 END, now() - interval '4 h' FROM farm;
+SELECT id, name, step, CASE step WHEN 'initializing' THEN 0 WHEN 'proving' THEN 30 ELSE 31 END, now() - interval '4 h' FROM farm;
 
 INSERT INTO activation.stores SELECT DISTINCT rack, rack || ':/srv/post', true FROM farm;
 INSERT INTO activation.spaces (node_id, store, commitment, units, labels_per_unit, nonce, complete)
-SELECT id, rack, sha256('commitment'), units, 1::bigint << 32, 1, step <> 'initialising' FROM farm;
+SELECT id, rack, sha256('commitment'), units, 1::bigint << 32, 1, step <> 'initializing' FROM farm;
 INSERT INTO activation.workers
 SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place', rack || ':/srv/post',
 	'devices', ARRAY['[GPU] AMD/gfx1100', '[CPU] 48 of 64 cores'], 'temperatures', jsonb_build_object('CPU 0', 55 + n % 11, 'GPU 0', 66 + n % 13)), now() + '1 day'

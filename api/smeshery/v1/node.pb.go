@@ -1122,7 +1122,7 @@ type IdentityHistory struct {
 	// The machine and the directory of its PoST data, or its post-service.
 	DataLocation string `protobuf:"bytes,3,opt,name=data_location,json=dataLocation,proto3" json:"data_location,omitempty"`
 	Commitment   string `protobuf:"bytes,4,opt,name=commitment,proto3" json:"commitment,omitempty"`
-	// Steps that belong to no epoch, such as the initialisation.
+	// Steps that belong to no epoch, such as the initialization.
 	Setup  []*Step          `protobuf:"bytes,5,rep,name=setup,proto3" json:"setup,omitempty"`
 	Epochs []*IdentityEpoch `protobuf:"bytes,6,rep,name=epochs,proto3" json:"epochs,omitempty"`
 	// These three have the newest entries, descending.

@@ -50,7 +50,7 @@ func TestRender_FewIdentities(t *testing.T) {
 	for _, want := range []string{
 		"epoch 2    [██████··············] next in 41s",
 		"layer 23   [███·················] next in 5s",
-		"a 00000000  [█████···············] initialising, 6s left",
+		"a 00000000  [█████···············] initializing, 6s left",
 		"b 01000000  [██████████··········] waiting for the PoET's proof, 30s left",
 		"c 02000000  registering with the PoET (no PoET available)",
 		"last layer 22: 3 proposals", "hare       output ab00000000", "cert.      certified", "block      applied ab00000000",
@@ -73,7 +73,7 @@ func TestRender_SummarisesManyIdentities(t *testing.T) {
 	}
 	text := strings.Join(Render(s, 100, 24), "\n")
 	require.Contains(t, text, "100 identities")
-	require.Contains(t, text, "40 [██████████··········] initialising")
+	require.Contains(t, text, "40 [██████████··········] initializing")
 	require.Contains(t, text, "60 ATX of epoch 3 published")
 	require.NotContains(t, text, "01000000")
 }

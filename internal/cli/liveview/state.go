@@ -28,7 +28,7 @@ type State struct {
 // Identity is an identity's progress.
 type Identity struct {
 	activation.IdentityStep
-	// Labels of Total exist, while PoST data is initialised.
+	// Labels of Total exist, while PoST data is initialized.
 	Labels, Total uint64
 	// Rate is in labels per second; 0 if it is not known yet.
 	Rate float64
@@ -92,7 +92,7 @@ func stepText(s activation.Step, publish wire.EpochID) string {
 	case activation.StepWaitData:
 		return "waiting for its PoST data"
 	case activation.StepInit:
-		return "initialising"
+		return "initializing"
 	case activation.StepInitialPost:
 		return "creating the initial PoST"
 	case activation.StepWaitSync:

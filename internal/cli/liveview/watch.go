@@ -43,7 +43,7 @@ type Watcher struct {
 	changed chan struct{}
 }
 
-// progress of an initialisation since its first event.
+// progress of an initialization since its first event.
 type progress struct {
 	labels, total, first uint64
 	began, at            time.Time

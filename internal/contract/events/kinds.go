@@ -90,26 +90,26 @@ type Eligibilities struct {
 	Slots         []SlotCount  `json:"slots"`
 }
 
-// InitStart reports the start of an identity's initialisation. This event and all below are from
+// InitStart reports the start of an identity's initialization. This event and all below are from
 // activation.
 type InitStart struct {
 	Node       wire.NodeID `json:"node"`
 	Commitment wire.ATXID  `json:"commitment"`
 }
 
-// InitProgress reports the progress of an initialisation.
+// InitProgress reports the progress of an initialization.
 type InitProgress struct {
 	Node   wire.NodeID `json:"node"`
 	Labels uint64      `json:"labels"`
 	Total  uint64      `json:"total"`
 }
 
-// InitComplete reports a completed initialisation.
+// InitComplete reports a completed initialization.
 type InitComplete struct {
 	Node wire.NodeID `json:"node"`
 }
 
-// InitFailed reports a failed initialisation.
+// InitFailed reports a failed initialization.
 type InitFailed struct {
 	Node       wire.NodeID `json:"node"`
 	Commitment wire.ATXID  `json:"commitment"`

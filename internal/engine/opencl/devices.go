@@ -67,7 +67,7 @@ func Devices() ([]Device, error) {
 	return l.list()
 }
 
-// listing lets one caller at a time list devices. PoCL initialises them in the first call, and gives a
+// listing lets one caller at a time list devices. PoCL initializes them in the first call, and gives a
 // concurrent one devices that crash the process.
 var listing sync.Mutex
 

@@ -184,7 +184,7 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 }
 
 // noteData records that the identity has PoST data, complete or not, so that this node never
-// initialises it again on its own.
+// initializes it again on its own.
 func (i *Identity) noteData() {
 	p := i.Records.Progress
 	switch {

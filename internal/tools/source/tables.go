@@ -91,7 +91,7 @@ func tables() map[Kind]table {
 type query struct {
 	names             []string
 	rows, count, body string
-	// unordered is rows without an order, and including rows that are missing in the joined
+	// unordered is rows without a request, and including rows that are missing in the joined
 	// table. exprs are the SQL expressions of columns.
 	unordered string
 	exprs     map[string]string

@@ -151,7 +151,7 @@ func (f *farm) converge() {
 func (f *farm) initialize() {
 	f.exec(`CREATE INDEX ON activation.identity_options (key_file);
 		INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 1, node_id, '', '' FROM activation.steps;
-		UPDATE activation.steps SET step = 'initialising'; ANALYZE`)
+		UPDATE activation.steps SET step = 'initializing'; ANALYZE`)
 	require.Eventually(f.t, func() bool { return f.count("activation.tasks WHERE state = 3") > 0 }, 10*time.Minute, time.Second)
 	var busy, samples float64
 	ticks := time.Tick(tick)

@@ -19,7 +19,7 @@ func (h *Holder) serveAudit(ctx context.Context) error {
 }
 
 func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.AuditReply, error) {
-	id, err := db.InsertAct(ctx, h.deps.DB, r)
+	id, err := db.InsertAction(ctx, h.deps.DB, r)
 	return contract.AuditReply{ID: id}, err
 }
 

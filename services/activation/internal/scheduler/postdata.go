@@ -38,7 +38,7 @@ func (s *Scheduler) checkData(o *contract.DataOptions) error {
 	return nil
 }
 
-// cancelInits cancels initialisations that started under other settings: they would make data that
+// cancelInits cancels initializations that started under other settings: they would initialize data that
 // the identities' post-services have already.
 func (s *Scheduler) cancelInits(ctx context.Context) error {
 	local, err := settings.WithUnits(ctx, s.deps.DB)
@@ -49,7 +49,7 @@ func (s *Scheduler) cancelInits(ctx context.Context) error {
 	return s.tasks.CancelInit(ctx, remote...)
 }
 
-func (s *Scheduler) orderData(ctx context.Context, r contract.DataOrder) (contract.None, error) {
+func (s *Scheduler) requestData(ctx context.Context, r contract.DataRequest) (contract.None, error) {
 	if r.Check != nil {
 		return contract.None{}, s.tasks.CheckData(ctx, r.Node, r.Check)
 	}

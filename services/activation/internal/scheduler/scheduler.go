@@ -178,7 +178,7 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	queue := bus.Queue{Length: 64, Full: actor.Reject}
 	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshing)
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
-	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.OrderData(), queue, s.orderData)
+	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	return errors.Join(e1, e2, e3, s.tasks.Serve(ctx))
 }
 

@@ -10,7 +10,7 @@ import (
 
 // How users authenticate.
 const (
-	// AuthLocal lets the users of this machine read; acts need a session with the operator's token.
+	// AuthLocal lets the users of this machine read; actions need a session with the operator's token.
 	AuthLocal = "local"
 	// AuthSession requires a session, for which users enter a token.
 	AuthSession = "session"

@@ -5,7 +5,7 @@
 // same address serves both: a request that accepts text/event-stream gets the view whenever it has
 // changed, and htmx morphs it into the page, which retains focus and scroll position.
 //
-// The state of the node comes from package monitor, acts go to package acts, and the explorer reads
+// The state of the node comes from package monitor, actions go to package actions, and the explorer reads
 // internal/platform/store/read. Only GET requests are allowed without the operator's role, and none changes
 // anything.
 //

@@ -121,7 +121,7 @@ func short(text string) string {
 
 var wording = map[string]string{
 	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register", "no_key": "key not loaded", monitor.Attention: "needs attention",
-	"PostInit": "Make data", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof", "PostDelete": "Delete data", "PostCheck": "Check data",
+	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof", "PostDelete": "Delete data", "PostCheck": "Check data",
 }
 
 // words returns the name of a state or a kind for people.
@@ -132,7 +132,7 @@ func tone(name string) string {
 	switch name {
 	case "waiting_for_window", "waiting_for_poet", "waiting_to_publish", "published", "done", "executed":
 		return "good"
-	case "initialising", "initial_proof", "registering", "proving", "publishing", "running", "pending":
+	case "initializing", "initial_proof", "registering", "proving", "publishing", "running", "pending":
 		return "busy"
 	case "waiting_for_data", "waiting_for_sync", "stopped", "ineffectual":
 		return "warn"

@@ -11,18 +11,18 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 )
 
-// form is the page on which an act is explained and confirmed.
+// form is the page on which an action is explained and confirmed.
 type form struct {
 	Name, Title, Summary string
 	// Effects state what it will do.
 	Effects []string
 	Fields  []field
-	// Risky acts can cost rewards.
+	// Risky actions can cost rewards.
 	Risky bool
-	do    func(context.Context, *request) (*pb.Act, error)
+	do    func(context.Context, *request) (*pb.Action, error)
 }
 
 type field struct {
@@ -31,9 +31,9 @@ type field struct {
 	Choices                  []string
 }
 
-// submit calls a method of ActService, unless a field does not parse.
-func submit[T any](call func(context.Context, *T) (*pb.Act, error), parse func(*request, *T)) func(context.Context, *request) (*pb.Act, error) {
-	return func(ctx context.Context, r *request) (*pb.Act, error) {
+// submit calls a method of ActionService, unless a field does not parse.
+func submit[T any](call func(context.Context, *T) (*pb.Action, error), parse func(*request, *T)) func(context.Context, *request) (*pb.Action, error) {
+	return func(ctx context.Context, r *request) (*pb.Action, error) {
 		in := new(T)
 		if parse != nil {
 			parse(r, in)
@@ -53,15 +53,15 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 	all := "All identities (" + count(now.Totals.Identities) + ")"
 	return []form{{
 		Name: "start", Title: "Start smeshing", Summary: "Resume the work on ATXs.",
-		Effects: []string{all + " resume where they stopped: they make data, register and prove.", "Rewards go to `" + now.Coinbase + "`, unless an identity has its own coinbase."},
-		do:      submit(c.Acts.StartSmeshing, nil),
+		Effects: []string{all + " resume where they stopped: they initialize data, register and prove.", "Rewards go to `" + now.Coinbase + "`, unless an identity has its own coinbase."},
+		do:      submit(c.Actions.StartSmeshing, nil),
 	}, {
 		Name: "stop", Title: "Stop smeshing", Summary: "Pause the work on ATXs; nothing is deleted.", Risky: true,
 		Effects: []string{
-			all + " stop making data, registering and proving, also after a restart. Running tasks are cancelled.",
+			all + " stop initializing data, registering and proving, also after a restart. Running tasks are cancelled.",
 			"An identity that misses a deadline earns nothing for an epoch.", "Keys and data are retained. Published ATXs still earn their rewards.",
 		},
-		do: submit(c.Acts.StopSmeshing, nil),
+		do: submit(c.Actions.StopSmeshing, nil),
 	}, {
 		Name: "coinbase", Title: "Change coinbase", Summary: "Send future rewards to another account.", Risky: true,
 		Effects: []string{
@@ -72,7 +72,7 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 			{Name: "coinbase", Label: "New coinbase", Help: "Empty returns an identity to the node's coinbase.", Optional: true},
 			{Name: "identity", Label: "Identity", Help: "A name or an id. Empty changes all identities without their own coinbase.", Optional: true},
 		},
-		do: submit(c.Acts.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
+		do: submit(c.Actions.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
 			in.Coinbase, in.Identity = r.text("coinbase"), r.text("identity")
 		}),
 	}}
@@ -83,7 +83,7 @@ func (c *Console) dataForms() []form {
 	identity := field{Name: "identity", Label: "Identity", Help: "A name or an id."}
 	units := fmt.Sprintf("At least %d, of %s each. ", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
 	return []form{{
-		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and make their PoST data.",
+		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and initialize their PoST data.",
 		Effects: []string{"The node creates key files in its directory `identities`. They never reach this page: back them up there.", "Post-workers start to fill their disks with the PoST data."},
 		Fields: []field{
 			{Name: "count", Label: "Number", Help: "1 to 100.", Value: "1"},
@@ -91,28 +91,28 @@ func (c *Console) dataForms() []form {
 			{Name: "units", Label: "Units of each", Help: units + "Empty follows the node's post-init-keys, for post-services.", Value: fmt.Sprint(p.MinNumUnits), Optional: true},
 			{Name: "coinbase", Label: "Coinbase", Help: "Empty is the node's.", Optional: true},
 		},
-		do: submit(c.Acts.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
+		do: submit(c.Actions.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
 			in.Count, in.Prefix, in.Units, in.Coinbase = r.number("count"), r.text("prefix"), r.number("units"), r.text("coinbase")
 		}),
 	}, {
-		Name: "make-data", Title: "Make data", Summary: "Initialise PoST data that is missing.",
+		Name: "initialize", Title: "Initialize", Summary: "Initialize PoST data that is missing.",
 		Effects: []string{"A post-worker computes the labels that are missing, which can take days. Labels on disk are retained.", "If the disk is only not mounted, mount it instead: otherwise all data is made again on another disk."},
 		Fields:  []field{identity, {Name: "units", Label: "Units", Help: units + "Only for an identity that has waited for a post-service so far.", Optional: true}},
-		do: submit(c.Acts.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
+		do: submit(c.Actions.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
 			in.Identity, in.Units = r.text("identity"), r.number("units")
 		}),
 	}, {
 		Name: "check-data", Title: "Check data", Summary: "Find damaged PoST data before a proof does.",
 		Effects: []string{"A post-worker computes a random sample of the labels again, on one core, and compares it with the disk. No file is changed.", "The result appears among the identity's tasks; damage also on the overview."},
 		Fields:  []field{identity, {Name: "percent", Label: "Percent of the labels", Help: "0.0001 to 100.", Value: fmt.Sprintf("%.3g", max(0.0001, min(100, 1e6/float64(p.LabelsPerUnit))))}},
-		do: submit(c.Acts.CheckData, func(r *request, in *pb.CheckDataRequest) {
+		do: submit(c.Actions.CheckData, func(r *request, in *pb.CheckDataRequest) {
 			in.Identity, in.Percent = r.text("identity"), r.decimal("percent")
 		}),
 	}}
 }
 
 func (c *Console) logForm() form {
-	levels := c.Acts.Levels.All()
+	levels := c.Actions.Levels.All()
 	present := "This process logs at `" + strings.ToLower(levels["app"].String()) + "`"
 	for _, module := range slices.Sorted(maps.Keys(levels)) {
 		if levels[module] != levels["app"] {
@@ -123,9 +123,9 @@ func (c *Console) logForm() form {
 		Name: "log-level", Title: "Set log level", Summary: "Log more or less, without a restart.",
 		Effects: []string{"All running processes of the node use this level for the module, until they restart.", present + "."},
 		Fields: []field{
-			{Name: "module", Label: "Module", Help: "* is all modules.", Choices: c.Acts.LogModules()},
-			{Name: "level", Label: "Level", Help: "debug can fill a disk.", Value: "info", Choices: acts.LogLevels()},
+			{Name: "module", Label: "Module", Help: "* is all modules.", Choices: c.Actions.LogModules()},
+			{Name: "level", Label: "Level", Help: "debug can fill a disk.", Value: "info", Choices: actions.LogLevels()},
 		},
-		do: submit(c.Acts.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) { in.Module, in.Level = r.text("module"), r.text("level") }),
+		do: submit(c.Actions.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) { in.Module, in.Level = r.text("module"), r.text("level") }),
 	}
 }

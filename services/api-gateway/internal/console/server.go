@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -37,7 +37,7 @@ type Options struct {
 	Config      Config
 	Node        *node.Node
 	Monitor     *monitor.Monitor
-	Acts        *acts.Server
+	Actions     *actions.Server
 	Log         *slog.Logger
 	Registry    prometheus.Registerer
 	Admission   connlimit.Limits
@@ -144,8 +144,8 @@ func (c *Console) routes() http.Handler {
 		"/accounts/{id}":     {"account", "Account", "Explorer", c.account},
 		"/atxs":              {"atxs", "ATXs", "Explorer", c.atxs},
 		"/atxs/{id}":         {"atx", "ATX", "Explorer", c.activation},
-		"/acts":              {"acts", "Acts", "Acts", c.audit},
-		"/acts/{id}":         c.actPage(nil),
+		"/actions":           {"actions", "Actions", "Actions", c.audit},
+		"/actions/{id}":      c.actionPage(nil),
 		"/":                  failedPage(notFound("The console has no page with this address.")),
 	} {
 		mux.Handle("GET "+pattern, c.authenticated(func(w http.ResponseWriter, r *request) { c.serve(w, r, p) }))
@@ -154,7 +154,7 @@ func (c *Console) routes() http.Handler {
 	mux.Handle("GET /identities.csv", c.authenticated(c.export(exportIdentities)))
 	mux.Handle("GET /rewards.csv", c.authenticated(c.export(c.exportRewards)))
 	mux.Handle("GET /transactions.csv", c.authenticated(c.export(c.exportTransactions)))
-	mux.Handle("POST /acts/{id}", c.authenticated(c.act))
+	mux.Handle("POST /actions/{id}", c.authenticated(c.action))
 	mux.HandleFunc("GET /login", c.loginForm)
 	mux.HandleFunc("POST /login", c.login)
 	mux.HandleFunc("POST /logout", c.logout)

@@ -88,7 +88,7 @@ func (v *vitals) serviceProblems(services []*pb.Service) (out []*pb.Problem) {
 	if v.settings != nil && !v.settings.Smeshing {
 		out = append(out, &pb.Problem{
 			Summary: "Smeshing is stopped", Meaning: "Stopped identities build no ATXs, so they earn nothing in the coming epochs.",
-			Resolution: "Start smeshing before the registration closes.", Page: "/acts/start",
+			Resolution: "Start smeshing before the registration closes.", Page: "/actions/start",
 		})
 	}
 	return out

@@ -8,7 +8,7 @@
 //	inventory  steps, tasks, workers, incidents       1 s, and 1 s more for 1,000 identities
 //	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
 //
-// Without an open page the intervals are five times as long. Calls over gRPC and acts read all
+// Without an open page the intervals are five times as long. Calls over gRPC and actions read all
 // parts at once.
 //
 // A part that cannot be read retains its last values, and the status names the service that is

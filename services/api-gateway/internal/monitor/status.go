@@ -118,14 +118,14 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	v, signs := &m.vitals, &m.vitals.signs
 	within := func(t *time.Time, d time.Duration) bool { return t != nil && signs.Now.Sub(*t) < d }
 	add(Postgres, v.database == nil, nil, "Figures are the last known ones; history and explorer are missing.")
-	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; acts fail.")
+	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; actions fail.")
 	if v.bus == nil {
 		add(contract.GossipService, v.gossip == nil, nil, "Sync and peers are unknown; nothing is published.")
 	}
 	if v.database != nil {
 		return out
 	}
-	add(contract.ActivationService, within(signs.Activation, leaseGrace), signs.Activation, "Identities and tasks do not advance; acts fail.")
+	add(contract.ActivationService, within(signs.Activation, leaseGrace), signs.Activation, "Identities and tasks do not advance; actions fail.")
 	add(contract.ConsensusService, within(signs.Consensus, leaseGrace), signs.Consensus, "There are no proposals, votes and new layers.")
 	add(contract.StateService, within(signs.State, leaseGrace), signs.State, "Balances, rewards and transactions do not advance.")
 	// A node needs neither of these two.

@@ -19,7 +19,7 @@ var (
 	weightsSQL     = statement("weights")
 	coinbasesSQL   = statement("coinbases")
 	incidentsSQL   = statement("incidents")
-	actsSQL        = statement("acts")
+	actionsSQL     = statement("actions")
 )
 
 // PastStep is a step that an identity has begun. Publish is 0 for steps that belong to no ATX.
@@ -111,15 +111,15 @@ func Incidents(ctx context.Context, q store.Querier) ([]Incident, error) {
 	}, incidentsSQL)
 }
 
-// Act is an operator's act in the audit. Result is nil until it is stored.
-type Act struct {
+// Action is an operator's action in the audit. Result is nil until it is stored.
+type Action struct {
 	ID      int64
 	At      time.Time
 	Request contract.AuditRequest
 	Result  *contract.AuditRequest
 }
 
-// Acts reads the acts before an id, descending.
-func Acts(ctx context.Context, q store.Querier, before int64, limit int) ([]Act, error) {
-	return store.Collect(ctx, q, "acts", func(a *Act) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} }, actsSQL, before, limit)
+// Actions reads the actions before an id, descending.
+func Actions(ctx context.Context, q store.Querier, before int64, limit int) ([]Action, error) {
+	return store.Collect(ctx, q, "actions", func(a *Action) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} }, actionsSQL, before, limit)
 }

@@ -60,10 +60,10 @@ func Replicas(ctx context.Context, q store.Querier) ([]string, error) {
 type Data struct {
 	Units    uint32
 	Complete bool
-	// Begun is set if a worker has started the initialisation; Labels is its progress.
+	// Begun is set if a worker has started the initialization; Labels is its progress.
 	Begun  bool
 	Labels uint64
-	// Stopped: the initialisation resumes when smeshing is started again. Trouble is why it
+	// Stopped: the initialization resumes when smeshing is started again. Trouble is why it
 	// failed, or why the data is missing.
 	Stopped bool
 	Trouble string

@@ -22,7 +22,7 @@ const (
 	// StepStopped: smeshing is stopped.
 	StepStopped     Step = "stopped"
 	StepWaitData    Step = "waiting_for_data"
-	StepInit        Step = "initialising"
+	StepInit        Step = "initializing"
 	StepInitialPost Step = "initial_proof"
 	StepWaitSync    Step = "waiting_for_sync"
 	StepWaitWindow  Step = "waiting_for_window"
@@ -53,7 +53,7 @@ type IdentityStep struct {
 	Since time.Time
 	// Note is why the identity does not advance; empty if it does.
 	Note string
-	// Remote is set if a post-service has to provide the data; otherwise post-workers initialise
+	// Remote is set if a post-service has to provide the data; otherwise post-workers initialize
 	// it.
 	Remote bool
 	// Connected is set if the post-service is connected. Units is the size of its data, or of
@@ -77,7 +77,7 @@ func (s *IdentityStep) Data() string {
 	case s.Remote:
 		return "post-service not connected"
 	}
-	return "not initialised"
+	return "not initialized"
 }
 
 // Steps reads the steps of all identities, sorted by name.

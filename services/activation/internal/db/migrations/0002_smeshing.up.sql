@@ -1,13 +1,13 @@
 -- The life of identities: each table is a step that a restart, or another
 -- process, goes on from. Writers hold the lease of the identity.
 
-CREATE TABLE initialisations (
+CREATE TABLE initializations (
 	node_id    bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	commitment bytea NOT NULL CHECK (length(commitment) = 32),
 	units      bigint NOT NULL,
 	complete   boolean NOT NULL DEFAULT false
 );
-COMMENT ON TABLE initialisations IS 'What the data of identities was begun with; it stays so for the life of the data.';
+COMMENT ON TABLE initializations IS 'What the data of identities was begun with; it stays so for the life of the data.';
 
 CREATE TABLE initial_posts (
 	node_id    bytea PRIMARY KEY CHECK (length(node_id) = 32),

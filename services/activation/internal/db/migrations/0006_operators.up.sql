@@ -1,5 +1,5 @@
 ALTER TABLE steps ADD COLUMN remote boolean NOT NULL DEFAULT false;
-COMMENT ON COLUMN steps.remote IS 'Without data the identity waits for its post-service; otherwise post-workers initialise it.';
+COMMENT ON COLUMN steps.remote IS 'Without data the identity waits for its post-service; otherwise post-workers initialize it.';
 
 CREATE TABLE settings (
 	name       text PRIMARY KEY,

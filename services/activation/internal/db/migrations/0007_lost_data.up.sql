@@ -1,15 +1,15 @@
 -- Data that is gone is not data that was never made: it is waited for, unless an
--- operator orders that it is made again.
+-- operator requests that it is initialized again.
 
 ALTER TABLE spaces
 	ADD COLUMN finished boolean NOT NULL DEFAULT false,
 	ADD COLUMN trouble  text NOT NULL DEFAULT '',
 	ADD COLUMN reported text NOT NULL DEFAULT '',
-	ADD COLUMN remake   boolean NOT NULL DEFAULT false;
+	ADD COLUMN reinitialize   boolean NOT NULL DEFAULT false;
 COMMENT ON COLUMN spaces.finished IS 'The data was complete once.';
 COMMENT ON COLUMN spaces.trouble IS 'Why data that was begun cannot be used now; empty if nothing is wrong.';
 COMMENT ON COLUMN spaces.reported IS 'The trouble that operators were notified of.';
-COMMENT ON COLUMN spaces.remake IS 'An operator ordered that what is missing is made again.';
+COMMENT ON COLUMN spaces.reinitialize IS 'An operator requested that what is missing is initialized again.';
 UPDATE spaces SET finished = complete;
 
 CREATE TABLE stores (

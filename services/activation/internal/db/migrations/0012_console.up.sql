@@ -61,5 +61,5 @@ CREATE TABLE workers (
 COMMENT ON TABLE workers IS 'The last report of each post-worker that runs or was lost.';
 
 -- Signatures, which are nearly all rows, do not pay for this index.
-CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'act');
-CREATE INDEX audit_results ON audit (major) WHERE event = 'act_result';
+CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'action');
+CREATE INDEX audit_results ON audit (major) WHERE event = 'action_result';

@@ -24,7 +24,7 @@ type Progress struct {
 	Registrations []Registration `json:"registrations,omitempty"`
 	NIPoST        *NIPoST        `json:"nipost,omitempty"`
 	Certificates  []Certificate  `json:"certificates,omitempty"`
-	// Data is set if the identity has PoST data, which is then never initialised again.
+	// Data is set if the identity has PoST data, which is then never initialized again.
 	Data *Data `json:"data,omitempty"`
 	// PoetProof is the encoded proof that the challenge refers to: the ATX is not valid on a node
 	// that lacks it.
@@ -85,7 +85,7 @@ type Certificate struct {
 	Signature Bytes `json:"signature"`
 }
 
-// Data is a row of initialisations.
+// Data is a row of initializations.
 type Data struct {
 	Commitment Bytes `json:"commitment"`
 	Units      int64 `json:"units"`

@@ -94,11 +94,11 @@ func start(t *testing.T, change func(*Config)) *world {
 	group.Go(func() { require.NoError(t, w.Run(ctx)) })
 	w.stop = sync.OnceFunc(func() { cancel(); group.Wait() })
 	t.Cleanup(w.stop)
-	w.makeData(t)
+	w.initializeData(t)
 	return w
 }
 
-func (w *world) makeData(t *testing.T) {
+func (w *world) initializeData(t *testing.T) {
 	session, err := postdata.Open(postdata.Options{
 		Dir: postdata.At(w.dir), NodeID: w.id, CommitmentATX: wire.ATXID{7}, NumUnits: 2, MaxFileSize: 4096, BatchSize: 1024,
 		Params: params, Engine: cpu.New(1),

@@ -13,7 +13,7 @@ import (
 )
 
 // SaveIdentity replaces the options of an identity. restart is set if it has units now, but waits
-// for a post-service. The error is bus.Conflict if its initialisation began with other units.
+// for a post-service. The error is bus.Conflict if its initialization began with other units.
 func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions) (restart bool, err error) {
 	var coinbase []byte
 	if o.Coinbase != nil {

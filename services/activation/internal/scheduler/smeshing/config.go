@@ -26,7 +26,7 @@ type Config struct {
 	// Coinbase receives the rewards of identities without their own. An ATX has the one that was
 	// set when its PoST proof was stored.
 	Coinbase wire.Address
-	// InitKeys are the key files of identities whose PoST data post-workers initialise, with Units
+	// InitKeys are the key files of identities whose PoST data post-workers initialize, with Units
 	// units. Others wait for their post-services.
 	InitKeys keyfile.Patterns
 	Units    uint32

@@ -23,7 +23,7 @@ func (noPow) Hash([]byte) ([32]byte, error) { return [32]byte{}, nil }
 // Solve implements postdata.PowSolver.
 func (noPow) Solve(context.Context, post.PowTask) (uint64, error) { return 7, nil }
 
-// disk is a PostProvider that really makes data and proofs, of tiny size.
+// disk is a PostProvider that really initializes and proves data, of tiny size.
 type disk struct {
 	dir    string
 	params post.Params

@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
-// prepare makes the data, the initial PoST proof and certificates (spec 04 §5.3–5.4). It requires a
+// prepare initializes the data, and makes the initial PoST proof and certificates (spec 04 §5.3–5.4). It requires a
 // post-service only when there is something to prove: some are started when PostInfoService reports
 // that.
 func (w *worker) prepare(ctx context.Context) error {
@@ -54,10 +54,10 @@ func (w *worker) prepare(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// remote reports whether the data is made by a post-service instead of the node's workers.
+// remote reports whether the data is initialized by a post-service instead of the node's workers.
 func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
 
-// data initialises the identity's data unless there is some.
+// data initializes the identity's data unless there is some.
 func (w *worker) data(ctx context.Context) error {
 	_, ok, err := w.deps.PostProvider.Info(ctx, w.id)
 	switch {
@@ -69,10 +69,10 @@ func (w *worker) data(ctx context.Context) error {
 	if never, err := w.neverHadData(ctx); err != nil || !never {
 		return err
 	}
-	return w.initialise(ctx)
+	return w.initialize(ctx)
 }
 
-func (w *worker) initialise(ctx context.Context) error {
+func (w *worker) initialize(ctx context.Context) error {
 	setup, complete, err := w.setup(ctx)
 	if err != nil {
 		return err
@@ -85,13 +85,13 @@ func (w *worker) initialise(ctx context.Context) error {
 		if ctx.Err() == nil {
 			w.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{Node: w.id, Commitment: setup.Commitment, Error: err.Error()})
 		}
-		return fmt.Errorf("initialise: %w", err)
+		return fmt.Errorf("initialize: %w", err)
 	}
 	if complete {
 		return nil
 	}
-	return w.tx(ctx, "initialised", func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `UPDATE initialisations SET complete = true WHERE node_id = $1`, w.id[:]); err != nil {
+	return w.tx(ctx, "initialized", func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, `UPDATE initializations SET complete = true WHERE node_id = $1`, w.id[:]); err != nil {
 			return err
 		}
 		return w.emitTx(ctx, tx, "init", &events.InitComplete{Node: w.id})
@@ -107,7 +107,7 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
 		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `UPDATE initialisations SET units = $2, complete = false WHERE node_id = $1`, w.id[:], int64(setup.Units))
+			_, err := tx.Exec(ctx, `UPDATE initializations SET units = $2, complete = false WHERE node_id = $1`, w.id[:], int64(setup.Units))
 			return err
 		})
 	}
@@ -124,7 +124,7 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	}
 	setup.Units = cmp.Or(own.Units, options.Units, w.cfg.Units)
 	return setup, false, w.tx(ctx, "commitment", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `INSERT INTO initialisations (node_id, commitment, units) VALUES ($1, $2, $3)`,
+		_, err := tx.Exec(ctx, `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $2, $3)`,
 			w.id[:], setup.Commitment[:], int64(setup.Units))
 		return err
 	})
@@ -133,7 +133,7 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
 	var commitment []byte
 	var units int64
-	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initialisations WHERE node_id = $1`, w.id[:]).
+	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initializations WHERE node_id = $1`, w.id[:]).
 		Scan(&commitment, &units, &complete)
 	if err != nil {
 		return setup, false, err

@@ -10,20 +10,20 @@ import (
 )
 
 // hadData selects what is wrong with the identity's data, whether it ever had any that was not
-// ordered to be made again, and whether it was proved.
+// requested to be initialized again, and whether it was proved.
 const hadData = `SELECT coalesce(s.trouble, ''),
 	NOT coalesce(s.remake, false) AND (coalesce(s.finished OR s.trouble <> '', false)
-		OR EXISTS (SELECT FROM initialisations WHERE node_id = $1 AND complete)
+		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
 		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
 		OR EXISTS (SELECT FROM atxs WHERE node_id = $1) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
 	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs WHERE node_id = $1)
 FROM (SELECT) AS one LEFT JOIN spaces AS s ON s.node_id = $1`
 
 const noDataHere = "it had PoST data, but no disk of this node has it: bring the data here, connect its post-service, " +
-	`or order "smeshery identity reinitialize"`
+	`or run "smeshery identity reinitialize"`
 
-// neverHadData reports whether data may be initialised for the identity: it never had any, or an
-// operator ordered it. Otherwise it returns false once the data is available again. An identity
+// neverHadData reports whether data may be initialized for the identity: it never had any, or an
+// operator requested it. Otherwise it returns false once the data is available again. An identity
 // that has proved its data before continues without it: registrations do not need it, and proofs
 // wait.
 func (w *worker) neverHadData(ctx context.Context) (never bool, err error) {

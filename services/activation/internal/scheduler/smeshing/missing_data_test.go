@@ -9,14 +9,14 @@ import (
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
 
-// Data that an identity had is not initialised again because its directory is missing at a start.
-// The worker waits until it is available, or an operator orders new data.
+// Data that an identity had is not initialized again because its directory is missing at a start.
+// The worker waits until it is available, or an operator requests new data.
 func TestLostData_IsWaitedFor(t *testing.T) {
 	for name, mend := range map[string]func(t *testing.T, w *process, dir string){
 		"mounted again": func(t *testing.T, _ *process, dir string) { require.NoError(t, os.Rename(dir+".gone", dir)) },
-		"ordered": func(t *testing.T, w *process, _ string) {
+		"requested": func(t *testing.T, w *process, _ string) {
 			id := w.keys[0].NodeID()
-			_, err := w.db.Exec(t.Context(), "INSERT INTO spaces (node_id, remake) VALUES ($1, true)", id[:])
+			_, err := w.db.Exec(t.Context(), "INSERT INTO spaces (node_id, reinitialize) VALUES ($1, true)", id[:])
 			require.NoError(t, err)
 		},
 	} {

@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// PostProvider makes PoST data and proofs: with post-workers, or post-services that connect to the
+// PostProvider initializes and proves PoST data: with post-workers, or post-services that connect to the
 // node. It is safe for concurrent use.
 type PostProvider interface {
 	// Info returns a description of the identity's data; ok is false until it is complete or its
@@ -22,7 +22,7 @@ type PostProvider interface {
 	Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time) (PostProof, error)
 }
 
-// PostSetup describes the data to initialise for an identity. The worker chooses Dir and
+// PostSetup describes the data to initialize for an identity. The worker chooses Dir and
 // MaxFileSize if they are not set, and always yields to other programs.
 type PostSetup struct {
 	Node       wire.NodeID

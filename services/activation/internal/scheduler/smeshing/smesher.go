@@ -83,7 +83,7 @@ func (s *Smesher) Coinbase() wire.Address { return *s.coinbase.Load() }
 // SetCoinbase changes it for all identities.
 func (s *Smesher) SetCoinbase(a wire.Address) { s.coinbase.Store(&a) }
 
-// SetDataOptions changes how data of the supervised identity is initialised from now on. Others use
+// SetDataOptions changes how data of the supervised identity is initialized from now on. Others use
 // the defaults, because two identities must never share a directory.
 func (s *Smesher) SetDataOptions(o contract.DataOptions) { s.options.Store(&o) }
 

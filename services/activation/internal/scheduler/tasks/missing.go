@@ -90,7 +90,7 @@ func (q *Queue) logTroubles(changed []trouble) {
 // ErrComplete means that no PoST data is missing.
 var ErrComplete = errors.New("no PoST data to reinitialize: it is complete, or the identity's post-service has it (--post-init-keys)")
 
-// Reinitialize orders that missing PoST data of an identity is initialised again. Labels on disk
+// Reinitialize requests that missing PoST data of an identity is initialized again. Labels on disk
 // are retained. db connects as activation.
 func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
 	err := store.RetryTx(ctx, db, func(tx pgx.Tx) error {

@@ -100,7 +100,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.NoError(t, err)
 			require.True(t, known)
 			var units int64
-			require.NoError(t, q.db.QueryRow(t.Context(), "SELECT units FROM initialisations").Scan(&units))
+			require.NoError(t, q.db.QueryRow(t.Context(), "SELECT units FROM initializations").Scan(&units))
 			require.EqualValues(t, data(1).Units, units)
 			require.NotNil(t, q.takeOne(t, "w", disk, contract.PostProve), "the proof that waited")
 		})
@@ -133,7 +133,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		Damaged: []contract.DamagedData{{Node: node(1), Reason: "postdata_0.bin is too short"}},
 	}
 	announce(unfinished)
-	require.Empty(t, q.trouble(t, 1), "an interrupted initialisation resumes")
+	require.Empty(t, q.trouble(t, 1), "an interrupted initialization resumes")
 	task = q.takeOne(t, "w", "disk", contract.PostInit)
 	require.NotNil(t, task)
 	d := data(1)

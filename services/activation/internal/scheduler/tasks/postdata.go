@@ -14,7 +14,7 @@ import (
 )
 
 // Announce stores what data is on a disk. Data that is missing or damaged since is marked, and
-// operators are notified; it is not initialised again.
+// operators are notified; it is not initialized again.
 func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply contract.AnnounceReply, err error) {
 	if r.Store == "" && r.Place == "" {
 		return reply, bus.Errorf(bus.BadRequest, "announcement has neither store nor place")

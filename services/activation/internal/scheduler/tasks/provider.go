@@ -50,7 +50,7 @@ func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (sm
 // errConnected ends the wait for a worker.
 var errConnected = errors.New("the identity's post-service connected")
 
-// initialize has a worker make the data, unless a post-service connects before it is done.
+// initialize has a worker initialize the data, unless a post-service connects before it is done.
 func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte, again bool) error {
 	working, end := context.WithCancelCause(ctx)
 	defer end(nil)
@@ -134,7 +134,7 @@ func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
 		return err
 	case absent:
 		return ErrAbsent
-	case !begun: // no data: the order allows to initialise it again
+	case !begun: // no data: the request allows to initialize it again
 		if err := Reinitialize(ctx, s.Queue.db, id); !errors.Is(err, ErrComplete) {
 			return err
 		}

@@ -197,7 +197,7 @@ func (q *Queue) Cancel(ctx context.Context, nodes ...wire.NodeID) error {
 	return q.cancel(ctx, nodes, contract.PostInit, contract.PostProve, contract.K2Pow, contract.PostVerify)
 }
 
-// CancelInit cancels initialisations of identities. Existing data is retained.
+// CancelInit cancels initializations of identities. Existing data is retained.
 func (q *Queue) CancelInit(ctx context.Context, nodes ...wire.NodeID) error {
 	return q.cancel(ctx, nodes, contract.PostInit)
 }

@@ -151,7 +151,7 @@ func TestAcquire_TaskOfLostWorker(t *testing.T) {
 	require.Equal(t, infoOf(&d), info)
 }
 
-// Data stays on the disk where its initialisation started, unless nothing was written.
+// Data stays on the disk where its initialization started, unless nothing was written.
 func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	q := queue(t, Config{})
 	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
@@ -294,7 +294,7 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
-	_, err = q.db.Exec(t.Context(), "INSERT INTO initialisations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM spaces")
+	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM spaces")
 	require.NoError(t, err)
 	deleted := make(chan error, 2)
 	for range 2 {
@@ -319,7 +319,7 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, ok)
 	var begun int
-	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT count(*) FROM initialisations").Scan(&begun))
+	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT count(*) FROM initializations").Scan(&begun))
 	require.Zero(t, begun)
 
 	_, err = q.Connect(t.Context(), &Connection{Holder: "here", Number: 1, Data: data(1)})

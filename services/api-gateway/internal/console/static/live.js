@@ -35,7 +35,7 @@
   });
 
   // A double click must not add identities twice.
-  const form = document.getElementById("act");
+  const form = document.getElementById("action");
   form?.addEventListener("submit", () => form.elements.confirm.disabled = true);
   addEventListener("pageshow", () => form?.elements.confirm?.removeAttribute("disabled"));
 }

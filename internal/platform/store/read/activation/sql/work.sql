@@ -6,7 +6,7 @@ SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units
 	coalesce(t.done, 0), coalesce(t.state = 4, false), coalesce(t.error, ''), coalesce(t.input, ''),
 	CASE WHEN p.node_id IS NULL THEN coalesce(s.trouble, '') ELSE '' END
 FROM (SELECT $1::bytea AS node_id) AS n
-LEFT JOIN activation.initialisations i USING (node_id)
+LEFT JOIN activation.initializations i USING (node_id)
 LEFT JOIN activation.spaces s USING (node_id)
 LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock_timestamp() - interval '15 s'
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
@@ -53,7 +53,7 @@ SELECT coalesce((SELECT place FROM activation.stores WHERE name = s.store ORDER 
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.spaces AS s USING (node_id)
 LEFT JOIN activation.post_services AS p USING (node_id)
-LEFT JOIN activation.initialisations AS i USING (node_id)
+LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
 SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.store, ''),
@@ -63,7 +63,7 @@ SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.stor
 	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error
 FROM chosen AS t
 LEFT JOIN activation.spaces AS s USING (node_id)
-LEFT JOIN activation.initialisations AS i USING (node_id)
+LEFT JOIN activation.initializations AS i USING (node_id)
 ORDER BY t.ended_at DESC, t.deadline, t.id
 
 -- name: workers

@@ -1,7 +1,7 @@
 -- name: save_identity
 -- Options that did not change are no conflict: imported data may have another size.
 WITH other AS (
-	SELECT units FROM initialisations WHERE node_id = $1 AND $3::bigint NOT IN (0, units)
+	SELECT units FROM initializations WHERE node_id = $1 AND $3::bigint NOT IN (0, units)
 		AND NOT EXISTS (SELECT FROM identity_options WHERE node_id = $1 AND units = $3)
 ), saved AS (
 	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, volume)

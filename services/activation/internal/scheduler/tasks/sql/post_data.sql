@@ -7,16 +7,16 @@ FROM spaces AS s WHERE node_id = $1
 -- damaged, as long as its metadata can be read ($4).
 UPDATE spaces AS s SET complete = false, trouble = d.reason
 FROM unnest($2::bytea[], $3::text[]) AS d (node_id, reason)
-WHERE s.node_id = d.node_id AND s.store = $1 AND NOT s.remake
+WHERE s.node_id = d.node_id AND s.store = $1 AND NOT s.reinitialize
 	AND (s.finished OR s.commitment IS NOT NULL AND NOT s.node_id = ANY ($4::bytea[]))
 	AND NOT EXISTS (SELECT FROM tasks AS t WHERE t.kind = 1 AND t.node_id = s.node_id AND t.state = 2
 		AND t.heartbeat > clock_timestamp() - interval '1 min')
 
 -- name: deleted
 -- Deletes the progress that depends on deleted data: an initial PoST proof has its size.
--- Progress on an earlier ATX is retained. Deleting data allows to initialise it again.
+-- Progress on an earlier ATX is retained. Deleting data allows to initialize it again.
 WITH gone AS (
-	UPDATE spaces SET store = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', remake = true
+	UPDATE spaces SET store = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true
 	WHERE node_id = $1
 ), first AS (
 	DELETE FROM challenges WHERE node_id = $1 AND previous IS NULL RETURNING node_id
@@ -27,7 +27,7 @@ WITH gone AS (
 ), initial AS (
 	DELETE FROM initial_posts WHERE node_id = $1
 )
-DELETE FROM initialisations WHERE node_id = $1
+DELETE FROM initializations WHERE node_id = $1
 
 -- name: info
 -- Data of a post-service that proved, else of a disk, else what a post-service claims.
@@ -42,7 +42,7 @@ ORDER BY rank LIMIT 1
 
 -- name: lost_here
 -- Identities whose data was at a place that has another disk now, or none.
-SELECT count(*) FROM spaces AS s WHERE NOT s.remake AND s.store IN (SELECT name FROM stores WHERE place = $1 AND NOT present)
+SELECT count(*) FROM spaces AS s WHERE NOT s.reinitialize AND s.store IN (SELECT name FROM stores WHERE place = $1 AND NOT present)
 	AND NOT s.complete
 
 -- name: missing_spaces
@@ -56,7 +56,7 @@ WITH gone AS (
 	WHERE (s.store = $1 AND NOT s.node_id = ANY ($2::bytea[])
 			OR s.store <> $1 AND EXISTS (SELECT FROM stores AS d WHERE d.name = s.store)
 				AND NOT EXISTS (SELECT FROM stores AS d WHERE d.name = s.store AND d.present))
-		AND NOT s.remake
+		AND NOT s.reinitialize
 		AND NOT EXISTS (SELECT FROM tasks AS t WHERE t.kind = 1 AND t.node_id = s.node_id AND t.state = 2
 		AND t.heartbeat > clock_timestamp() - interval '1 min')
 )
@@ -75,31 +75,31 @@ WITH announced AS (
 	SELECT node_id, $1, commitment, units, labels_per_unit, nonce, complete, complete FROM announced
 	ON CONFLICT (node_id) DO UPDATE SET store = excluded.store, commitment = excluded.commitment, units = excluded.units,
 		labels_per_unit = excluded.labels_per_unit, nonce = excluded.nonce, complete = excluded.complete,
-		finished = s.finished OR excluded.complete, trouble = '', remake = s.remake AND NOT excluded.complete
+		finished = s.finished OR excluded.complete, trouble = '', reinitialize = s.reinitialize AND NOT excluded.complete
 	WHERE coalesce(s.store, $1) = $1 OR excluded.complete AND s.trouble <> ''
 	RETURNING node_id
 )
 SELECT node_id FROM announced WHERE node_id NOT IN (SELECT node_id FROM put)
 
 -- name: reinitialize
--- Orders to initialise missing data again, with the commitment and the size that it had.
+-- Requests to initialize missing data again, with the commitment and the size that it had.
 -- If its disk is not mounted, any disk may be used.
-WITH ordered AS (
-	INSERT INTO spaces AS s (node_id, remake)
+WITH requested AS (
+	INSERT INTO spaces AS s (node_id, reinitialize)
 	SELECT $1, true WHERE NOT EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
 		OR EXISTS (SELECT FROM spaces WHERE node_id = $1 AND commitment IS NOT NULL)
-	ON CONFLICT (node_id) DO UPDATE SET remake = true, trouble = '', store = CASE
+	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', store = CASE
 		WHEN EXISTS (SELECT FROM stores AS d WHERE d.name = s.store)
 			AND NOT EXISTS (SELECT FROM stores AS d WHERE d.name = s.store AND d.present) THEN NULL
 		ELSE s.store END
 	WHERE NOT s.complete
 	RETURNING node_id, commitment, units
 ), begun AS (
-	INSERT INTO initialisations AS i (node_id, commitment, units)
-	SELECT node_id, commitment, units FROM ordered WHERE commitment IS NOT NULL AND units > 0
+	INSERT INTO initializations AS i (node_id, commitment, units)
+	SELECT node_id, commitment, units FROM requested WHERE commitment IS NOT NULL AND units > 0
 	ON CONFLICT (node_id) DO UPDATE SET commitment = excluded.commitment, units = excluded.units, complete = false
 )
-SELECT coalesce(commitment, ''), units FROM ordered
+SELECT coalesce(commitment, ''), units FROM requested
 
 -- name: report_spaces
 UPDATE spaces AS s SET reported = trouble WHERE reported <> trouble

@@ -110,9 +110,9 @@ WITH next AS (
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		AND CASE t.kind
-			-- Missing or damaged data is initialised again only if an operator orders it.
+			-- Missing or damaged data is initialized again only if an operator requests it.
 			WHEN 1 THEN $3::text <> '' AND coalesce(s.store, $3) = $3 AND coalesce(s.trouble, '') = ''
-				-- New data is made on the identity's volume, and a named volume has no other.
+				-- New data is initialized on the identity's volume, and a named volume has no other.
 				AND (s.store IS NOT NULL OR coalesce(o.volume, '') = (
 					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM stores WHERE name = $3 AND present))
 			-- A post-service that proved before is preferred for half of the time.

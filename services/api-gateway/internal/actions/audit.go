@@ -1,4 +1,4 @@
-package acts
+package actions
 
 import (
 	"cmp"
@@ -27,16 +27,16 @@ import (
 )
 
 const (
-	// actTimeout bounds an act, requestTimeout each of its requests.
-	actTimeout     = 5 * time.Minute
+	// actionTimeout bounds an action, requestTimeout each of its requests.
+	actionTimeout  = 5 * time.Minute
 	requestTimeout = 30 * time.Second
 	// PageSize is the length of a page of the audit.
 	PageSize = 50
 )
 
-// Server implements smeshery.v1.ActService. All exported fields but Levels are required.
+// Server implements smeshery.v1.ActionService. All exported fields but Levels are required.
 type Server struct {
-	pb.UnimplementedActServiceServer
+	pb.UnimplementedActionServiceServer
 	Node    *node.Node
 	Monitor *monitor.Monitor
 	Levels  *telemetry.Levels
@@ -45,7 +45,7 @@ type Server struct {
 
 type actorKey struct{}
 
-// WithActor names who requests the acts of a context. Without it, that is the client of gRPC.
+// WithActor names who requests the actions of a context. Without it, that is the client of gRPC.
 func WithActor(ctx context.Context, name string) context.Context {
 	return context.WithValue(ctx, actorKey{}, name)
 }
@@ -66,24 +66,24 @@ func actorOf(ctx context.Context) string {
 	return fmt.Sprintf("%s (API, %s)", name, host)
 }
 
-// audited does an act between its two entries in the audit.
-func (s *Server) audited(ctx context.Context, description string, do func(context.Context) error) (*pb.Act, error) {
+// audited does an action between its two entries in the audit.
+func (s *Server) audited(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
 	ctx = context.WithoutCancel(ctx)
-	act := &pb.Act{Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description, Ended: true}
-	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{Actor: act.Actor, Description: description})
+	action := &pb.Action{Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description, Ended: true}
+	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{Actor: action.Actor, Description: description})
 	if err != nil {
 		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation did not write the audit: %v", err)
 	}
-	acting, cancel := context.WithTimeout(ctx, actTimeout)
+	acting, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	failure := statusOf(do(acting))
-	act.Id, act.Error = entry.ID, fmt.Sprintf("%.1000s", failure.Message())
-	s.Log.Info("act ended", "actor", act.Actor, "act", description, "code", failure.Code().String())
-	if _, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{ID: act.Id, Error: act.Error}); err != nil {
-		s.Log.Error("result of act not stored in the audit", "act", description, telemetry.KeyErr, err)
+	action.Id, action.Error = entry.ID, fmt.Sprintf("%.1000s", failure.Message())
+	s.Log.Info("action ended", "actor", action.Actor, "action", description, "code", failure.Code().String())
+	if _, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
+		s.Log.Error("result of action not stored in the audit", "action", description, telemetry.KeyErr, err)
 	}
 	s.Monitor.Fresh(ctx) // so that the next page shows it
-	return act, failure.Err()
+	return action, failure.Err()
 }
 
 func request[Req, Rep any](ctx context.Context, n *node.Node, e contract.Endpoint[Req, Rep], r Req) (Rep, error) {
@@ -104,13 +104,13 @@ func invalid(format string, args ...any) error {
 	return status.Errorf(codes.InvalidArgument, format, args...)
 }
 
-// ListActs implements ActService.
-func (s *Server) ListActs(ctx context.Context, r *pb.ListActsRequest) (*pb.ListActsResponse, error) {
+// ListActions implements ActionService.
+func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb.ListActionsResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
-	rows, err := activation.Acts(ctx, s.Node.DB, cmp.Or(r.Before, math.MaxInt64), PageSize)
-	return &pb.ListActsResponse{Acts: store.Column(rows, func(a *activation.Act) *pb.Act {
-		out := &pb.Act{Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description}
+	rows, err := activation.Actions(ctx, s.Node.DB, cmp.Or(r.Before, math.MaxInt64), PageSize)
+	return &pb.ListActionsResponse{Actions: store.Column(rows, func(a *activation.Action) *pb.Action {
+		out := &pb.Action{Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description}
 		if a.Result != nil {
 			out.Ended, out.Error = true, a.Result.Error
 		}

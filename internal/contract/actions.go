@@ -2,11 +2,11 @@ package contract
 
 import "github.com/smeshery/smeshery/pkg/wire"
 
-// AuditRequest has an operator's act before it begins, or with ID its result.
+// AuditRequest has an operator's action before it begins, or with ID its result.
 type AuditRequest struct {
 	Actor       string `json:"actor,omitempty"`
 	Description string `json:"description,omitempty"`
-	// ID is that of the first reply; Error is empty if the act succeeded.
+	// ID is that of the first reply; Error is empty if the action succeeded.
 	ID    int64  `json:"id,omitempty"`
 	Error string `json:"error,omitempty"`
 }
@@ -20,23 +20,23 @@ type AuditReply struct {
 // another row.
 func Audit() Endpoint[AuditRequest, AuditReply] {
 	return Endpoint[AuditRequest, AuditReply]{
-		subject: "activation.acts.audit", owner: ActivationService,
+		subject: "activation.actions.audit", owner: ActivationService,
 		Request: asJSON[AuditRequest](1), Reply: asJSON[AuditReply](1),
 	}
 }
 
-// DataOrder orders work on an identity's PoST data: a check, or without one that missing data is
-// initialised.
-type DataOrder struct {
+// DataRequest requests work on an identity's PoST data: a check, or without one that missing data is
+// initialized.
+type DataRequest struct {
 	Node  wire.NodeID     `json:"node"`
 	Check *PostCheckInput `json:"check,omitempty"`
 }
 
-// OrderData replies when the order is stored. Conflict: the data's state does not allow it. A
+// RequestData replies when the request is stored. Conflict: the data's state does not allow it. A
 // repeat joins the open task.
-func OrderData() Endpoint[DataOrder, None] {
-	return Endpoint[DataOrder, None]{
-		subject: "activation.acts.data", owner: ActivationService, Request: asJSON[DataOrder](1), Reply: none(),
+func RequestData() Endpoint[DataRequest, None] {
+	return Endpoint[DataRequest, None]{
+		subject: "activation.actions.data", owner: ActivationService, Request: asJSON[DataRequest](1), Reply: none(),
 	}
 }
 

@@ -2,7 +2,7 @@
 // versions:
 // 	protoc-gen-go v1.36.12
 // 	protoc        v3.21.12
-// source: api/smeshery/v1/acts.proto
+// source: api/smeshery/v1/actions.proto
 
 package smesheryv1
 
@@ -22,8 +22,8 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Act is an entry of the audit.
-type Act struct {
+// Action is an entry of the audit.
+type Action struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Time  *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=time,proto3" json:"time,omitempty"`
@@ -38,21 +38,21 @@ type Act struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Act) Reset() {
-	*x = Act{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[0]
+func (x *Action) Reset() {
+	*x = Action{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Act) String() string {
+func (x *Action) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Act) ProtoMessage() {}
+func (*Action) ProtoMessage() {}
 
-func (x *Act) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[0]
+func (x *Action) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -63,47 +63,47 @@ func (x *Act) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Act.ProtoReflect.Descriptor instead.
-func (*Act) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{0}
+// Deprecated: Use Action.ProtoReflect.Descriptor instead.
+func (*Action) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
 }
 
-func (x *Act) GetId() int64 {
+func (x *Action) GetId() int64 {
 	if x != nil {
 		return x.Id
 	}
 	return 0
 }
 
-func (x *Act) GetTime() *timestamppb.Timestamp {
+func (x *Action) GetTime() *timestamppb.Timestamp {
 	if x != nil {
 		return x.Time
 	}
 	return nil
 }
 
-func (x *Act) GetActor() string {
+func (x *Action) GetActor() string {
 	if x != nil {
 		return x.Actor
 	}
 	return ""
 }
 
-func (x *Act) GetDescription() string {
+func (x *Action) GetDescription() string {
 	if x != nil {
 		return x.Description
 	}
 	return ""
 }
 
-func (x *Act) GetEnded() bool {
+func (x *Action) GetEnded() bool {
 	if x != nil {
 		return x.Ended
 	}
 	return false
 }
 
-func (x *Act) GetError() string {
+func (x *Action) GetError() string {
 	if x != nil {
 		return x.Error
 	}
@@ -118,7 +118,7 @@ type StartSmeshingRequest struct {
 
 func (x *StartSmeshingRequest) Reset() {
 	*x = StartSmeshingRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[1]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -130,7 +130,7 @@ func (x *StartSmeshingRequest) String() string {
 func (*StartSmeshingRequest) ProtoMessage() {}
 
 func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[1]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -143,7 +143,7 @@ func (x *StartSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StartSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{1}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{1}
 }
 
 type StopSmeshingRequest struct {
@@ -154,7 +154,7 @@ type StopSmeshingRequest struct {
 
 func (x *StopSmeshingRequest) Reset() {
 	*x = StopSmeshingRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[2]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -166,7 +166,7 @@ func (x *StopSmeshingRequest) String() string {
 func (*StopSmeshingRequest) ProtoMessage() {}
 
 func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[2]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -179,7 +179,7 @@ func (x *StopSmeshingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StopSmeshingRequest.ProtoReflect.Descriptor instead.
 func (*StopSmeshingRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{2}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{2}
 }
 
 type AddIdentitiesRequest struct {
@@ -198,7 +198,7 @@ type AddIdentitiesRequest struct {
 
 func (x *AddIdentitiesRequest) Reset() {
 	*x = AddIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -210,7 +210,7 @@ func (x *AddIdentitiesRequest) String() string {
 func (*AddIdentitiesRequest) ProtoMessage() {}
 
 func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -223,7 +223,7 @@ func (x *AddIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*AddIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{3}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *AddIdentitiesRequest) GetCount() uint32 {
@@ -266,7 +266,7 @@ type SetCoinbaseRequest struct {
 
 func (x *SetCoinbaseRequest) Reset() {
 	*x = SetCoinbaseRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -278,7 +278,7 @@ func (x *SetCoinbaseRequest) String() string {
 func (*SetCoinbaseRequest) ProtoMessage() {}
 
 func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -291,7 +291,7 @@ func (x *SetCoinbaseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetCoinbaseRequest.ProtoReflect.Descriptor instead.
 func (*SetCoinbaseRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{4}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *SetCoinbaseRequest) GetCoinbase() string {
@@ -320,7 +320,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -332,7 +332,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -345,7 +345,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -374,7 +374,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -386,7 +386,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -399,7 +399,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -428,7 +428,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -440,7 +440,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -453,7 +453,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -470,29 +470,29 @@ func (x *SetLogLevelRequest) GetLevel() string {
 	return ""
 }
 
-type ListActsRequest struct {
+type ListActionsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The id of the last act of the previous page; 0 for the first page.
+	// The id of the last action of the previous page; 0 for the first page.
 	Before        int64 `protobuf:"varint,1,opt,name=before,proto3" json:"before,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *ListActsRequest) Reset() {
-	*x = ListActsRequest{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[8]
+func (x *ListActionsRequest) Reset() {
+	*x = ListActionsRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *ListActsRequest) String() string {
+func (x *ListActionsRequest) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*ListActsRequest) ProtoMessage() {}
+func (*ListActionsRequest) ProtoMessage() {}
 
-func (x *ListActsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[8]
+func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -503,41 +503,41 @@ func (x *ListActsRequest) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use ListActsRequest.ProtoReflect.Descriptor instead.
-func (*ListActsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{8}
+// Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
+func (*ListActionsRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
-func (x *ListActsRequest) GetBefore() int64 {
+func (x *ListActionsRequest) GetBefore() int64 {
 	if x != nil {
 		return x.Before
 	}
 	return 0
 }
 
-type ListActsResponse struct {
+type ListActionsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 50.
-	Acts          []*Act `protobuf:"bytes,1,rep,name=acts,proto3" json:"acts,omitempty"`
+	Actions       []*Action `protobuf:"bytes,1,rep,name=actions,proto3" json:"actions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *ListActsResponse) Reset() {
-	*x = ListActsResponse{}
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[9]
+func (x *ListActionsResponse) Reset() {
+	*x = ListActionsResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *ListActsResponse) String() string {
+func (x *ListActionsResponse) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*ListActsResponse) ProtoMessage() {}
+func (*ListActionsResponse) ProtoMessage() {}
 
-func (x *ListActsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_acts_proto_msgTypes[9]
+func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -548,24 +548,24 @@ func (x *ListActsResponse) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use ListActsResponse.ProtoReflect.Descriptor instead.
-func (*ListActsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_acts_proto_rawDescGZIP(), []int{9}
+// Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
+func (*ListActionsResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
-func (x *ListActsResponse) GetActs() []*Act {
+func (x *ListActionsResponse) GetActions() []*Action {
 	if x != nil {
-		return x.Acts
+		return x.Actions
 	}
 	return nil
 }
 
-var File_api_smeshery_v1_acts_proto protoreflect.FileDescriptor
+var File_api_smeshery_v1_actions_proto protoreflect.FileDescriptor
 
-const file_api_smeshery_v1_acts_proto_rawDesc = "" +
+const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\n" +
-	"\x1aapi/smeshery/v1/acts.proto\x12\vsmeshery.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xa9\x01\n" +
-	"\x03Act\x12\x0e\n" +
+	"\x1dapi/smeshery/v1/actions.proto\x12\vsmeshery.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xac\x01\n" +
+	"\x06Action\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x14\n" +
 	"\x05actor\x18\x03 \x01(\tR\x05actor\x12 \n" +
@@ -590,37 +590,36 @@ const file_api_smeshery_v1_acts_proto_rawDesc = "" +
 	"\apercent\x18\x02 \x01(\x01R\apercent\"B\n" +
 	"\x12SetLogLevelRequest\x12\x16\n" +
 	"\x06module\x18\x01 \x01(\tR\x06module\x12\x14\n" +
-	"\x05level\x18\x02 \x01(\tR\x05level\")\n" +
-	"\x0fListActsRequest\x12\x16\n" +
-	"\x06before\x18\x01 \x01(\x03R\x06before\"8\n" +
-	"\x10ListActsResponse\x12$\n" +
-	"\x04acts\x18\x01 \x03(\v2\x10.smeshery.v1.ActR\x04acts2\xaf\x04\n" +
-	"\n" +
-	"ActService\x12D\n" +
-	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x10.smeshery.v1.Act\x12B\n" +
-	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x10.smeshery.v1.Act\x12D\n" +
-	"\rAddIdentities\x12!.smeshery.v1.AddIdentitiesRequest\x1a\x10.smeshery.v1.Act\x12@\n" +
-	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x10.smeshery.v1.Act\x12F\n" +
-	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x10.smeshery.v1.Act\x12<\n" +
-	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x10.smeshery.v1.Act\x12@\n" +
-	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x10.smeshery.v1.Act\x12G\n" +
-	"\bListActs\x12\x1c.smeshery.v1.ListActsRequest\x1a\x1d.smeshery.v1.ListActsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
+	"\x05level\x18\x02 \x01(\tR\x05level\",\n" +
+	"\x12ListActionsRequest\x12\x16\n" +
+	"\x06before\x18\x01 \x01(\x03R\x06before\"D\n" +
+	"\x13ListActionsResponse\x12-\n" +
+	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xd0\x04\n" +
+	"\rActionService\x12G\n" +
+	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
+	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
+	"\rAddIdentities\x12!.smeshery.v1.AddIdentitiesRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
+	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12I\n" +
+	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
+	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
+	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
+	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
 var (
-	file_api_smeshery_v1_acts_proto_rawDescOnce sync.Once
-	file_api_smeshery_v1_acts_proto_rawDescData []byte
+	file_api_smeshery_v1_actions_proto_rawDescOnce sync.Once
+	file_api_smeshery_v1_actions_proto_rawDescData []byte
 )
 
-func file_api_smeshery_v1_acts_proto_rawDescGZIP() []byte {
-	file_api_smeshery_v1_acts_proto_rawDescOnce.Do(func() {
-		file_api_smeshery_v1_acts_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_acts_proto_rawDesc), len(file_api_smeshery_v1_acts_proto_rawDesc)))
+func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
+	file_api_smeshery_v1_actions_proto_rawDescOnce.Do(func() {
+		file_api_smeshery_v1_actions_proto_rawDescData = protoimpl.X.CompressGZIP(unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)))
 	})
-	return file_api_smeshery_v1_acts_proto_rawDescData
+	return file_api_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_api_smeshery_v1_acts_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
-var file_api_smeshery_v1_acts_proto_goTypes = []any{
-	(*Act)(nil),                   // 0: smeshery.v1.Act
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_api_smeshery_v1_actions_proto_goTypes = []any{
+	(*Action)(nil),                // 0: smeshery.v1.Action
 	(*StartSmeshingRequest)(nil),  // 1: smeshery.v1.StartSmeshingRequest
 	(*StopSmeshingRequest)(nil),   // 2: smeshery.v1.StopSmeshingRequest
 	(*AddIdentitiesRequest)(nil),  // 3: smeshery.v1.AddIdentitiesRequest
@@ -628,29 +627,29 @@ var file_api_smeshery_v1_acts_proto_goTypes = []any{
 	(*InitializeDataRequest)(nil), // 5: smeshery.v1.InitializeDataRequest
 	(*CheckDataRequest)(nil),      // 6: smeshery.v1.CheckDataRequest
 	(*SetLogLevelRequest)(nil),    // 7: smeshery.v1.SetLogLevelRequest
-	(*ListActsRequest)(nil),       // 8: smeshery.v1.ListActsRequest
-	(*ListActsResponse)(nil),      // 9: smeshery.v1.ListActsResponse
+	(*ListActionsRequest)(nil),    // 8: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),   // 9: smeshery.v1.ListActionsResponse
 	(*timestamppb.Timestamp)(nil), // 10: google.protobuf.Timestamp
 }
-var file_api_smeshery_v1_acts_proto_depIdxs = []int32{
-	10, // 0: smeshery.v1.Act.time:type_name -> google.protobuf.Timestamp
-	0,  // 1: smeshery.v1.ListActsResponse.acts:type_name -> smeshery.v1.Act
-	1,  // 2: smeshery.v1.ActService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	2,  // 3: smeshery.v1.ActService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	3,  // 4: smeshery.v1.ActService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	4,  // 5: smeshery.v1.ActService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	5,  // 6: smeshery.v1.ActService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	6,  // 7: smeshery.v1.ActService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	7,  // 8: smeshery.v1.ActService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	8,  // 9: smeshery.v1.ActService.ListActs:input_type -> smeshery.v1.ListActsRequest
-	0,  // 10: smeshery.v1.ActService.StartSmeshing:output_type -> smeshery.v1.Act
-	0,  // 11: smeshery.v1.ActService.StopSmeshing:output_type -> smeshery.v1.Act
-	0,  // 12: smeshery.v1.ActService.AddIdentities:output_type -> smeshery.v1.Act
-	0,  // 13: smeshery.v1.ActService.SetCoinbase:output_type -> smeshery.v1.Act
-	0,  // 14: smeshery.v1.ActService.InitializeData:output_type -> smeshery.v1.Act
-	0,  // 15: smeshery.v1.ActService.CheckData:output_type -> smeshery.v1.Act
-	0,  // 16: smeshery.v1.ActService.SetLogLevel:output_type -> smeshery.v1.Act
-	9,  // 17: smeshery.v1.ActService.ListActs:output_type -> smeshery.v1.ListActsResponse
+var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
+	10, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	0,  // 1: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	1,  // 2: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	2,  // 3: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	3,  // 4: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	4,  // 5: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	5,  // 6: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	6,  // 7: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	7,  // 8: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	8,  // 9: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	0,  // 10: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	0,  // 11: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	0,  // 12: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	0,  // 13: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	0,  // 14: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	0,  // 15: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	0,  // 16: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	9,  // 17: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
 	10, // [10:18] is the sub-list for method output_type
 	2,  // [2:10] is the sub-list for method input_type
 	2,  // [2:2] is the sub-list for extension type_name
@@ -658,26 +657,26 @@ var file_api_smeshery_v1_acts_proto_depIdxs = []int32{
 	0,  // [0:2] is the sub-list for field type_name
 }
 
-func init() { file_api_smeshery_v1_acts_proto_init() }
-func file_api_smeshery_v1_acts_proto_init() {
-	if File_api_smeshery_v1_acts_proto != nil {
+func init() { file_api_smeshery_v1_actions_proto_init() }
+func file_api_smeshery_v1_actions_proto_init() {
+	if File_api_smeshery_v1_actions_proto != nil {
 		return
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
-			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_acts_proto_rawDesc), len(file_api_smeshery_v1_acts_proto_rawDesc)),
+			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      0,
 			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
-		GoTypes:           file_api_smeshery_v1_acts_proto_goTypes,
-		DependencyIndexes: file_api_smeshery_v1_acts_proto_depIdxs,
-		MessageInfos:      file_api_smeshery_v1_acts_proto_msgTypes,
+		GoTypes:           file_api_smeshery_v1_actions_proto_goTypes,
+		DependencyIndexes: file_api_smeshery_v1_actions_proto_depIdxs,
+		MessageInfos:      file_api_smeshery_v1_actions_proto_msgTypes,
 	}.Build()
-	File_api_smeshery_v1_acts_proto = out.File
-	file_api_smeshery_v1_acts_proto_goTypes = nil
-	file_api_smeshery_v1_acts_proto_depIdxs = nil
+	File_api_smeshery_v1_actions_proto = out.File
+	file_api_smeshery_v1_actions_proto_goTypes = nil
+	file_api_smeshery_v1_actions_proto_depIdxs = nil
 }

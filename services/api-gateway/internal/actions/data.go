@@ -1,4 +1,4 @@
-package acts
+package actions
 
 import (
 	"cmp"
@@ -10,13 +10,13 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// InitializeData implements ActService.
-func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Act, error) {
+// InitializeData implements ActionService.
+func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest) (*pb.Action, error) {
 	identity, err := s.find(ctx, r.Identity)
 	if err = cmp.Or(s.checkUnits(r.Units), err); err != nil {
 		return nil, err
 	}
-	description := "Make the PoST data of " + nameOf(identity)
+	description := "Initialize the PoST data of " + nameOf(identity)
 	switch isNew := identity.Remote && identity.Units == 0 && !identity.Unavailable; {
 	case isNew && r.Units == 0:
 		return nil, invalid("units is missing: %s has no data on this node so far", identity.Name)
@@ -27,11 +27,11 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 	case r.Units != 0:
 		return nil, invalid("units must be empty: the data of %s retains its size", identity.Name)
 	}
-	return s.order(ctx, description, contract.DataOrder{Node: identity.Node})
+	return s.requestData(ctx, description, contract.DataRequest{Node: identity.Node})
 }
 
-// CheckData implements ActService.
-func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act, error) {
+// CheckData implements ActionService.
+func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Action, error) {
 	if !(r.Percent >= 0.0001 && r.Percent <= 100) { // also NaN
 		return nil, invalid("percent is %v, expected 0.0001 to 100", r.Percent)
 	}
@@ -40,12 +40,12 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 		return nil, err
 	}
 	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
-	return s.order(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)), contract.DataOrder{Node: identity.Node, Check: check})
+	return s.requestData(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)), contract.DataRequest{Node: identity.Node, Check: check})
 }
 
-func (s *Server) order(ctx context.Context, description string, order contract.DataOrder) (*pb.Act, error) {
+func (s *Server) requestData(ctx context.Context, description string, r contract.DataRequest) (*pb.Action, error) {
 	return s.audited(ctx, description, func(ctx context.Context) error {
-		_, err := request(ctx, s.Node, contract.OrderData(), order)
+		_, err := request(ctx, s.Node, contract.RequestData(), r)
 		return err
 	})
 }

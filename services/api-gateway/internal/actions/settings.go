@@ -1,4 +1,4 @@
-package acts
+package actions
 
 import (
 	"cmp"
@@ -19,20 +19,20 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// StartSmeshing implements ActService.
-func (s *Server) StartSmeshing(ctx context.Context, _ *pb.StartSmeshingRequest) (*pb.Act, error) {
+// StartSmeshing implements ActionService.
+func (s *Server) StartSmeshing(ctx context.Context, _ *pb.StartSmeshingRequest) (*pb.Action, error) {
 	if _, err := s.coinbase(s.Monitor.Fresh(ctx).Status.Coinbase); err != nil {
 		return nil, status.Error(codes.FailedPrecondition, "the node has no coinbase, so rewards would be lost; set one first")
 	}
 	return s.set(ctx, "Start smeshing", contract.SmeshingRequest{Smeshing: new(true)})
 }
 
-// StopSmeshing implements ActService.
-func (s *Server) StopSmeshing(ctx context.Context, _ *pb.StopSmeshingRequest) (*pb.Act, error) {
+// StopSmeshing implements ActionService.
+func (s *Server) StopSmeshing(ctx context.Context, _ *pb.StopSmeshingRequest) (*pb.Action, error) {
 	return s.set(ctx, "Stop smeshing", contract.SmeshingRequest{Smeshing: new(false)})
 }
 
-func (s *Server) set(ctx context.Context, description string, r contract.SmeshingRequest) (*pb.Act, error) {
+func (s *Server) set(ctx context.Context, description string, r contract.SmeshingRequest) (*pb.Action, error) {
 	return s.audited(ctx, description, func(ctx context.Context) error {
 		ctx, cancel := s.Node.Bound(ctx)
 		defer cancel()
@@ -40,8 +40,8 @@ func (s *Server) set(ctx context.Context, description string, r contract.Smeshin
 	})
 }
 
-// SetCoinbase implements ActService.
-func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Act, error) {
+// SetCoinbase implements ActionService.
+func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb.Action, error) {
 	coinbase, err := s.coinbase(r.Coinbase)
 	switch {
 	case err != nil:
@@ -78,8 +78,8 @@ func (s *Server) coinbase(text string) (*wire.Address, error) {
 // LogLevels returns the levels that SetLogLevel accepts.
 func LogLevels() []string { return []string{"debug", "info", "warn", "error"} }
 
-// SetLogLevel implements ActService.
-func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb.Act, error) {
+// SetLogLevel implements ActionService.
+func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb.Action, error) {
 	if modules := s.LogModules(); !slices.Contains(modules, r.Module) {
 		return nil, invalid("module is %.40q, expected one of %s", r.Module, strings.Join(modules, ", "))
 	}

@@ -26,8 +26,8 @@ type operated struct {
 	private string
 }
 
-// Each kind of act is done in the browser. Nothing here waits for consensus.
-func TestConsole_Acts(t *testing.T) {
+// Each kind of action is done in the browser. Nothing here waits for consensus.
+func TestConsole_Actions(t *testing.T) {
 	listener, private := port(t), port(t)
 	s := startSplit(t, []string{"local.key", "b.key"}, "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
 		"--console-listener", listener, "--grpc-private-listener", private)
@@ -60,10 +60,10 @@ func (o *operated) prints(text string, args ...string) {
 }
 
 // submit fills in a form with names and values, and confirms it.
-func (o *operated) submit(act string, fields ...string) {
+func (o *operated) submit(action string, fields ...string) {
 	o.t.Helper()
-	o.b.open("/acts/" + act)
-	o.b.shows("#act", "What this will do")
+	o.b.open("/actions/" + action)
+	o.b.shows("#action", "What this will do")
 	for f := range slices.Chunk(fields, 2) {
 		o.b.eval(fmt.Sprintf(`document.getElementById(%q).value = %q`, f[0], f[1]))
 	}
@@ -78,7 +78,7 @@ func (o *operated) submit(act string, fields ...string) {
 func (o *operated) signIn() {
 	token, err := os.ReadFile(filepath.Join(o.dir, "private-api.token"))
 	require.NoError(o.t, err)
-	o.b.open("/acts/add-identities")
+	o.b.open("/actions/add-identities")
 	o.b.follow("#elevate")
 	o.b.shows("#help", o.dir)
 	o.b.eval(`help.lastChild.textContent = "cat DATA_DIR/private-api.token"`) // for the picture
@@ -86,7 +86,7 @@ func (o *operated) signIn() {
 	o.b.eval(fmt.Sprintf(`token.value = %q`, token))
 	o.b.follow("#confirm")
 	o.b.shows("#confirm", "Add identities")
-	o.b.inspect("act")
+	o.b.inspect("action")
 }
 
 func (o *operated) addIdentities() {
@@ -100,11 +100,11 @@ func (o *operated) addIdentities() {
 
 	o.prints("done: Add identities rack-0002.key", "add-identities", "rack")
 	o.prints("waiting_for_data", "identities", "rack-0002")
-	o.submit("make-data", "identity", "rack-0002", "units", "2")
-	o.b.shows("#done", "Make the PoST data of rack-0002.key")
+	o.submit("initialize", "identity", "rack-0002", "units", "2")
+	o.b.shows("#done", "Initialize the PoST data of rack-0002.key")
 	o.b.open("/identities/rack-0002")
 	o.b.shows("#data", "100%")
-	o.b.shows("#data", "initialising")
+	o.b.shows("#data", "initializing")
 }
 
 func (o *operated) changeCoinbases() {
@@ -122,7 +122,7 @@ func (o *operated) repairData() {
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Proof\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	file := filepath.Join(o.b.eval(`document.querySelector("#data .id").innerText.split(":").pop()`).(string), "postdata_0.bin")
-	o.submit("make-data", "identity", "rack-0001")
+	o.submit("initialize", "identity", "rack-0001")
 	o.b.shows("#failure", "it is complete")
 	o.prints("it is complete", "audit")
 
@@ -138,9 +138,9 @@ func (o *operated) repairData() {
 	require.NoError(o.t, os.Remove(file))
 	o.b.open("/")
 	o.b.shows("#problems", "is missing or damaged")
-	o.prints("done: ", "make-data", "rack-0001")
+	o.prints("done: ", "initialize", "rack-0001")
 	o.b.open("/identities/rack-0001")
-	o.b.until(`/Make data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
+	o.b.until(`/Initialize\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("done: ", "check-data", "rack-0001", "--percent", "100")
 	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("[CPU]", "work")
@@ -168,7 +168,7 @@ func (o *operated) stopAndStart() {
 	o.prints("0 of 0", "identities", "--state", "stopped")
 	o.b.shows("#audit", "operator (API, 127.0.0.1)")
 	o.prints("operator (console, 127.0.0.1)", "audit")
-	o.b.inspect("acts")
+	o.b.inspect("actions")
 }
 
 func (o *operated) suspendService() {

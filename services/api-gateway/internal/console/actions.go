@@ -10,21 +10,21 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/services/api-gateway/internal/acts"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 )
 
 type auditView struct {
-	Forms []form
-	Acts  []*pb.Act
-	// Done is the act that led here, Older the start of the next page; each may be 0.
+	Forms   []form
+	Actions []*pb.Action
+	// Done is the action that led here, Older the start of the next page; each may be 0.
 	Done, Older int64
 }
 
 func (c *Console) audit(ctx context.Context, r *request) (any, error) {
-	found, err := c.Acts.ListActs(ctx, &pb.ListActsRequest{Before: int64(r.upTo("before", math.MaxInt64))})
-	v := auditView{Forms: c.forms(r.now.Status), Acts: found.GetActs(), Done: int64(r.upTo("done", math.MaxInt64))}
-	if len(v.Acts) == acts.PageSize {
-		v.Older = v.Acts[len(v.Acts)-1].Id
+	found, err := c.Actions.ListActions(ctx, &pb.ListActionsRequest{Before: int64(r.upTo("before", math.MaxInt64))})
+	v := auditView{Forms: c.forms(r.now.Status), Actions: found.GetActions(), Done: int64(r.upTo("done", math.MaxInt64))}
+	if len(v.Actions) == actions.PageSize {
+		v.Older = v.Actions[len(v.Actions)-1].Id
 	}
 	return v, err
 }
@@ -43,7 +43,7 @@ func (c *Console) formOf(r *request) (form, error) {
 		}
 		return f, nil
 	}
-	return form{}, notFound("There is no act %.40q.", r.text("id"))
+	return form{}, notFound("There is no action %.40q.", r.text("id"))
 }
 
 type formView struct {
@@ -51,32 +51,32 @@ type formView struct {
 	Failure string
 }
 
-// actPage returns the page of forms, with the failure of the last attempt if there is one.
-func (c *Console) actPage(failure error) page {
-	return page{"act", "Confirm", "Acts", func(_ context.Context, r *request) (any, error) {
+// actionPage returns the page of forms, with the failure of the last attempt if there is one.
+func (c *Console) actionPage(failure error) page {
+	return page{"action", "Confirm", "Actions", func(_ context.Context, r *request) (any, error) {
 		f, err := c.formOf(r)
 		return formView{f, status.Convert(failure).Message()}, err
 	}}
 }
 
-// act leads to the audit, or shows the form again with the reason of the failure.
-func (c *Console) act(w http.ResponseWriter, r *request) {
+// action leads to the audit, or shows the form again with the reason of the failure.
+func (c *Console) action(w http.ResponseWriter, r *request) {
 	done, err := c.perform(r)
 	if err == nil {
 		extendDeadline(w)
-		http.Redirect(w, r.Request, fmt.Sprintf("/acts?done=%d", done.Id), http.StatusSeeOther)
+		http.Redirect(w, r.Request, fmt.Sprintf("/actions?done=%d", done.Id), http.StatusSeeOther)
 		return
 	}
 	r.invalid = nil
-	f := c.load(r, c.actPage(err))
+	f := c.load(r, c.actionPage(err))
 	f.code, _ = describe(err)
 	c.write(w, f)
 }
 
-func (c *Console) perform(r *request) (*pb.Act, error) {
+func (c *Console) perform(r *request) (*pb.Action, error) {
 	if !r.user.Operator() {
 		c.refused.WithLabelValues("role").Inc()
-		return nil, status.Error(codes.PermissionDenied, "nothing was done: acts need the operator's role")
+		return nil, status.Error(codes.PermissionDenied, "nothing was done: actions need the operator's role")
 	}
 	// A field that was dropped would have its default, such as all identities instead of one.
 	if err := r.ParseForm(); err != nil {
@@ -86,5 +86,5 @@ func (c *Console) perform(r *request) (*pb.Act, error) {
 	if err != nil {
 		return nil, err
 	}
-	return f.do(acts.WithActor(r.Context(), fmt.Sprintf("%.200s (console, %s)", r.user.Name, remote(r.Request))), r)
+	return f.do(actions.WithActor(r.Context(), fmt.Sprintf("%.200s (console, %s)", r.user.Name, remote(r.Request))), r)
 }

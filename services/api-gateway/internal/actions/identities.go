@@ -1,4 +1,4 @@
-package acts
+package actions
 
 import (
 	"cmp"
@@ -22,13 +22,13 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// maxAdded is how many identities an act adds at most.
+// maxAdded is how many identities an action adds at most.
 const maxAdded = 100
 
 var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 
-// AddIdentities implements ActService.
-func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Act, error) {
+// AddIdentities implements ActionService.
+func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
 	if r.Count < 1 || r.Count > maxAdded {
 		return nil, invalid("count is %d, expected 1 to %d", r.Count, maxAdded)
 	}

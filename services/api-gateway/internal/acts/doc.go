@@ -1,6 +1,0 @@
-// Package acts changes a node for its operator. It implements smeshery.v1.ActService, which the
-// console's forms call, too. Callers have checked the operator's role.
-//
-// An act is validated, written to the audit, done, and its result is written to the audit. Nothing is
-// done if the first entry cannot be written. An act continues if its caller leaves.
-package acts
