@@ -1,5 +1,7 @@
 package monitoring
 
+import "github.com/smeshery/smeshery/internal/platform/problems"
+
 const rate = "[$__rate_interval]"
 
 // quantile returns the 95th percentile of a histogram by labels.
@@ -21,6 +23,12 @@ func networkBoard() Dashboard {
 			}},
 			{Title: "Synced", Unit: "short", Stat: true, Queries: []Query{{"max(smeshery_consensus_synced)", ""}}},
 			{Title: "Peers", Help: "A standalone network has none.", Unit: "short", Stat: true, Queries: []Query{{"sum(smeshery_gossip_peers)", ""}}},
+		}},
+		{"Problems", []Panel{
+			{Title: "Problems", Help: "The runbook has an entry for each.", Unit: "short", Queries: []Query{
+				{orZero("max by (problem) (" + problems.NodeMetric + ")"), "{{problem}}"},
+				{orZero("max by (problem) (" + problems.ProcessMetric + ")"), "{{problem}}"},
+			}},
 		}},
 		{"Layers", []Panel{
 			{Title: "Layers", Unit: "short", Queries: []Query{

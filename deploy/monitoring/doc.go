@@ -5,10 +5,10 @@
 //
 //	dashboards/*.json         Grafana dashboards; the data source is a variable
 //	rules/smeshery.rules.yml  alerts for Prometheus
-//	runbook.md                an entry for every alert
+//	runbook.md                an entry for every problem
 //
-// Several networks can share a Prometheus if their targets have a label "network". Thresholds
-// that depend on a network are in units of its layers and epochs, which consensus exports.
+// Several networks can share a Prometheus if their targets have a label "network". A node
+// finds its problems itself: package problems has their thresholds and texts.
 //
 // Package check runs all queries in a live Prometheus.
 package monitoring

@@ -8,12 +8,14 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/check"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 )
 
 func TestFiles_AreCurrent(t *testing.T) {
@@ -35,10 +37,10 @@ func TestFiles_AreCurrent(t *testing.T) {
 // series yet.
 type described struct {
 	prometheus.Registerer
-	names map[string]bool
+	names map[string][]string // with their labels
 }
 
-var fqName = regexp.MustCompile(`fqName: "([^"]+)"`)
+var fqName = regexp.MustCompile(`fqName: "([^"]+)".*variableLabels: \{(.*)\}\}`)
 
 func (d *described) Register(c prometheus.Collector) error {
 	ch := make(chan *prometheus.Desc)
@@ -47,7 +49,8 @@ func (d *described) Register(c prometheus.Collector) error {
 		close(ch)
 	}()
 	for desc := range ch {
-		d.names[fqName.FindStringSubmatch(desc.String())[1]] = true
+		m := fqName.FindStringSubmatch(desc.String())
+		d.names[m[1]] = strings.Split(m[2], ",")
 	}
 	return d.Registerer.Register(c)
 }
@@ -64,7 +67,7 @@ func TestMetrics_Exist(t *testing.T) {
 	known := everyMetric(t)
 	exists := func(name string) bool {
 		for _, suffix := range []string{"", "_bucket", "_count", "_sum"} {
-			if base, ok := strings.CutSuffix(name, suffix); ok && known[base] {
+			if base, ok := strings.CutSuffix(name, suffix); ok && known[base] != nil {
 				return true
 			}
 		}
@@ -85,12 +88,44 @@ func TestMetrics_Exist(t *testing.T) {
 			}
 		}
 	}
-	for _, g := range monitoring.Groups() {
-		for _, a := range g.Alerts {
-			for _, name := range monitoring.Metrics(a.Expr) {
-				require.True(t, exists(name), "%s: no metric %s", a.Name, name)
+	for _, a := range monitoring.Alerts() {
+		for _, name := range monitoring.Metrics(a.Expr) {
+			require.True(t, exists(name), "%s: no metric %s", a.Name, name)
+		}
+	}
+}
+
+// queried records the queries of checks.
+type queried []problems.Query
+
+func (all *queried) Value(q problems.Query) problems.Values {
+	*all = append(*all, q)
+	return nil
+}
+
+func (all *queried) Rise(q problems.Query, _ time.Duration) problems.Values { return all.Value(q) }
+
+func (*queried) Epoch() time.Duration { return time.Hour }
+
+// A check of a metric or a label that was renamed would never find its problem.
+func TestChecks_ReadMetricsThatExist(t *testing.T) {
+	var all queried
+	for _, g := range problems.Catalogue() {
+		for _, p := range g.Problems {
+			if p.Check != nil {
+				p.Check(&all)
 			}
 		}
+	}
+	for _, q := range all {
+		found := false
+		for name, labels := range everyMetric(t) {
+			if _, ok := q.Selects(name); ok {
+				found = true
+				require.Subset(t, append(labels, ""), []string{q.By, q.Label}, name)
+			}
+		}
+		require.True(t, found, "no metric %s", q.Metric)
 	}
 }
 
@@ -102,21 +137,17 @@ func TestMetrics_HavePrefixOfService(t *testing.T) {
 }
 
 func TestRunbook_HasEntryForEachAlert(t *testing.T) {
-	rules, err := os.ReadFile("rules/smeshery.rules.yml")
-	require.NoError(t, err)
-	runbook, err := os.ReadFile("runbook.md")
-	require.NoError(t, err)
-	alerts := submatches(`(?m)^ +- alert: (\S+)$`, rules)
+	runbook := monitoring.Runbook()
 	entries := submatches(`(?m)^### (\S+)$`, runbook)
-	require.NotEmpty(t, alerts)
-	require.ElementsMatch(t, alerts, entries)
-	require.Len(t, unique(alerts), len(alerts))
-	links := submatches(`(?m)^ +runbook: "deploy/monitoring/runbook.md#(\S+)"$`, rules)
-	for i, name := range alerts {
-		require.Equal(t, strings.ToLower(name), links[i])
+	require.Len(t, unique(entries), len(entries))
+	require.Contains(t, entries, "NoBlocks")
+	for _, a := range monitoring.Alerts() {
+		if a.Severity != "" { // the others are for the problems of the catalogue
+			require.Contains(t, entries, a.Name)
+		}
 	}
 	for _, part := range []string{"Meaning", "Diagnosis", "Resolution"} {
-		require.Len(t, submatches(`(?m)^- \*\*`+part+`:\*\* (\S.*)$`, runbook), len(alerts))
+		require.Len(t, submatches(`(?m)^- \*\*`+part+`:\*\* (\S.*)$`, runbook), len(entries))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -56,19 +57,19 @@ func (p parts) bus(service string) *bus.Conn {
 	return c
 }
 
-// everyMetric runs all services until they are ready, and returns the names of their metrics.
-var everyMetric = func() func(t *testing.T) map[string]bool {
+// everyMetric runs all services until they are ready, and returns their metrics with their labels.
+var everyMetric = func() func(t *testing.T) map[string][]string {
 	var once sync.Once
-	var names map[string]bool
-	return func(t *testing.T) map[string]bool {
+	var names map[string][]string
+	return func(t *testing.T) map[string][]string {
 		once.Do(func() { names = measureAll(t) })
 		require.NotEmpty(t, names)
 		return names
 	}
 }()
 
-func measureAll(t *testing.T) map[string]bool {
-	names := make(map[string]bool)
+func measureAll(t *testing.T) map[string][]string {
+	names := make(map[string][]string)
 	p := parts{t: t, url: storetest.URL(t, activation.Schema(), consensus.Schema(), poet.Schema(), state.Schema())}
 	var err error
 	p.server, err = bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
@@ -92,10 +93,11 @@ func measureAll(t *testing.T) map[string]bool {
 
 	process := &described{prometheus.NewRegistry(), names}
 	process.MustRegister(telemetry.NewDisks(map[string]string{"data": t.TempDir()}))
+	process.MustRegister(problems.NewTracker(problems.ProcessMetric))
 	families, err := telemetry.NewProcessRegistry("test", "commit").Gather()
 	require.NoError(t, err)
 	for _, f := range families {
-		names[f.GetName()] = true
+		names[f.GetName()] = []string{}
 	}
 	return names
 }

@@ -166,7 +166,7 @@ func apiConfig(cfg *config.Config) apigateway.Config {
 	api.SmesherStreamInterval = cfg.API.SmesherStreamInterval
 	api.Data.Throttle = cfg.Smeshing.Opts.Throttle
 	api.CheckpointDir = filepath.Join(cfg.Main.DataFolder, "checkpoint")
-	api.DataDir, api.Console = cfg.Main.DataFolder, consoleConfig(cfg)
+	api.Console = consoleConfig(cfg)
 	return api
 }
 

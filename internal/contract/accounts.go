@@ -72,7 +72,7 @@ func contracts() map[string]contract {
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(),
 			},
 			publishes:  []subject{LogLevels()},
-			subscribes: []subject{LayerTick()},
+			subscribes: append(each(Services(), Problems), LayerTick()),
 			consumes:   []subject{AllEvents()},
 		},
 		PoetService: {},
@@ -173,6 +173,9 @@ func Accounts() []Account {
 		a := Account{Service: service, Publish: append(callers[service], inbox), Subscribe: append(served[service], inbox)}
 		for _, s := range slices.Concat(c.calls, c.publishes) {
 			a.Publish = append(a.Publish, s.Subject())
+		}
+		if slices.Contains(Services(), service) {
+			a.Publish = append(a.Publish, Problems(service).Subject())
 		}
 		for _, s := range append(c.subscribes, LogLevels()) { // every process has log levels
 			a.Subscribe = append(a.Subscribe, s.Subject())

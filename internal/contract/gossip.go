@@ -16,6 +16,13 @@ const (
 	APIService        = "api-gateway"
 )
 
+// Services returns the names of all services.
+func Services() []string {
+	return []string{
+		GossipService, ConsensusService, ActivationService, StateService, PoetService, PostWorkerService, APIService,
+	}
+}
+
 // GossipTopic is a kind of gossip message. The names of the network's topics
 // differ between presets, so gossip translates them (spec 08 §4.2).
 type GossipTopic string

@@ -32,6 +32,8 @@ var messages = map[string]protobuf.Message{
 	"HostPeer":             new(contract.HostPeer),
 	"RequestStats":         new(contract.RequestStats),
 	"HostConnection":       new(contract.HostConnection),
+	"ProblemReport":        new(contract.ProblemReport),
+	"ProblemFinding":       new(contract.ProblemFinding),
 	"ExecuteRequest":       new(contract.ExecuteRequest),
 	"ExecuteReply":         new(contract.ExecuteReply),
 	"OptimisticRequest":    new(contract.OptimisticRequest),

@@ -196,8 +196,8 @@ func workerConfig(cfg *Config) postworker.Config {
 }
 
 // serveAdmin starts the admin server of the process.
-func (n *Node) serveAdmin(ctx, running context.Context) error {
-	if n.cfg.Live == nil || n.cfg.Live.Admin == "" {
+func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gatherer) error {
+	if n.cfg.Live.Admin == "" {
 		return nil
 	}
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", n.cfg.Live.Admin)
@@ -205,7 +205,10 @@ func (n *Node) serveAdmin(ctx, running context.Context) error {
 		return fmt.Errorf("cannot listen for metrics: %w", err)
 	}
 	n.admin = l.Addr()
-	admin := telemetry.Admin{Metrics: n.gatherer(), Ready: make(map[string]func() error), Profiles: n.cfg.Live.Profiles, Log: n.log}
+	admin := telemetry.Admin{
+		Metrics: n.gatherer(checked, telemetry.NewProcessRegistry(n.cfg.Live.Version, n.cfg.Live.Build)),
+		Ready:   make(map[string]func() error), Profiles: n.cfg.Live.Profiles, Log: n.log,
+	}
 	admin.UntilGracefulShutdown = func() time.Duration { return n.cfg.Network.UntilGracefulShutdown(n.cfg.Now()) }
 	for _, m := range n.modules {
 		admin.Ready[m.name] = func() error { return n.ready(m.name) }
@@ -219,14 +222,10 @@ func (n *Node) serveAdmin(ctx, running context.Context) error {
 }
 
 // gatherer collects the metrics of the process and of the services that run at the time.
-func (n *Node) gatherer() prometheus.Gatherer {
-	process := telemetry.NewProcessRegistry(n.cfg.Live.Version, n.cfg.Live.Build)
-	process.MustRegister(telemetry.NewDisks(map[string]string{
-		"data": n.cfg.DataDir, "post": n.cfg.Live.PostDir, "poet": n.cfg.Live.PoetDir,
-	}))
+func (n *Node) gatherer(process ...prometheus.Gatherer) prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
 		n.mu.Lock()
-		all := prometheus.Gatherers{process}
+		all := prometheus.Gatherers(slices.Clone(process))
 		for _, name := range slices.Sorted(maps.Keys(n.running)) {
 			all = append(all, n.running[name].registry)
 		}

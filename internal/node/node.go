@@ -91,6 +91,7 @@ type Node struct {
 type running struct {
 	service  service
 	db       *store.DB // nil if the service does not use Postgres
+	bus      *bus.Conn
 	registry *prometheus.Registry
 }
 
@@ -266,8 +267,12 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
 	n.spawn(func() { n.monitorDatabase(running) })
-	if err := n.serveAdmin(ctx, running); err != nil {
-		return err
+	if n.cfg.Live != nil {
+		check := newSelfCheck(n)
+		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
+		if err := n.serveAdmin(ctx, running, check.process); err != nil {
+			return err
+		}
 	}
 	for _, m := range n.modules {
 		ready := make(chan struct{})

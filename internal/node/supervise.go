@@ -71,7 +71,7 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 	if err != nil {
 		return err
 	}
-	n.register(m.name, running{s, w.db, w.registry})
+	n.register(m.name, running{s, w.db, w.bus, w.registry})
 	watch, starting := actor.NewGroup(ctx)
 	defer watch.Stop()
 	watch.Spawn(func() {

@@ -84,8 +84,6 @@ type Config struct {
 	// CheckpointDir stores the checkpoints that operators request.
 	CheckpointDir string
 
-	// DataDir is the directory whose free space the node's status watches; optional.
-	DataDir string
 	// Console configures the operator's web page; it is off by default.
 	Console ConsoleConfig
 }

@@ -87,12 +87,15 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
-	s.monitor = monitor.New(s.node, cfg.DataDir)
-	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
-	if cfg.Console.Listener != "" {
-		// A panic restarts the gateway, instead of ending the process of a whole node.
-		s.background = append(s.background, func(ctx context.Context) error { return actor.Safely(func() error { return s.monitor.Run(ctx) }) })
+	s.monitor = monitor.New(s.node)
+	if err := s.monitor.Register(deps.Registry); err != nil {
+		return nil, err
 	}
+	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
+	// A panic restarts the gateway, instead of ending the process of a whole node.
+	s.background = append(s.background, func(ctx context.Context) error {
+		return actor.Safely(func() error { return s.monitor.Run(ctx) })
+	})
 	if s.catalogue, err = s.services(); err != nil {
 		return nil, err
 	}

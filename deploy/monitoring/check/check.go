@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,7 +43,11 @@ type response struct {
 
 type group struct {
 	Rules []struct {
-		Name, Health, LastError, State string
+		Name, Health, LastError string
+		Alerts                  []struct {
+			State  string
+			Labels struct{ Problem string }
+		}
 	}
 }
 
@@ -134,17 +139,15 @@ func hasNumber(a *response) bool {
 }
 
 // Rules evaluates the expressions of all alerts, and reads the health of the rules that
-// Prometheus has loaded. firing are the names of firing alerts.
+// Prometheus has loaded. firing are the names of the problems of firing alerts.
 func Rules(ctx context.Context, prometheus string) (problems []Problem, firing []string, err error) {
-	for _, g := range monitoring.Groups() {
-		for _, a := range g.Alerts {
-			_, err := query(ctx, prometheus+"/api/v1/query?"+url.Values{"query": {a.Expr}}.Encode())
-			if ctx.Err() != nil {
-				return nil, nil, context.Cause(ctx)
-			}
-			if err != nil {
-				problems = append(problems, Problem{a.Name, a.Expr, err.Error()})
-			}
+	for _, a := range monitoring.Alerts() {
+		_, err := query(ctx, prometheus+"/api/v1/query?"+url.Values{"query": {a.Expr}}.Encode())
+		if ctx.Err() != nil {
+			return nil, nil, context.Cause(ctx)
+		}
+		if err != nil {
+			problems = append(problems, Problem{a.Name, a.Expr, err.Error()})
 		}
 	}
 	loaded, err := query(ctx, prometheus+"/api/v1/rules?type=alert")
@@ -158,8 +161,10 @@ func Rules(ctx context.Context, prometheus string) (problems []Problem, firing [
 			if r.Health == "err" {
 				problems = append(problems, Problem{r.Name, "", r.LastError})
 			}
-			if r.State == "firing" {
-				firing = append(firing, r.Name)
+			for _, a := range r.Alerts {
+				if a.State == "firing" {
+					firing = append(firing, cmp.Or(a.Labels.Problem, r.Name))
+				}
 			}
 		}
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
@@ -42,7 +41,7 @@ func TestFaults(t *testing.T) {
 	w.awaitReason(pool, "InvalidCertificate")
 	w.setCertificate(oldCert, oldKey)
 	require.Contains(t, w.awaitReason(pool, "CertificateExpired"), "Secret tls")
-	w.awaitMetric(metrics, monitoring.OperatorResources+`{kind="WorkerPool",reason="CertificateExpired"} 1`)
+	w.awaitMetric(metrics, `smeshery_operator_resources{kind="WorkerPool",reason="CertificateExpired"} 1`)
 	w.setCertificate(newCert, newKey)
 	first := w.awaitHealed("first")
 
@@ -67,7 +66,7 @@ func TestFaults(t *testing.T) {
 	w.awaitHealed("third")
 	w.awaitRows(1, held, first.Status.ID)
 	require.Zero(t, w.count(quarantined, first.Status.ID))
-	w.awaitMetric(metrics, monitoring.OperatorResources+`{kind="Identity",reason="Ready"} 3`)
+	w.awaitMetric(metrics, `smeshery_operator_resources{kind="Identity",reason="Ready"} 3`)
 
 	t.Log("deletions")
 	testDeletions(w)

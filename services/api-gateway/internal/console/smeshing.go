@@ -8,9 +8,9 @@ import (
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
@@ -43,7 +43,7 @@ func (c *Console) peers(ctx context.Context, _ *request) (any, error) {
 	return host, err
 }
 
-func runbook(context.Context, *request) (any, error) { return monitoring.Groups(), nil }
+func runbook(context.Context, *request) (any, error) { return problems.Catalogue(), nil }
 
 // The list of identities has only the rows around the visible ones, between two spacers.
 const (

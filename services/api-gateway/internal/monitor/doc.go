@@ -12,5 +12,6 @@
 // parts at once.
 //
 // A part that cannot be read retains its last values, and the status names the service that is
-// unavailable. Problems have the texts of the alerts in deploy/monitoring (ADR 0024).
+// unavailable. The status has the problems that the monitor finds in these parts, and those that
+// processes report. Package problems defines both (ADR 0030).
 package monitor

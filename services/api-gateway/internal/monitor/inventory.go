@@ -68,7 +68,7 @@ type Inventory struct {
 	// work has no Queue; its pages are from queue.
 	work     *pb.Work
 	queue    []*pb.Task
-	problems []*pb.Problem
+	problems []problem
 }
 
 // newInventory does no I/O.

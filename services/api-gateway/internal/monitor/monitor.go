@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -36,7 +36,8 @@ type Snapshot struct {
 // Monitor reads snapshots. It is safe for concurrent use.
 type Monitor struct {
 	node     *node.Node
-	dataDir  string
+	tracker  *problems.Tracker
+	reports  reports
 	calendar atx.Calendar
 	current  atomic.Pointer[Snapshot]
 	watched  atomic.Int64 // Unix seconds
@@ -50,15 +51,21 @@ type Monitor struct {
 	unavailable             map[string]time.Time
 }
 
-// New returns a monitor. It does no I/O. dataDir is checked for free space, unless it is empty.
-func New(n *node.Node, dataDir string) *Monitor {
-	m := &Monitor{node: n, dataDir: dataDir, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings), unavailable: make(map[string]time.Time)}
+// New returns a monitor. It does no I/O.
+func New(n *node.Node) *Monitor {
+	m := &Monitor{
+		node: n, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings),
+		unavailable: make(map[string]time.Time), tracker: problems.NewTracker(problems.NodeMetric),
+	}
 	m.inventory = newInventory(&facts{network: &n.Network, calendar: m.calendar, earnings: m.earnings})
 	return m
 }
 
 // Run updates the snapshot of Current until ctx ends.
 func (m *Monitor) Run(ctx context.Context) error {
+	if err := m.reports.subscribe(ctx, m.node); err != nil {
+		return err
+	}
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for n := 0; ; n++ {
@@ -94,9 +101,6 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
 	m.vitals.read(ctx, m.node)
-	if free, size, err := hostos.Space(m.dataDir); err == nil && m.dataDir != "" {
-		m.vitals.free, m.vitals.size = free, size
-	}
 	if m.vitals.database == nil {
 		m.vitals.database = m.readParts(ctx, factor)
 	}

@@ -3,43 +3,37 @@ package monitor
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
-// Causes for which no alert exists, beside the names of alerts.
-const (
-	causeLate    = "late"
-	causeFailing = "failing"
-	causeNoKey   = "no key"
-	causeMissed  = "missed earlier"
-)
-
 // causes are the problems of identities, the worst first.
-var causes = []string{
-	"GuardRefusal", "IdentityRetired", causeNoKey, "IdentityWithoutLease", "PostDataUnavailable", "RegistrationMissing", "ATXNotPublished",
-	"TaskWithoutWorker", causeLate, "ATXMissed", "TaskFailed", "TaskStalled", causeFailing, causeMissed, "ProposalsMissed",
+var causes = []*problems.Problem{
+	problems.GuardRefusal, problems.IdentityRetired, problems.KeyMissing, problems.IdentityWithoutLease,
+	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
+	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
+	problems.StepFailing, problems.ATXMissedEarlier, problems.ProposalsMissed,
 }
 
 // finding is the problem of one identity.
 type finding struct {
 	identity *pb.Identity
 	note     string
-	// For the alert's summary. Without a duration, its value is the number of findings.
+	// For the problem's summary. Without a duration, its value is the number of findings.
 	duration *time.Duration
-	labels   labels
+	subject  string
 }
 
 // findings are by cause.
-type findings map[string][]finding
+type findings map[*problems.Problem][]finding
 
-func (all findings) add(cause string, f finding) {
+func (all findings) add(cause *problems.Problem, f finding) {
 	if f.identity != nil {
 		all[cause] = append(all[cause], f)
 	}
@@ -64,66 +58,55 @@ func (v *Inventory) findProblems() {
 	v.checkMachines()
 }
 
-func problemOf(cause string, found []finding) (p *pb.Problem) {
-	first, value := found[0], int64(len(found))
+func problemOf(cause *problems.Problem, found []finding) problem {
+	first := found[0]
+	p := problemAt(cause, "", first.identity.Name+": "+first.note)
+	p.Subject, p.Value, p.page = first.subject, float64(len(found)), "/identities/"+first.identity.Id
 	if first.duration != nil {
-		value = int64(max(0, first.duration.Seconds()))
+		p.Value = max(0, first.duration.Seconds())
 	}
-	switch cause {
-	case causeLate:
-		p = alert("TasksPileUp", 0, nil)
-		p.Summary, p.Critical = "Proofs will not be ready in time", true
-	case causeMissed:
-		p = alert("ATXMissed", value, nil)
-		p.Critical = false
-	case causeNoKey:
-		p = &pb.Problem{
-			Summary: "Keys are missing", Meaning: "These identities sign nothing, and earn nothing.",
-			Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key is removed.",
-			Critical:   slices.ContainsFunc(found, func(f finding) bool { return f.identity.Weight > 0 }),
-		}
-	case causeFailing:
-		p = &pb.Problem{
-			Summary: "Identities do not advance", Meaning: "A step towards the next ATX failed, and is retried.",
-			Resolution: "Fix the cause before the identity's next deadline.",
-		}
-	default:
-		p = alert(cause, value, first.labels)
-	}
-	p.Detail, p.Page = first.identity.Name+": "+first.note, "/identities/"+first.identity.Id
 	if len(found) > 1 {
-		p.Detail, p.Page = fmt.Sprintf("%s (and %d more)", p.Detail, len(found)-1), "/identities?state="+Attention
+		p.detail, p.page = fmt.Sprintf("%s (and %d more)", p.detail, len(found)-1), "/identities?state="+Attention
 	}
 	return p
 }
 
 func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Identity) {
 	f := v.facts
-	epoch := f.network.LayerDuration * time.Duration(f.network.LayersPerEpoch)
+	epoch := f.network.LayerDuration.Seconds() * float64(f.network.LayersPerEpoch)
 	switch {
 	case s.Step == noKey:
-		all.add(causeNoKey, finding{identity: i, note: "no running activation has its key"})
+		cause := problems.KeyMissing
+		if i.Weight == 0 {
+			cause = problems.IdleKeyMissing
+		}
+		all.add(cause, finding{identity: i, note: "no running activation has its key"})
 		return
 	case s.Step == activation.StepRetired:
 		if s.Note != activation.RetiredExported {
-			all.add("IdentityRetired", finding{identity: i, note: s.Note, labels: labels{"reason": s.Note}})
+			all.add(problems.IdentityRetired, finding{identity: i, note: s.Note, subject: s.Note})
 		}
 		return
 	case s.Unavailable && !s.Connected:
-		all.add("PostDataUnavailable", finding{identity: i, note: s.Note})
+		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Note})
 	case s.Note != "":
-		all.add(causeFailing, finding{identity: i, note: s.Note})
+		all.add(problems.StepFailing, finding{identity: i, note: s.Note})
 	}
 	if s.Publish > 0 && s.Step != activation.StepPublished {
-		if left := f.calendar.RoundStart(s.Publish).Sub(f.now); s.Step == activation.StepRegister && left < epoch/100 && (s.Note != "" || left < f.network.Poet.GracePeriod/4) {
-			all.add("RegistrationMissing", finding{identity: i, note: cmp.Or(s.Note, "not registered yet"), duration: new(left)})
+		left := f.calendar.RoundStart(s.Publish).Sub(f.now)
+		overdue := s.Note != "" || left < f.network.Poet.GracePeriod/4
+		if s.Step == activation.StepRegister && left.Seconds() < epoch*problems.RegistrationShare && overdue {
+			note := cmp.Or(s.Note, "not registered yet")
+			all.add(problems.RegistrationMissing, finding{identity: i, note: note, duration: new(left)})
 		}
-		if left := f.calendar.PublishEnds(s.Publish).Sub(f.now); left < epoch/10 {
-			all.add("ATXNotPublished", finding{identity: i, note: cmp.Or(s.Note, "its ATX is not published yet"), duration: new(left)})
+		if left := f.calendar.PublishEnds(s.Publish).Sub(f.now); left.Seconds() < epoch*problems.PublishShare {
+			note := cmp.Or(s.Note, "its ATX is not published yet")
+			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})
 		}
 	}
-	if layer := f.earnings.lastMissed[s.Node]; layer > 0 && f.now.Sub(f.calendar.Clock.Start(layer+1)) < 10*time.Minute {
-		all.add("ProposalsMissed", finding{identity: i, note: fmt.Sprintf("no proposal in layer %d", layer)})
+	layer := f.earnings.lastMissed[s.Node]
+	if layer > 0 && f.now.Sub(f.calendar.Clock.Start(layer+1)) < problems.MissedWindow {
+		all.add(problems.ProposalsMissed, finding{identity: i, note: fmt.Sprintf("no proposal in layer %d", layer)})
 	}
 }
 
@@ -133,20 +116,20 @@ func (v *Inventory) checkIncidents(all findings) {
 		switch in.Event {
 		case activation.IncidentRefused:
 			rule, _ := signing.RuleOf(signing.SlotKind(in.Kind))
-			f.labels = labels{"slot": rule.Name}
-			all.add("GuardRefusal", f)
+			f.subject = rule.Name
+			all.add(problems.GuardRefusal, f)
 		case activation.IncidentExpired:
-			all.add("ATXMissed", f)
+			all.add(problems.ATXMissed, f)
 		case activation.IncidentMissed:
 			if f.identity.GetNextDeadline() != nil { // it still smeshes
-				all.add(causeMissed, f)
+				all.add(problems.ATXMissedEarlier, f)
 			}
 		case activation.IncidentTask:
-			f.labels = labels{"kind": contract.TaskKind(in.Kind).String(), "event": "failed"}
-			all.add("TaskFailed", f)
+			f.subject = contract.TaskKind(in.Kind).String()
+			all.add(problems.TaskFailed, f)
 		case activation.IncidentLease:
 			if v.facts.keys[in.Node] && f.identity.GetState() != string(activation.StepRetired) {
-				all.add("IdentityWithoutLease", f)
+				all.add(problems.IdentityWithoutLease, f)
 			}
 		}
 	}
@@ -168,22 +151,27 @@ func (v *Inventory) checkTasks(all findings) {
 	}
 	for i := range f.tasks {
 		t := &f.tasks[i]
+		found := finding{identity: v.Identity(t.Node), subject: t.Kind.String()}
+		stalled := t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
 		switch is, waited := f.stateOf(t), f.now.Sub(t.Created); {
-		case is == waiting && waited > 2*time.Minute && !busy[lane{t.Kind, t.Store}]:
-			all.add("TaskWithoutWorker", finding{v.Identity(t.Node), cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited), labels{"kind": t.Kind.String()}})
+		case is == waiting && waited > problems.WorkerWait && !busy[lane{t.Kind, t.Store}]:
+			found.note, found.duration = cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited)
+			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:
-			all.add(causeLate, finding{identity: v.Identity(t.Node), note: "at the present speed, its proof ends after its deadline"})
-		case is == running && t.Kind != contract.PostCheck && t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > 10*time.Minute:
-			all.add("TaskStalled", finding{identity: v.Identity(t.Node), note: "no progress on " + t.Worker, labels: labels{"kind": t.Kind.String()}})
+			found.note = "at the present speed, its proof ends after its deadline"
+			all.add(problems.ProofsLate, found)
+		case is == running && t.Kind != contract.PostCheck && stalled:
+			found.note = "no progress on " + t.Worker
+			all.add(problems.TaskStalled, found)
 		}
 	}
 }
 
 func (v *Inventory) checkMachines() {
-	add := func(name, summary string, places []string) {
+	add := func(cause *problems.Problem, places []string) {
 		if len(places) > 0 {
-			p := alert(name, 0, nil)
-			p.Summary, p.Detail, p.Page = summary, strings.Join(Window(places, 0, 5), ", "), "/work"
+			p := problemAt(cause, "", strings.Join(Window(places, 0, 5), ", "))
+			p.page = "/work"
 			v.problems = append(v.problems, p)
 		}
 	}
@@ -198,6 +186,6 @@ func (v *Inventory) checkMachines() {
 			lost = append(lost, w.Name+" at "+w.Place)
 		}
 	}
-	add("TasksPileUp", "The proofs of a disk will take longer than the cycle gap", slow)
-	add("WorkerLost", "A worker was lost", lost)
+	add(problems.DiskTooSlow, slow)
+	add(problems.WorkerLost, lost)
 }

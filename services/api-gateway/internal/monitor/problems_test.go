@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -67,11 +68,15 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"1 identity missed the deadline":            incident(activation.IncidentExpired, 0),
 		"missed the deadline of":                    incident(activation.IncidentMissed, 0),
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
-		"Tasks of kind PostCheck ended failed":      incident(activation.IncidentTask, uint8(contract.PostCheck)),
+		"Tasks of kind PostCheck failed":            incident(activation.IncidentTask, uint8(contract.PostCheck)),
 
 		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Note = activation.StepRetired, "copied" },
 		"of 2 identities is missing":     func(f *facts) { f.steps[0].Unavailable, f.steps[1].Unavailable = true, true },
-		"Keys are missing":               func(f *facts) { delete(f.keys, wire.NodeID{1}) },
+		"without weight are missing":     func(f *facts) { delete(f.keys, wire.NodeID{1}) },
+		"Keys are missing": func(f *facts) {
+			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
+			delete(f.keys, wire.NodeID{1})
+		},
 		"Identities do not advance":      func(f *facts) { f.steps[0].Note = "PoET refused" },
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Store = "another" },
@@ -79,7 +84,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"A worker was lost":              func(f *facts) { f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}} },
 		"longer than the cycle gap":      func(f *facts) { f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}} },
 		"make no progress":               func(f *facts) { f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created },
-		"Proposals were late": func(f *facts) {
+		"made no proposal": func(f *facts) {
 			f.earnings.lastMissed = map[wire.NodeID]wire.LayerID{{}: f.calendar.Clock.LayerAt(f.now) - 1}
 		},
 		"its round begins in 1m0s": func(f *facts) {
@@ -90,7 +95,7 @@ func TestProblems_OfIdentities(t *testing.T) {
 		change(f)
 		found := newInventory(f).problems
 		require.Len(t, found, 1, summary)
-		require.Contains(t, found[0].Summary, summary)
+		require.Contains(t, found[0].String(), summary)
 		require.NotEmpty(t, found[0].Resolution, summary)
 	}
 }
@@ -100,7 +105,8 @@ func TestProblems_OfTheNode(t *testing.T) {
 	for name, change := range map[string]func(*vitals){
 		"":                  func(*vitals) {},
 		"DatabaseDown":      func(v *vitals) { v.database = io.EOF },
-		"CallsFailing":      func(v *vitals) { v.bus = io.EOF },
+		"GossipUnavailable": func(v *vitals) { v.gossip = io.EOF },
+		"NATSDown":          func(v *vitals) { v.bus = io.EOF },
 		"NoLeaseHeld":       func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
 		"SigningSuspended":  func(v *vitals) { v.settings = &contract.SmeshingReply{Smeshing: true, Suspended: "copied"} },
 		"NotSynced":         func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
@@ -109,10 +115,8 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"StateBehind":       func(v *vitals) { v.layers.Applied -= 13 },
 		"BeaconMissing":     func(v *vitals) { v.signs.Beacon = false },
 		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
-		"DiskLow":           func(v *vitals) { v.free, v.size = 9<<30, 100<<30 },
-		"DiskFull":          func(v *vitals) { v.free, v.size = 1<<20, 100<<30 },
 	} {
-		m := New(&node.Node{Network: *f.network}, "")
+		m := New(&node.Node{Network: *f.network})
 		m.vitals = vitals{
 			signs:  health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 			layers: node.Status{Current: 9000, Processed: 9000, Applied: 9000}, lastBlock: 9000, peers: contract.GossipReply{Synced: true},
@@ -121,7 +125,15 @@ func TestProblems_OfTheNode(t *testing.T) {
 		first, later := m.status(f.now), m.status(f.now.Add(time.Hour))
 		require.Equal(t, name, strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
 		require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
+		require.Equal(t, len(first.Problems), exported(m), "%s is an alert after an hour", name)
 	}
+}
+
+// exported returns the number of series in the metric of problems.
+func exported(m *Monitor) int {
+	series := make(chan prometheus.Metric, 100)
+	m.tracker.Collect(series)
+	return len(series)
 }
 
 func TestEligibilities_OneBallotUsesAllOfItsLayer(t *testing.T) {

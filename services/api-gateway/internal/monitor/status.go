@@ -42,8 +42,6 @@ type vitals struct {
 	replicas  []string
 	peers     contract.GossipReply
 	settings  *contract.SmeshingReply
-	// Of the data directory, in bytes.
-	free, size uint64
 
 	database, bus, gossip error
 }
@@ -96,8 +94,7 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 	if v.settings != nil {
 		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)
 	}
-	s.Problems = slices.Concat(v.diskProblems(), v.serviceProblems(s.Services), m.inventory.problems, v.layerProblems(&m.node.Network))
-	slices.SortStableFunc(s.Problems, func(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) })
+	s.Problems = m.problems(now, s.Services)
 	return s
 }
 

@@ -6,7 +6,7 @@ ORDER BY a.id DESC
 LIMIT $2
 
 -- name: incidents
--- The windows are those of the alerts. A failed check stays until another one replaces it.
+-- The windows are for how long an incident is a problem. A failed check stays until another one replaces it.
 SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > now() - interval '10 min'

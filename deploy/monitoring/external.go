@@ -1,0 +1,87 @@
+package monitoring
+
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/problems"
+)
+
+// OperatorResources is the operator's gauge of resources by kind, and by the reason of their
+// condition Ready. Only its leader has it.
+const OperatorResources = "smeshery_operator_resources"
+
+// external are the problems that a node cannot see itself. Their summaries are templates of Prometheus.
+var external = []struct {
+	expr string
+	problems.Problem
+}{
+	{
+		"absent(smeshery_build_info)",
+		problems.Problem{
+			Name: "NothingScraped", For: time.Minute, Severity: problems.Critical,
+			Summary:    "No Smeshery process is scraped",
+			Meaning:    "Either no process is running, or Prometheus does not scrape it. No other alert can fire.",
+			Diagnosis:  "Targets in Prometheus; the admin address of the processes (`/metrics`).",
+			Resolution: "Start it, or fix the scrape configuration.",
+		},
+	},
+	{
+		"count by (network) (smeshery_build_info)\n" +
+			"unless on (network) (smeshery_api_gateway_status_age_seconds < 120)",
+		problems.Problem{
+			Name: "GatewayMissing", For: 2 * time.Minute, Severity: problems.Critical,
+			Summary: "No gateway checks the node",
+			Meaning: "No process of api-gateway is scraped, or none has computed the status for two minutes. The " +
+				"alert NodeProblem cannot fire, so problems of identities, layers and leases go unnoticed.",
+			Diagnosis: "Targets in Prometheus; `/readyz` and logs of api-gateway, which does not start without " +
+				"Postgres and NATS.",
+			Resolution: "Start api-gateway, or restore the server that it waits for.",
+		},
+	},
+	{
+		"changes(process_start_time_seconds[30m]) > 3",
+		problems.Problem{
+			Name: "ProcessRestarting", Severity: problems.Warning,
+			Summary:    "{{ $labels.instance }} was started {{ $value | humanize }} times in half an hour",
+			Meaning:    "It crashes or is killed, for example because it is out of memory.",
+			Diagnosis:  "The end of its log; the system's log for the OOM killer.",
+			Resolution: "Add memory, or fix the cause in the log. Crashes are safe, but every start costs layers.",
+		},
+	},
+	{
+		"sum by (network) (smeshery_consensus_leading) > 1",
+		problems.Problem{
+			Name: "SeveralLeaders", For: 30 * time.Second, Severity: problems.Critical,
+			Summary: "{{ $value | humanize }} processes act as leader of consensus",
+			Meaning: "More than one process performs duties. The lease's term fences their writes, and the guard " +
+				"their signatures, so only one succeeds, but unguarded messages may conflict.",
+			Diagnosis: "`smeshery_consensus_leading` by instance; the clocks of the machines; whether two " +
+				"deployments share a database.",
+			Resolution: "Stop all but the holder in `consensus.lease`.",
+		},
+	},
+	{
+		"(max by (network) (last_over_time(" + OperatorResources + "[1d])) > 0)\n" +
+			"unless on (network) " + OperatorResources,
+		problems.Problem{
+			Name: "OperatorMissing", For: 5 * time.Minute, Severity: problems.Critical,
+			Summary: "No operator leads",
+			Meaning: "No workers start. A cycle gap without the operator costs all its identities an epoch.",
+			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it logs `waiting for a server` while it cannot " +
+				"log in to Postgres or NATS.",
+			Resolution: "Restore its pods, or the server. If you removed the operator, silence the alert: it ends " +
+				"after a day.",
+		},
+	},
+	{
+		"max by (network, kind, reason) (" + OperatorResources +
+			`{reason!~"Ready|Probing|Quarantined|WaitingForKubernetesNode"}) > 0`,
+		problems.Problem{
+			Name: "ResourcesNotReady", For: 10 * time.Minute, Severity: problems.Critical,
+			Summary:    "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}",
+			Meaning:    "Identities are not initialized, or may miss their next proof.",
+			Diagnosis:  "`kubectl get smeshery`, then `kubectl describe` of one with that status.",
+			Resolution: "Do what the message of its condition says; docs/operations/operator.md lists all reasons.",
+		},
+	},
+}

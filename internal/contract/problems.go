@@ -1,0 +1,12 @@
+package contract
+
+import "time"
+
+// ProblemsInterval is how often a process checks its metrics for problems.
+const ProblemsInterval = 10 * time.Second
+
+// Problems notifies the gateways of a service's problems, best-effort. A process sends a report after
+// each check that finds some, and an empty one when they have ended.
+func Problems(service string) Topic[ProblemReport] {
+	return Topic[ProblemReport]{subject: service + ".problems", owner: service, Form: message[ProblemReport]()}
+}

@@ -1,0 +1,16 @@
+package problems
+
+// Catalogue returns all problems, in the order of the runbook.
+func Catalogue() []Group {
+	return []Group{
+		{"Services and leases", servicesProblems},
+		{"Layers", layersProblems},
+		{"Duties of consensus", dutiesProblems},
+		{"Identities", identitiesProblems},
+		{"PoST work", workProblems},
+		{"PoET", poetProblems},
+		{"Bus and gossip", busProblems},
+		{"Database and disks", databaseProblems},
+		{"API", apiProblems},
+	}
+}

@@ -1,0 +1,86 @@
+package problems
+
+import "time"
+
+var databaseProblems = []*Problem{
+	DatabaseDown,
+	{
+		Name: "DatabaseConnectionsExhausted", For: 30 * time.Second, Severity: Critical,
+		Check: func(m Metrics) Values {
+			open := m.Value(metric("*_database_server_connections"))
+			return open.per(m.Value(metric("*_database_server_connections_limit"))).above(0.9)
+		},
+		Summary:    "Postgres has {percent} of its connections in use",
+		Meaning:    "Connections of services that restart or scale out will be refused.",
+		Diagnosis:  "`select application_name, state, count(*) from pg_stat_activity group by 1, 2`.",
+		Resolution: "Increase max_connections, reduce the pools, or terminate other clients.",
+	},
+	{
+		Name: "PoolExhausted", For: time.Minute, Severity: Warning,
+		Check: func(m Metrics) Values {
+			used := m.Value(metric("*_database_connections").where("state", "used"))
+			return m.Value(metric("*_database_connections_limit")).minus(used).below(1)
+		},
+		Summary:    "{service} uses all of its connections",
+		Meaning:    "Queries wait for connections, so duties are slow.",
+		Diagnosis:  "Dashboard Database: wait for a connection, duration of queries, oldest transaction.",
+		Resolution: "Find the slow queries; increase the pool if the server has connections left.",
+	},
+	{
+		Name: "LongTransaction", For: time.Minute, Severity: Warning,
+		Check:      exceeds(metric("state_database_oldest_transaction_seconds"), 300),
+		Summary:    "A transaction has been open for {duration}",
+		Meaning:    "It may hold locks, and prevents vacuum.",
+		Diagnosis:  "`pg_stat_activity` ordered by `xact_start`; backups and checkpoints take long.",
+		Resolution: "Terminate it with `pg_terminate_backend`, unless it is a backup; services retry.",
+	},
+	{
+		Name: "DatabaseErrors", For: time.Minute, Severity: Warning,
+		Check: rises(
+			metric("*_database_query_errors_total").by("class").where("class", "connection|53|57|58|XX"),
+			0, 5*time.Minute),
+		Summary: "Queries of {service} fail with class {subject}",
+		Meaning: "`connection`: connection lost or refused; `53`: out of memory, disk space or connections; `57`: " +
+			"shut down or cancelled; `58` and `XX`: corruption.",
+		Diagnosis: "The server's log.",
+		Resolution: "`58` and `XX`: stop everything, back up the data directory, check the disk. Otherwise as for " +
+			"DatabaseDown.",
+	},
+	{
+		Name: "DiskLow", For: time.Minute, Severity: Warning,
+		Check: func(m Metrics) Values {
+			size := m.Value(metric("process_disk_size_bytes").by("directory"))
+			return m.Value(metric("process_disk_free_bytes").by("directory")).per(size).below(0.1)
+		},
+		Summary:    "{percent} of the disk with the {subject} directory is free",
+		Meaning:    "Postgres, streams and PoET rounds stop when the disk is full.",
+		Diagnosis:  "Dashboard Database: tables by service, free disk space; other users of the disk.",
+		Resolution: "Free or add disk space, before DiskFull.",
+	},
+	{
+		Name: "DiskFull", Severity: Critical,
+		Check: func(m Metrics) Values {
+			return m.Value(metric("process_disk_free_bytes").by("directory")).below(1 << 30)
+		},
+		Summary:   "{bytes} are free on the disk with the {subject} directory",
+		Meaning:   "Less than 1 GiB: writes will fail within the hour.",
+		Diagnosis: "As for DiskLow.",
+		Resolution: "Free disk space now. Nothing needs a restart afterwards, except perhaps an external nats-server " +
+			"(docs/operations/running.md).",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	DatabaseDown = &Problem{
+		Name: "DatabaseDown", For: 15 * time.Second, Severity: Critical,
+		Check: func(m Metrics) Values {
+			return m.Value(metric("*_database_up")).below(1)
+		},
+		Summary:   "{service} cannot reach Postgres",
+		Meaning:   "Nothing is stored and, after the trust window of the leases, nothing is signed.",
+		Diagnosis: "The server's log; its disk (DiskLow); network and credentials.",
+		Resolution: "Restore it. Services reconnect automatically. After a restore from a backup run `smeshery " +
+			"identity quarantine` before any service starts.",
+	}
+)

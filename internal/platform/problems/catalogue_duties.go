@@ -1,0 +1,105 @@
+package problems
+
+import (
+	"math"
+	"time"
+)
+
+// MissedWindow is for how long a layer without a proposal is ProposalsMissed.
+const MissedWindow = 10 * time.Minute
+
+var dutiesProblems = []*Problem{
+	{
+		Name: "LayersMissed", Severity: Warning,
+		Check:   rises(metric("consensus_layers_missed_total"), 0, 15*time.Minute),
+		Summary: "{count} layers were skipped",
+		Meaning: "Duties of a layer took longer than the layer, or the clock jumped. All identities lost the " +
+			"rewards of the skipped layers.",
+		Diagnosis: "Duration of duties on dashboard Consensus; time synchronisation of the machine; suspended " +
+			"machines.",
+		Resolution: "Reduce the load of the machine or of Postgres; fix time synchronisation.",
+	},
+	{
+		Name: "DutyFailed", Severity: Warning,
+		Check:   rises(metric("consensus_duties_failed_total").by("duty"), 0, 10*time.Minute),
+		Summary: "The duty {subject} failed",
+		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
+			"`lease` is a layer that was skipped because the lease was outside its trust window.",
+		Diagnosis:  "Logs of consensus for `layer duty failed` with the reason.",
+		Resolution: "Fix the reason. The duty is retried in the next layer.",
+	},
+	ProposalsMissed,
+	{
+		Name: "ProposalsLate", Severity: Warning,
+		Check:   rises(metric("consensus_proposals_late_total"), 0, 10*time.Minute),
+		Summary: "Proposals were late",
+		Meaning: "Proposals that are published after hare's preround are in no block; their identities get no " +
+			"reward for the layer.",
+		Diagnosis:  "Dashboard Consensus, delay of proposals; dashboard Identities for the guard's time.",
+		Resolution: "Find what takes the time among duties, guard and Postgres.",
+	},
+	{
+		Name: "ProposalInvalid", Severity: Critical,
+		Check:     rises(metric("consensus_proposals_invalid_total"), 0, 15*time.Minute),
+		Summary:   "Proposals of this node failed its own validation",
+		Meaning:   "They were not published, since peers would reject them as well; their rewards are lost.",
+		Diagnosis: "Logs of consensus for `local proposal invalid`, with the rule.",
+		Resolution: "Objects that are missing: see the logs of state and activation. Anything else is a bug: report " +
+			"it with the log.",
+	},
+	{
+		Name: "HareFailed", Severity: Warning,
+		Check:   rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 0, 15*time.Minute),
+		Summary: "Hare failed in {count} layers",
+		Meaning: "Hare did not terminate on this node. If it did on others, the block comes with its certificate " +
+			"or is decided by the tortoise; otherwise the layer is empty.",
+		Diagnosis: "Logs `hare failed`; published and unsigned messages of local identities; their delay compared " +
+			"with the round's duration.",
+		Resolution: "Ignore a single one. For several, check peers and the delay; in a standalone network CPU and " +
+			"the guard.",
+	},
+	{
+		Name: "HareOutputLost", Severity: Critical,
+		Check:   rises(metric("consensus_hare_outputs_total").where("made", "none"), 0, 15*time.Minute),
+		Summary: "No block was generated from hare's output in {count} layers",
+		Meaning: "Hare terminated, but this node could not generate the block, so its identities cannot certify " +
+			"it.",
+		Diagnosis: "Logs `making a block of hare's output failed` with the reason: missing proposals, transactions, " +
+			"state.",
+		Resolution: "Fix the reason. The node receives the block and its certificate from the network.",
+	},
+	BeaconMissing,
+	{
+		Name: "NextBeaconMissing", For: 30 * time.Second, Severity: Warning,
+		Check: func(m Metrics) Values {
+			clock, length := m.Value(metric("consensus_clock_layer")), m.Value(metric("consensus_epoch_layers"))
+			ending := clock.with(length, math.Mod).per(length).above(0.9)
+			hasProtocol := clock.minus(m.Value(metric("consensus_effective_genesis_layer"))).per(length).above(1)
+			unknown := m.Value(metric("consensus_beacon_known").where("epoch", "next")).below(1)
+			return unknown.and(ending).and(hasProtocol)
+		},
+		Summary:    "The beacon of the next epoch is unknown and the epoch ends soon",
+		Meaning:    "The beacon protocol of this epoch has not completed.",
+		Diagnosis:  "Beacon messages published and not signed; logs `beacon message not published`.",
+		Resolution: "Check signing and gossip. At the start of the epoch this becomes BeaconMissing.",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	ProposalsMissed = &Problem{
+		Name: "ProposalsMissed", Severity: Warning,
+		Summary:    "Eligible identities made no proposal",
+		Meaning:    "The identities get no reward for the layer.",
+		Diagnosis:  "Dashboard Consensus, unsigned proposals; dashboard Identities for the guard's time and leases.",
+		Resolution: "See IdentityWithoutLease, GuardRefusal and DutyFailed.",
+	}
+	BeaconMissing = &Problem{
+		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical,
+		Summary:   "The beacon of this epoch is not known",
+		Meaning:   "Without the beacon no identity can propose or vote, so the rest of the epoch is lost.",
+		Diagnosis: "Beacon messages on dashboard Consensus; logs of consensus for `beacon protocol failed`.",
+		Resolution: "The node learns it from enough ballots of others. If the network has none either, use the " +
+			"bootstrap document that the network agreed on.",
+	}
+)

@@ -1,0 +1,147 @@
+package problems
+
+import "time"
+
+// The share of an epoch that is left until a deadline when it becomes a problem.
+const (
+	// RegistrationShare is for RegistrationMissing.
+	RegistrationShare = 0.01
+	// PublishShare is for ATXNotPublished.
+	PublishShare = 0.1
+)
+
+var identitiesProblems = []*Problem{
+	GuardRefusal,
+	SigningSuspended,
+	IdentityRetired,
+	KeyMissing,
+	IdleKeyMissing,
+	{
+		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning,
+		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
+		Summary:    "Signatures were requested from a process without the identity's lease",
+		Meaning:    "This happens once after a change of leases. If it continues, the caller uses outdated rows.",
+		Diagnosis:  "Leases on dashboard Identities; logs of consensus for identities and their holders.",
+		Resolution: "See LeaseFlapping. Restart consensus if it still calls an activation that has stopped.",
+	},
+	SmeshingStopped,
+	StepFailing,
+	RegistrationMissing,
+	ATXNotPublished,
+	ATXMissed,
+	ATXMissedEarlier,
+	{
+		Name: "PoetUnreachable", For: time.Minute, Severity: Warning,
+		Check:   rises(metric("activation_poet_requests_total").where("outcome", "failed"), 0, 10*time.Minute),
+		Summary: "{count} requests to PoETs failed after all retries",
+		Meaning: "A PoET is unavailable, refuses requests, or has another phase shift. If other PoETs are " +
+			"available, this costs nothing.",
+		Diagnosis: "Logs `not registered` and `no proof` with PoET and reason; the PoET's `/v1/info`.",
+		Resolution: "For a PoET of your own see dashboard PoET. Otherwise contact its operator, and configure " +
+			"another one before the round begins.",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	GuardRefusal = &Problem{
+		Name: "GuardRefusal", Severity: Critical,
+		Summary: "The guard refused {count} signatures of kind {subject}",
+		Meaning: "A second, different signature was requested for a slot. Signing it would have been " +
+			"equivocation, for which the network cancels the identity. The cause is a bug, a restored database, or a " +
+			"quarantine.",
+		Diagnosis: "The table `activation.audit` for outcome, slot and identity; logs with `not signed` and the " +
+			"reason (`conflict` or `quarantine`); whether consensus runs twice, or a backup was restored.",
+		Resolution: "In quarantine: wait until the slots have passed. Otherwise back up logs and database, and " +
+			"report it. Do not delete rows of `signed_slots`, do not move keys to another database.",
+	}
+	SigningSuspended = &Problem{
+		Name: "SigningSuspended", Severity: Critical,
+		Summary: "Signing is suspended: the node may be a copy of another one",
+		Meaning: "The directory of keys and the database do not match: one of them was copied, moved or restored. " +
+			"If the original is running, or has signed since, signing here would be equivocation.",
+		Diagnosis: "Logs `signing suspended` with what differs; whether another node has these keys.",
+		Resolution: "Make sure that no other copy will ever start again, then run `smeshery identity quarantine " +
+			"--data-dir DATA_DIR`. If the node was stopped and moved, and no copy ran since, add `--moved`: it costs " +
+			"no rewards. See `docs/operations/running.md`, Restoring.",
+	}
+	IdentityRetired = &Problem{
+		Name: "IdentityRetired", Severity: Critical,
+		Summary: "{count} identities sign nothing any more: {subject}",
+		Meaning: "`copied`: another node published an ATX with the identity's key, and two nodes with one key " +
+			"cancel it sooner or later. `malicious`: the network has a proof that the identity signed twice, and " +
+			"ignores it for ever.",
+		Diagnosis: "Logs `identity retired` and `smeshery identity list` for the identities; which other nodes have " +
+			"their keys.",
+		Resolution: "`copied`: stop the other node for ever, then run `smeshery identity quarantine` here. " +
+			"`malicious`: replace the identity with a new one, and protect its key. In Kubernetes each quarantine " +
+			"retires all `Identity` resources: do not repeat it, but confirm their key transfer " +
+			"(`docs/operations/operator.md`).",
+	}
+	KeyMissing = &Problem{
+		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical,
+		Summary:   "Keys are missing",
+		Meaning:   "These identities have weight in this epoch, but they sign nothing and earn nothing.",
+		Diagnosis: "The identities in the state `no_key`; the key files of each process of activation.",
+		Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key " +
+			"is removed.",
+	}
+	IdleKeyMissing = &Problem{
+		Name: "IdleKeyMissing", For: 10 * time.Minute, Severity: Warning,
+		Summary:   "Keys of identities without weight are missing",
+		Meaning:   "These identities build no ATXs, so they earn nothing in the coming epochs.",
+		Diagnosis: "As for KeyMissing.",
+		Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key " +
+			"is removed.",
+	}
+	SmeshingStopped = &Problem{
+		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning,
+		Summary: "Smeshing is stopped",
+		Meaning: "The node has PoST data, but stopped identities build no ATXs, so they earn nothing in the " +
+			"coming epochs.",
+		Diagnosis:  "The audit shows who stopped it; otherwise the setting `smeshing-start` is off.",
+		Resolution: "Start smeshing before the registration closes.",
+	}
+	StepFailing = &Problem{
+		Name: "StepFailing", For: 10 * time.Minute, Severity: Warning,
+		Summary:    "Identities do not advance",
+		Meaning:    "A step towards the next ATX failed, and is retried.",
+		Diagnosis:  "The error beside each identity that needs attention; logs `ATX attempt failed`.",
+		Resolution: "Fix the cause before the identity's next deadline.",
+	}
+	RegistrationMissing = &Problem{
+		Name: "RegistrationMissing", Severity: Critical,
+		Summary: "An identity is not registered with any PoET and its round begins in {duration}",
+		Meaning: "Without a registration before the round begins, the identity has no ATX for the following " +
+			"epoch, and no rewards.",
+		Diagnosis: "Requests to PoETs on dashboard Identities; `smeshery identity list` for the identity and its " +
+			"note; logs `not registered`.",
+		Resolution: "Check that this machine can reach the PoETs (`/v1/info`). Add another PoET to the configuration " +
+			"and restart activation, which resumes from the database.",
+	}
+	ATXNotPublished = &Problem{
+		Name: "ATXNotPublished", Severity: Critical,
+		Summary: "An identity has {duration} left to publish its ATX",
+		Meaning: "An ATX that is not published before its epoch ends is lost, and with it the rewards of the next " +
+			"epoch.",
+		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetUnreachable), proving (see " +
+			"TaskWithoutWorker, TaskStalled), publishing.",
+		Resolution: "Fix the current step. More or faster workers shorten proving; any worker with the data's disk " +
+			"can run the task.",
+	}
+	ATXMissed = &Problem{
+		Name: "ATXMissed", Severity: Critical,
+		Summary: "{count} identities missed the deadline of their ATX",
+		Meaning: "These identities have no ATX for the epoch, so they do not participate in it. They retry for " +
+			"the next one.",
+		Diagnosis:  "Logs `ATX attempt failed` with the identity and the reason.",
+		Resolution: "The epoch is lost. Fix the cause before the next round begins.",
+	}
+	ATXMissedEarlier = &Problem{
+		Name: "ATXMissedEarlier", Severity: Warning,
+		Summary:    "{count} identities missed the deadline of their ATX",
+		Meaning:    "As ATXMissed, more than an hour ago.",
+		Diagnosis:  "Logs `ATX attempt failed` with the identity and the reason.",
+		Resolution: "The epoch is lost. Fix the cause before the next round begins.",
+	}
+)

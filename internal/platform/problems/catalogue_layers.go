@@ -1,0 +1,124 @@
+package problems
+
+import (
+	"math"
+	"time"
+)
+
+// By how many layers each of these may be behind the clock.
+const (
+	// ProcessedLag is for LayerNotProcessed.
+	ProcessedLag = 4
+	// AppliedLag is for LayerNotApplied.
+	AppliedLag = 4
+	// StateLag is for StateBehind.
+	StateLag = 12
+	// BlockLag is for NoBlocks.
+	BlockLag = 8
+)
+
+var layersProblems = []*Problem{
+	NotSynced,
+	LayerNotProcessed,
+	LayerNotApplied,
+	StateBehind,
+	NoBlocks,
+	{
+		Name: "BallotsWaiting", For: 30 * time.Second, Severity: Critical,
+		Check:   exceeds(metric("consensus_ballots_waiting_layers"), 8),
+		Summary: "Ballots have waited for a beacon for {count} layers",
+		Meaning: "The tortoise has ballots of an epoch whose beacon it does not know. Until then, this node " +
+			"cannot vote, and its identities cannot propose.",
+		Diagnosis: "`smeshery_consensus_beacon_known`; the epoch's row in `consensus.beacons`; logs of consensus " +
+			"for `beacon adopted` and `conflicting beacon ignored`.",
+		Resolution: "Without a row: see BeaconMissing. With one, restart consensus, which loads it from there, and " +
+			"report it.",
+	},
+	{
+		Name: "StateReverted", Severity: Warning,
+		Check:   rises(metric("state_reverts_total"), 0, 15*time.Minute),
+		Summary: "Applied layers were reverted",
+		Meaning: "The network decided differently about applied blocks than this node. A single time is normal " +
+			"after a partition; repeatedly it is an ongoing partition, or a difference in a rule.",
+		Diagnosis: "Logs of consensus for `layers reverted`, and of which layers; dashboard Network, peers.",
+		Resolution: "Once: nothing. Repeatedly: compare the state root of a reverted layer with another node, back " +
+			"up the data directory, and report it.",
+	},
+	{
+		Name: "StateLostLayers", Severity: Warning,
+		Check:   rises(metric("consensus_layers_lost_total"), 0, 15*time.Minute),
+		Summary: "State had lost {count} applied layers, which were applied again",
+		Meaning: "Another client than consensus reverted state, or its tables were restored from an older backup. " +
+			"Consensus detected it and had the layers applied again, with the same blocks.",
+		Diagnosis: "Logs of consensus for `state lost layers that it had applied`, with the layers; who has the " +
+			"NATS key of consensus or a login to Postgres; recent restores.",
+		Resolution: "After a restore: nothing. Otherwise find the cause: no service reverts without a log line " +
+			"`layers reverted` of consensus.",
+	},
+	{
+		Name: "TortoiseStalled", For: 5 * time.Minute, Severity: Warning,
+		Check: func(m Metrics) Values {
+			clock := m.Value(metric("consensus_clock_layer"))
+			verified := m.Value(metric("consensus_verified_layer"))
+			genesis := m.Value(metric("consensus_effective_genesis_layer"))
+			return clock.minus(verified.with(genesis, math.Max)).above(20)
+		},
+		Summary: "No layer was verified for {count} layers",
+		Meaning: "Votes do not reach the tortoise's threshold: much of the weight does not vote, or this node " +
+			"does not receive the ballots.",
+		Diagnosis: "Ballots validated on dashboard Consensus; peers; whether the beacon is the network's.",
+		Resolution: "If this node is disconnected, restore its connection. If much of the network is offline, wait: " +
+			"the tortoise switches to full mode.",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	NotSynced = &Problem{
+		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical,
+		Summary: "The node is not synced and does not participate",
+		Meaning: "Consensus is behind the clock, so it neither proposes nor votes.",
+		Diagnosis: "Dashboard Network: layers by the clock, processed, applied. Logs of consensus for `processing " +
+			"layers failed`, `blocks missing`.",
+		Resolution: "If processed layers advance, wait until it has caught up. If not, see LayerNotProcessed.",
+	}
+	LayerNotProcessed = &Problem{
+		Name: "LayerNotProcessed", For: 30 * time.Second, Severity: Critical,
+		Summary: "The tortoise is {count} layers behind the clock",
+		Meaning: "Votes of recent layers are not tallied. After a few more layers the node's ballots become " +
+			"useless.",
+		Diagnosis: "`smeshery_consensus_duties_failed_total{duty=\"processing\"}`, logs `processing layers failed`; " +
+			"`smeshery_state_serving`; calls from consensus on dashboard Bus.",
+		Resolution: "Fix the cause in the log: state or Postgres unavailable, blocks missing. A restart of consensus " +
+			"is safe: it recovers from the database.",
+	}
+	LayerNotApplied = &Problem{
+		Name: "LayerNotApplied", For: 30 * time.Second, Severity: Warning,
+		Summary: "The state is {count} layers behind the clock",
+		Meaning: "Blocks are not executed. Proposals are built on an old state and without a mesh hash.",
+		Diagnosis: "Dashboard Consensus, blocks from hare outputs; dashboard Network, applying a block; logs of " +
+			"state.",
+		Resolution: "As for LayerNotProcessed; if state is slow, check the durations of its phases and of Postgres.",
+	}
+	StateBehind = &Problem{
+		Name: "StateBehind", For: time.Minute, Severity: Critical,
+		Summary:   "The state is {count} layers behind the clock",
+		Meaning:   "No layers are applied. Clients see old balances, and rewards are not credited.",
+		Diagnosis: "As for LayerNotApplied; `smeshery_state_serving` (0 everywhere: NoLeaseHeld).",
+		Resolution: "Restart state if it hangs. If consensus logs `blocks of lost layers are not stored`, state was " +
+			"restored from a backup that lacks them and no peer has them: restore a newer one, or recover from a " +
+			"checkpoint (`docs/operations/running.md`). If a block is permanently rejected, the log names the broken " +
+			"rule: back up the data directory and report it.",
+	}
+	NoBlocks = &Problem{
+		Name: "NoBlocks", For: 30 * time.Second, Severity: Critical,
+		Summary: "No layer had a block for {count} layers",
+		Meaning: "The network makes no blocks, or this node does not receive them. No transactions are executed, " +
+			"and no rewards are paid. `/readyz` stays 200, since another process could not help.",
+		Diagnosis: "Whether the node also has BallotsWaiting, DutyFailed or HareFailed; whether identities have " +
+			"ATXs of this epoch; a public explorer for the network's own state.",
+		Resolution: "After a pause of the whole network wait: identities need an ATX again, and votes decide about " +
+			"the layers without ballots, which takes half as many layers as were missed, at most some two epochs. " +
+			"Otherwise see the other problems.",
+	}
+)

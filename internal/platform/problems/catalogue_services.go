@@ -1,0 +1,58 @@
+package problems
+
+import "time"
+
+var servicesProblems = []*Problem{
+	NoLeaseHeld,
+	GossipUnavailable,
+	IdentityWithoutLease,
+	{
+		Name: "LeaseFlapping", Severity: Critical,
+		Check:   rises(metric("*_lease_changes_total").where("event", "lost"), 2, 15*time.Minute),
+		Summary: "{service} lost leases {count} times in 15 minutes",
+		Meaning: "Leases expire because renewals are late, so other processes acquire them. Each change " +
+			"interrupts the duties for at least a layer. Terms and the guard prevent equivocation.",
+		Diagnosis: "`smeshery_<service>_lease_renewals_failed_total`, dashboard Database (wait for a connection, " +
+			"durations), CPU of the processes, clocks of the machines.",
+		Resolution: "Reduce the load of Postgres or of the machine. Until then run a single process of the service.",
+	},
+	{
+		Name: "LeaseRenewalFailing", For: 30 * time.Second, Severity: Warning,
+		Check:      rises(metric("*_lease_renewals_failed_total"), 2, 5*time.Minute),
+		Summary:    "{service} cannot renew its leases",
+		Meaning:    "Renewals fail. After the trust window the holder stops signing and writing.",
+		Diagnosis:  "Logs for `lease renewal failed` with the reason; dashboard Database.",
+		Resolution: "Restore Postgres, or free connections (see DatabaseConnectionsExhausted).",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	NoLeaseHeld = &Problem{
+		Name: "NoLeaseHeld", For: 30 * time.Second, Severity: Critical,
+		Summary: "No process of {service} holds its lease",
+		Meaning: "The service has no active process: without activation nothing is signed, without state no layer " +
+			"is applied, without consensus there are no proposals and votes, without poet no round is worked on. " +
+			"Each layer costs all rewards.",
+		Diagnosis: "`/readyz` of all processes of the service; their logs for `lease renewal failed` and `cannot " +
+			"lead`; dashboard Database for Postgres; the table `lease` of the service's schema for holder and expiry.",
+		Resolution: "If Postgres is unavailable, restore it: the lease is acquired again automatically. If a process " +
+			"hangs, stop it; a standby takes over after the lease's TTL. If the holder in the row does not exist any " +
+			"more, wait for the TTL. Never edit the row.",
+	}
+	GossipUnavailable = &Problem{
+		Name: "GossipUnavailable", For: 30 * time.Second, Severity: Critical,
+		Summary:    "No process of gossip replies",
+		Meaning:    "Nothing is published or received, so each layer costs all rewards.",
+		Diagnosis:  "`/readyz` and logs of gossip; its connection to NATS.",
+		Resolution: "Restart gossip, or fix the reason in its log.",
+	}
+	IdentityWithoutLease = &Problem{
+		Name: "IdentityWithoutLease", For: time.Minute, Severity: Critical,
+		Summary: "{count} identities are not held by any process",
+		Meaning: "These identities sign nothing: no ATX, ballot, hare or beacon message.",
+		Diagnosis: "Dashboard Identities, leases; logs of activation for `lease lost`, `lease renewal failed`, " +
+			"`sharing identities failed`; whether a second activation with the same keys runs and holds them.",
+		Resolution: "As for NoLeaseHeld. After a process was killed, this ends with the TTL of its leases.",
+	}
+)

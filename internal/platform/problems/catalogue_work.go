@@ -1,0 +1,139 @@
+package problems
+
+import "time"
+
+const (
+	// WorkerWait is how long a task may wait while no worker runs such tasks, for TaskWithoutWorker.
+	WorkerWait = 2 * time.Minute
+	// ProgressWait is how long a running task may make no progress, for TaskStalled.
+	ProgressWait = 10 * time.Minute
+)
+
+var workProblems = []*Problem{
+	TaskWithoutWorker,
+	PostDataUnavailable,
+	ProofsLate,
+	DiskTooSlow,
+	{
+		Name: "TasksPileUp", For: 10 * time.Minute, Severity: Warning,
+		Check: func(m Metrics) Values {
+			waiting := metric("activation_tasks_oldest_seconds").by("kind").where("state", "waiting")
+			return m.Value(waiting).above(0.05 * m.Epoch().Seconds())
+		},
+		Summary:    "A task of kind {subject} has waited {duration}",
+		Meaning:    "Workers are too slow. Proofs must be ready within the cycle gap.",
+		Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
+		Resolution: "Add workers. Proofs have priority over initialization.",
+	},
+	TaskStalled,
+	WorkerLost,
+	{
+		Name: "TaskRequeued", Severity: Warning,
+		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute),
+		Summary:    "A task of kind {subject} lost its worker",
+		Meaning:    "The heartbeats of a worker timed out, so its task was requeued. Late results are discarded.",
+		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
+		Resolution: "Restart it. If it reconnects and is lost again, check the machine and its memory.",
+	},
+	TaskFailed,
+	{
+		Name: "TaskExpired", Severity: Warning,
+		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
+		Summary:    "Tasks of kind {subject} missed their deadline",
+		Meaning:    "The deadline passed before a worker completed the task.",
+		Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
+		Resolution: "See TaskWithoutWorker and TasksPileUp.",
+	},
+	{
+		Name: "PostServiceProofsFailing", Severity: Warning,
+		Check: rises(
+			metric("activation_post_service_proofs_total").by("outcome").except("outcome", "done"),
+			0, time.Hour),
+		Summary:    "Proofs of post-services ended {subject}",
+		Meaning:    "A post-service disconnected while it was proving, or its proof is invalid.",
+		Diagnosis:  "The post-service's log; connected post-services on dashboard PoST work.",
+		Resolution: "Restart the post-service; check its data and its version.",
+	},
+	{
+		Name: "PostServiceUnproven", Severity: Warning,
+		Check:   rises(metric("activation_post_service_fallbacks_total").by("to"), 0, time.Hour),
+		Summary: "A post-service returned no proof; the node fell back to another {subject}",
+		Meaning: "Any client of the plain post listener can connect for an identity. This one does not have its " +
+			"data, or is too slow.",
+		Diagnosis: "Logs `post-service did not prove` for the identity; which machines connect to the post listener.",
+		Resolution: "If it is not yours, close the plain listener to its network, or use TLS. If it is yours, check " +
+			"its log and its data.",
+	},
+	{
+		Name: "PostServiceUnknown", For: 10 * time.Minute, Severity: Warning,
+		Check:   exceeds(metric("activation_unknown_post_services"), 0),
+		Summary: "{count} post-services are refused for identities without a key on this node",
+		Meaning: "Their data earns no rewards, since ATXs require the key.",
+		Diagnosis: "`smeshery identity list` shows the identities; logs `post-service refused for an identity " +
+			"without a key`.",
+		Resolution: "Add the key files to the node's identities and restart activation, or connect the post-services " +
+			"to the node that has the keys.",
+	},
+}
+
+// Problems that the gateway finds.
+var (
+	TaskWithoutWorker = &Problem{
+		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical,
+		Summary: "Tasks of kind {subject} have waited {duration} without a worker",
+		Meaning: "No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a " +
+			"hard deadline.",
+		Diagnosis: "Dashboard PoST work; whether workers are connected, and which disks they report " +
+			"(`activation.spaces`).",
+		Resolution: "Start a worker on the machine with the data; in a cluster check the pool's scaling and node " +
+			"selectors.",
+	}
+	PostDataUnavailable = &Problem{
+		Name: "PostDataUnavailable", For: 2 * time.Minute, Severity: Critical,
+		Summary: "The PoST data of {count} identities is missing or damaged",
+		Meaning: "Existing data is not available: a disk is not mounted, a directory was moved, a file is " +
+			"truncated or belongs to other data. It is not initialized again automatically. The identities cannot " +
+			"prove, and will lose their next ATX.",
+		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.spaces.trouble` " +
+			"for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, " +
+			"`data directory is not available`.",
+		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +
+			"If it is permanently lost, `smeshery identity initialize NAME.key` initializes the missing part again.",
+	}
+	ProofsLate = &Problem{
+		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,
+		Summary:    "Proofs will not be ready in time",
+		Meaning:    "Workers are too slow. Proofs must be ready within the cycle gap.",
+		Diagnosis:  "The estimates of the tasks on the console's page of work; dashboard PoST work.",
+		Resolution: "Add workers. Proofs have priority over initialization.",
+	}
+	DiskTooSlow = &Problem{
+		Name: "DiskTooSlow", For: 10 * time.Minute, Severity: Warning,
+		Summary: "The proofs of a disk will take longer than the cycle gap",
+		Meaning: "An identity that proves after the cycle gap misses the next round, so it earns in every second " +
+			"epoch.",
+		Diagnosis:  "The speed of each disk on the console's page of work.",
+		Resolution: "Move some identities to another disk, or use a PoET with a longer cycle gap.",
+	}
+	TaskStalled = &Problem{
+		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning,
+		Summary:    "Running tasks of kind {subject} make no progress",
+		Meaning:    "The worker sends heartbeats, but makes no progress: its disk or device hangs.",
+		Diagnosis:  "The worker's logs and its machine: disk, GPU, throttling.",
+		Resolution: "Restart the worker; its task resumes, there or on another worker with the disk.",
+	}
+	WorkerLost = &Problem{
+		Name: "WorkerLost", Severity: Warning,
+		Summary:    "A worker was lost",
+		Meaning:    "A worker has stopped reporting. Its tasks go to another worker, if one has their disk.",
+		Diagnosis:  "Whether the process is running; its logs; its connection to NATS.",
+		Resolution: "Restart it. If it reconnects and is lost again, check the machine and its memory.",
+	}
+	TaskFailed = &Problem{
+		Name: "TaskFailed", Severity: Warning,
+		Summary:    "Tasks of kind {subject} failed",
+		Meaning:    "No attempt can succeed, for example because the data is damaged.",
+		Diagnosis:  "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
+		Resolution: "For damaged data run `smeshery post verify`, delete corrupt files, and initialize them again.",
+	}
+)

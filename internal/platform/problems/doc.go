@@ -1,0 +1,13 @@
+// Package problems defines what can go wrong with a node: the name, the severity, the threshold and
+// the entry in the runbook of each problem. The console, the CLI and the alerts show these problems
+// and define none (ADR 0030).
+//
+// A problem is found in one of two places:
+//
+//   - Each process finds those with a Check in its own metrics (Sampler), and reports them to the
+//     gateways, which add them to the node's status.
+//   - The gateway finds the others in rows and replies, with the thresholds of this package.
+//
+// Whoever finds a problem exports it as a metric (Tracker) once it has lasted for its delay. So an
+// alert about a process depends neither on NATS nor on a gateway.
+package problems

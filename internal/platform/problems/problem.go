@@ -1,0 +1,89 @@
+package problems
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/dustin/go-humanize"
+)
+
+// Severity is the urgency of a problem.
+type Severity string
+
+// Severities.
+const (
+	// Critical: rewards are lost, or will be before the next working day.
+	Critical Severity = "critical"
+	// Warning: handle it in working hours.
+	Warning Severity = "warning"
+)
+
+// Problem is an entry of the catalogue. It must not be changed.
+type Problem struct {
+	Name     string
+	Severity Severity
+	// For is how long the problem must last before it is an alert.
+	For time.Duration
+	// Check returns where a process has the problem. It is nil for a problem that only the gateway finds.
+	Check func(Metrics) Values
+	// Summary is one line. It may have {service} and {subject} of a finding, and its value as {count},
+	// {duration}, {percent} or {bytes}.
+	Summary string
+	// Meaning, Diagnosis and Resolution are the entry in the runbook.
+	Meaning, Diagnosis, Resolution string
+}
+
+// Group has the problems of one subject.
+type Group struct {
+	Title    string
+	Problems []*Problem
+}
+
+// Named returns the problem with a name; nil if there is none.
+func Named(name string) *Problem { return byName()[name] }
+
+var byName = sync.OnceValue(func() map[string]*Problem {
+	all := make(map[string]*Problem)
+	for _, g := range Catalogue() {
+		for _, p := range g.Problems {
+			all[p.Name] = p
+		}
+	}
+	return all
+})
+
+// Place is where a problem is. Its fields become labels, so they never name an identity, a peer or an object.
+type Place struct {
+	Service string
+	// Subject is the queue, the method, the kind of task or whatever else the problem's summary names.
+	Subject string
+}
+
+// Finding is an occurrence of a problem.
+type Finding struct {
+	*Problem
+	Place
+	// Value is a count, seconds, a fraction or bytes, as the problem's summary expects.
+	Value float64
+}
+
+var singular = strings.NewReplacer(
+	"{count} identities are", "1 identity is", "{count} identities sign", "1 identity signs",
+	"{count} identities", "1 identity", "{count} signatures", "1 signature", "{count} layers were", "1 layer was",
+	"{count} layers", "1 layer", "{count} messages", "1 message",
+)
+
+// String returns the summary of the finding.
+func (f Finding) String() string {
+	summary := f.Summary
+	if f.Value == 1 {
+		summary = singular.Replace(summary)
+	}
+	return strings.NewReplacer(
+		"{service}", f.Service, "{subject}", f.Subject, "{count}", humanize.Comma(int64(f.Value)),
+		"{duration}", (time.Duration(f.Value) * time.Second).String(), "{percent}", fmt.Sprintf("%.0f%%", 100*f.Value),
+		"{bytes}", humanize.IBytes(uint64(max(0, f.Value))),
+	).Replace(summary)
+}

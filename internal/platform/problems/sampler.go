@@ -1,0 +1,152 @@
+package problems
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// Sampler runs the checks of the catalogue on the metrics of a process. It retains the increases of
+// counters within the windows of the checks. It is not safe for concurrent use.
+type Sampler struct {
+	epoch    time.Duration
+	now      time.Time
+	families []*dto.MetricFamily
+	counters map[window]map[Place]*counter
+}
+
+type window struct {
+	Query
+	length time.Duration
+}
+
+// NewSampler returns a sampler for a network with epochs of that duration.
+func NewSampler(epoch time.Duration) *Sampler {
+	return &Sampler{epoch: epoch, counters: make(map[window]map[Place]*counter)}
+}
+
+// Find returns the problems in the next sample of the metrics.
+func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Finding) {
+	s.now, s.families = now, families
+	for _, g := range Catalogue() {
+		for _, p := range g.Problems {
+			if p.Check == nil {
+				continue
+			}
+			for place, value := range p.Check(s) {
+				found = append(found, Finding{p, place, value})
+			}
+		}
+	}
+	return found
+}
+
+// Epoch implements Metrics.
+func (s *Sampler) Epoch() time.Duration { return s.epoch }
+
+// Value implements Metrics.
+func (s *Sampler) Value(q Query) Values {
+	out, match := make(Values), regexp.MustCompile("^(?:"+q.Match+")$")
+	for _, family := range s.families {
+		service, ok := q.Selects(family.GetName())
+		if !ok {
+			continue
+		}
+		for _, m := range family.GetMetric() {
+			if match.MatchString(label(m, q.Label)) != q.Except {
+				out[Place{service, label(m, q.By)}] += value(m, q.Over)
+			}
+		}
+	}
+	return out
+}
+
+// Selects reports whether the query is for the metric with a name, and returns its service. The
+// metrics of the process as a whole have no service.
+func (q Query) Selects(name string) (service string, ok bool) {
+	name = strings.TrimPrefix(name, "smeshery_")
+	for _, service := range contract.Services() {
+		if rest, ok := strings.CutPrefix(name, strings.ReplaceAll(service, "-", "_")); ok {
+			return service, q.Metric == name || q.Metric == "*"+rest
+		}
+	}
+	return "", q.Metric == name
+}
+
+func label(m *dto.Metric, name string) string {
+	for _, l := range m.GetLabel() {
+		if l.GetName() == name {
+			return l.GetValue()
+		}
+	}
+	return ""
+}
+
+func value(m *dto.Metric, over float64) float64 {
+	h := m.GetHistogram()
+	if h == nil {
+		return m.GetGauge().GetValue() + m.GetCounter().GetValue() // it has one of them
+	}
+	var within uint64
+	for _, b := range h.GetBucket() {
+		if b.GetUpperBound() <= over {
+			within = b.GetCumulativeCount()
+		}
+	}
+	return float64(h.GetSampleCount() - within)
+}
+
+// Rise implements Metrics. A series that appears has risen from 0, since its process began with none.
+func (s *Sampler) Rise(q Query, length time.Duration) Values {
+	counters := s.counters[window{q, length}]
+	if counters == nil {
+		counters = make(map[Place]*counter)
+		s.counters[window{q, length}] = counters
+	}
+	for place, value := range s.Value(q) {
+		if counters[place] == nil {
+			counters[place] = new(counter)
+		}
+		counters[place].observe(s.now, value)
+	}
+	out := make(Values, len(counters))
+	for place, c := range counters {
+		out[place] = c.since(s.now.Add(-length))
+	}
+	return out
+}
+
+// counter has the last value of a series, and its increases.
+type counter struct {
+	last      float64
+	increases []increase
+}
+
+type increase struct {
+	at time.Time
+	by float64
+}
+
+func (c *counter) observe(now time.Time, value float64) {
+	if value < c.last { // its service was restarted
+		c.last = 0
+	}
+	if value > c.last {
+		c.increases = append(c.increases, increase{now, value - c.last})
+	}
+	c.last = value
+}
+
+// since sums the increases after a time, and drops the others.
+func (c *counter) since(from time.Time) (sum float64) {
+	c.increases = slices.DeleteFunc(c.increases, func(i increase) bool { return !i.at.After(from) })
+	for _, i := range c.increases {
+		sum += i.by
+	}
+	return sum
+}

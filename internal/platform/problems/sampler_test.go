@@ -1,0 +1,154 @@
+package problems_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/problems"
+)
+
+// parse reads series in the text format, without the prefix of their names and separated by "; ".
+// A name with _seconds_ in it is a part of a histogram.
+func parse(t *testing.T, series string) []*dto.MetricFamily {
+	var text strings.Builder
+	typed := make(map[string]bool)
+	for line := range strings.SplitSeq(series, "; ") {
+		name, kind := line[:strings.IndexAny(line, "{ ")], "gauge"
+		if base, _, ok := strings.Cut(name, "_seconds_"); ok {
+			name, kind = base+"_seconds", "histogram"
+		} else if strings.HasSuffix(name, "_total") {
+			kind = "counter"
+		}
+		if !typed[name] {
+			text.WriteString("# TYPE smeshery_" + name + " " + kind + "\n")
+		}
+		typed[name] = true
+		text.WriteString("smeshery_" + line + "\n")
+	}
+	parser := expfmt.NewTextParser(model.LegacyValidation)
+	families, err := parser.TextToMetricFamilies(strings.NewReader(text.String()))
+	require.NoError(t, err, series)
+	return slices.Collect(maps.Values(families))
+}
+
+// find returns the summaries of the last of some samples, which are six minutes apart.
+func find(t *testing.T, samples ...string) (summaries []string) {
+	s, now := problems.NewSampler(100*time.Minute), time.Unix(0, 0)
+	for _, series := range samples {
+		summaries, now = nil, now.Add(6*time.Minute)
+		for _, f := range s.Find(now, parse(t, series)) {
+			summaries = append(summaries, f.Name+": "+f.String())
+		}
+	}
+	return summaries
+}
+
+const (
+	epochs = "consensus_epoch_layers 100; consensus_effective_genesis_layer 199; "
+	disk   = `process_disk_size_bytes{directory="post"} `
+	free   = `; process_disk_free_bytes{directory="post"} `
+)
+
+// checks has series with a %s, a value for it that is healthy, one that is not, and the summary.
+var checks = [][4]string{
+	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
+		"LeaseFlapping: state lost leases 3 times in 15 minutes"},
+	{"poet_lease_renewals_failed_total %s", "2", "3", "LeaseRenewalFailing: poet cannot"},
+	{"consensus_ballots_waiting_layers %s", "8", "9", "BallotsWaiting: Ballots have waited for a beacon for 9 layers"},
+	{"state_reverts_total %s", "0", "1", "StateReverted"},
+	{"consensus_layers_lost_total %s", "0", "2", "StateLostLayers: State had lost 2"},
+	{epochs + "consensus_clock_layer 300; consensus_verified_layer %s", "280", "279", "TortoiseStalled"},
+	{epochs + "consensus_clock_layer %s; consensus_verified_layer 0", "219", "220", "TortoiseStalled"},
+	{"consensus_layers_missed_total %s", "0", "1", "LayersMissed: 1 layer was skipped"},
+	{`consensus_duties_failed_total{duty="hare"} %s`, "0", "1", "DutyFailed: The duty hare failed"},
+	{"consensus_proposals_late_total %s", "0", "1", "ProposalsLate"},
+	{"consensus_proposals_invalid_total %s", "0", "1", "ProposalInvalid"},
+	{`consensus_hare_layers_total{outcome="%s"} 2`, "output", "failed", "HareFailed: Hare failed in 2 layers"},
+	{`consensus_hare_outputs_total{made="%s"} 1`, "block", "none", "HareOutputLost"},
+	{epochs + `consensus_clock_layer 391; consensus_beacon_known{epoch="next"} %s`, "1", "0", "NextBeaconMissing"},
+	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "390", "391", "NextBeaconMissing"},
+	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "291", "391", "NextBeaconMissing"},
+	{`activation_signatures_total{outcome="not_held"} %s`, "5", "6", "SigningWithoutLease"},
+	{`activation_poet_requests_total{outcome="failed"} %s`, "0", "1", "PoetUnreachable"},
+	{`activation_tasks_oldest_seconds{kind="PostProve",state="waiting"} %s`, "300", "301",
+		"TasksPileUp: A task of kind PostProve has waited 5m1s"},
+	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskRequeued: A task of kind PostInit"},
+	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskExpired"},
+	{`activation_post_service_proofs_total{outcome="%s"} 1`, "done", "wrong", "PostServiceProofsFailing"},
+	{`activation_post_service_fallbacks_total{to="worker"} %s`, "0", "1", "PostServiceUnproven"},
+	{"activation_unknown_post_services %s", "0", "2", "PostServiceUnknown"},
+	{`poet_request_seconds_count{operation="submit",status="%s"} 1`, "404", "503", "PoetRequestsFailing"},
+	{"poet_leaves 7; poet_open_round 10; poet_work_round %s", "8", "7", "PoetProofMissing: The PoET is 2 rounds"},
+	{"poet_leaves %s; poet_open_round 10; poet_work_round 0", "0", "7", "PoetProofMissing"},
+	{`consensus_bus_queue_dropped_total{subject="gossip.in.hare"} %s`, "0", "50",
+		"QueueDropping: consensus dropped 50 messages of gossip.in.hare"},
+	{`state_bus_queue_rejected_total{subject="a"} %s`, "0", "1", "QueueRefusing"},
+	{`post_worker_bus_queue_oldest_seconds{subject="a"} %s`, "15", "16",
+		"QueueOld: A message has waited 16s in a of post-worker"},
+	{`gossip_bus_calls_total{code="failed"} 3; gossip_bus_calls_total{code="%s"} 3`, "ok", "late", "CallsFailing"},
+	{`state_bus_panics_total{subject="a"} %s`, "0", "1", "HandlerPanicked"},
+	{`gossip_stream_oldest_seconds{stream="%s"} 61`, "EVENTS", "GOSSIP_OUT", "GossipBacklog"},
+	{"gossip_clock_offset_seconds %s", "-2", "-3", "ClockWrong: The clock differs by 3s"},
+	{`gossip_local_messages_total{topic="hare",outcome="expired"} %s`, "0", "1", "VoteExpired: Votes on hare"},
+	{"consensus_outbox_oldest_seconds 1; state_outbox_oldest_seconds %s", "30", "225",
+		"OutboxOld: A message has waited 3m45s in the outbox of state"},
+	{"state_database_up 1; poet_database_up %s", "1", "0", "DatabaseDown: poet cannot reach Postgres"},
+	{"state_database_server_connections %s; state_database_server_connections_limit 100", "90", "95",
+		"DatabaseConnectionsExhausted: Postgres has 95% of"},
+	{`state_database_connections{state="%s"} 8; state_database_connections_limit 8`, "idle", "used", "PoolExhausted"},
+	{"state_database_oldest_transaction_seconds %s", "300", "301", "LongTransaction"},
+	{`state_database_query_errors_total{class="%s"} 1`, "23", "53", "DatabaseErrors"},
+	{disk + "1e12" + free + "%s", "1e11", "5e10", "DiskLow: 5% of the disk with the post directory is free"},
+	{disk + "2e9" + free + "%s", "1073741824", "536870912", "DiskFull: 512 MiB are free"},
+	{`api_gateway_calls_total{method="/a/B",code="OK"} 3; api_gateway_calls_total{method="/a/B",code="%s"} 1`,
+		"NotFound", "Internal", "ApiErrors: 25% of calls of /a/B fail"},
+	{`api_gateway_call_seconds_bucket{le="5"} %s; api_gateway_call_seconds_bucket{le="10"} 100; ` +
+		"api_gateway_call_seconds_count 100", "95", "94", "ApiSlow: 6% of calls"},
+	{`api_gateway_call_seconds_count{method="%s"} 1`, "/a/LayerStream", "/a/Layer", "ApiSlow"},
+	{"api_gateway_panics_total %s", "0", "1", "ApiPanicked"},
+}
+
+func TestChecks_AtTheirThresholds(t *testing.T) {
+	tested := map[string]bool{"PoetWorkStalled": true} // it needs two samples
+	for _, c := range checks {
+		require.Empty(t, find(t, strings.Replace(c[0], "%s", c[1], 1)), c[3])
+		found := find(t, strings.Replace(c[0], "%s", c[2], 1))
+		require.Len(t, found, 1, c[3])
+		require.Contains(t, found[0], c[3])
+		name, _, _ := strings.Cut(c[3], ":")
+		tested[name] = true
+	}
+	for _, g := range problems.Catalogue() {
+		for _, p := range g.Problems {
+			require.Equal(t, p.Check != nil, tested[p.Name], p.Name)
+		}
+	}
+}
+
+func TestChecks_PoetWorkStalled(t *testing.T) {
+	require.Empty(t, find(t, "poet_leaves 0", "poet_leaves 0"), "between rounds")
+	require.Empty(t, find(t, "poet_leaves 7", "poet_leaves 8"))
+	require.Empty(t, find(t, "poet_leaves 7", "poet_leaves 2"), "the next round")
+	require.Len(t, find(t, "poet_leaves 7", "poet_leaves 7"), 1)
+}
+
+func TestSampler_CountsWithinWindow(t *testing.T) {
+	missed := func(values ...string) []string {
+		for i, v := range values {
+			values[i] = "consensus_layers_missed_total " + v
+		}
+		return find(t, values...)
+	}
+	require.Equal(t, []string{"LayersMissed: 5 layers were skipped"}, missed("2", "5", "5"))
+	require.Equal(t, []string{"LayersMissed: 3 layers were skipped"}, missed("2", "5", "5", "5"))
+	require.Empty(t, missed("2", "5", "5", "5", "5"))
+	require.Equal(t, []string{"LayersMissed: 7 layers were skipped"}, missed("5", "2"), "the service restarted")
+}

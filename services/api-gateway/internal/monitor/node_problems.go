@@ -1,0 +1,112 @@
+package monitor
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// problem is a finding with what only the status shows.
+type problem struct {
+	problems.Finding
+	// detail is an example, such as an identity with its error; page is the console's page with more.
+	detail, page string
+}
+
+func problemAt(p *problems.Problem, service, detail string) problem {
+	return problem{Finding: problems.Finding{Problem: p, Place: problems.Place{Service: service}}, detail: detail}
+}
+
+// problems returns all problems of the node, the critical ones first. It exports those that the
+// gateway finds itself: each process exports the problems that it reports.
+func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Problem) {
+	v := &m.vitals
+	all := slices.Concat(
+		v.serviceProblems(services), v.smeshingProblems(m.inventory.totals),
+		m.inventory.problems, v.layerProblems(&m.node.Network),
+	)
+	findings := make([]problems.Finding, len(all))
+	for i := range all {
+		findings[i] = all[i].Finding
+	}
+	m.tracker.Update(now, findings)
+	for _, r := range m.reports.problems(now) {
+		if !slices.ContainsFunc(findings, func(f problems.Finding) bool { return f.Problem == r.Problem }) {
+			all = append(all, r)
+		}
+	}
+	for _, p := range all {
+		out = append(out, &pb.Problem{
+			Alert: p.Name, Critical: p.Severity == problems.Critical, Meaning: p.Meaning, Resolution: p.Resolution,
+			Summary: strings.ToValidUTF8(p.String(), "?"), Detail: strings.ToValidUTF8(p.detail, "?"), Page: p.page,
+		})
+	}
+	slices.SortStableFunc(out, func(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) })
+	return out
+}
+
+func (v *vitals) serviceProblems(services []*pb.Service) (out []problem) {
+	for _, s := range services {
+		if s.UnavailableSince == nil {
+			continue
+		}
+		switch s.Name {
+		case Postgres:
+			out = append(out, problemAt(problems.DatabaseDown, contract.APIService, v.database.Error()))
+		case nats:
+			out = append(out, problemAt(problems.NATSDown, contract.APIService, v.bus.Error()))
+		case contract.GossipService:
+			out = append(out, problemAt(problems.GossipUnavailable, s.Name, v.gossip.Error()))
+		case contract.PostWorkerService: // each worker is reported
+		default:
+			out = append(out, problemAt(problems.NoLeaseHeld, s.Name, ""))
+		}
+	}
+	return out
+}
+
+func (v *vitals) smeshingProblems(totals *pb.Totals) (out []problem) {
+	if v.settings == nil {
+		return nil
+	}
+	if v.settings.Suspended != "" {
+		out = append(out, problemAt(problems.SigningSuspended, "", v.settings.Suspended))
+	}
+	if !v.settings.Smeshing && totals.Units > 0 { // a node without data may only serve the API
+		p := problemAt(problems.SmeshingStopped, "", "")
+		p.page = "/actions/start"
+		out = append(out, p)
+	}
+	return out
+}
+
+// layerProblems returns at most one problem: each implies those after it.
+func (v *vitals) layerProblems(n *network.Params) []problem {
+	behind := func(layer wire.LayerID) float64 { return float64(v.layers.Current) - float64(layer) }
+	p := problem{page: "/layers"}
+	switch {
+	case v.bus == nil && v.gossip == nil && !v.peers.Synced:
+		p.Problem = problems.NotSynced
+		p.detail = fmt.Sprintf("layer %d of %d, %d peers", v.layers.Processed, v.layers.Current, v.peers.Peers)
+	case behind(v.layers.Processed) > problems.ProcessedLag:
+		p.Problem, p.Value = problems.LayerNotProcessed, behind(v.layers.Processed)
+	case behind(v.layers.Applied) > problems.StateLag:
+		p.Problem, p.Value = problems.StateBehind, behind(v.layers.Applied)
+	case !v.signs.Beacon && behind(n.EffectiveGenesis()) > 0:
+		p.Problem = problems.BeaconMissing
+	case v.lastBlock > 0 && behind(v.lastBlock) > problems.BlockLag:
+		p.Problem, p.Value = problems.NoBlocks, behind(v.lastBlock)
+	case behind(v.layers.Applied) > problems.AppliedLag:
+		p.Problem, p.Value = problems.LayerNotApplied, behind(v.layers.Applied)
+	default:
+		return nil
+	}
+	return []problem{p}
+}
