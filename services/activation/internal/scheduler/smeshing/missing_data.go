@@ -12,7 +12,7 @@ import (
 // hadData selects what is wrong with the identity's data, whether it ever had any that was not
 // requested to be initialized again, and whether it was proved.
 const hadData = `SELECT coalesce(s.trouble, ''),
-	NOT coalesce(s.remake, false) AND (coalesce(s.finished OR s.trouble <> '', false)
+	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.trouble <> '', false)
 		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
 		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
 		OR EXISTS (SELECT FROM atxs WHERE node_id = $1) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
