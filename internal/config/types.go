@@ -130,12 +130,12 @@ func readSetting(from, to reflect.Value) (any, error) {
 // Ratio is a number such as 1/3.
 type Ratio struct{ *big.Rat }
 
-// MarshalText encodes it as a fraction; a missing one is 0.
+// MarshalText encodes it as a fraction, also a whole number: 3/1. A missing one is 0.
 func (r Ratio) MarshalText() ([]byte, error) {
 	if r.Rat == nil {
 		return []byte("0"), nil
 	}
-	return r.Rat.MarshalText()
+	return []byte(r.String()), nil
 }
 
 var errRatio = errors.New("malformed string representing big.Rat was provided")
