@@ -2,19 +2,24 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
-	"slices"
+	"io/fs"
+	"syscall"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/node/datadir"
 )
 
 const configText = `Reads the configuration as a node does: the defaults of --preset (-p; mainnet without
 it), overridden by the file of --config (-c), then by variables such as
-SMESHERY_MAIN_LAYER_DURATION, then by flags.`
+SMESHERY_MAIN_LAYER_DURATION, then by flags. The network of an existing data
+directory applies too.`
 
 func configCommand(e *env) *cobra.Command {
 	c := e.parent("config", "check and print the configuration of a node", configText)
@@ -23,23 +28,41 @@ func configCommand(e *env) *cobra.Command {
 		run           func(*env, *config.Config) (int, error)
 	}{
 		{"check", "report all invalid settings; the exit code is 2 then", configCheck},
-		{"print", "print all settings, as a configuration file", configPrint},
+		{"print", "print the settings with which a node runs, as a configuration file", configPrint},
 		{"diff", "print the settings that differ from the preset, or from mainnet", configDiff},
 	} {
-		text := fmt.Sprintf("Usage: smeshery config %s [flags of go-spacemesh and of smeshery]\n\n%s\n", s.name, configText)
-		c.AddCommand(e.configured(s.name, s.summary, text, "", func(_ context.Context, cfg *config.Config) (int, error) { return s.run(e, cfg) }))
+		help := func() string {
+			return fmt.Sprintf("Usage: smeshery config %s [flags of smeshery run]\n\n%s\n", s.name, configText)
+		}
+		run := func(_ context.Context, cfg *config.Config) (int, error) {
+			cfg, err := asStarted(cfg)
+			if err != nil {
+				return exitError, err
+			}
+			return s.run(e, cfg)
+		}
+		c.AddCommand(e.configured(s.name, s.summary, help, config.Input{}, run))
 	}
 	return c
+}
+
+// asStarted applies the data directory to a configuration, if a start would.
+func asStarted(cfg *config.Config) (*config.Config, error) {
+	if standalone := cfg.Main.Standalone && len(cfg.Smeshery.Targets) == 0; !standalone && !wholeNode(cfg) {
+		return cfg, nil
+	}
+	resumed, err := datadir.Resume(cfg, time.Now())
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) { // Check reports the latter
+		return cfg, nil
+	}
+	return resumed, err
 }
 
 func configCheck(e *env, cfg *config.Config) (int, error) {
 	for _, n := range cfg.Notes() {
 		fmt.Fprintf(e.stderr, "note: %s\n", n)
 	}
-	for _, path := range cfg.Ignored() {
-		fmt.Fprintf(e.stderr, "note: %s has no effect\n", path)
-	}
-	if err := checkStart(cfg); err != nil {
+	if err := node.Check(cfg); err != nil {
 		return exitError, err
 	}
 	fmt.Fprintln(e.stdout, "the configuration is valid")
@@ -47,35 +70,22 @@ func configCheck(e *env, cfg *config.Config) (int, error) {
 }
 
 func configPrint(e *env, cfg *config.Config) (int, error) {
-	enc := json.NewEncoder(e.stdout)
-	enc.SetIndent("", "  ")
-	enc.SetEscapeHTML(false)
-	return exitOK, enc.Encode(cfg.Nested())
+	file, err := cfg.Export()
+	if err != nil {
+		return exitError, err
+	}
+	_, err = e.stdout.Write(file)
+	return exitOK, err
 }
 
 func configDiff(e *env, cfg *config.Config) (int, error) {
-	name := cfg.Preset
-	if !slices.Contains(config.Presets(), name) {
-		name = "mainnet"
-	}
-	base, err := config.Preset(name)
+	changes, err := cfg.Changes()
 	if err != nil {
 		return exitError, err
 	}
 	table := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
-	for _, c := range cfg.Diff(base) {
-		if c.Path == "preset" {
-			continue
-		}
-		before, err := json.Marshal(c.Before)
-		if err != nil {
-			return exitError, err
-		}
-		after, err := json.Marshal(c.After)
-		if err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, before, after)
+	for _, c := range changes {
+		fmt.Fprintf(table, "%s\t%s\t→ %s\n", c.Path, c.Default, c.Value)
 	}
 	return exitOK, table.Flush()
 }

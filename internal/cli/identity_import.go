@@ -15,7 +15,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
-	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/tools/importer"
@@ -147,11 +146,10 @@ func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network
 
 // postDir is the directory in which the node's post-worker expects PoST data.
 func (m *moveFlags) postDir(cfg *config.Config) string {
-	_, _, dir := node.Directories(*m.dir)
 	if cfg.IsSet("smeshing.smeshing-opts.smeshing-opts-datadir") {
-		return cmp.Or(cfg.Smeshing.Opts.DataDir, dir)
+		return cfg.Smeshing.Opts.DataDir
 	}
-	return dir
+	return filepath.Join(*m.dir, config.PostDir)
 }
 
 // apply imports signing records, then PoST data, then keys. Each step can be repeated.

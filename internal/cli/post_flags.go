@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,20 +26,17 @@ The network:
 `
 
 func postServiceFlags(e *env) *cobra.Command {
-	return e.configured("flags", "print the flags that post-services need for a network", postFlagsText, "",
+	help := func() string { return postFlagsText }
+	return e.configured("flags", "print the flags that post-services need for a network", help, config.Input{},
 		func(_ context.Context, cfg *config.Config) (int, error) { return printPostFlags(e, cfg) })
 }
 
 func printPostFlags(e *env, cfg *config.Config) (int, error) {
 	if cfg.IsSet("main.data-folder") {
-		raw, err := os.ReadFile(filepath.Join(cfg.Main.DataFolder, datadir.NetworkFile))
-		if errors.Is(err, fs.ErrNotExist) {
+		var err error
+		if cfg, err = datadir.Resume(cfg, time.Now()); errors.Is(err, fs.ErrNotExist) {
 			err = fmt.Errorf("%w; use the node's configuration, with --config instead", err)
 		}
-		if err != nil {
-			return exitError, err
-		}
-		cfg, err = cfg.LoadNetwork(raw)
 		if err != nil {
 			return exitError, err
 		}

@@ -12,11 +12,13 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 )
 
-// configured returns a command that accepts all settings of a node as flags. text is its
-// whole help, which lists the important ones.
-func (e *env) configured(use, summary, text, preset string, run func(ctx context.Context, cfg *config.Config) (int, error)) *cobra.Command {
+// configured returns a command that accepts all settings of a node as flags. It adds the
+// environment and the arguments to in.
+func (e *env) configured(
+	use, summary string, help func() string, in config.Input, run func(context.Context, *config.Config) (int, error),
+) *cobra.Command {
 	c := &cobra.Command{Use: use, Short: summary}
-	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprint(e.stdout, text) })
+	c.SetHelpFunc(func(*cobra.Command, []string) { fmt.Fprint(e.stdout, help()) })
 	c.Flags().AddFlagSet(config.Flags())
 	completePresets(c)
 	for name, values := range map[string][]string{
@@ -28,7 +30,8 @@ func (e *env) configured(use, summary, text, preset string, run func(ctx context
 		if err := noArguments(args); err != nil {
 			return exitError, err
 		}
-		cfg, _, err := config.Resolve(config.Input{Preset: preset, Optional: true, Environ: os.Environ(), Args: e.args})
+		in.Optional, in.Environ, in.Args = true, os.Environ(), e.args
+		cfg, _, err := config.Resolve(in)
 		if err != nil {
 			return exitError, errUsage{err}
 		}

@@ -1,12 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -18,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/network"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
@@ -28,89 +27,23 @@ initialized on the CPU, consensus, state and APIs, with an embedded NATS server 
 private Postgres. The first start creates a data directory with the identities' keys and a
 wallet for rewards; later starts resume the same network. Ctrl-C stops it.
 
-The network:
-  --data-dir DIR            data directory (default ~/smeshery/standalone)
-  --identities N            number of identities; more can be added later (default 1)
-  --coinbase ADDRESS        account for rewards (default: that of a new wallet in the data directory)
-  --genesis-time TIME       start of layer 0, such as 2030-01-02T03:04:05Z (default: in 10 seconds)
-  --genesis-extra-data TEXT part of the genesis id, with the genesis time (default standalone)
-  --layer-duration TIME     length of a layer; hare's rounds must fit into it (default 6s)
-  --layers-per-epoch N      length of an epoch in layers (default 10)
-  --phase-shift TIME        start of PoET rounds within an epoch (default 30s)
-  --cycle-gap TIME          pause between two PoET rounds, for proving; less than an epoch (default 30s)
-  --preset NAME             default settings: standalone, fastnet or testnet (default standalone)
-  --config FILE, -c FILE    settings in go-spacemesh's format; Smeshery's are in the section "smeshery"
-
-Addresses:
-  --console-listener ADDRESS       web console (default 127.0.0.1:10088, or a free port if that is taken)
-  --console-auth MODE              local (default): users of this machine can read, actions need the token of
-                                   the private API; session or proxy: for other addresses than loopback
-  --grpc-public-listener ADDRESS   public API (default 0.0.0.0:10092)
-  --grpc-private-listener ADDRESS  private API (default 127.0.0.1:10093)
-  --private-api-auth MODE          credentials of the private API: token (default), the line in
-                                   private-api.token in the data directory; mtls, a certificate; or none,
-                                   as with go-spacemesh: every local user can then change the coinbase
-  --grpc-json-listener ADDRESS     public API as JSON over HTTP (default: off)
-  --poet-listener ADDRESS          PoET (default 127.0.0.1:10010; none with --poet-servers)
-  --metrics-listener ADDRESS       metrics and health (default 127.0.0.1:10090)
-
-Logs:
-  --log-file FILE           default: smeshery.log in the data directory
-  --log-level LEVEL         debug, info, warn or error (default info)
-  --log-encoder FORMAT      console or json (default console)
-
-Space:
-  --post-dir DIR            where proofs of space lie (default: post in the data directory)
-  --post-data-roots DIR,…   more directories below which proofs of space may lie
-  --smeshing-opts-numunits N  size of an identity's data in units (default 1)
-  --post-init-keys NAME,…   key files, such as local.key or rack7-*.key, whose data this node makes;
-                            other identities wait for their post-services (default *)
-
-External servers:
-  --database URL            Postgres to use instead of a private one; see smeshery migrate
-  --nats URL                NATS server to use instead of the embedded one
-  --poet-servers JSON       PoETs to use instead of a local one: [{"address":"https://poet.example"}]
-  --recovery-uri URL        checkpoint to restore, together with --recovery-layer N, the layer to continue
-                            from; a new data directory also needs the network's --genesis-time
-
-All other flags of go-spacemesh are accepted, too, and an environment variable for each
-setting, such as SMESHERY_MAIN_LAYER_DURATION=6s. smeshery config print lists all settings
-with their values, and smeshery config check validates them.
+The defaults below are those of the preset standalone.
 `
 
-// standaloneNetwork sets the defaults of a network that consists of this node.
-func standaloneNetwork(cfg *config.Config) error {
-	if cfg.IsSet("smeshing.smeshing-start") && !cfg.Smeshing.Start {
-		return usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
-	}
-	cfg.Main.Standalone, cfg.Smeshing.Start = true, true
-	if !cfg.IsSet("main.data-folder") {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return usagef("--data-dir is required without a home directory: %w", err)
-		}
-		cfg.Main.DataFolder = filepath.Join(home, "smeshery", "standalone")
-	}
-	if !cfg.IsSet("smeshery.post-init-keys") {
-		cfg.Smeshery.PostInitKeys = []string{"*"}
-	}
-	cfg.Preset = cmp.Or(cfg.Preset, "standalone")
-	if len(cfg.Main.PoetServers) == 0 && !cfg.IsSet("main.poet-servers") {
-		cfg.Main.PoetServers = config.Poets{{Address: "http://127.0.0.1:10010"}}
-	}
-	return nil
-}
-
 func standaloneCommand(e *env) *cobra.Command {
-	return e.configured("standalone", "run a whole network in one process", standaloneText, "standalone",
+	help := func() string {
+		return standaloneText + settingsHelp(network.StandaloneName, "p2p.", "bootstrap.", "time.", "smeshery.targets")
+	}
+	in := config.Input{Preset: network.StandaloneName, Standalone: true}
+	return e.configured("standalone", "run a whole network in one process", help, in,
 		func(ctx context.Context, cfg *config.Config) (int, error) { return prepareStandalone(ctx, e, cfg) })
 }
 
 func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) (int, error) {
-	if err := standaloneNetwork(cfg); err != nil {
-		return exitError, err
+	if !cfg.Smeshing.Start {
+		return exitError, usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
 	}
-	if cfg.IsSet("smeshery.targets") {
+	if len(cfg.Smeshery.Targets) > 0 {
 		return exitError, usagef("--target is for smeshery run; standalone runs all services")
 	}
 	return prepareNode(ctx, e, cfg)
@@ -118,15 +51,18 @@ func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) (int, er
 
 // prepareNode prepares the data directory of a node and runs all its services.
 func prepareNode(ctx context.Context, e *env, cfg *config.Config) (int, error) {
-	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, checkStart, func(cfg *config.Config) error {
+	dir, err := datadir.Prepare(cfg, time.Now(), rand.Reader, node.Check, func(cfg *config.Config) error {
 		return checkPorts(ctx, cfg)
 	})
 	if err != nil {
 		return exitError, err
 	}
 	defer dir.Close()
-	dir.Config.Main.DataFolder = dir.Path
-	return runWhole(ctx, e, dir)
+	code, err := runWhole(ctx, e, dir)
+	if err := dir.MarkStopped(time.Now()); err != nil {
+		fmt.Fprintf(e.stderr, "note: %v\n", err) // the next start treats this one as a crash
+	}
+	return code, err
 }
 
 func bit(b bool) int {
@@ -143,13 +79,13 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 		return exitError, err
 	}
 	defer file.Close()
-	nc, err := nodeConfig(dir.Config, log)
+	nc, err := node.Configure(dir.Config, log)
 	if err != nil {
 		return exitError, err
 	}
 	printNetwork(e, dir, &nc, logPath)
-	ctx, nc.Live.Stop = context.WithCancel(ctx)
-	defer nc.Live.Stop()
+	ctx, nc.Stop = context.WithCancel(ctx)
+	defer nc.Stop()
 	n, err := node.Start(ctx, nc)
 	if err != nil {
 		return exitError, err
@@ -200,7 +136,7 @@ func printAddresses(ctx context.Context, e *env, n *node.Node, nc *node.Config) 
 		fmt.Fprintf(e.stdout, "API        %s\n", strings.Join(apis, ", "))
 	}
 	showToken(e, nc)
-	fmt.Fprintf(e.stdout, "PoET       %s\n", strings.Join(nc.Live.PoETs, ", "))
+	fmt.Fprintf(e.stdout, "PoET       %s\n", strings.Join(nc.Settings.PoetURLs(), ", "))
 	if host, err := bus.Request(ctx, n.Bus(), contract.Host(), contract.None{}); err == nil && host.ID != "" {
 		for _, a := range host.Known {
 			fmt.Fprintf(e.stdout, "peers      %s/p2p/%s\n", a, host.ID)
@@ -214,8 +150,8 @@ func printAddresses(ctx context.Context, e *env, n *node.Node, nc *node.Config) 
 
 // showToken prints the path of the private API's token, if it has one.
 func showToken(e *env, nc *node.Config) {
-	if nc.Live.API.TokenFile != "" {
-		fmt.Fprintf(e.stdout, "token      %s, for the private API\n", nc.Live.API.TokenFile)
+	if path := nc.PrivateTokenFile(); path != "" {
+		fmt.Fprintf(e.stdout, "token      %s, for the private API\n", path)
 	}
 }
 

@@ -19,8 +19,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+// Inexact returns Problems for numbers of the file that were read as other ones; else nil.
+func (c *Config) Inexact() error {
+	if len(c.inexact) == 0 {
+		return nil
+	}
+	return c.inexact
+}
 
 // CheckGenesis validates the genesis of a new data directory. The texts of its errors are
 // go-spacemesh's.
@@ -36,8 +45,8 @@ func (c *Config) CheckGenesis() error {
 }
 
 // genesis is the genesis without its accounts, enough for GenesisID and GoldenATX.
-func (c *Config) genesis() network.Genesis {
-	return network.Genesis{Time: c.Genesis.Time, ExtraData: c.Genesis.ExtraData}
+func (s *Settings) genesis() network.Genesis {
+	return network.Genesis{Time: s.Genesis.Time, ExtraData: s.Genesis.ExtraData}
 }
 
 // Problem is an invalid setting.
@@ -45,8 +54,8 @@ type Problem struct{ Path, Text string }
 
 // String names the setting by its flag, if it has one, and its path.
 func (p Problem) String() string {
-	if i := slices.IndexFunc(rows(), func(r row) bool { return r.path == p.Path && r.flag != "" }); i >= 0 {
-		return fmt.Sprintf("--%s (%s): %s", rows()[i].flag, p.Path, p.Text)
+	if flag := byPath()[p.Path].Flag; flag != "" {
+		return fmt.Sprintf("--%s (%s): %s", flag, p.Path, p.Text)
 	}
 	return p.Path + ": " + p.Text
 }
@@ -76,12 +85,7 @@ func (c *checker) add(path, format string, args ...any) {
 // network could not make blocks (spec 09 §11.3). It reads the files that settings name, but
 // nothing in the data directory.
 func (c *Config) Check() error {
-	k := &checker{Config: c}
-	for _, n := range c.notes {
-		if !strings.HasPrefix(n.Text, "the flag repeats") {
-			k.add(n.Path, "%s", n.Text)
-		}
-	}
+	k := &checker{Config: c, found: slices.Clone(c.inexact)}
 	if err := c.CheckGenesis(); err != nil {
 		k.add("genesis.genesis-extra-data", "%s", err)
 	}
@@ -95,12 +99,14 @@ func (c *Config) Check() error {
 	k.poet()
 	k.smeshing()
 	k.listeners()
+	k.peers()
 	k.tls()
 	k.operators()
 	k.paths()
 	k.servers()
 	k.logs()
 	k.recovery()
+	k.counts()
 	slices.SortStableFunc(k.found, func(a, b Problem) int { return strings.Compare(a.Path, b.Path) })
 	if len(k.found) > 0 {
 		return k.found
@@ -213,6 +219,35 @@ func (c *checker) servers() {
 	c.natsFiles()
 }
 
+// peers checks values that the host and the fetcher could not apply.
+func (c *checker) peers() {
+	if r := c.P2P.Reachability; r != "" && r != "public" && r != "private" {
+		c.add("p2p.p2p-reachability", "%q, expected public or private, or nothing to detect it", r)
+	}
+	if s := c.P2P.GossipEvictionStrategy; s != 0 && s != 1 {
+		c.add("p2p.gossip-eviction-strategy", "%d, expected 0 or 1", s)
+	}
+	const section = "fetch."
+	if n := c.Fetch.BatchSize; n < 1 || n > wire.MaxBatchRequests {
+		c.add(section+"batchsize", "%d, expected 1 to %d", n, wire.MaxBatchRequests)
+	}
+	for protocol, s := range c.Fetch.Servers {
+		if s.Interval <= 0 || s.Queue <= 0 || s.Requests <= 0 {
+			c.add(section+"servers", "%s: expected an interval, a queue and requests of more than 0", protocol)
+		}
+	}
+}
+
+// counts refuses negative numbers and durations, which no setting has a use for.
+func (c *checker) counts() {
+	for _, l := range c.leaves() {
+		reported := slices.ContainsFunc(c.found, func(p Problem) bool { return p.Path == l.path })
+		if used(l) && l.value.CanInt() && l.value.Int() < 0 && !reported {
+			c.add(l.path, "%s, expected 0 or more", l)
+		}
+	}
+}
+
 // recovery checks the settings of a checkpoint recovery (spec 07 §11.4).
 func (c *checker) recovery() {
 	text := c.Recovery.URI
@@ -244,8 +279,9 @@ func (c *checker) post() {
 	if s := c.Smeshing.Opts.Scrypt.N; s < 2 || s&(s-1) != 0 {
 		c.add("smeshing.smeshing-opts.smeshing-opts-scrypt.n", "%d, expected a power of two", s)
 	}
-	if s := c.Smeshing.Opts.Scrypt; s.R != 1 || s.P != 1 {
-		c.add("smeshing.smeshing-opts.smeshing-opts-scrypt", "r is %d and p is %d, but only 1 is supported", s.R, s.P)
+	if n := c.Smeshing.ProvingOpts.Nonces; n%post.NoncesPerGroup != 0 || n > post.NumNonces {
+		c.add("smeshing.smeshing-proving-opts.smeshing-opts-proving-nonces", "%d, expected a multiple of %d up to %d",
+			n, post.NoncesPerGroup, post.NumNonces)
 	}
 }
 
@@ -283,7 +319,8 @@ func (c *checker) smeshing() {
 	}
 	coinbase := c.Smeshing.Coinbase
 	if coinbase == "" {
-		if c.Smeshing.Start {
+		// The data directory of a whole standalone network has a wallet.
+		if c.Smeshing.Start && (!c.Main.Standalone || len(c.Smeshery.Targets) > 0) {
 			c.add("smeshing.smeshing-coinbase", "smeshing enabled but no coinbase account provided")
 		}
 		return
@@ -327,14 +364,11 @@ func (c *checker) listeners() {
 	for name, n := range map[string]int{
 		"connections": s.Connections, "connections-per-address": s.ConnectionsPerAddress,
 		"api-request-bytes": s.APIRequestBytes, "api-requests-bytes": s.APIRequestsBytes, "api-answers-bytes": s.APIAnswersBytes,
-		"api-streams": s.APIStreams, "api-stream-ids": s.APIStreamIDs,
+		"api-cores": s.APICores, "api-streams": s.APIStreams, "api-stream-ids": s.APIStreamIDs,
 	} {
 		if n <= 0 {
 			c.add("smeshery."+name, "%d, expected 1 or more", n)
 		}
-	}
-	if n := c.Smeshery.APICores; n < 0 {
-		c.add("smeshery.api-cores", "%d, expected 1 or more, or 0 for half of the cores", n)
 	}
 	if n := c.Smeshery.PoetRegistrations; n < 0 {
 		c.add("smeshery.poet-registrations", "%d, expected 1 or more, or 0 for no limit", n)

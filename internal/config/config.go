@@ -3,10 +3,7 @@ package config
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
 	"math"
-	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,27 +12,74 @@ import (
 // Config is a resolved configuration.
 type Config struct {
 	Settings
+	in Input
+	// named is the preset that a flag, a variable or the file names; may be empty.
+	named string
+	// preset has the defaults of the network.
+	preset Settings
 	// set has the paths that the file, the environment or a flag set.
-	set   map[string]bool
-	notes []Note
+	set map[string]bool
+	// unknown are variables that name no setting: those of another program, or with a typo.
+	unknown []string
+	// inexact are numbers that go-spacemesh accepts, but reads as other ones.
+	inexact Problems
+	notes   []Problem
 }
-
-// Note is a warning about a value that go-spacemesh accepts but reads as another one.
-type Note struct{ Path, Text string }
-
-func (n Note) String() string { return n.Path + ": " + n.Text }
 
 // IsSet reports whether the file, the environment or a flag set a setting. It panics if
 // there is no such setting.
-func (c *Config) IsSet(path string) bool { return c.set[rowOf(path).path] }
+func (c *Config) IsSet(path string) bool { return c.set[setting(path).Path] }
 
-// Notes returns the warnings about the file and the flags.
-func (c *Config) Notes() []Note { return slices.Clone(c.notes) }
-
-// Flat returns all settings by path, with the values that encode to their JSON.
-func (c *Config) Flat() map[string]any {
-	out := make(map[string]any)
+// Notes returns remarks about valid settings, such as those that have no effect.
+func (c *Config) Notes() []string {
+	var out []string
+	for _, n := range c.notes {
+		out = append(out, n.Path+": "+n.Text)
+	}
 	for _, l := range c.leaves() {
+		if setting(l.path).Kind == Scheduled && c.changed(l) && c.isPreset(&c.Settings) {
+			out = append(out, l.path+" overrides the network's schedule in this release")
+		}
+	}
+	for _, path := range c.Ignored() {
+		out = append(out, path+" has no effect")
+	}
+	return out
+}
+
+// isPreset reports whether settings describe the very network of the preset, and not a private one
+// that is based on it.
+func (c *Config) isPreset(s *Settings) bool {
+	return !c.preset.Genesis.Time.IsZero() && c.preset.genesis().ID() == s.genesis().ID()
+}
+
+// Export returns a configuration file with all settings that are not Unused. It resolves to the
+// same configuration.
+func (c *Config) Export() ([]byte, error) { return c.file(used) }
+
+func used(l leaf) bool { return setting(l.path).Kind != Unused }
+
+// file returns a configuration file with some of the settings.
+func (s *Settings) file(include func(leaf) bool) ([]byte, error) {
+	var out bytes.Buffer
+	enc := json.NewEncoder(&out)
+	enc.SetIndent("", "  ")
+	enc.SetEscapeHTML(false)
+	err := enc.Encode(s.nested(include))
+	return out.Bytes(), err
+}
+
+func (s *Settings) nested(include func(leaf) bool) map[string]any {
+	return nest(encoded(s.flat(include)))
+}
+
+// flat returns some of the settings by path, with the values that encode to their JSON.
+func (s *Settings) flat(include func(leaf) bool) map[string]any {
+	out := make(map[string]any)
+	for _, l := range s.leaves() {
+		if !include(l) {
+			continue
+		}
 		if v, ok := l.value.Interface().(*Upgrade); ok && v != nil {
 			out[l.path+".layer"], out[l.path+".size"] = v.Layer, v.Size
 			continue
@@ -52,9 +96,6 @@ func jsonValue(v any) any {
 	}
 	return v
 }
-
-// Nested returns the content of a configuration file that resolves to c.
-func (c *Config) Nested() map[string]any { return nest(encoded(c.Flat())) }
 
 // encoded returns the values as plain JSON values. Numbers of 2^53 or more become strings,
 // because files are read with floats.
@@ -106,21 +147,20 @@ func nest(flat map[string]any) map[string]any {
 	return root
 }
 
-// Change is a setting that differs between two configurations.
-type Change struct {
-	Path          string
-	Before, After any
-}
+// Change is a setting that differs from its default; the values are JSON.
+type Change struct{ Path, Default, Value string }
 
-// Diff lists the settings that differ from another configuration, by path.
-func (c *Config) Diff(from *Config) (out []Change) {
-	before, after := from.Flat(), c.Flat()
-	all := maps.Clone(before)
-	maps.Copy(all, after)
-	for _, path := range slices.Sorted(maps.Keys(all)) {
-		if !reflect.DeepEqual(before[path], after[path]) {
-			out = append(out, Change{path, before[path], after[path]})
+// Changes lists the settings that have an effect and differ from the defaults of the network.
+func (c *Config) Changes() ([]Change, error) {
+	base, _, err := Resolve(Input{Preset: c.Preset, Optional: true, Place: c.in.Place})
+	if err != nil {
+		return nil, err
+	}
+	var out []Change
+	for _, l := range c.leaves() {
+		if before, after := base.leaf(l.path).String(), l.String(); used(l) && before != after {
+			out = append(out, Change{l.path, before, after})
 		}
 	}
-	return out
+	return out, nil
 }

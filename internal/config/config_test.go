@@ -37,23 +37,22 @@ func problems(c *Config) (paths []string) {
 	return slices.Compact(paths)
 }
 
-func TestNested_ResolvesToTheSameConfig(t *testing.T) {
-	for _, name := range Presets() {
-		c := resolve(t, `{"preset":"`+name+`","hare3":{"committeeupgrade":{"layer":5}},"tortoise":{"minimalactivesetweight":[{"epoch":3,"weight":7}]}}`,
-			"--data-folder", "/x", "--beacon-q", "1/7", "--accounts", "a=1")
-		raw, err := json.Marshal(c.Nested())
-		require.NoError(t, err)
-		again := resolve(t, string(raw))
-		for _, change := range again.Diff(c) {
-			// A null in a file is ignored, so an empty list keeps its default.
-			require.Nil(t, change.Before, change.Path)
-		}
+func TestTable_DescribesEverySetting(t *testing.T) {
+	var rows, fields []string
+	for _, s := range table() {
+		rows = append(rows, s.Path)
+		require.Contains(t, []Kind{Local, Network, Scheduled, Pinned, Unused}, s.Kind, s.Path)
+		require.Equal(t, s.Kind == Unused, s.Help == "", s.Path)
 	}
+	for _, l := range new(Settings).leaves() {
+		fields = append(fields, l.path)
+	}
+	require.ElementsMatch(t, fields, rows)
 }
 
 func TestCheck_AcceptsPresets(t *testing.T) {
 	for _, name := range columns[1:] {
-		c, err := Preset(name)
+		c, _, err := Resolve(Input{Preset: name, Optional: true})
 		require.NoError(t, err)
 		require.NoError(t, c.Check(), name)
 	}
@@ -88,6 +87,9 @@ func TestCheck_NamesInvalidSettings(t *testing.T) {
 		"smeshery.connections-per-address":              standalone("--connections-per-address", "-1"),
 		"smeshery.request-timeout":                      standalone("--request-timeout", "0s"),
 		"smeshery.metrics-listener":                     standalone("--metrics-listener", "127.0.0.1:99999"),
+		"fetch.batchsize":                               resolve(t, `{"fetch":{"batchsize":101}}`),
+		"poet.retry-max":                                resolve(t, `{"poet":{"retry-max":-1}}`),
+		"p2p.p2p-reachability":                          resolve(t, `{"p2p":{"p2p-reachability":"yes"}}`),
 		"smeshery.api-cores":                            standalone("--api-cores", "-1"),
 		"smeshery.api-streams":                          standalone("--api-streams", "0"),
 		"smeshery.lease-ttl":                            standalone("--lease-ttl", "0s"),
@@ -167,7 +169,7 @@ func TestPoetURLs_LocalAndExternal(t *testing.T) {
 		raw, err := first.Export()
 		require.NoError(t, err)
 		for _, cfg := range []*Config{first, resolve(t, string(raw))} {
-			require.Equal(t, c.listen, cfg.PoetListener(), c.args)
+			require.Equal(t, c.listen, cfg.Smeshery.PoetListener, c.args)
 			require.Equal(t, c.urls, cfg.PoetURLs(), c.args)
 		}
 	}
@@ -180,16 +182,24 @@ func TestResolve_NotesChangedNumbers(t *testing.T) {
 	require.EqualValues(t, uint64(1<<63), c.Main.TickSize)
 	require.EqualValues(t, int64(-1<<63), c.Main.TxsPerProposal)
 	require.Equal(t, -time.Microsecond, c.Main.LayerDuration)
-	require.Len(t, c.Notes(), 3)
+	require.Len(t, c.Inexact(), 3)
 	require.Contains(t, problems(c), "main.txs-per-proposal")
 	c = resolve(t, `{"main":{"tick-size":"18446744073709551615"},"genesis":{"accounts":{"a":9007199254740993,"b":"9007199254740993"}}}`)
 	require.EqualValues(t, uint64(1<<64-1), c.Main.TickSize)
 	require.Equal(t, Accounts{"a": 1 << 53, "b": 1<<53 + 1}, c.Genesis.Accounts)
-	require.Len(t, c.Notes(), 1)
-	c = resolve(t, `{}`, "--bootnodes", "x,y")
-	require.Len(t, c.Notes(), 1)
-	require.Equal(t, []string{"x", "y"}, Unique(c.P2P.Bootnodes))
-	require.NotContains(t, problems(c), "p2p.bootnodes")
+	require.Len(t, c.Inexact(), 1)
+}
+
+func TestResolve_CompletesValues(t *testing.T) {
+	c := resolve(t, `{"p2p":{"gossip-peer-outbound-queue-size":0},"main":{"layer-duration":"1m"}}`,
+		"--bootnodes", "x,y", "--listen", "/ip4/1.2.3.4", "--data-dir", "/d", "--metrics")
+	require.Equal(t, []string{"x", "y"}, c.P2P.Bootnodes)
+	require.Equal(t, Addresses{"/ip4/1.2.3.4"}, c.P2P.Listen)
+	require.Equal(t, 8192, c.P2P.GossipPeerOutboundQueueSize)
+	require.Equal(t, 30*time.Second, c.Syncer.Interval)
+	require.Equal(t, "/d/p2p", c.P2P.DataDir)
+	require.Equal(t, "/d/post", c.Smeshing.Opts.DataDir)
+	require.Equal(t, "0.0.0.0:1010", c.Smeshery.MetricsListener)
 }
 
 // Keys may be whole paths, and their case is ignored.
@@ -265,11 +275,11 @@ func TestResolve_ReadsFiles(t *testing.T) {
 	require.ErrorContains(t, err, "more than")
 }
 
-func TestDiff_ListsChanges(t *testing.T) {
-	c := resolve(t, `{}`)
-	other := *c
-	other.Main.TickSize = 5
-	require.Equal(t, []Change{{"main.tick-size", c.Main.TickSize, uint64(5)}}, other.Diff(c))
+func TestChanges_ListsWhatDiffersFromThePreset(t *testing.T) {
+	c := resolve(t, `{"preset":"fastnet","main":{"tick-size":5,"db-connections":5}}`)
+	changes, err := c.Changes()
+	require.NoError(t, err)
+	require.Equal(t, []Change{{"main.tick-size", "100", "5"}}, changes)
 	require.Panics(t, func() { c.IsSet("main.tick-siez") })
 }
 
@@ -294,7 +304,7 @@ func TestResolve_ValuesOfWrongTypes(t *testing.T) {
 			c, _, err := Resolve(Input{File: text})
 			if err == nil {
 				_ = c.Check()
-				_, err = json.Marshal(c.Nested())
+				_, err = c.Export()
 				require.NoError(t, err, "%s %s", s.path, raw)
 				_, _ = c.Params()
 			}
@@ -313,31 +323,9 @@ func FuzzResolve(f *testing.F) {
 		}
 		_ = c.Check()
 		_, _ = c.Params()
-		_, err = json.Marshal(c.Nested())
+		_, err = c.Export()
 		require.NoError(t, err)
 	})
-}
-
-func TestLoadNetwork_RestoresSavedSettings(t *testing.T) {
-	first := resolve(t, `{"preset":"standalone","hare3":{"committeeupgrade":{"layer":5,"size":9}}}`,
-		"--layer-duration", "7s", "--genesis-time", "2030-01-01T00:00:00Z", "--coinbase", "me")
-	raw, err := first.SaveNetwork()
-	require.NoError(t, err)
-	again, err := resolve(t, `{"preset":"standalone"}`, "--layer-duration", "7s", "--log-level", "debug").LoadNetwork(raw)
-	require.NoError(t, err)
-	require.Equal(t, "debug", again.Smeshery.LogLevel)
-	require.Equal(t, "me", again.Smeshing.Coinbase)
-	a, err := first.Params()
-	require.NoError(t, err)
-	b, err := again.Params()
-	require.NoError(t, err)
-	require.Equal(t, a, b)
-
-	other := resolve(t, `{"preset":"standalone"}`, "--layer-duration", "8s", "--coinbase", "you")
-	_, err = other.LoadNetwork(raw)
-	require.EqualError(t, err, `--layer-duration (main.layer-duration): "8s", but the network of the data directory has "7s"; leave it out, or use another --data-dir`)
-	_, err = other.LoadNetwork([]byte("x"))
-	require.Error(t, err)
 }
 
 func TestEnvironment_OverridesFileButNotFlags(t *testing.T) {
@@ -368,9 +356,9 @@ func TestEnvironment_OverridesFileButNotFlags(t *testing.T) {
 
 func TestEnvironment_HasOneVariableForEachSetting(t *testing.T) {
 	names := make(map[string]string)
-	for _, r := range rows() {
-		require.Empty(t, names[variable(r.path)], r.path)
-		names[variable(r.path)] = r.path
+	for _, r := range table() {
+		require.Empty(t, names[r.Variable()], r.Path)
+		names[r.Variable()] = r.Path
 	}
 }
 
@@ -384,6 +372,6 @@ func TestFiles_MayBeYAMLAndTOML(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, 7*time.Second, c.Main.LayerDuration)
 		require.EqualValues(t, 1<<53+1, c.Main.TickSize)
-		require.Empty(t, c.Notes())
+		require.NoError(t, c.Inexact())
 	}
 }

@@ -1,17 +1,21 @@
-// Package config reads the settings of a node: those of go-spacemesh, from its
-// unmodified files and flags, and Smeshery's in the section "smeshery" (spec 09 §11).
+// Package config reads the settings of a node: those of go-spacemesh, from its unmodified files
+// and flags, and Smeshery's in the section "smeshery" (spec 09 §11).
 //
-//	cfg, rest, err := nodeconfig.Resolve(nodeconfig.Input{Environ: os.Environ(), Args: args})
+//	cfg, rest, err := config.Resolve(config.Input{Environ: os.Environ(), Args: args})
 //	params, err := cfg.Params()
 //	cfg.Main.LayerDuration
 //
-// Settings has all settings; settings.tsv has the flag of each and its default in each
-// network. The file overrides a network's defaults, the environment overrides the file, and
-// flags override the environment.
+// Settings has a field for each setting. Its row in settings.tsv has its flag, its Kind, its help
+// and its one default in each network. The file overrides the defaults, the environment overrides
+// the file, and flags override the environment.
 //
 // Invariants:
-//   - Resolve reads files and flags exactly as go-spacemesh does, with the same
-//     libraries: the texts of errors are the same, and list flags append to an existing
-//     list. Where a value is read as another one (negative numbers that wrap), Resolve adds
-//     a Note and Check refuses it.
+//   - Resolve reads files and flags exactly as go-spacemesh does, with the same libraries, so the
+//     texts of errors are the same. Check refuses a number that is read as another one.
+//   - A resolved configuration is complete: services receive its values unchanged, and do not ask
+//     whether one was set. So the file of Export resolves to the same configuration.
+//   - A setting has an effect, or Ignored reports it.
+//   - Resume refuses what would reinterpret the history in a data directory, and nothing else.
 package config
+
+//go:generate go run ../tools/reference ../../docs/reference/configuration.md

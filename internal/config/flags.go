@@ -14,6 +14,17 @@ var shorts = map[string]string{"preset": "p", "data-folder": "d", "accounts": "a
 // aliases are further names of go-spacemesh's flags.
 var aliases = map[string]string{"data-dir": "data-folder", "coinbase": "smeshing-coinbase", "post-dir": "smeshing-opts-datadir"}
 
+// Names returns the names of a setting's flag: the preferred one, its letter and another one.
+// Those that it does not have are empty.
+func (s Setting) Names() (name, short, other string) {
+	for alias, flag := range aliases {
+		if flag == s.Flag {
+			return alias, shorts[flag], flag
+		}
+	}
+	return s.Flag, shorts[s.Flag], ""
+}
+
 // Flags returns the flags of all settings, aliases included, for a command that passes its
 // arguments to Resolve.
 func Flags() *pflag.FlagSet {
@@ -36,7 +47,7 @@ func (c *Config) flags(file *string) *pflag.FlagSet {
 	})
 	set.StringVarP(file, "config", "c", *file, "")
 	for _, l := range c.leaves() {
-		if name := rowOf(l.path).flag; name != "" {
+		if name := setting(l.path).Flag; name != "" {
 			declare(set, name, shorts[name], l.value.Addr().Interface())
 		}
 	}
@@ -64,7 +75,7 @@ func declare(set *pflag.FlagSet, name, short string, to any) {
 		f := set.Lookup(name)
 		f.Value = addresses{f.Value, to}
 	case encoding.TextUnmarshaler:
-		set.VarP(text{to}, name, short, "")
+		set.VarP(textFlag{to}, name, short, "")
 	default:
 		panic("unsupported type of flag --" + name)
 	}
@@ -83,9 +94,9 @@ func (a addresses) Set(text string) error {
 	return a.to.check()
 }
 
-// text is the flag of an encoding.TextUnmarshaler.
-type text struct{ to encoding.TextUnmarshaler }
+// textFlag is the flag of an encoding.TextUnmarshaler.
+type textFlag struct{ to encoding.TextUnmarshaler }
 
-func (t text) Set(s string) error { return t.to.UnmarshalText([]byte(s)) }
-func (text) String() string       { return "" }
-func (text) Type() string         { return "text" }
+func (t textFlag) Set(s string) error { return t.to.UnmarshalText([]byte(s)) }
+func (textFlag) String() string       { return "" }
+func (textFlag) Type() string         { return "text" }

@@ -5,43 +5,44 @@ import (
 	"strings"
 )
 
-// ignored are settings and sections that are accepted but have no effect here: they
-// configure go-spacemesh's SQLite databases, its supervised post-service, its caches and its
-// profilers, or every node derives them from others.
-var ignored = []string{
-	"cache.", "main.db-", "main.filelock", "main.profiler-", "main.pprof-listener", "main.pprof-block-profile", "main.pprof-mutex-profile", "main.no-main-override",
-	"postservice.", "public-metrics.", "vm.", "tortoise.tortoise-enable-tracer", "tortoise.tortoise-collect-details", "tortoise.layersize",
-	"hare3.log-stats", "hare4.log-stats", "smeshing.smeshing-opts.smeshing-opts-throttle",
-	"smeshing.smeshing-opts.smeshing-opts-compute-batch-size",
-	"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-powflags", "certificate.certifythreshold", "certificate.layerbuffer", "certificate.numlayerstokeep",
-	"fetch.servers-metrics", "fetch.log-peer-stats-interval", "bootstrap.interval", "bootstrap.datadir",
-}
-
-// Ignored returns the paths of settings that were set and have no effect.
-func (c *Config) Ignored() (out []string) {
-	for path := range c.set {
-		if c.ignores(path) {
-			out = append(out, path)
+// Ignored returns the paths of settings that were set and have no effect, and the unknown
+// variables.
+func (c *Config) Ignored() []string {
+	out := slices.Clone(c.unknown)
+	for _, l := range c.leaves() {
+		if c.set[l.path] && (!used(l) || c.disabled(setting(l.path)) && c.changed(l)) {
+			out = append(out, l.path)
 		}
+	}
+	// A PoET's key is taken from its proofs.
+	hasKey := func(p PoetServer) bool { return len(p.Pubkey) > 0 }
+	if l := c.leaf("main.poet-servers"); c.changed(l) && slices.ContainsFunc(c.Main.PoetServers, hasKey) {
+		out = append(out, l.path+"[].pubkey")
 	}
 	slices.Sort(out)
 	return out
 }
 
-func (c *Config) ignores(path string) bool {
-	switch {
-	case strings.HasPrefix(path, "$"): // a variable of another program, or one with a typo
+// changed reports whether a setting differs from its default.
+func (c *Config) changed(l leaf) bool { return l.String() != c.preset.leaf(l.path).String() }
+
+// disabled reports whether other settings turn off what a setting configures.
+func (c *Config) disabled(s Setting) bool {
+	switch section := s.Section(); {
+	case c.Main.Standalone && slices.Contains([]string{"bootstrap", "fetch", "p2p", "syncer", "time"}, section):
 		return true
-	case strings.HasPrefix(path, "recovery."):
+	case section == "recovery":
 		return c.Recovery.URI == ""
-	case path == "main.db-prune-interval":
-		return false
-	case path == "p2p.autoscale-peers":
+	case s.Path == "main.metrics", s.Path == "main.metrics-port":
+		return !c.Main.Metrics || c.Smeshery.MetricsListener != c.publicMetrics()
+	case s.Path == "p2p.autoscale-peers":
 		return c.P2P.DisableResourceManager
-	case path == "p2p.p2p-metrics":
+	case s.Path == "p2p.p2p-metrics":
 		return !c.P2P.EnableTCPTransport
+	case strings.HasPrefix(s.Path, "p2p.relay-server."):
+		return !c.P2P.RelayServer.Enable
+	case strings.HasPrefix(s.Path, "smeshery.poet-"):
+		return c.Smeshery.PoetListener == "" && len(c.Smeshery.Targets) == 0
 	}
-	return slices.ContainsFunc(ignored, func(p string) bool {
-		return path == p || strings.HasPrefix(path, p) && (strings.HasSuffix(p, ".") || strings.HasSuffix(p, "-"))
-	})
+	return false
 }

@@ -16,8 +16,8 @@ const logging = "logging"
 
 // LogModules returns the names of the modules that have a log level.
 func LogModules() (out []string) {
-	for _, s := range rows() {
-		if name, ok := strings.CutPrefix(s.path, logging+"."); ok && name != "log-encoder" {
+	for _, s := range table() {
+		if name, ok := strings.CutPrefix(s.Path, logging+"."); ok && name != "log-encoder" {
 			out = append(out, name)
 		}
 	}
@@ -27,11 +27,11 @@ func LogModules() (out []string) {
 // LogLevel is the level of a module.
 type LogLevel struct{ Module, Level string }
 
-// LogLevels returns the levels that were set, the least verbose first. Applied in this
+// LogLevels returns the levels of modules that have their own, the least verbose first. Applied in this
 // order, packages that belong to two modules get the more verbose level.
 func (c *Config) LogLevels() (out []LogLevel) {
 	for _, l := range leaves(logging, reflect.ValueOf(&c.Logging).Elem()) {
-		if module := strings.TrimPrefix(l.path, logging+"."); module != "log-encoder" && c.set[l.path] {
+		if module := strings.TrimPrefix(l.path, logging+"."); module != "log-encoder" && !l.value.IsZero() {
 			out = append(out, LogLevel{module, l.value.String()})
 		}
 	}

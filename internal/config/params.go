@@ -12,68 +12,82 @@ import (
 )
 
 // Params returns the parameters of the configured network.
-func (c *Config) Params() (network.Params, error) {
-	p := network.Params{
-		Name: cmp.Or(c.Preset, "mainnet"),
-		HRP:  c.Main.NetworkHRP, Genesis: c.genesis(),
-		LayerDuration: c.Main.LayerDuration, LayersPerEpoch: c.Main.LayersPerEpoch,
-		LayerAverageSize: c.Main.LayerAverageSize, TickSize: c.Main.TickSize,
-		TxsPerProposal: c.Main.TxsPerProposal, BlockGasLimit: c.Main.BlockGasLimit,
-		OptimisticFilteringThreshold: c.Main.OptimisticFilteringThreshold,
-		ATXGradeDelay:                c.Main.ATXGradeDelay, MinerGoodATXsPercent: c.Main.MinerGoodATXsPercent,
-		RegossipATXInterval: c.Main.RegossipATXInterval,
-		Post:                c.postParams(), Poet: c.poetParams(), Tortoise: c.tortoiseParams(),
-		Hare3: c.Hare3.params(), Hare4: c.Hare4.params(),
-		Certificate: network.CertificateParams{CommitteeSize: uint16(c.Certificate.CommitteeSize)},
-		ActiveSet: network.ActiveSetParams{
-			Window: c.ActiveSetPreparation.Window, RetryInterval: c.ActiveSetPreparation.RetryInterval,
-			Tries: c.ActiveSetPreparation.Tries,
-		},
-		EligibilityConfidence: c.HareEligibility.ConfidenceParam,
+func (s *Settings) Params() (p network.Params, err error) {
+	if scrypt := s.Smeshing.Opts.Scrypt; scrypt.R != 1 || scrypt.P != 1 {
+		text := fmt.Sprintf("r is %d and p is %d, but only 1 is supported", scrypt.R, scrypt.P)
+		return p, Problems{{"smeshing.smeshing-opts.smeshing-opts-scrypt", text}}
 	}
-	versions := c.Main.ATXVersions
-	for _, epoch := range slices.Sorted(maps.Keys(versions)) {
-		p.ATXVersions = append(p.ATXVersions, network.ATXVersion{Epoch: wire.EpochID(epoch), Version: versions[epoch]})
-	}
-	accounts := c.Genesis.Accounts
-	for _, address := range slices.Sorted(maps.Keys(accounts)) {
-		p.Genesis.Accounts = append(p.Genesis.Accounts, network.GenesisAccount{Address: address, Balance: accounts[address]})
-	}
-	var err error
-	p.Beacon, err = c.beaconParams()
+	p = s.protocol()
+	p.Beacon, err = s.beaconParams()
 	return p, err
 }
 
-func (c *Config) postParams() network.PostParams {
+// protocol returns the parameters except those of the beacon, which may be invalid.
+func (s *Settings) protocol() network.Params {
+	p := network.Params{
+		Name: cmp.Or(s.Preset, "mainnet"),
+		HRP:  s.Main.NetworkHRP, Genesis: s.genesis(),
+		LayerDuration: s.Main.LayerDuration, LayersPerEpoch: s.Main.LayersPerEpoch,
+		LayerAverageSize: s.Main.LayerAverageSize, TickSize: s.Main.TickSize,
+		TxsPerProposal: s.Main.TxsPerProposal, BlockGasLimit: s.Main.BlockGasLimit,
+		OptimisticFilteringThreshold: s.Main.OptimisticFilteringThreshold,
+		ATXGradeDelay:                s.Main.ATXGradeDelay, MinerGoodATXsPercent: s.Main.MinerGoodATXsPercent,
+		RegossipATXInterval: s.Main.RegossipATXInterval,
+		Post:                s.postParams(), Poet: s.poetParams(), Tortoise: s.tortoiseParams(),
+		Hare3: s.Hare3.params(), Hare4: s.Hare4.params(),
+		Certificate: network.CertificateParams{CommitteeSize: uint16(s.Certificate.CommitteeSize)},
+		ActiveSet: network.ActiveSetParams{
+			Window: s.ActiveSetPreparation.Window, RetryInterval: s.ActiveSetPreparation.RetryInterval,
+			Tries: s.ActiveSetPreparation.Tries,
+		},
+		EligibilityConfidence: s.HareEligibility.ConfidenceParam,
+	}
+	versions := s.Main.ATXVersions
+	for _, epoch := range slices.Sorted(maps.Keys(versions)) {
+		p.ATXVersions = append(p.ATXVersions, network.ATXVersion{Epoch: wire.EpochID(epoch), Version: versions[epoch]})
+	}
+	p.Genesis.Accounts = s.Genesis.Accounts.Sorted()
+	return p
+}
+
+// Sorted returns the accounts in the order of their addresses.
+func (a Accounts) Sorted() (out []network.GenesisAccount) {
+	for _, address := range slices.Sorted(maps.Keys(a)) {
+		out = append(out, network.GenesisAccount{Address: address, Balance: a[address]})
+	}
+	return out
+}
+
+func (s *Settings) postParams() network.PostParams {
 	return network.PostParams{
-		K1: uint32(c.Post.K1), K2: uint32(c.Post.K2), K3: uint32(c.Post.K3),
-		LabelsPerUnit: c.Post.LabelsPerUnit,
-		MinNumUnits:   c.Post.MinNumUnits, MaxNumUnits: c.Post.MaxNumUnits,
-		PowDifficulty: c.Post.PowDifficulty,
-		ScryptN:       uint32(c.Smeshing.Opts.Scrypt.N), ValidDelay: c.Main.PostValidDelay,
+		K1: uint32(s.Post.K1), K2: uint32(s.Post.K2), K3: uint32(s.Post.K3),
+		LabelsPerUnit: s.Post.LabelsPerUnit,
+		MinNumUnits:   s.Post.MinNumUnits, MaxNumUnits: s.Post.MaxNumUnits,
+		PowDifficulty: s.Post.PowDifficulty,
+		ScryptN:       uint32(s.Smeshing.Opts.Scrypt.N), ValidDelay: s.Main.PostValidDelay,
 	}
 }
 
-func (c *Config) poetParams() network.PoetParams {
+func (s *Settings) poetParams() network.PoetParams {
 	return network.PoetParams{
-		PhaseShift: c.Poet.PhaseShift, CycleGap: c.Poet.CycleGap, GracePeriod: c.Poet.GracePeriod,
-		PositioningATXSelectionTimeout: c.Poet.PositioningATXSelectionTimeout, RequestTimeout: c.Poet.RequestTimeout,
+		PhaseShift: s.Poet.PhaseShift, CycleGap: s.Poet.CycleGap, GracePeriod: s.Poet.GracePeriod,
+		PositioningATXSelectionTimeout: s.Poet.PositioningATXSelectionTimeout, RequestTimeout: s.Poet.RequestTimeout,
 	}
 }
 
-func (c *Config) tortoiseParams() network.TortoiseParams {
+func (s *Settings) tortoiseParams() network.TortoiseParams {
 	p := network.TortoiseParams{
-		Hdist: c.Tortoise.Hdist, Zdist: c.Tortoise.Zdist,
-		WindowSize:           c.Tortoise.WindowSize,
-		MaxExceptions:        uint32(c.Tortoise.MaxExceptions),
-		BadBeaconDelayLayers: c.Tortoise.DelayLayers,
+		Hdist: s.Tortoise.Hdist, Zdist: s.Tortoise.Zdist,
+		WindowSize:           s.Tortoise.WindowSize,
+		MaxExceptions:        uint32(s.Tortoise.MaxExceptions),
+		BadBeaconDelayLayers: s.Tortoise.DelayLayers,
 	}
-	for _, w := range c.Tortoise.HistoricalWindows {
+	for _, w := range s.Tortoise.HistoricalWindows {
 		p.HistoricalWindows = append(p.HistoricalWindows, network.WindowInterval{
 			Start: wire.LayerID(w.Start), End: wire.LayerID(w.End), Window: w.Window,
 		})
 	}
-	for _, w := range c.Tortoise.MinimalActiveSetWeight {
+	for _, w := range s.Tortoise.MinimalActiveSetWeight {
 		p.MinimalActiveSetWeight = append(p.MinimalActiveSetWeight, network.EpochWeight{Epoch: wire.EpochID(w.Epoch), Weight: w.Weight})
 	}
 	return p
@@ -91,23 +105,23 @@ func (h *Hare) params() network.HareParams {
 	return p
 }
 
-func (c *Config) beaconParams() (network.BeaconParams, error) {
-	q, err := fraction(c.Beacon.Q)
+func (s *Settings) beaconParams() (network.BeaconParams, error) {
+	q, err := fraction(s.Beacon.Q)
 	if err != nil {
 		return network.BeaconParams{}, fmt.Errorf("beacon.beacon-q: %w", err)
 	}
-	theta, err := fraction(c.Beacon.Theta)
+	theta, err := fraction(s.Beacon.Theta)
 	if err != nil {
 		return network.BeaconParams{}, fmt.Errorf("beacon.beacon-theta: %w", err)
 	}
 	return network.BeaconParams{
-		Kappa: uint64(c.Beacon.Kappa), Q: q, Theta: theta,
-		RoundsNumber: c.Beacon.RoundsNumber, VotesLimit: c.Beacon.VotesLimit,
-		SyncWeightUnits: uint32(c.Beacon.SyncWeightUnits),
-		GracePeriod:     c.Beacon.GracePeriodDuration, ProposalDuration: c.Beacon.ProposalDuration,
-		FirstVotingRoundDuration: c.Beacon.FirstVotingRoundDuration,
-		VotingRoundDuration:      c.Beacon.VotingRoundDuration,
-		WeakCoinRoundDuration:    c.Beacon.WeakCoinRoundDuration,
+		Kappa: uint64(s.Beacon.Kappa), Q: q, Theta: theta,
+		RoundsNumber: s.Beacon.RoundsNumber, VotesLimit: s.Beacon.VotesLimit,
+		SyncWeightUnits: uint32(s.Beacon.SyncWeightUnits),
+		GracePeriod:     s.Beacon.GracePeriodDuration, ProposalDuration: s.Beacon.ProposalDuration,
+		FirstVotingRoundDuration: s.Beacon.FirstVotingRoundDuration,
+		VotingRoundDuration:      s.Beacon.VotingRoundDuration,
+		WeakCoinRoundDuration:    s.Beacon.WeakCoinRoundDuration,
 	}, nil
 }
 

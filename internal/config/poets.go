@@ -12,25 +12,26 @@ const (
 	localPoet         = "http://" + localPoetListener
 )
 
-// PoetListener is the address at which the local PoET listens; empty if there is none. A
-// standalone network has one unless main.poet-servers names others.
-func (c *Config) PoetListener() string {
-	listen := c.Smeshery.PoetListener
-	// Identities need to know the port before the listener is open.
-	if !c.Main.Standalone || listen != "" && !strings.HasSuffix(listen, ":0") {
-		return listen
+// completeLocalPoet starts a PoET in a standalone network, unless main.poet-servers names others.
+func (c *Config) completeLocalPoet() {
+	if len(c.Main.PoetServers) == 0 && !c.set["main.poet-servers"] {
+		c.Main.PoetServers = Poets{{Address: localPoet}}
 	}
+	// Identities need to know the port before the listener is open.
+	if listen := c.Smeshery.PoetListener; listen != "" && !strings.HasSuffix(listen, ":0") {
+		return
+	}
+	c.Smeshery.PoetListener = ""
 	for _, p := range c.Main.PoetServers {
 		if strings.TrimSuffix(p.Address, "/") == localPoet {
-			return localPoetListener
+			c.Smeshery.PoetListener = localPoetListener
 		}
 	}
-	return ""
 }
 
 // PoetURLs returns the URLs of the PoETs to register with.
 func (c *Config) PoetURLs() (urls []string) {
-	listen := c.PoetListener()
+	listen := c.Smeshery.PoetListener
 	local := c.Main.Standalone && listen != ""
 	if local {
 		if host, port, err := net.SplitHostPort(listen); err == nil {

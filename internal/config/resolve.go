@@ -14,6 +14,8 @@ import (
 
 	"github.com/mitchellh/mapstructure"
 	"github.com/spf13/viper"
+
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 // Stages in which resolving a configuration may fail.
@@ -44,6 +46,8 @@ type Input struct {
 	Args []string
 	// Preset is the network if no flag, variable or file names one; empty is mainnet.
 	Preset string
+	// Standalone makes the node a whole network, whatever the preset is.
+	Standalone bool
 	// Optional: no file is required.
 	Optional bool
 	// Place describes the machine that the node runs on; nil is this one.
@@ -53,73 +57,81 @@ type Input struct {
 // Resolve returns the configuration and the arguments that are not flags. Errors are of type
 // *Error (spec 09 §11.1).
 func Resolve(in Input) (*Config, []string, error) {
+	c, rest, err := read(in, table())
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := c.complete(); err != nil {
+		return nil, nil, &Error{StageLoad, err}
+	}
+	return c, rest, nil
+}
+
+// read applies the sources to the defaults of a table, as go-spacemesh does.
+func read(in Input, rows []Setting) (*Config, []string, error) {
 	if in.Place == nil {
 		in.Place = machine()
 	}
-	c, err := in.Place.preset(cmp.Or(in.Preset, columns[1]))
-	if err != nil {
+	c := &Config{in: in, set: make(map[string]bool)}
+	base := cmp.Or(in.Preset, network.MainnetName)
+	var err error
+	if c.Settings, err = defaults(rows, base, in.Place); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
 	// Flags are parsed twice: they name the file, and they override it.
-	flags := c.flags(&in.Path)
+	flags := c.flags(&c.in.Path)
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
-	if err := c.load(&in, flags.Changed("preset")); err != nil {
+	if err := c.load(rows, flags.Changed("preset")); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
+	// Decoded again, because the file and flags have changed maps and lists in place.
+	if c.preset, err = defaults(rows, cmp.Or(c.named, base), in.Place); err != nil {
+		return nil, nil, &Error{StageLoad, err}
+	}
 	c.Genesis.Time = c.Genesis.Time.UTC()
-	for _, l := range c.leaves() {
-		if r := rowOf(l.path); r.flag == "" || !flags.Changed(r.flag) {
-			continue
-		}
-		c.set[l.path] = true
-		if list, ok := l.value.Interface().([]string); ok && len(Unique(list)) < len(list) {
-			c.notes = append(c.notes, Note{l.path, "the flag repeats values that are set already; each is used once"})
+	for _, s := range rows {
+		if s.Flag != "" && flags.Changed(s.Flag) {
+			c.set[s.Path] = true
 		}
 	}
 	return c, flags.Args(), nil
 }
 
 // load applies the preset, the file and the environment.
-func (c *Config) load(in *Input, chosen bool) error {
-	raw := in.File
-	if raw == nil && (in.Path != "" || !in.Optional) {
-		var err error
-		if raw, err = os.ReadFile(in.Path); err != nil {
+func (c *Config) load(rows []Setting, chosen bool) (err error) {
+	if c.in.File == nil && (c.in.Path != "" || !c.in.Optional) {
+		if c.in.File, err = os.ReadFile(c.in.Path); err != nil {
 			return fmt.Errorf("opening config file: %w", err)
 		}
-		in.File = raw
 	}
 	v := viper.New()
-	if raw != nil {
-		var err error
-		if v, err = parse(raw, filepath.Ext(in.Path)); err != nil {
+	if c.in.File != nil {
+		if v, err = parse(c.in.File, filepath.Ext(c.in.Path)); err != nil {
 			return err
 		}
 	}
-	c.environ(v, in.Environ)
+	c.environ(v)
 	name := v.GetString("preset")
 	if chosen {
 		name = c.Preset
 	}
-	if name != "" {
+	if c.named = name; name != "" {
 		if !slices.Contains(Presets(), name) {
 			return fmt.Errorf("preset %s is not registered. select one from the options %v", name, Presets())
 		}
-		preset, err := in.Place.preset(name)
-		if err != nil {
+		if c.Settings, err = defaults(rows, name, c.in.Place); err != nil {
 			return err
 		}
-		c.Settings = preset.Settings
 	}
-	if err := c.read(v.AllSettings()); err != nil {
+	if err := c.apply(v.AllSettings()); err != nil {
 		return err
 	}
-	c.noteChanged("", exact(raw, v), c.Nested())
+	c.findInexact("", exact(c.in.File, v), c.nested(func(leaf) bool { return true }))
 	return nil
 }
 
@@ -142,8 +154,8 @@ func parse(raw []byte, extension string) (*viper.Viper, error) {
 	return v, nil
 }
 
-// read applies the values of a file.
-func (c *Config) read(values map[string]any) error {
+// apply applies the values of a file.
+func (c *Config) apply(values map[string]any) error {
 	paths, err := decode(values, &c.Settings)
 	var problems *mapstructure.Error
 	if errors.As(err, &problems) {
@@ -162,26 +174,20 @@ func (c *Config) read(values map[string]any) error {
 	return nil
 }
 
-// environ overrides the file with environment variables: SMESHERY_MAIN_LAYER_DURATION is
-// main.layer-duration. Names of the section "smeshery" omit it.
-func (c *Config) environ(v *viper.Viper, environ []string) {
-	for _, entry := range environ {
-		name, text, _ := strings.Cut(entry, "=")
+// environ overrides the file with environment variables.
+func (c *Config) environ(v *viper.Viper) {
+	for _, entry := range c.in.Environ {
+		name, value, _ := strings.Cut(entry, "=")
 		if !strings.HasPrefix(name, "SMESHERY_") {
 			continue
 		}
-		i := slices.IndexFunc(rows(), func(r row) bool { return variable(r.path) == name })
-		switch {
+		switch i := slices.IndexFunc(table(), func(s Setting) bool { return s.Variable() == name }); {
 		case i < 0:
-			c.set["$"+name] = true // config check reports it
-		case text != "":
-			v.Set(rows()[i].path, text)
+			c.unknown = append(c.unknown, "$"+name)
+		case value != "":
+			v.Set(table()[i].Path, value)
 		}
 	}
-}
-
-func variable(path string) string {
-	return "SMESHERY_" + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(strings.TrimPrefix(path, "smeshery.")))
 }
 
 // exact returns the values of a file, with JSON's numbers as they are written.
@@ -196,26 +202,27 @@ func exact(raw []byte, v *viper.Viper) map[string]any {
 	return v.AllSettings()
 }
 
-// noteChanged adds a Note for each number that was read as another one. go-spacemesh reads
+// findInexact records each number that was read as another one. go-spacemesh reads
 // numbers of files as floats, which have 53 bits for an integer, and truncates them to the
 // type of the setting.
-func (c *Config) noteChanged(path string, written, read any) {
+func (c *Config) findInexact(path string, written, stored any) {
 	switch written := written.(type) {
 	case map[string]any:
-		read, _ := read.(map[string]any)
-		for name, v := range read {
-			c.noteChanged(strings.TrimPrefix(path+"."+name, "."), written[strings.ToLower(name)], v)
+		stored, _ := stored.(map[string]any)
+		for name, v := range stored {
+			c.findInexact(strings.TrimPrefix(path+"."+name, "."), written[strings.ToLower(name)], v)
 		}
 	case []any:
-		read, _ := read.([]any)
-		for i := range min(len(written), len(read)) {
-			c.noteChanged(fmt.Sprintf("%s[%d]", path, i), written[i], read[i])
+		stored, _ := stored.([]any)
+		for i := range min(len(written), len(stored)) {
+			c.findInexact(fmt.Sprintf("%s[%d]", path, i), written[i], stored[i])
 		}
 	case string, bool, nil:
 	default:
-		before, after := number(written), number(read)
+		before, after := number(written), number(stored)
 		if before != nil && after != nil && before.Cmp(after) != 0 {
-			c.notes = append(c.notes, Note{path, fmt.Sprintf("%v is read as %v; write it as a string to have it exact", written, read)})
+			text := fmt.Sprintf("%v is read as %v; write it as a string to have it exact", written, stored)
+			c.inexact = append(c.inexact, Problem{path, text})
 		}
 	}
 }
@@ -226,14 +233,4 @@ func number(v any) *big.Float {
 		return nil
 	}
 	return n
-}
-
-// Unique returns a list without repetitions, in the same order.
-func Unique(list []string) (out []string) {
-	for _, s := range list {
-		if !slices.Contains(out, s) {
-			out = append(out, s)
-		}
-	}
-	return out
 }

@@ -461,8 +461,7 @@ type VM struct {
 	GenesisID string `mapstructure:"genesisid"`
 }
 
-// Smeshery has the settings that go-spacemesh does not have; see
-// docs/operations/commands.md.
+// Smeshery has the settings that go-spacemesh does not have.
 type Smeshery struct {
 	Identities            int           `mapstructure:"identities"`
 	PostInitKeys          []string      `mapstructure:"post-init-keys"`

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,9 +34,26 @@ func asJSON(t *testing.T, v any) string {
 // recorded is the machine on which the vectors were made.
 var recorded = &Place{Home: "$HOME", Temp: "$TMPDIR", ExeDir: "$EXEDIR", CPUs: 2}
 
-func requireFlat(t *testing.T, want map[string]json.RawMessage, c *Config) {
+// referenceTable returns the table with go-spacemesh's defaults where Smeshery has chosen others.
+// The vectors describe it, so no other default can differ unnoticed.
+func referenceTable(t *testing.T) []Setting {
+	raw, err := os.ReadFile("testdata/go-spacemesh.tsv")
+	require.NoError(t, err)
+	rows := Table()
+	for _, line := range strings.Split(strings.TrimSpace(string(raw)), "\n")[1:] {
+		cells := strings.Split(line, "\t")
+		i := slices.IndexFunc(rows, func(s Setting) bool { return s.Path == cells[0] })
+		require.NotEqual(t, rows[i].defaults, cells[1:], "%s does not differ", cells[0])
+		rows[i].defaults = cells[1:]
+	}
+	return rows
+}
+
+func all(leaf) bool { return true }
+
+func requireFlat(t *testing.T, want map[string]json.RawMessage, s *Settings) {
 	t.Helper()
-	got := c.Flat()
+	got := s.flat(all)
 	require.NotEmpty(t, want)
 	for path, raw := range want {
 		if path == "genesis.genesis-time" && string(raw) == `"$NOW"` {
@@ -57,9 +75,9 @@ func TestPresets_MatchVectors(t *testing.T) {
 	vectors.Run(t, "api/config_presets", func(t *testing.T, c vector) {
 		require.NotEmpty(t, c.Values)
 		for _, name := range slices.Sorted(maps.Keys(c.Values)) {
-			cfg, err := recorded.preset(name)
+			s, err := defaults(referenceTable(t), name, recorded)
 			require.NoError(t, err)
-			requireFlat(t, c.Values[name], cfg)
+			requireFlat(t, c.Values[name], &s)
 		}
 	})
 }
@@ -86,7 +104,7 @@ func TestResolve_MatchesVectors(t *testing.T) {
 		if c.Raw != nil {
 			file = append([]byte{}, *c.Raw...)
 		}
-		cfg, _, err := Resolve(Input{File: file, Args: c.Args, Place: recorded})
+		cfg, _, err := read(Input{File: file, Args: c.Args, Place: recorded}, referenceTable(t))
 		if c.Error != nil {
 			var e *Error
 			require.ErrorAs(t, err, &e)
@@ -95,9 +113,9 @@ func TestResolve_MatchesVectors(t *testing.T) {
 			return
 		}
 		require.NoError(t, err)
-		base, err := recorded.preset(c.Base)
+		base, err := defaults(referenceTable(t), c.Base, recorded)
 		require.NoError(t, err)
-		want, got := base.Flat(), cfg.Flat()
+		want, got := base.flat(all), cfg.flat(all)
 		for path, raw := range c.Changed {
 			require.Equal(t, asJSON(t, raw), asJSON(t, got[path]), path)
 			delete(want, path)
@@ -118,9 +136,8 @@ func TestResolve_MatchesVectors(t *testing.T) {
 
 func TestParams_MatchNetworkPresets(t *testing.T) {
 	for _, name := range columns[1:] {
-		cfg, err := Preset(name)
+		cfg, _, err := Resolve(Input{Preset: name, Optional: true})
 		require.NoError(t, err)
-		cfg.Preset = name
 		got, err := cfg.Params()
 		require.NoError(t, err)
 		want, err := network.Preset(name)

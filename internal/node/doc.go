@@ -7,6 +7,9 @@
 //
 // With the URL of a database or of a NATS server, that server is used instead.
 //
+// Configure turns settings into a Config; each service then gets its own Config straight from
+// them.
+//
 // Start migrates the database, restores a checkpoint if one is configured (package
 // recovery), then starts the services in the order of modules.go and waits until each is
 // ready.

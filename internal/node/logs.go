@@ -2,16 +2,43 @@ package node
 
 import (
 	"context"
+	"io"
 	"log/slog"
 	"slices"
 	"strings"
 
+	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
+
+// NewLog returns the logger of a process with settings that passed Check.
+func NewLog(w io.Writer, s *config.Config) *slog.Logger {
+	log := telemetry.NewLogger(w, logConfig(s))
+	levels := telemetry.LevelsOf(log)
+	for _, m := range s.LogLevels() {
+		if err := levels.Set(m.Module, m.Level); err != nil {
+			log.Error("log level ignored", telemetry.KeyErr, err)
+		}
+	}
+	for _, note := range s.Notes() {
+		log.Info("configuration checked", "note", note)
+	}
+	return log
+}
+
+func logConfig(s *config.Config) telemetry.LogConfig {
+	out := telemetry.DefaultLogConfig()
+	if s.Logging.LogEncoder == "json" {
+		out.Format = "json"
+	}
+	out.Modules = LogModules()
+	out.Level, _ = telemetry.ParseLevel(s.Smeshery.LogLevel) // it is valid: see Check
+	return out
+}
 
 // root is the import path of the program's packages.
 const root = "github.com/smeshery/smeshery/"

@@ -51,20 +51,20 @@ type module struct {
 	build      func(cfg Config, w wiring) (service, error)
 }
 
-// defaultLeaseTTL is short, so that a restarted or a standby process takes over quickly.
-const defaultLeaseTTL = 3 * time.Second
+// followerLeaseTTL is short, so that a replay that was killed resumes quickly.
+const followerLeaseTTL = 3 * time.Second
 
 // followers are the services of a node that only validates and stores what it receives, in
 // the order of their start: each depends only on those before it.
 func followers() []module {
 	return []module{
 		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return activation.New(activation.Config{Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: cfg.LeaseTTL}, activation.Deps{
+			return activation.New(activation.Config{Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: followerLeaseTTL}, activation.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Received: cfg.Received,
 			})
 		}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return state.New(state.Config{Network: cfg.Network, LeaseTTL: cfg.LeaseTTL}, state.Deps{
+			return state.New(state.Config{Network: cfg.Network, LeaseTTL: followerLeaseTTL}, state.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 			})
 		}},
@@ -84,11 +84,11 @@ func selectModules(cfg *Config) ([]module, error) {
 		}
 	}
 	all := followers()
-	if cfg.Live != nil {
+	if cfg.Settings != nil {
 		all = live()
 	}
 	if len(cfg.Targets) == 0 {
-		if cfg.Live != nil && cfg.Live.PoetListen == "" { // its identities register elsewhere
+		if cfg.Settings != nil && cfg.poet().Listen == "" { // its identities register elsewhere
 			all = slices.DeleteFunc(all, func(m module) bool { return m.name == contract.PoetService })
 		}
 		return all, nil

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
@@ -46,14 +46,14 @@ type Config struct {
 	NATS bus.Config
 	// Targets are the services to run, by name; empty is all.
 	Targets []string
-	// Live makes the node participate in its network; with nil it only validates and stores
-	// what it receives.
-	Live    *Live
+	// Settings make the node participate in its network; see Configure. Without them it only
+	// validates and stores what it receives.
+	Settings *config.Config
+	// Stop stops the process when an operator requests it over the API; may be nil.
+	Stop    func()
 	Network network.Params
 	// Recovery is a checkpoint to restore, if that was not done before.
 	Recovery recovery.Config
-	// LeaseTTL is how long a lease outlives the last renewal by its process; default 3 s.
-	LeaseTTL time.Duration
 	// Now is the clock of all services.
 	Now func() time.Time
 	// Seed selects which labels of PoST proofs are verified.
@@ -61,6 +61,9 @@ type Config struct {
 	// Received returns when an ATX was received, for replays; may be nil.
 	Received func(wire.ATXID) (time.Time, bool)
 	Log      *slog.Logger
+
+	// token is that of the private API.
+	token string
 }
 
 // Node runs services in this process.
@@ -112,7 +115,6 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	cfg.LeaseTTL = cmp.Or(cfg.LeaseTTL, defaultLeaseTTL)
 	n := &Node{cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules, running: make(map[string]running), failed: make(chan struct{})}
 	n.supervisor = actor.NewSupervisor(actor.Backoff{Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute}, n.log, nil)
 	n.pow, n.proofs = sharedPost(&cfg)
@@ -244,10 +246,10 @@ func (n *Node) openBus(ctx context.Context) (err error) {
 // clients can resume reading events. Otherwise they are removed: the database has all of it.
 func (n *Node) startServer() (err error) {
 	streams := ""
-	if n.cfg.DataDir != "" && (n.cfg.DatabaseURL == "" || n.cfg.Live != nil) {
+	if n.cfg.DataDir != "" && (n.cfg.DatabaseURL == "" || n.cfg.Settings != nil) {
 		streams = filepath.Join(n.cfg.DataDir, "nats")
 	}
-	if streams != "" && n.cfg.Live == nil {
+	if streams != "" && n.cfg.Settings == nil {
 		if err := os.RemoveAll(streams); err != nil {
 			return fmt.Errorf("removing streams of the last run: %w", err)
 		}
@@ -267,7 +269,7 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
 	n.spawn(func() { n.monitorDatabase(running) })
-	if n.cfg.Live != nil {
+	if n.cfg.Settings != nil {
 		check := newSelfCheck(n)
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
 		if err := n.serveAdmin(ctx, running, check.process); err != nil {

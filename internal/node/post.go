@@ -14,20 +14,28 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// sharedPost returns what the services of a process share to make and verify PoST proofs.
-func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
+// pow configures the RandomX that the services of a process share.
+func (c *Config) pow() randomx.Config {
 	cores := runtime.GOMAXPROCS(0)
 	pow := randomx.Config{
-		Key: []byte(post.PowKey), Mode: randomx.ModeFor(cfg.Network.Post.PowDifficulty), VMs: cores, InitCores: cores, LargePages: true,
-		NoDataset: func(err error) {
-			cfg.Log.Warn("RandomX dataset not available; using the slower light mode", "err", err)
-		},
+		Key: []byte(post.PowKey), Mode: randomx.ModeFor(c.Network.Post.PowDifficulty),
+		VMs: cores, InitCores: cores, LargePages: true,
 	}
-	if cfg.Live != nil {
-		pow.Solvers = cfg.Live.Worker.TaskThreads()
-		if cfg.Live.LightPow {
+	if c.Settings != nil {
+		proving := &c.Settings.Smeshing.ProvingOpts
+		pow.Solvers, pow.Mode = int(proving.Threads), randomx.Fast
+		if proving.RandomXMode == "light" {
 			pow.Mode = randomx.Light
 		}
+	}
+	return pow
+}
+
+// sharedPost returns what the services of a process share to make and verify PoST proofs.
+func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
+	pow := cfg.pow()
+	pow.NoDataset = func(err error) {
+		cfg.Log.Warn("RandomX dataset not available; using the slower light mode", "err", err)
 	}
 	// Longer than the epochs of test networks: all their nodes would fill RandomX's cache at once, during hare.
 	const idle = 3 * time.Minute

@@ -33,13 +33,13 @@ type selfCheck struct {
 func newSelfCheck(n *Node) *selfCheck {
 	host, _ := os.Hostname() // only for messages
 	c := &selfCheck{
-		node: n, replica: cmp.Or(n.cfg.Live.Replica, host), process: prometheus.NewRegistry(),
+		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
 		sampler:  problems.NewSampler(n.cfg.Network.LayerDuration * time.Duration(n.cfg.Network.LayersPerEpoch)),
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		reported: make(map[string]bool),
 	}
 	c.process.MustRegister(c.tracker, telemetry.NewDisks(map[string]string{
-		"data": n.cfg.DataDir, "post": n.cfg.Live.PostDir, "poet": n.cfg.Live.PoetDir,
+		"data": n.cfg.DataDir, "post": n.cfg.worker().DataDir, "poet": n.cfg.poet().Dir,
 	}))
 	return c
 }

@@ -35,7 +35,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	age := prometheus.NewGauge(prometheus.GaugeOpts{Name: "smeshery_state_outbox_oldest_seconds"})
 	state.registry.MustRegister(age)
 	n := &Node{
-		cfg: Config{Live: &Live{Replica: "state-1"}}, log: slog.New(slog.DiscardHandler),
+		cfg: *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)), log: slog.New(slog.DiscardHandler),
 		running: map[string]running{contract.StateService: state},
 	}
 	c, now := newSelfCheck(n), time.Now()

@@ -49,8 +49,8 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 	var err error
 	if !m.noDatabase {
 		conns := store.Config{URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16, Registry: w.registry, Service: m.name}
-		if n.cfg.Live != nil {
-			conns.MaxConns = n.cfg.Live.connections()
+		if n.cfg.Settings != nil {
+			conns.MaxConns = liveConnections
 		}
 		if w.db, err = store.Open(ctx, conns); err != nil {
 			return err

@@ -70,7 +70,7 @@ func (c *Config) scheduler() scheduler.Config {
 		RetryInterval: s.RetryInterval,
 		PoETAddresses: c.PoETs,
 		PoETs: poets.Config{
-			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: s.RequestTimeout,
+			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: c.Network.Poet.RequestTimeout,
 			InfoTTL: s.InfoTTL, PowParamsTTL: s.PowParamsTTL, MaxRetries: s.MaxRetries, RetryDelay: s.RetryDelay,
 			Certifier: poetclient.CertifierConfig{
 				MaxRetries: s.CertifierRetries, RetryDelay: s.CertifierRetryDelay,

@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"runtime"
 	"time"
 
@@ -9,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// Smeshing configures identity workers. Zero values are the network's defaults (spec 04 §3).
+// Smeshing configures identity workers. Retries and TTLs are used as they are: 0 is none.
 type Smeshing struct {
 	// Off makes the supervised identity wait until an operator starts smeshing.
 	Off bool
@@ -20,10 +21,8 @@ type Smeshing struct {
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots
-	// RequestTimeout bounds requests to PoETs, except registrations.
-	RequestTimeout time.Duration
 	// RetryDelay and MaxRetries are those of one request; RetryInterval is the pause of an identity
-	// after all PoETs failed.
+	// after all PoETs failed, by default hare's preround delay, or 1 s with short layers.
 	RetryDelay, RetryInterval time.Duration
 	MaxRetries                int
 	// InfoTTL and PowParamsTTL are how long replies of PoETs are cached.
@@ -37,35 +36,13 @@ type Smeshing struct {
 	PowWorkers int
 }
 
-// shortLayers is the layer duration below which a network gets the short defaults of tests.
-const shortLayers = time.Minute
-
 func (s *Smeshing) setDefaults(n *network.Params) {
-	long := n.LayerDuration >= shortLayers
-	or := func(v *time.Duration, slow, fast time.Duration) {
-		switch {
-		case *v > 0:
-		case long:
-			*v = slow
-		default:
-			*v = fast
+	if s.RetryInterval <= 0 {
+		s.RetryInterval = time.Second
+		if n.LayerDuration >= time.Minute {
+			s.RetryInterval = n.Hare3.PreroundDelay
 		}
 	}
-	or(&s.RequestTimeout, n.Poet.RequestTimeout, n.Poet.RequestTimeout)
-	or(&s.RequestTimeout, 10*time.Minute, 12*time.Second)
-	or(&s.RetryDelay, 10*time.Second, time.Second)
-	or(&s.RetryInterval, n.Hare3.PreroundDelay, time.Second)
-	or(&s.InfoTTL, 5*time.Minute, time.Minute)
-	or(&s.PowParamsTTL, 5*time.Minute, 10*time.Second)
-	or(&s.CertifierRetryDelay, time.Second, time.Second)
-	or(&s.CertifierMaxRetryDelay, 30*time.Second, 30*time.Second)
-	count := func(v *int, def int) {
-		if *v <= 0 {
-			*v = def
-		}
-	}
-	count(&s.MaxRetries, map[bool]int{true: 10, false: 3}[long])
-	count(&s.CertifierRetries, 5)
-	count(&s.Registrations, 64)
-	count(&s.PowWorkers, max(1, runtime.GOMAXPROCS(0)/2))
+	s.Registrations = cmp.Or(s.Registrations, 64)
+	s.PowWorkers = cmp.Or(s.PowWorkers, max(1, runtime.GOMAXPROCS(0)/2))
 }

@@ -35,12 +35,17 @@ type Config struct {
 	// Sync configures how data is completed from peers. If it is nil, or there is no DB, the node
 	// has only what it receives and requests. One of several replicas syncs, all serve peers.
 	Sync *SyncConfig
+	// Fetch configures the requests for missing objects.
+	Fetch FetchConfig
 	// Replica, ExclusiveID and LeaseTTL are those of lease.Config; by default "gossip" and 15 s.
 	Replica, ExclusiveID string
 	LeaseTTL             time.Duration
 	// Hare4 serves full lists of compact hare messages to peers.
 	Hare4 bool
 }
+
+// FetchConfig has the parameters of fetching.
+type FetchConfig = fetching.Config
 
 // SyncConfig has the parameters of syncing.
 type SyncConfig = syncing.Config
@@ -87,7 +92,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.metrics, err = newMetrics(deps.Registry, deps.Bus, deps.Network); err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
-	s.fetcher = fetching.New(fetching.Config{}, fetching.Deps{
+	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{
 		Bus: deps.Bus, Log: deps.Log, Network: deps.Network, Finished: s.metrics.fetchFinished,
 	})
 	if cfg.Sync != nil && deps.DB != nil && !cfg.Standalone {

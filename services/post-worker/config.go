@@ -45,8 +45,7 @@ type Config struct {
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32
-	// Nonces is how many nonces one pass over the data tries, a multiple of 16; default 288, or 16
-	// for small data.
+	// Nonces is how many nonces one pass over the data tries, a multiple of 16; default 16.
 	Nonces uint32
 	// MaxFileSize is the size of label files in bytes; default 4 GiB.
 	MaxFileSize uint64
@@ -169,18 +168,11 @@ func validate(cfg *Config, deps *Deps) error {
 	return errors.Join(problems...)
 }
 
-// TaskThreads returns Threads, or its default.
-func (c *Config) TaskThreads() int {
-	if c.Threads > 0 {
-		return c.Threads
-	}
-	return max(1, runtime.GOMAXPROCS(0)*3/4)
-}
-
 func (c *Config) setDefaults() {
 	or(&c.Inits, 1)
 	or(&c.Proofs, 2*(1+len(c.DataRoots)))
-	c.Threads = c.TaskThreads()
+	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
+	or(&c.Nonces, post.NoncesPerGroup)
 	or(&c.MaxFileSize, 4<<30)
 	or(&c.Batch, 16384)
 	or(&c.Heartbeat, 3*time.Second)
@@ -218,17 +210,6 @@ func paramsOf(n *network.Params) post.Params {
 		PowDifficulty: n.Post.PowDifficulty,
 		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
 	}
-}
-
-// nonces returns how many a pass tries. In small data, few nonces have enough good labels.
-func (s *Service) nonces(units uint32) uint32 {
-	if s.cfg.Nonces > 0 {
-		return s.cfg.Nonces
-	}
-	if labels, ok := post.NumLabels(units, s.params.LabelsPerUnit); ok && labels < 1<<20 {
-		return post.NoncesPerGroup
-	}
-	return 288
 }
 
 func (s *Service) nice(level int) int {

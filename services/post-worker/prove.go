@@ -49,7 +49,7 @@ func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge
 	j.total.Store(labels * post.LabelSize)
 	deadline, _ := ctx.Deadline()
 	cfg := postdata.ProveConfig{
-		Params: s.params, Nonces: s.nonces(units), Threads: s.cfg.Threads, Solver: s.pow, Nice: s.nice(cpu.ProvingNice),
+		Params: s.params, Nonces: s.cfg.Nonces, Threads: s.cfg.Threads, Solver: s.pow, Nice: s.nice(cpu.ProvingNice),
 		Scheduler: s.deps.Scheduler, Deadline: deadline,
 		Progress: func(pass postdata.Pass, read uint64) {
 			j.done.Store(pass.Scanned)

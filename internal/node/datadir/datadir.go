@@ -42,8 +42,7 @@ var ErrInUse = errors.New("another smeshery uses the data directory")
 // Dir is a prepared data directory. It is locked until Close.
 type Dir struct {
 	Path string
-	// Config includes the settings of the directory's network, the coinbase and the number
-	// of identities.
+	// Config includes the settings of the directory's network and the coinbase.
 	Config     *config.Config
 	Identities []keyfile.Identity
 	Coinbase   wire.Address
@@ -81,12 +80,8 @@ type preparation struct {
 // settings are returned as config.Problems. checks are called with the complete settings
 // before anything is written.
 func Prepare(cfg *config.Config, now time.Time, random io.Reader, checks ...func(*config.Config) error) (_ *Dir, err error) {
-	path, err := filepath.Abs(cfg.Main.DataFolder)
-	if err != nil {
-		return nil, err
-	}
-	config := *cfg
-	p := &preparation{Dir: &Dir{Path: path, Config: &config}, now: now, random: random, checks: checks}
+	path := cfg.Main.DataFolder
+	p := &preparation{Dir: &Dir{Path: path, Config: new(*cfg)}, now: now, random: random, checks: checks}
 	defer func() {
 		if err != nil {
 			p.Close()
@@ -121,13 +116,9 @@ func (p *preparation) acquireLock() error {
 }
 
 // network loads the settings of the directory's network, or creates a network.
-func (p *preparation) network() (err error) {
-	raw, err := os.ReadFile(p.In(NetworkFile))
-	switch {
-	case err == nil:
-		p.Config, err = p.Config.LoadNetwork(raw)
-		return err
-	case !errors.Is(err, fs.ErrNotExist):
+func (p *preparation) network() error {
+	if resumed, err := Resume(p.Config, p.now); !errors.Is(err, fs.ErrNotExist) {
+		p.Config = resumed
 		return err
 	}
 	p.New = true
@@ -175,12 +166,12 @@ func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 	return config.Problems{{Path: "genesis.genesis-time", Text: text}}
 }
 
-// coinbase creates a wallet for the coinbase of a new network, if none is configured.
+// coinbase creates a wallet for the coinbase, if none is configured or saved.
 func (p *preparation) coinbase() error {
 	if _, err := os.Stat(p.In(WalletFile)); err == nil {
 		p.Wallet = p.In(WalletFile)
 	}
-	if p.Config.IsSet("smeshing.smeshing-coinbase") || !p.New {
+	if p.Config.Smeshing.Coinbase != "" {
 		return nil
 	}
 	secrets, err := p.wallet()
@@ -212,24 +203,15 @@ func (p *preparation) wallet() (*wallet.Secrets, error) {
 	return &s, err
 }
 
-// identities creates keys until there are as many as configured.
+// identities creates keys until there are at least as many as configured.
 func (p *preparation) identities() error {
-	const path = "smeshery.identities"
 	found, err := keyfile.Load(p.In(keyfile.Dir))
 	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return exposed(err)
 	}
 	count := p.Config.Smeshery.Identities
-	if !p.Config.IsSet(path) && len(found) > 0 {
-		count = len(found)
-	}
-	p.Config.Smeshery.Identities = count
-	switch {
-	case count < 1 || count > config.MaxIdentities:
+	if count < 1 || count > config.MaxIdentities {
 		return p.Config.Check() // it returns the limits
-	case count < len(found):
-		return config.Problems{{Path: path, Text: fmt.Sprintf("%d, but %s has %d key files, and identities are never removed automatically; leave it out",
-			count, p.In(keyfile.Dir), len(found))}}
 	}
 	for _, name := range NewNames(found, count-len(found)) {
 		if len(found)+len(p.created) == 0 {
@@ -307,6 +289,9 @@ func (p *preparation) write() error {
 	}
 	raw, err := p.Config.SaveNetwork()
 	if err != nil {
+		return err
+	}
+	if err := os.Remove(p.In(stoppedFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return atomicfile.Replace(p.In(NetworkFile), raw, 0o600)

@@ -2,6 +2,7 @@ package datadir_test
 
 import (
 	"crypto/rand"
+	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
@@ -60,13 +61,13 @@ func TestPrepare_SecondStartResumes(t *testing.T) {
 	require.Equal(t, first.Identities, again.Identities)
 	more := prepare(t, dir, "--identities", "5")
 	require.Len(t, more.Identities, 5)
+	require.Equal(t, more.Identities, prepare(t, dir, "--identities", "4").Identities, "none is removed")
 
 	refused := func(text string, args ...string) {
 		t.Helper()
 		_, err := datadir.Prepare(resolve(t, dir, args...), now, rand.Reader)
 		require.ErrorContains(t, err, text)
 	}
-	refused("--identities (smeshery.identities): 4, but", "--identities", "4")
 	refused("--layers-per-epoch (main.layers-per-epoch): 13, but", "--layers-per-epoch", "13")
 	refused("--preset (preset): ", "--preset", "fastnet")
 	require.NoError(t, os.Chmod(filepath.Join(dir, "identities/local.key"), 0o644))
@@ -129,6 +130,45 @@ func TestPrepare_NetworkFromCheckpoint(t *testing.T) {
 	copied := prepare(t, other, restore...)
 	require.Equal(t, began, copied.Config.Genesis.Time)
 	require.NotEqual(t, first.Identities, copied.Identities)
+}
+
+// What counts as passed is what the node may have seen, not what the clock shows.
+func TestPrepare_UpgradeWhileStopped(t *testing.T) {
+	dir, file := t.TempDir(), filepath.Join(t.TempDir(), "upgrade.json")
+	start := func(epoch int) error {
+		upgrade := fmt.Appendf(nil, `{"main":{"atx-versions":{"%d":2}}}`, epoch)
+		require.NoError(t, os.WriteFile(file, upgrade, 0o600))
+		d, err := datadir.Prepare(resolve(t, dir, "-c", file), now.Add(time.Hour), rand.Reader)
+		if err == nil {
+			d.Close()
+		}
+		return err
+	}
+	first := prepare(t, dir)
+	require.ErrorContains(t, start(5), "epoch 5 has already passed", "after a crash, the node may have run until now")
+	require.NoError(t, first.MarkStopped(now.Add(3*time.Minute)))
+	require.ErrorContains(t, start(2), "epoch 2 has already passed")
+	require.NoError(t, start(5))
+	require.ErrorContains(t, start(6), "epoch 5 has already passed", "the node has started again")
+}
+
+func TestPrepare_PrintedConfigurationChangesNothing(t *testing.T) {
+	dir := t.TempDir()
+	printed, err := resolve(t, dir).Export()
+	require.NoError(t, err)
+	var starts []*datadir.Dir
+	for range 2 {
+		cfg, _, err := config.Resolve(config.Input{File: printed})
+		require.NoError(t, err)
+		d, err := datadir.Prepare(cfg, now, rand.Reader)
+		require.NoError(t, err)
+		d.Close()
+		require.NotEmpty(t, d.Wallet)
+		require.True(t, d.Config.Genesis.Time.After(now))
+		starts = append(starts, d)
+	}
+	require.Equal(t, starts[0].Config.Settings, starts[1].Config.Settings)
+	require.Equal(t, starts[0].Config.Settings, prepare(t, dir).Config.Settings)
 }
 
 func TestPrepare_LocksDirectory(t *testing.T) {

@@ -1,8 +1,9 @@
-// Package datadir prepares the data directory of a standalone network. The first start
+// Package datadir prepares the data directory of a node in one process. The first start
 // creates the identities' keys, a wallet for the coinbase and the network's settings; later
 // starts load them.
 //
-//	network.json   the network's settings, as a configuration file
+//	network.json   what identifies the network and its history, as a configuration file
+//	stopped        when the node stopped, and thus how far its history reaches
 //	identities/    a key file for each identity
 //	wallet.json    the coinbase's wallet, without a password, as smcli writes it
 //	seed           selects which labels of PoST proofs are verified

@@ -14,7 +14,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
@@ -32,23 +31,10 @@ type server struct {
 	queued  map[libpeer.ID]int // requests in the queue
 }
 
-// serverRate returns the default rate of a protocol. Lists and objects cost this node less than
-// the reference assumes (spec 08 §5.4), and they limit how fast a new node syncs.
-func serverRate(id string) peer.Rate {
-	rate := peer.ServerRate(id)
-	switch id {
-	case fetch.EpochInfo, fetch.ActiveSet:
-		rate.Queue, rate.Requests = 50, 50
-	case fetch.LayerBallots, fetch.ByHash:
-		rate.Requests = 500
-	}
-	return rate
-}
-
 func (h *Host) newServer(id string, serve gossip.ServeFunc) *server {
 	rate, ok := h.cfg.Requests.Servers[id]
 	if !ok {
-		rate = serverRate(id)
+		rate = peer.ServerRate(id)
 	}
 	return &server{
 		host: h, protocol: id, limit: peer.MaxRequest, serve: serve, tag: h.newRequestTag(id),

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -65,7 +66,7 @@ func (f *Fetcher) importChain(ctx context.Context, ids []wire.BallotID) map[wire
 
 // downloadChain asks one peer for each ballot. size stays acquired from f.memory.
 func (f *Fetcher) downloadChain(ctx context.Context, ids []wire.BallotID) (bodies map[wire.Hash32][]byte, size int64) {
-	queue := newQueue()
+	queue := fetch.NewQueue(f.cfg.Queue)
 	for _, id := range ids {
 		queue.Add(wire.Pad32(id), wire.HintBallot)
 	}

@@ -18,18 +18,10 @@ import (
 )
 
 const (
-	// collecting is the time for which hashes are collected into one request. It is shorter than
-	// that of spec 08 §6.4: a new node fetches long chains of objects, each of which waits for it.
-	collecting = 3 * time.Millisecond
 	// window is the number of hashes of one call that are fetched at a time.
 	window = 1024
-	// batch is the number of hashes in a request, more than the reference's: peers limit the rate of
-	// requests, not of hashes.
-	batch = 32
 	// maxRequests is the number of concurrent requests to all peers.
 	maxRequests = 64
-	// maxRetries is the number of further peers that are asked for a hash.
-	maxRetries = 15
 )
 
 // Network is the part of gossip.Network that sends requests.
@@ -47,6 +39,17 @@ type Config struct {
 	RetryDelay time.Duration
 	// Memory limits the bytes of objects that are not validated yet; 0 is 256 MiB.
 	Memory int64
+	// Queue has the size of requests and the number of retries, and Collect is the time for which
+	// hashes are collected into one request. Without a Queue, both are those of defaultBatching.
+	Queue   fetch.QueueParams
+	Collect time.Duration
+}
+
+// defaultBatching has larger requests than spec 08 §6.4, since peers limit the rate of requests,
+// not of hashes. It collects for a shorter time: a new node fetches long chains of objects, each of
+// which waits for it.
+func defaultBatching() (fetch.QueueParams, time.Duration) {
+	return fetch.QueueParams{Size: 32, BatchSize: 32, MaxRetries: 15}, 3 * time.Millisecond
 }
 
 // Deps has the dependencies of a Fetcher. All are required.
@@ -89,20 +92,17 @@ func New(cfg Config, deps Deps) *Fetcher {
 	if cfg.Memory <= 0 {
 		cfg.Memory = 256 << 20
 	}
+	if cfg.Queue == (fetch.QueueParams{}) {
+		cfg.Queue, cfg.Collect = defaultBatching()
+	}
 	f := &Fetcher{
 		cfg: cfg, deps: deps, peers: newPeers(deps.Network),
 		memory: semaphore.NewWeighted(cfg.Memory), requests: semaphore.NewWeighted(maxRequests),
-		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: newQueue(), objects: make(map[wire.Hash32]*object),
+		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: fetch.NewQueue(cfg.Queue), objects: make(map[wire.Hash32]*object),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	f.working, f.ctx = actor.NewGroup(f.ctx)
 	return f
-}
-
-func newQueue() *fetch.Queue {
-	params := fetch.DefaultQueueParams()
-	params.Size, params.BatchSize, params.MaxRetries = batch, batch, maxRetries
-	return fetch.NewQueue(params)
 }
 
 // Run sends the queued requests until ctx ends. It returns after all its goroutines.
@@ -130,7 +130,7 @@ func (f *Fetcher) collect(ctx context.Context) bool {
 	select {
 	case <-ctx.Done():
 		return false
-	case <-time.After(collecting):
+	case <-time.After(f.cfg.Collect):
 	case <-f.full:
 	}
 	return true

@@ -23,7 +23,7 @@ import (
 // Config has the parameters of spec 08 §15.3.
 type Config struct {
 	Network network.Params
-	// Interval is the pause between two runs; at most half a layer.
+	// Interval is the pause between two runs. Above half a layer, a node counts as behind before each.
 	Interval time.Duration
 	// Threshold is the number of layers behind from which on the node does not participate.
 	Threshold uint32
@@ -96,8 +96,6 @@ type Syncer struct {
 
 // New returns a Syncer. It does no I/O.
 func New(cfg Config, deps Deps) *Syncer {
-	// With short layers, a node would count as behind before each run.
-	cfg.Interval = min(cfg.Interval, cfg.Network.LayerDuration/2)
 	review := catchup.Review{Hdist: cfg.Network.Tortoise.Hdist, Zdist: cfg.Network.Tortoise.Zdist, Layers: ahead}
 	return &Syncer{cfg: cfg, deps: deps, undecided: review, forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
 		EffectiveGenesis: cfg.Network.EffectiveGenesis(), LayersPerEpoch: cfg.Network.LayersPerEpoch,

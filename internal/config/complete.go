@@ -1,0 +1,141 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"reflect"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// PostDir is the default directory of PoST data in a data directory.
+const PostDir = "post"
+
+// complete fills in all values that follow from others. It is the only place that does, so the
+// settings that are printed are those that services receive. A second call changes nothing.
+func (c *Config) complete() error {
+	if c.Preset == "" && c.in.Preset != network.MainnetName {
+		c.Preset = c.in.Preset
+	}
+	c.completeZeros()
+	c.removeRepetitions()
+	if c.Main.Standalone = c.Main.Standalone || c.in.Standalone; c.Main.Standalone {
+		c.completeStandalone()
+	} else {
+		c.completePeers()
+	}
+	if c.Main.Metrics && !c.set["smeshery.metrics-listener"] {
+		c.Smeshery.MetricsListener = c.publicMetrics()
+	}
+	// These ask for a value to be chosen, also where a printed configuration has them.
+	if c.Genesis.Time.IsZero() {
+		delete(c.set, "genesis.genesis-time")
+	}
+	if c.Smeshing.Coinbase == "" {
+		delete(c.set, coinbasePath)
+	}
+	return c.completeDirectories()
+}
+
+// publicMetrics is the address at which go-spacemesh serves metrics if they are enabled.
+func (c *Config) publicMetrics() string { return fmt.Sprintf("0.0.0.0:%d", c.Main.MetricsPort) }
+
+// completeZeros gives the default to settings with which nothing works at 0. Files of
+// go-spacemesh have 0 there to select the default.
+func (c *Config) completeZeros() {
+	const proving = "smeshing.smeshing-proving-opts.smeshing-opts-proving-"
+	const verifying = "smeshing.smeshing-verifying-opts.smeshing-opts-verifying-"
+	for prefix, names := range map[string][]string{
+		"bootstrap.":        {"bootstrap-version"},
+		"certifier.client.": {"retry-delay", "max-retry-delay"},
+		"fetch.":            {"batchsize", "batchtimeout", "queuesize"},
+		"p2p.":              {"gossip-peer-outbound-queue-size"},
+		"p2p.discovery-timings.": {
+			"advertise-delay", "advertise-interval", "advertise-interval-spread", "advertise-retry-delay",
+			"dial-timeout", "find-peers-retry-delay", "min-backoff", "max-backoff",
+			"min-conn-backoff", "max-conn-backoff",
+		},
+		"poet.":                   {"poet-request-timeout", "retry-delay"},
+		"smeshery.":               {"api-cores"},
+		"smeshing.smeshing-opts.": {"smeshing-opts-maxfilesize"},
+		proving:                   {"nonces", "threads"},
+		verifying:                 {"workers", "min-workers"},
+	} {
+		for _, name := range names {
+			if v := c.leaf(prefix + name).value; v.IsZero() {
+				v.Set(c.preset.leaf(prefix + name).value)
+			}
+		}
+	}
+	c.Smeshing.Opts.NumUnits = cmp.Or(c.Smeshing.Opts.NumUnits, c.Post.MinNumUnits)
+}
+
+// removeRepetitions undoes that flags of lists append their values twice (spec 09 §11.1).
+func (c *Config) removeRepetitions() {
+	list := reflect.TypeFor[[]string]()
+	for _, l := range c.leaves() {
+		if setting(l.path).Flag != "" && l.value.Type().ConvertibleTo(list) && l.value.Len() > 1 {
+			l.value.Set(reflect.ValueOf(unique(l.value.Convert(list).Interface().([]string))))
+		}
+	}
+}
+
+func unique(list []string) (out []string) {
+	for _, s := range list {
+		if !slices.Contains(out, s) {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// completeStandalone gives a standalone network of any preset the defaults that it needs.
+func (c *Config) completeStandalone() {
+	if !c.set["main.data-folder"] {
+		c.Main.DataFolder = filepath.Join(c.in.Place.Home, "smeshery", "standalone")
+	}
+	if !c.set["smeshery.post-init-keys"] {
+		c.Smeshery.PostInitKeys = []string{"*"}
+	}
+	if !c.set["smeshing.smeshing-start"] {
+		c.Smeshing.Start = true
+	}
+	c.completeLocalPoet()
+}
+
+func (c *Config) completePeers() {
+	// A file replaces the whole map, but all protocols are served.
+	servers := maps.Clone(c.preset.Fetch.Servers)
+	maps.Copy(servers, c.Fetch.Servers)
+	c.Fetch.Servers = servers
+	// With short layers, a node would count as behind before each run.
+	c.Syncer.Interval = min(c.Syncer.Interval, c.Main.LayerDuration/2)
+}
+
+func (c *Config) completeDirectories() (err error) {
+	if c.Main.DataFolder, err = filepath.Abs(c.Main.DataFolder); err != nil {
+		return fmt.Errorf("--data-dir: %w", err)
+	}
+	if !c.Main.Standalone {
+		c.P2P.DataDir = cmp.Or(c.P2P.DataDir, filepath.Join(c.Main.DataFolder, "p2p"))
+	}
+	post := &c.Smeshing.Opts.DataDir
+	if *post, err = filepath.Abs(cmp.Or(*post, filepath.Join(c.Main.DataFolder, PostDir))); err != nil {
+		return fmt.Errorf("--post-dir: %w", err)
+	}
+	return nil
+}
+
+// DefaultConsole reports whether the console has its default address. Only then may it move to
+// a free port, so that several nodes can share a machine.
+func (c *Config) DefaultConsole() bool {
+	return c.Smeshery.ConsoleListener == c.preset.Smeshery.ConsoleListener
+}
+
+// Runs reports whether this process runs a service.
+func (c *Config) Runs(service string) bool {
+	return len(c.Smeshery.Targets) == 0 || slices.Contains(c.Smeshery.Targets, service)
+}

@@ -1,0 +1,55 @@
+package config
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Presets are the networks that a file or a flag can select.
+func Presets() []string { return []string{"fastnet", "standalone", "testnet"} }
+
+// Place describes a machine, for defaults that depend on it.
+type Place struct {
+	// Home, Temp and ExeDir are directories.
+	Home, Temp, ExeDir string
+	// CPUs are the cores that the process may use.
+	CPUs int
+}
+
+// machine describes the local machine.
+func machine() *Place {
+	home, _ := os.UserHomeDir()
+	exe, _ := os.Executable()
+	return &Place{Home: home, Temp: os.TempDir(), ExeDir: filepath.Dir(exe), CPUs: runtime.GOMAXPROCS(0)}
+}
+
+// defaults returns the settings that a table has for a network on a machine.
+func defaults(rows []Setting, network string, p *Place) (s Settings, err error) {
+	if !slices.Contains(columns, network) {
+		return s, fmt.Errorf("unknown network %q; expected one of %s", network, strings.Join(columns[1:], ", "))
+	}
+	variables := strings.NewReplacer("$HOME", p.Home, "$TMPDIR", p.Temp, "$EXEDIR", p.ExeDir,
+		"$CPU/2", strconv.Itoa(max(1, p.CPUs/2)), "$CPU3/4", strconv.Itoa(max(1, p.CPUs*3/4)),
+		"$CPU", strconv.Itoa(p.CPUs))
+	flat := make(map[string]any)
+	for _, row := range rows {
+		var v any
+		if err := json.Unmarshal([]byte(row.Default(network)), &v); err != nil {
+			return s, fmt.Errorf("settings.tsv: %s: %w", row.Path, err)
+		}
+		if text, ok := v.(string); ok {
+			v = variables.Replace(text)
+		}
+		if v != nil {
+			flat[row.Path] = v
+		}
+	}
+	_, err = decode(nest(flat), &s)
+	return s, err
+}

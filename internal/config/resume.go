@@ -1,0 +1,132 @@
+package config
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+const (
+	coinbasePath   = "smeshing.smeshing-coinbase"
+	standalonePath = "main.standalone"
+)
+
+// SaveNetwork returns a configuration file for Resume. It has the pinned and the scheduled
+// settings, the coinbase, and the settings of kind Network that differ from the preset.
+func (c *Config) SaveNetwork() ([]byte, error) {
+	return c.file(func(l leaf) bool {
+		kind := setting(l.path).Kind
+		always := kind == Pinned || kind == Scheduled || l.path == coinbasePath || l.path == standalonePath
+		return always || kind == Network && c.changed(l)
+	})
+}
+
+// Resume returns the configuration for a data directory that has a file of SaveNetwork, and whose
+// history reaches at most to a time. It returns Problems for what would reinterpret that history.
+// ADR 0032 gives the reasons for the rules.
+func (c *Config) Resume(file []byte, reached time.Time) (*Config, error) {
+	saved, err := readSaved(file)
+	if err != nil {
+		return nil, err
+	}
+	if c.set["preset"] && c.Preset != saved.Preset {
+		return nil, Problems{pinnedProblem(c.leaf("preset"), saved.leaf("preset"), true)}
+	}
+	in := c.in
+	in.Preset = cmp.Or(saved.Preset, network.MainnetName)
+	out, _, err := read(in, table())
+	if err != nil {
+		return nil, err
+	}
+	// The default directory depends on the preset.
+	out.Main.DataFolder, out.set["main.data-folder"] = c.Main.DataFolder, true
+	out.Preset = saved.Preset
+	r := resumption{checker: checker{Config: out}, saved: saved, public: out.isPreset(&saved.Settings)}
+	if r.pinned(); len(r.found) > 0 {
+		return nil, r.found
+	}
+	r.remembered()
+	if r.scheduled(reached); len(r.found) > 0 {
+		return nil, r.found
+	}
+	return out, out.complete()
+}
+
+// readSaved reads a file of SaveNetwork, without any defaults.
+func readSaved(file []byte) (*Config, error) {
+	v, err := parse(file, "")
+	if err != nil {
+		return nil, err
+	}
+	saved := &Config{set: make(map[string]bool)}
+	if err := saved.apply(v.AllSettings()); err != nil {
+		return nil, err
+	}
+	if saved.Main.LayerDuration <= 0 || saved.Main.LayersPerEpoch == 0 {
+		return nil, errors.New("main.layer-duration and main.layers-per-epoch are missing")
+	}
+	return saved, nil
+}
+
+// resumption merges a configuration with what its data directory has saved.
+type resumption struct {
+	checker
+	saved *Config
+	// public: the preset is this very network, not just the base of a private one. A saved value
+	// then never replaces the preset's, because the node would leave the network unnoticed.
+	public bool
+}
+
+// restore takes the saved value of a setting, unless the configuration sets it.
+func (r *resumption) restore(path string) {
+	open := !r.set[path] || path == "genesis.genesis-time" && r.Genesis.Time.IsZero()
+	if now, was := r.leaf(path), r.saved.leaf(path); open && now.String() != was.String() {
+		now.value.Set(was.value)
+	}
+}
+
+func (r *resumption) pinned() {
+	for _, l := range r.leaves() {
+		if setting(l.path).Kind != Pinned {
+			continue
+		}
+		if !r.public {
+			r.restore(l.path)
+		}
+		if was := r.saved.leaf(l.path); l.String() != was.String() {
+			r.found = append(r.found, pinnedProblem(l, was, r.set[l.path]))
+		}
+	}
+	if (r.Main.Standalone || r.in.Standalone) && !r.saved.Main.Standalone {
+		r.add(standalonePath, "the data directory belongs to a network with peers; "+
+			"use smeshery run, or another --data-dir")
+	}
+}
+
+func pinnedProblem(now, was leaf, set bool) Problem {
+	format := "%s, but the network of the data directory has %s; leave it out, or use another --data-dir"
+	if !set {
+		format = "the preset has %s, but the history in the data directory was validated with %s; " +
+			"set that value, or sync again in another --data-dir"
+	}
+	return Problem{now.path, fmt.Sprintf(format, now, was)}
+}
+
+// remembered restores the coinbase, which may be that of a generated wallet, and the parameters
+// of a standalone network, which has no other definition than its data directory.
+func (r *resumption) remembered() {
+	if r.Smeshing.Coinbase == "" {
+		r.Smeshing.Coinbase = r.saved.Smeshing.Coinbase
+	}
+	if !r.saved.Main.Standalone {
+		return
+	}
+	for _, s := range table() {
+		if s.Kind == Network && r.saved.set[s.Path] {
+			r.restore(s.Path)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package node
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/services/activation"
+	postworker "github.com/smeshery/smeshery/services/post-worker"
+)
+
+// workerTimeout is the time without heartbeats after which a local worker is lost.
+const workerTimeout = 5 * time.Second
+
+func (c *Config) activation() activation.Config {
+	s, verifying := c.Settings, &c.Settings.Smeshing.VerifyingOpts
+	coinbase, _ := address.Parse(c.Network.HRP, s.Smeshing.Coinbase) // it is valid or empty: see Check
+	out := activation.Config{
+		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
+		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
+		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
+		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
+		PostServices: activation.PostServices{Plain: s.API.PostListener, Admission: c.connectionLimits()},
+	}
+	if p := &out.PostServices; c.tlsForPost() {
+		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey
+	}
+	return out
+}
+
+func (c *Config) smeshing() activation.Smeshing {
+	s, certifier := c.Settings, &c.Settings.Certifier.Client
+	return activation.Smeshing{
+		Off: !s.Smeshing.Start && c.supervised(), Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
+		DataRoots:  append(postdata.Roots{s.Smeshing.Opts.DataDir}, s.Smeshery.PostDataRoots...),
+		MaxRetries: s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
+		InfoTTL: s.Poet.InfoCacheTTL, PowParamsTTL: s.Poet.PowParamsCacheTTL,
+		CertifierRetries: certifier.MaxRetries, CertifierRetryDelay: certifier.RetryDelay,
+		CertifierMaxRetryDelay: certifier.MaxRetryDelay,
+	}
+}
+
+// supervised reports whether the node has the identity that only smeshes after its operator
+// started it; all others start when they have PoST data (spec 09 §12).
+func (c *Config) supervised() bool {
+	_, err := os.Stat(filepath.Join(c.DataDir, keyfile.Dir, keyfile.LocalName))
+	return err == nil
+}
+
+func (c *Config) worker() postworker.Config {
+	own, data, proving := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts, &c.Settings.Smeshing.ProvingOpts
+	out := postworker.Config{
+		Network: c.Network, Name: own.Name, Volume: own.PostVolume,
+		Place:   c.exclusiveID(), // survives a change of the host name
+		DataDir: data.DataDir, DataRoots: own.PostDataRoots, MaxFileSize: data.MaxFileSize,
+		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
+		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
+	}
+	if own.RemoteK2Pow == config.ClusterPow {
+		out.RemotePow, out.DelegatePow = "", true
+	}
+	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
+		out.Providers = []uint32{id}
+	}
+	// Small data is initialized for several identities in parallel.
+	if c.Network.Post.LabelsPerUnit*uint64(max(data.NumUnits, c.Network.Post.MinNumUnits)) < 1<<20 {
+		out.Inits = max(1, runtime.GOMAXPROCS(0)/out.Threads)
+	}
+	return out
+}
