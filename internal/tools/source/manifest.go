@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -97,16 +98,15 @@ func jsonError(err error) error {
 
 // Params returns the network's parameters: those of the preset, with overrides and genesis.
 func (m *Manifest) Params() (network.Params, error) {
-	preset := m.Preset
-	if preset == "" {
+	if m.Preset == "" {
 		return network.Params{}, errors.New("preset is missing")
 	}
-	p, err := network.Preset(preset)
-	if err != nil {
-		return p, err
+	if _, err := network.Preset(m.Preset); err != nil {
+		return network.Params{}, err
 	}
-	if err := override(&p, m.Overrides); err != nil {
-		return p, err
+	p, err := m.overridden()
+	if err != nil {
+		return p, fmt.Errorf("overrides: %w", err)
 	}
 	if m.GenesisTime != nil {
 		p.Genesis.Time = m.GenesisTime.UTC()
@@ -115,9 +115,25 @@ func (m *Manifest) Params() (network.Params, error) {
 		p.Genesis.ExtraData = m.GenesisExtraData
 	}
 	if m.GenesisAccounts != nil {
-		p.Genesis.Accounts = genesisAccounts(m.GenesisAccounts)
+		p.Genesis.Accounts = config.Accounts(m.GenesisAccounts).Sorted()
 	}
 	return p, validate(&p)
+}
+
+// overridden reads the overrides as a node reads its configuration file.
+func (m *Manifest) overridden() (network.Params, error) {
+	file, err := json.Marshal(m.Overrides)
+	if err != nil {
+		return network.Params{}, err
+	}
+	cfg, _, err := config.Resolve(config.Input{Preset: m.Preset, File: file})
+	if err != nil {
+		return network.Params{}, err
+	}
+	if err := cfg.Inexact(); err != nil {
+		return network.Params{}, err
+	}
+	return cfg.Params()
 }
 
 // validate returns an error for parameters with which no node starts.

@@ -188,10 +188,10 @@ func TestOpen_ReportsFileAndLine(t *testing.T) {
 		}, `preset "slownet" is not one of`},
 		"unknown protocol key": {func(t *testing.T, dir string) {
 			editManifest(t, dir, `"leaders"`, `"followers"`)
-		}, `overrides: hare4\.followers is unknown`},
+		}, `(?s)overrides: .*'hare4' has invalid keys: followers`},
 		"bad value": {func(t *testing.T, dir string) {
 			editManifest(t, dir, `"leaders": 10`, `"leaders": 70000`)
-		}, `overrides: hare4\.leaders: 70000, expected a number from 0 to 65535`},
+		}, `overrides: hare4\.leaders: 70000 is read as 4464`},
 		"foreign account": {func(t *testing.T, dir string) {
 			editManifest(t, dir, `"stest1`, `"sm1`)
 		}, `genesis account sm1`},
