@@ -26,6 +26,61 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type Retirement_Cause int32
+
+const (
+	Retirement_CAUSE_UNSPECIFIED Retirement_Cause = 0
+	// It was retired on request. A key transfer or an import ends that.
+	Retirement_CAUSE_EXPORTED Retirement_Cause = 1
+	// It may have moved since the backup from which the node was restored. A key transfer ends that.
+	Retirement_CAUSE_RESTORED Retirement_Cause = 2
+	// Another node signs with its key, or it is proven malicious.
+	Retirement_CAUSE_UNSAFE Retirement_Cause = 3
+)
+
+// Enum value maps for Retirement_Cause.
+var (
+	Retirement_Cause_name = map[int32]string{
+		0: "CAUSE_UNSPECIFIED",
+		1: "CAUSE_EXPORTED",
+		2: "CAUSE_RESTORED",
+		3: "CAUSE_UNSAFE",
+	}
+	Retirement_Cause_value = map[string]int32{
+		"CAUSE_UNSPECIFIED": 0,
+		"CAUSE_EXPORTED":    1,
+		"CAUSE_RESTORED":    2,
+		"CAUSE_UNSAFE":      3,
+	}
+)
+
+func (x Retirement_Cause) Enum() *Retirement_Cause {
+	p := new(Retirement_Cause)
+	*p = x
+	return p
+}
+
+func (x Retirement_Cause) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Retirement_Cause) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_smeshery_v1_node_proto_enumTypes[0].Descriptor()
+}
+
+func (Retirement_Cause) Type() protoreflect.EnumType {
+	return &file_api_smeshery_v1_node_proto_enumTypes[0]
+}
+
+func (x Retirement_Cause) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Retirement_Cause.Descriptor instead.
+func (Retirement_Cause) EnumDescriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16, 0}
+}
+
 type GetStatusRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -81,7 +136,9 @@ type Status struct {
 	Services []*Service `protobuf:"bytes,13,rep,name=services,proto3" json:"services,omitempty"`
 	Totals   *Totals    `protobuf:"bytes,14,opt,name=totals,proto3" json:"totals,omitempty"`
 	// Of the last 24 epochs, ascending.
-	Rewards       []*EpochRewards `protobuf:"bytes,15,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	Rewards []*EpochRewards `protobuf:"bytes,15,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	// The size of a unit of PoST data.
+	UnitBytes     uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -219,6 +276,13 @@ func (x *Status) GetRewards() []*EpochRewards {
 		return x.Rewards
 	}
 	return nil
+}
+
+func (x *Status) GetUnitBytes() uint64 {
+	if x != nil {
+		return x.UnitBytes
+	}
+	return 0
 }
 
 type Deadline struct {
@@ -372,11 +436,14 @@ func (x *Problem) GetPage() string {
 
 type Service struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Postgres, NATS, or a service of the node, such as activation.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// Not set while it is available.
 	UnavailableSince *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=unavailable_since,json=unavailableSince,proto3" json:"unavailable_since,omitempty"`
 	// What is missing without it.
-	Impact        string `protobuf:"bytes,3,opt,name=impact,proto3" json:"impact,omitempty"`
+	Impact string `protobuf:"bytes,3,opt,name=impact,proto3" json:"impact,omitempty"`
+	// Of Postgres and NATS: why it is unavailable. While NATS is available: which of its servers are lost.
+	Error         string `protobuf:"bytes,20,opt,name=error,proto3" json:"error,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -428,6 +495,13 @@ func (x *Service) GetUnavailableSince() *timestamppb.Timestamp {
 func (x *Service) GetImpact() string {
 	if x != nil {
 		return x.Impact
+	}
+	return ""
+}
+
+func (x *Service) GetError() string {
+	if x != nil {
+		return x.Error
 	}
 	return ""
 }
@@ -678,9 +752,11 @@ func (x *EpochRewards) GetAmount() uint64 {
 }
 
 type Reward struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Layer         uint32                 `protobuf:"varint,1,opt,name=layer,proto3" json:"layer,omitempty"`
-	Amount        uint64                 `protobuf:"varint,2,opt,name=amount,proto3" json:"amount,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Layer  uint32                 `protobuf:"varint,1,opt,name=layer,proto3" json:"layer,omitempty"`
+	Amount uint64                 `protobuf:"varint,2,opt,name=amount,proto3" json:"amount,omitempty"`
+	// The start of the layer.
+	Time          *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=time,proto3" json:"time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -727,6 +803,13 @@ func (x *Reward) GetAmount() uint64 {
 		return x.Amount
 	}
 	return 0
+}
+
+func (x *Reward) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
 }
 
 type ListIdentitiesRequest struct {
@@ -862,12 +945,113 @@ func (x *ListIdentitiesResponse) GetTotal() uint32 {
 	return 0
 }
 
+type WatchIdentitiesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchIdentitiesRequest) Reset() {
+	*x = WatchIdentitiesRequest{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchIdentitiesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchIdentitiesRequest) ProtoMessage() {}
+
+func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
+func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+}
+
+// IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
+type IdentityChanges struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 1,000 that are new or have changed. An ETA counts as changed when it has moved by a tenth of the
+	// remaining time.
+	Identities []*Identity `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	// At most 1,000 ids of identities that are gone.
+	Removed []string `protobuf:"bytes,2,rep,name=removed,proto3" json:"removed,omitempty"`
+	// The next message belongs to the same update.
+	More          bool `protobuf:"varint,3,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IdentityChanges) Reset() {
+	*x = IdentityChanges{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IdentityChanges) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IdentityChanges) ProtoMessage() {}
+
+func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
+func (*IdentityChanges) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *IdentityChanges) GetIdentities() []*Identity {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *IdentityChanges) GetRemoved() []string {
+	if x != nil {
+		return x.Removed
+	}
+	return nil
+}
+
+func (x *IdentityChanges) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
 type Identity struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Of its key file.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// The step towards its next ATX, as in "smeshery identity list", or "no_key".
+	// The step towards its next ATX, as in "smeshery identity list", "pending" or "no_key".
 	State string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	Since *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=since,proto3" json:"since,omitempty"`
 	// Why it needs attention; empty if it does not.
@@ -876,17 +1060,30 @@ type Identity struct {
 	// The labels of its PoST data.
 	Data *Progress `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
 	// Weight and eligibilities are those of the present epoch.
-	Weight        uint64         `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
-	Eligibilities *Eligibilities `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
-	LastReward    *Reward        `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
-	NextDeadline  *Deadline      `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
+	Weight        uint64           `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
+	Eligibilities *Eligibilities   `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
+	LastReward    *Reward          `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
+	NextDeadline  *Deadline        `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
+	Options       *IdentityOptions `protobuf:"bytes,20,opt,name=options,proto3" json:"options,omitempty"`
+	// How many running activations lack its key, or may not sign.
+	ReplicasWithoutKey uint32 `protobuf:"varint,21,opt,name=replicas_without_key,json=replicasWithoutKey,proto3" json:"replicas_without_key,omitempty"`
+	// Not set unless it is retired.
+	Retirement *Retirement `protobuf:"bytes,22,opt,name=retirement,proto3" json:"retirement,omitempty"`
+	// Not set unless it lasts.
+	Quarantine *Quarantine `protobuf:"bytes,23,opt,name=quarantine,proto3" json:"quarantine,omitempty"`
+	// Why its last attempt at a step failed. Empty for an ATX that its quarantine prevents.
+	Failure string   `protobuf:"bytes,24,opt,name=failure,proto3" json:"failure,omitempty"`
+	Storage *Storage `protobuf:"bytes,25,opt,name=storage,proto3" json:"storage,omitempty"`
+	// The gap in which it has to prove; only set from its registration until it has the proof.
+	CycleGap      *CycleGap     `protobuf:"bytes,26,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
+	LastAtx       *PublishedATX `protobuf:"bytes,27,opt,name=last_atx,json=lastAtx,proto3" json:"last_atx,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -898,7 +1095,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -911,7 +1108,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Identity) GetId() string {
@@ -991,6 +1188,479 @@ func (x *Identity) GetNextDeadline() *Deadline {
 	return nil
 }
 
+func (x *Identity) GetOptions() *IdentityOptions {
+	if x != nil {
+		return x.Options
+	}
+	return nil
+}
+
+func (x *Identity) GetReplicasWithoutKey() uint32 {
+	if x != nil {
+		return x.ReplicasWithoutKey
+	}
+	return 0
+}
+
+func (x *Identity) GetRetirement() *Retirement {
+	if x != nil {
+		return x.Retirement
+	}
+	return nil
+}
+
+func (x *Identity) GetQuarantine() *Quarantine {
+	if x != nil {
+		return x.Quarantine
+	}
+	return nil
+}
+
+func (x *Identity) GetFailure() string {
+	if x != nil {
+		return x.Failure
+	}
+	return ""
+}
+
+func (x *Identity) GetStorage() *Storage {
+	if x != nil {
+		return x.Storage
+	}
+	return nil
+}
+
+func (x *Identity) GetCycleGap() *CycleGap {
+	if x != nil {
+		return x.CycleGap
+	}
+	return nil
+}
+
+func (x *Identity) GetLastAtx() *PublishedATX {
+	if x != nil {
+		return x.LastAtx
+	}
+	return nil
+}
+
+// IdentityOptions are the settings of one identity. Zero values are those of the node.
+type IdentityOptions struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The size of new PoST data.
+	Units    uint32 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
+	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// Only post-workers with a volume of this name initialize its data.
+	Volume        string `protobuf:"bytes,3,opt,name=volume,proto3" json:"volume,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IdentityOptions) Reset() {
+	*x = IdentityOptions{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IdentityOptions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IdentityOptions) ProtoMessage() {}
+
+func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
+func (*IdentityOptions) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *IdentityOptions) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *IdentityOptions) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
+}
+
+func (x *IdentityOptions) GetVolume() string {
+	if x != nil {
+		return x.Volume
+	}
+	return ""
+}
+
+// Retirement is why the node signs nothing for an identity.
+type Retirement struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cause         Retirement_Cause       `protobuf:"varint,1,opt,name=cause,proto3,enum=smeshery.v1.Retirement_Cause" json:"cause,omitempty"`
+	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Retirement) Reset() {
+	*x = Retirement{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Retirement) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Retirement) ProtoMessage() {}
+
+func (x *Retirement) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
+func (*Retirement) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *Retirement) GetCause() Retirement_Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return Retirement_CAUSE_UNSPECIFIED
+}
+
+func (x *Retirement) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
+// Quarantine prevents ATXs for epochs in which the identity may have signed others.
+type Quarantine struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	LastEpoch     uint32                 `protobuf:"varint,1,opt,name=last_epoch,json=lastEpoch,proto3" json:"last_epoch,omitempty"`
+	Ends          *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=ends,proto3" json:"ends,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Quarantine) Reset() {
+	*x = Quarantine{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Quarantine) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Quarantine) ProtoMessage() {}
+
+func (x *Quarantine) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Quarantine.ProtoReflect.Descriptor instead.
+func (*Quarantine) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Quarantine) GetLastEpoch() uint32 {
+	if x != nil {
+		return x.LastEpoch
+	}
+	return 0
+}
+
+func (x *Quarantine) GetEnds() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Ends
+	}
+	return nil
+}
+
+// Storage is the state of an identity's PoST data on the disk of a post-worker.
+type Storage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A worker has begun to write it.
+	Begun    bool `protobuf:"varint,1,opt,name=begun,proto3" json:"begun,omitempty"`
+	Complete bool `protobuf:"varint,2,opt,name=complete,proto3" json:"complete,omitempty"`
+	// Why it cannot be used; empty if it can.
+	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	// Not set while no task needs the disk.
+	Task *OpenTask `protobuf:"bytes,4,opt,name=task,proto3" json:"task,omitempty"`
+	// Of its recent proofs; not set without any.
+	LongestProof  *durationpb.Duration `protobuf:"bytes,5,opt,name=longest_proof,json=longestProof,proto3" json:"longest_proof,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Storage) Reset() {
+	*x = Storage{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Storage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Storage) ProtoMessage() {}
+
+func (x *Storage) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Storage.ProtoReflect.Descriptor instead.
+func (*Storage) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *Storage) GetBegun() bool {
+	if x != nil {
+		return x.Begun
+	}
+	return false
+}
+
+func (x *Storage) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+func (x *Storage) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *Storage) GetTask() *OpenTask {
+	if x != nil {
+		return x.Task
+	}
+	return nil
+}
+
+func (x *Storage) GetLongestProof() *durationpb.Duration {
+	if x != nil {
+		return x.LongestProof
+	}
+	return nil
+}
+
+type OpenTask struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in Task.
+	Kind    string `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Running bool   `protobuf:"varint,2,opt,name=running,proto3" json:"running,omitempty"`
+	// Why it waits for a retry; empty if it does not.
+	Error         string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OpenTask) Reset() {
+	*x = OpenTask{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OpenTask) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OpenTask) ProtoMessage() {}
+
+func (x *OpenTask) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
+func (*OpenTask) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *OpenTask) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *OpenTask) GetRunning() bool {
+	if x != nil {
+		return x.Running
+	}
+	return false
+}
+
+func (x *OpenTask) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+type CycleGap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Opens         *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=opens,proto3" json:"opens,omitempty"`
+	Closes        *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=closes,proto3" json:"closes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CycleGap) Reset() {
+	*x = CycleGap{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CycleGap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CycleGap) ProtoMessage() {}
+
+func (x *CycleGap) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
+func (*CycleGap) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Opens
+	}
+	return nil
+}
+
+func (x *CycleGap) GetCloses() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Closes
+	}
+	return nil
+}
+
+type PublishedATX struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In which it was published.
+	Epoch         uint32 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Weight        uint64 `protobuf:"varint,2,opt,name=weight,proto3" json:"weight,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PublishedATX) Reset() {
+	*x = PublishedATX{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PublishedATX) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PublishedATX) ProtoMessage() {}
+
+func (x *PublishedATX) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
+func (*PublishedATX) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *PublishedATX) GetEpoch() uint32 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *PublishedATX) GetWeight() uint64 {
+	if x != nil {
+		return x.Weight
+	}
+	return 0
+}
+
 // Progress is in labels, for proofs in bytes.
 type Progress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1005,7 +1675,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1017,7 +1687,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1030,7 +1700,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -1073,7 +1743,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1085,7 +1755,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1098,7 +1768,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -1135,7 +1805,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1147,7 +1817,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1160,7 +1830,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -1243,7 +1913,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1255,7 +1925,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1268,7 +1938,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -1325,7 +1995,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1337,7 +2007,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1350,7 +2020,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Step) GetName() string {
@@ -1392,7 +2062,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1404,7 +2074,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1417,7 +2087,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -1472,7 +2142,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1484,7 +2154,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1497,7 +2167,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -1525,7 +2195,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1537,7 +2207,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1550,7 +2220,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -1633,7 +2303,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1645,7 +2315,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1658,7 +2328,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Task) GetId() int64 {
@@ -1757,7 +2427,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1769,7 +2439,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1782,7 +2452,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Worker) GetName() string {
@@ -1861,7 +2531,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1873,7 +2543,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1886,7 +2556,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Disk) GetPlace() string {
@@ -1954,7 +2624,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1966,7 +2636,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1979,7 +2649,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -2000,7 +2670,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2012,7 +2682,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2025,7 +2695,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -2055,7 +2725,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2067,7 +2737,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2080,7 +2750,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -2116,7 +2786,7 @@ var File_api_smeshery_v1_node_proto protoreflect.FileDescriptor
 const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
-	"\x10GetStatusRequest\"\xb4\x04\n" +
+	"\x10GetStatusRequest\"\xd3\x04\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -2133,7 +2803,9 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x120\n" +
 	"\bservices\x18\r \x03(\v2\x14.smeshery.v1.ServiceR\bservices\x12+\n" +
 	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x123\n" +
-	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\"N\n" +
+	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12\x1d\n" +
+	"\n" +
+	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\"N\n" +
 	"\bDeadline\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xbb\x01\n" +
@@ -2146,11 +2818,12 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"resolution\x18\x05 \x01(\tR\n" +
 	"resolution\x12\x16\n" +
 	"\x06detail\x18\x06 \x01(\tR\x06detail\x12\x12\n" +
-	"\x04page\x18\a \x01(\tR\x04page\"~\n" +
+	"\x04page\x18\a \x01(\tR\x04page\"\x94\x01\n" +
 	"\aService\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12G\n" +
 	"\x11unavailable_since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x10unavailableSince\x12\x16\n" +
-	"\x06impact\x18\x03 \x01(\tR\x06impact\"\xc7\x01\n" +
+	"\x06impact\x18\x03 \x01(\tR\x06impact\x12\x14\n" +
+	"\x05error\x18\x14 \x01(\tR\x05error\"\xc7\x01\n" +
 	"\x06Totals\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x01(\rR\n" +
@@ -2171,10 +2844,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06missed\x18\x03 \x01(\rR\x06missed\"<\n" +
 	"\fEpochRewards\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x16\n" +
-	"\x06amount\x18\x02 \x01(\x04R\x06amount\"6\n" +
+	"\x06amount\x18\x02 \x01(\x04R\x06amount\"f\n" +
 	"\x06Reward\x12\x14\n" +
 	"\x05layer\x18\x01 \x01(\rR\x05layer\x12\x16\n" +
-	"\x06amount\x18\x02 \x01(\x04R\x06amount\"\x85\x01\n" +
+	"\x06amount\x18\x02 \x01(\x04R\x06amount\x12.\n" +
+	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\x85\x01\n" +
 	"\x15ListIdentitiesRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x12\n" +
@@ -2185,7 +2859,14 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x14\n" +
-	"\x05total\x18\x02 \x01(\rR\x05total\"\x97\x03\n" +
+	"\x05total\x18\x02 \x01(\rR\x05total\"\x18\n" +
+	"\x16WatchIdentitiesRequest\"v\n" +
+	"\x0fIdentityChanges\x125\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
+	"identities\x12\x18\n" +
+	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xa7\x06\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -2199,7 +2880,53 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\vlast_reward\x18\n" +
 	" \x01(\v2\x13.smeshery.v1.RewardR\n" +
 	"lastReward\x12:\n" +
-	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\"\x81\x01\n" +
+	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\x126\n" +
+	"\aoptions\x18\x14 \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptions\x120\n" +
+	"\x14replicas_without_key\x18\x15 \x01(\rR\x12replicasWithoutKey\x127\n" +
+	"\n" +
+	"retirement\x18\x16 \x01(\v2\x17.smeshery.v1.RetirementR\n" +
+	"retirement\x127\n" +
+	"\n" +
+	"quarantine\x18\x17 \x01(\v2\x17.smeshery.v1.QuarantineR\n" +
+	"quarantine\x12\x18\n" +
+	"\afailure\x18\x18 \x01(\tR\afailure\x12.\n" +
+	"\astorage\x18\x19 \x01(\v2\x14.smeshery.v1.StorageR\astorage\x122\n" +
+	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
+	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\"[\n" +
+	"\x0fIdentityOptions\x12\x14\n" +
+	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
+	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x16\n" +
+	"\x06volume\x18\x03 \x01(\tR\x06volume\"\xb5\x01\n" +
+	"\n" +
+	"Retirement\x123\n" +
+	"\x05cause\x18\x01 \x01(\x0e2\x1d.smeshery.v1.Retirement.CauseR\x05cause\x12\x18\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\"X\n" +
+	"\x05Cause\x12\x15\n" +
+	"\x11CAUSE_UNSPECIFIED\x10\x00\x12\x12\n" +
+	"\x0eCAUSE_EXPORTED\x10\x01\x12\x12\n" +
+	"\x0eCAUSE_RESTORED\x10\x02\x12\x10\n" +
+	"\fCAUSE_UNSAFE\x10\x03\"[\n" +
+	"\n" +
+	"Quarantine\x12\x1d\n" +
+	"\n" +
+	"last_epoch\x18\x01 \x01(\rR\tlastEpoch\x12.\n" +
+	"\x04ends\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04ends\"\xbc\x01\n" +
+	"\aStorage\x12\x14\n" +
+	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
+	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\x12)\n" +
+	"\x04task\x18\x04 \x01(\v2\x15.smeshery.v1.OpenTaskR\x04task\x12>\n" +
+	"\rlongest_proof\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\flongestProof\"N\n" +
+	"\bOpenTask\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
+	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"p\n" +
+	"\bCycleGap\x120\n" +
+	"\x05opens\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05opens\x122\n" +
+	"\x06closes\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x06closes\"<\n" +
+	"\fPublishedATX\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x16\n" +
+	"\x06weight\x18\x02 \x01(\x04R\x06weight\"\x81\x01\n" +
 	"\bProgress\x12\x12\n" +
 	"\x04done\x18\x01 \x01(\x04R\x04done\x12\x14\n" +
 	"\x05total\x18\x02 \x01(\x04R\x05total\x12\x1d\n" +
@@ -2297,10 +3024,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x04R\abalance\x12#\n" +
 	"\repoch_rewards\x18\x03 \x01(\x04R\fepochRewards\x12%\n" +
-	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards2\x8a\x03\n" +
+	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards2\xe2\x03\n" +
 	"\vNodeService\x12?\n" +
 	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12Y\n" +
-	"\x0eListIdentities\x12\".smeshery.v1.ListIdentitiesRequest\x1a#.smeshery.v1.ListIdentitiesResponse\x12L\n" +
+	"\x0eListIdentities\x12\".smeshery.v1.ListIdentitiesRequest\x1a#.smeshery.v1.ListIdentitiesResponse\x12V\n" +
+	"\x0fWatchIdentities\x12#.smeshery.v1.WatchIdentitiesRequest\x1a\x1c.smeshery.v1.IdentityChanges0\x01\x12L\n" +
 	"\vGetIdentity\x12\x1f.smeshery.v1.GetIdentityRequest\x1a\x1c.smeshery.v1.IdentityHistory\x129\n" +
 	"\aGetWork\x12\x1b.smeshery.v1.GetWorkRequest\x1a\x11.smeshery.v1.Work\x12V\n" +
 	"\rListCoinbases\x12!.smeshery.v1.ListCoinbasesRequest\x1a\".smeshery.v1.ListCoinbasesResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
@@ -2317,94 +3045,121 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 	return file_api_smeshery_v1_node_proto_rawDescData
 }
 
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
-	(*GetStatusRequest)(nil),       // 0: smeshery.v1.GetStatusRequest
-	(*Status)(nil),                 // 1: smeshery.v1.Status
-	(*Deadline)(nil),               // 2: smeshery.v1.Deadline
-	(*Problem)(nil),                // 3: smeshery.v1.Problem
-	(*Service)(nil),                // 4: smeshery.v1.Service
-	(*Totals)(nil),                 // 5: smeshery.v1.Totals
-	(*StateCount)(nil),             // 6: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 7: smeshery.v1.Eligibilities
-	(*EpochRewards)(nil),           // 8: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 9: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 10: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 11: smeshery.v1.ListIdentitiesResponse
-	(*Identity)(nil),               // 12: smeshery.v1.Identity
-	(*Progress)(nil),               // 13: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 14: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 15: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 16: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 17: smeshery.v1.Step
-	(*Signature)(nil),              // 18: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 19: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 20: smeshery.v1.Work
-	(*Task)(nil),                   // 21: smeshery.v1.Task
-	(*Worker)(nil),                 // 22: smeshery.v1.Worker
-	(*Disk)(nil),                   // 23: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 24: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 25: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 26: smeshery.v1.Coinbase
-	nil,                            // 27: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 28: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 29: google.protobuf.Duration
+	(Retirement_Cause)(0),          // 0: smeshery.v1.Retirement.Cause
+	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
+	(*Status)(nil),                 // 2: smeshery.v1.Status
+	(*Deadline)(nil),               // 3: smeshery.v1.Deadline
+	(*Problem)(nil),                // 4: smeshery.v1.Problem
+	(*Service)(nil),                // 5: smeshery.v1.Service
+	(*Totals)(nil),                 // 6: smeshery.v1.Totals
+	(*StateCount)(nil),             // 7: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 8: smeshery.v1.Eligibilities
+	(*EpochRewards)(nil),           // 9: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 10: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 11: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 12: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 13: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 14: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 15: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 16: smeshery.v1.IdentityOptions
+	(*Retirement)(nil),             // 17: smeshery.v1.Retirement
+	(*Quarantine)(nil),             // 18: smeshery.v1.Quarantine
+	(*Storage)(nil),                // 19: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 20: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 21: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 22: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 23: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 24: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 25: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 26: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 27: smeshery.v1.Step
+	(*Signature)(nil),              // 28: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 29: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 30: smeshery.v1.Work
+	(*Task)(nil),                   // 31: smeshery.v1.Task
+	(*Worker)(nil),                 // 32: smeshery.v1.Worker
+	(*Disk)(nil),                   // 33: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 34: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 35: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 36: smeshery.v1.Coinbase
+	nil,                            // 37: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 38: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 39: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	28, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	2,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	3,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	4,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	5,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	8,  // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	28, // 6: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	28, // 7: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	6,  // 8: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	7,  // 9: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	12, // 10: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	28, // 11: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	13, // 12: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	7,  // 13: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	9,  // 14: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	2,  // 15: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	28, // 16: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	12, // 17: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	17, // 18: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	16, // 19: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	21, // 20: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	18, // 21: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	9,  // 22: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	17, // 23: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	7,  // 24: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	28, // 25: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	28, // 26: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	21, // 27: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	21, // 28: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	22, // 29: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	23, // 30: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	29, // 31: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	13, // 32: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	28, // 33: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	28, // 34: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	28, // 35: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	27, // 36: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	29, // 37: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	26, // 38: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	0,  // 39: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	10, // 40: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	14, // 41: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	19, // 42: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	24, // 43: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	1,  // 44: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	11, // 45: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	15, // 46: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	20, // 47: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	25, // 48: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	44, // [44:49] is the sub-list for method output_type
-	39, // [39:44] is the sub-list for method input_type
-	39, // [39:39] is the sub-list for extension type_name
-	39, // [39:39] is the sub-list for extension extendee
-	0,  // [0:39] is the sub-list for field type_name
+	38, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	3,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	4,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	5,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	6,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	9,  // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	38, // 6: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	38, // 7: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	7,  // 8: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	8,  // 9: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	38, // 10: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	15, // 11: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	15, // 12: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	38, // 13: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	23, // 14: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	8,  // 15: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	10, // 16: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	3,  // 17: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	16, // 18: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	17, // 19: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
+	18, // 20: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
+	19, // 21: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	21, // 22: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	22, // 23: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 24: smeshery.v1.Retirement.cause:type_name -> smeshery.v1.Retirement.Cause
+	38, // 25: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
+	20, // 26: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	39, // 27: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	38, // 28: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	38, // 29: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	38, // 30: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	15, // 31: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	27, // 32: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	26, // 33: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	31, // 34: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	28, // 35: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	10, // 36: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	27, // 37: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	8,  // 38: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	38, // 39: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	38, // 40: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	31, // 41: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	31, // 42: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	32, // 43: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	33, // 44: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	39, // 45: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	23, // 46: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	38, // 47: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	38, // 48: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	38, // 49: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	37, // 50: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	39, // 51: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	36, // 52: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 53: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	11, // 54: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	13, // 55: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	24, // 56: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	29, // 57: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	34, // 58: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	2,  // 59: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	12, // 60: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	14, // 61: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	25, // 62: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	30, // 63: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	35, // 64: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	59, // [59:65] is the sub-list for method output_type
+	53, // [53:59] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -2417,13 +3172,14 @@ func file_api_smeshery_v1_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   28,
+			NumEnums:      1,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_api_smeshery_v1_node_proto_goTypes,
 		DependencyIndexes: file_api_smeshery_v1_node_proto_depIdxs,
+		EnumInfos:         file_api_smeshery_v1_node_proto_enumTypes,
 		MessageInfos:      file_api_smeshery_v1_node_proto_msgTypes,
 	}.Build()
 	File_api_smeshery_v1_node_proto = out.File

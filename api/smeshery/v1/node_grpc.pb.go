@@ -22,11 +22,12 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	NodeService_GetStatus_FullMethodName      = "/smeshery.v1.NodeService/GetStatus"
-	NodeService_ListIdentities_FullMethodName = "/smeshery.v1.NodeService/ListIdentities"
-	NodeService_GetIdentity_FullMethodName    = "/smeshery.v1.NodeService/GetIdentity"
-	NodeService_GetWork_FullMethodName        = "/smeshery.v1.NodeService/GetWork"
-	NodeService_ListCoinbases_FullMethodName  = "/smeshery.v1.NodeService/ListCoinbases"
+	NodeService_GetStatus_FullMethodName       = "/smeshery.v1.NodeService/GetStatus"
+	NodeService_ListIdentities_FullMethodName  = "/smeshery.v1.NodeService/ListIdentities"
+	NodeService_WatchIdentities_FullMethodName = "/smeshery.v1.NodeService/WatchIdentities"
+	NodeService_GetIdentity_FullMethodName     = "/smeshery.v1.NodeService/GetIdentity"
+	NodeService_GetWork_FullMethodName         = "/smeshery.v1.NodeService/GetWork"
+	NodeService_ListCoinbases_FullMethodName   = "/smeshery.v1.NodeService/ListCoinbases"
 )
 
 // NodeServiceClient is the client API for NodeService service.
@@ -40,6 +41,9 @@ type NodeServiceClient interface {
 	GetStatus(ctx context.Context, in *GetStatusRequest, opts ...grpc.CallOption) (*Status, error)
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(ctx context.Context, in *ListIdentitiesRequest, opts ...grpc.CallOption) (*ListIdentitiesResponse, error)
+	// WatchIdentities sends all identities, and then those that have changed or are gone. A slow client skips
+	// states. While Postgres is unavailable nothing is sent, and a new call fails with UNAVAILABLE.
+	WatchIdentities(ctx context.Context, in *WatchIdentitiesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[IdentityChanges], error)
 	// GetIdentity returns an identity with its recent history, or NOT_FOUND.
 	GetIdentity(ctx context.Context, in *GetIdentityRequest, opts ...grpc.CallOption) (*IdentityHistory, error)
 	// GetWork returns PoST tasks, workers and disks, with a forecast.
@@ -75,6 +79,25 @@ func (c *nodeServiceClient) ListIdentities(ctx context.Context, in *ListIdentiti
 	}
 	return out, nil
 }
+
+func (c *nodeServiceClient) WatchIdentities(ctx context.Context, in *WatchIdentitiesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[IdentityChanges], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[0], NodeService_WatchIdentities_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[WatchIdentitiesRequest, IdentityChanges]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_WatchIdentitiesClient = grpc.ServerStreamingClient[IdentityChanges]
 
 func (c *nodeServiceClient) GetIdentity(ctx context.Context, in *GetIdentityRequest, opts ...grpc.CallOption) (*IdentityHistory, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -117,6 +140,9 @@ type NodeServiceServer interface {
 	GetStatus(context.Context, *GetStatusRequest) (*Status, error)
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(context.Context, *ListIdentitiesRequest) (*ListIdentitiesResponse, error)
+	// WatchIdentities sends all identities, and then those that have changed or are gone. A slow client skips
+	// states. While Postgres is unavailable nothing is sent, and a new call fails with UNAVAILABLE.
+	WatchIdentities(*WatchIdentitiesRequest, grpc.ServerStreamingServer[IdentityChanges]) error
 	// GetIdentity returns an identity with its recent history, or NOT_FOUND.
 	GetIdentity(context.Context, *GetIdentityRequest) (*IdentityHistory, error)
 	// GetWork returns PoST tasks, workers and disks, with a forecast.
@@ -138,6 +164,9 @@ func (UnimplementedNodeServiceServer) GetStatus(context.Context, *GetStatusReque
 }
 func (UnimplementedNodeServiceServer) ListIdentities(context.Context, *ListIdentitiesRequest) (*ListIdentitiesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListIdentities not implemented")
+}
+func (UnimplementedNodeServiceServer) WatchIdentities(*WatchIdentitiesRequest, grpc.ServerStreamingServer[IdentityChanges]) error {
+	return status.Error(codes.Unimplemented, "method WatchIdentities not implemented")
 }
 func (UnimplementedNodeServiceServer) GetIdentity(context.Context, *GetIdentityRequest) (*IdentityHistory, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetIdentity not implemented")
@@ -204,6 +233,17 @@ func _NodeService_ListIdentities_Handler(srv interface{}, ctx context.Context, d
 	}
 	return interceptor(ctx, in, info, handler)
 }
+
+func _NodeService_WatchIdentities_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(WatchIdentitiesRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(NodeServiceServer).WatchIdentities(m, &grpc.GenericServerStream[WatchIdentitiesRequest, IdentityChanges]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_WatchIdentitiesServer = grpc.ServerStreamingServer[IdentityChanges]
 
 func _NodeService_GetIdentity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(GetIdentityRequest)
@@ -287,6 +327,12 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _NodeService_ListCoinbases_Handler,
 		},
 	},
-	Streams:  []grpc.StreamDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "WatchIdentities",
+			Handler:       _NodeService_WatchIdentities_Handler,
+			ServerStreams: true,
+		},
+	},
 	Metadata: "api/smeshery/v1/node.proto",
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -72,7 +73,7 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 		e.eligibilities[s.Node], e.lastMissed[s.Node] = eligibilitiesOf(&s, e.epoch, n.Network.LayersPerEpoch, layer)
 	}
 	for _, r := range paid {
-		e.lastRewards[r.SmesherID] = &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward}
+		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
 	}
 	e.disks, e.coinbases = disks, e.perCoinbase(n, configured)
 	return e, nil
@@ -103,6 +104,10 @@ func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochE
 		e.epochs = append(e.epochs, next)
 	}
 	return nil
+}
+
+func rewardOf(n *network.Params, r *wire.Reward) *pb.Reward {
+	return &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward, Time: timestamppb.New(n.Clock().Start(r.Layer))}
 }
 
 func layersOf(n *network.Params, epoch wire.EpochID) state.Range {

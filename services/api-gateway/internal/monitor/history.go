@@ -102,6 +102,6 @@ func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wir
 		}
 	})
 	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]}, state.Page{Limit: historyRewards, Descending: true})
-	h.Rewards = store.Column(paid, func(r *wire.Reward) *pb.Reward { return &pb.Reward{Layer: uint32(r.Layer), Amount: r.TotalReward} })
+	h.Rewards = store.Column(paid, func(r *wire.Reward) *pb.Reward { return rewardOf(&m.node.Network, r) })
 	return cmp.Or(e1, e2, e3)
 }

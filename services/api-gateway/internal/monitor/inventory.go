@@ -26,6 +26,7 @@ const noKey activation.Step = "no_key"
 
 // states are the states of identities, in the order of their steps.
 var states = []activation.Step{
+	pending,
 	activation.StepWaitData, activation.StepInit, activation.StepInitialPost, activation.StepWaitSync, activation.StepWaitWindow,
 	activation.StepRegister, activation.StepWaitPoet, activation.StepProve, activation.StepWaitPublish, activation.StepPublish,
 	activation.StepPublished, activation.StepStopped, activation.StepRetired, noKey,
@@ -39,6 +40,8 @@ type facts struct {
 	earnings *earnings
 
 	steps     []activation.IdentityStep
+	details   []activation.LocalDetails
+	copies    activation.KeyCopies
 	keys      map[wire.NodeID]bool
 	tasks     []activation.Task
 	workers   []activation.Worker
@@ -46,12 +49,15 @@ type facts struct {
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [5]error
+	var errs [6]error
 	f.steps, errs[0] = activation.Steps(ctx, q)
-	f.keys, errs[1] = activation.LocalIdentities(ctx, q)
+	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
 	f.workers, errs[3] = activation.Workers(ctx, q)
 	f.incidents, errs[4] = activation.Incidents(ctx, q)
+	f.details, errs[5] = activation.AllLocalDetails(ctx, q)
+	f.keys = f.copies.Any()
+	f.addStepless()
 	return cmp.Or(errs[:]...)
 }
 
@@ -76,7 +82,8 @@ func newInventory(f *facts) *Inventory {
 	v := &Inventory{facts: f, identities: make([]*pb.Identity, len(f.steps)), index: make(map[wire.NodeID]int, len(f.steps))}
 	for i := range f.steps {
 		s := &f.steps[i]
-		if len(f.keys) > 0 && !f.keys[s.Node] && s.Step != activation.StepRetired { // without any, activation is unavailable or suspended
+		// Without any key, activation is unavailable or suspended.
+		if len(f.keys) > 0 && !f.keys[s.Node] && s.Step != activation.StepRetired && s.Step != pending {
 			s.Step, s.Note, s.Unavailable = noKey, "", false
 		}
 		labels := f.labels(uint64(s.Units))
@@ -86,6 +93,7 @@ func newInventory(f *facts) *Inventory {
 			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendar, s, f.now),
 		}
 	}
+	v.addDetails()
 	v.planWork()
 	v.findProblems()
 	v.sum()

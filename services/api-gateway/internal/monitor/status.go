@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/health"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -44,10 +46,12 @@ type vitals struct {
 	settings  *contract.SmeshingReply
 
 	database, bus, gossip error
+	// replication is why not all NATS servers store messages.
+	replication error
 }
 
 func (v *vitals) read(ctx context.Context, n *node.Node) {
-	v.database = v.readRows(ctx, n)
+	v.database, v.replication = v.readRows(ctx, n), nil
 	if v.bus, v.gossip = n.Bus.Ready(), nil; v.bus != nil {
 		return
 	}
@@ -55,6 +59,7 @@ func (v *vitals) read(ctx context.Context, n *node.Node) {
 	defer cancel()
 	var requests sync.WaitGroup
 	requests.Go(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
+	requests.Go(func() { v.replication = n.Bus.Replicated(ctx) })
 	defer requests.Wait()
 	for _, replica := range v.replicas {
 		// Its row decides whether activation is available.
@@ -91,6 +96,7 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied), Synced: v.peers.Synced, Peers: v.peers.Peers,
 		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now), Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
 	}
+	s.UnitBytes = m.node.Network.Post.LabelsPerUnit * post.LabelSize
 	if v.settings != nil {
 		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)
 	}
@@ -116,6 +122,7 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	within := func(t *time.Time, d time.Duration) bool { return t != nil && signs.Now.Sub(*t) < d }
 	add(Postgres, v.database == nil, nil, "Figures are the last known ones; history and explorer are missing.")
 	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; actions fail.")
+	out[0].Error, out[1].Error = textOf(v.database), textOf(cmp.Or(v.bus, v.replication))
 	if v.bus == nil {
 		add(contract.GossipService, v.gossip == nil, nil, "Sync and peers are unknown; nothing is published.")
 	}
@@ -138,6 +145,14 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 // Available reports whether a service is known to be available.
 func (s *Snapshot) Available(name string) bool {
 	return slices.ContainsFunc(s.Status.Services, func(s *pb.Service) bool { return s.Name == name && s.UnavailableSince == nil })
+}
+
+// textOf returns an error as a text for protobuf; empty for nil.
+func textOf(err error) string {
+	if err == nil {
+		return ""
+	}
+	return strings.ToValidUTF8(err.Error(), "?")
 }
 
 func trueFirst(a, b bool) int {

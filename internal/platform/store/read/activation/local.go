@@ -20,26 +20,6 @@ var (
 	dataOfSQL   = statement("data_of")
 )
 
-// LocalIdentities reads the identities whose keys the running activations have.
-func LocalIdentities(ctx context.Context, q store.Querier) (map[wire.NodeID]bool, error) {
-	rows, err := q.Query(ctx, membersSQL)
-	if err != nil {
-		return nil, fmt.Errorf("read local identities: %w", err)
-	}
-	const size = len(wire.NodeID{})
-	out := make(map[wire.NodeID]bool)
-	var all []byte
-	if _, err = pgx.ForEachRow(rows, []any{&all}, func() error {
-		for ; len(all) >= size; all = all[size:] {
-			out[wire.NodeID(all[:size])] = true
-		}
-		return nil
-	}); err != nil {
-		return nil, fmt.Errorf("read local identities: %w", err)
-	}
-	return out, nil
-}
-
 // Replicas reads the names of the running activations, for the endpoints of a replica.
 func Replicas(ctx context.Context, q store.Querier) ([]string, error) {
 	rows, err := q.Query(ctx, replicasSQL)

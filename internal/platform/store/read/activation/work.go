@@ -34,6 +34,8 @@ type Task struct {
 	// Advanced is when Done last changed. Each of these may be nil.
 	Deadline, Heartbeat, Advanced, Ended *time.Time
 	Error                                string
+	// Delayed is set while it waits for a retry after a failure.
+	Delayed bool
 }
 
 // Cancelled reports whether the task ended because it was not needed any more.
@@ -42,7 +44,7 @@ func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Er
 func (t *Task) columns() []any {
 	return []any{
 		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Store, &t.Units, store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
-		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error,
+		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed,
 	}
 }
 

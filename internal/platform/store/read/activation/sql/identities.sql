@@ -6,6 +6,26 @@ SELECT units, coinbase, volume
 FROM activation.identity_options
 WHERE node_id = $1
 
+-- name: local_details
+-- $1 is the kind of the slots of ATXs.
+WITH proofs AS (
+	SELECT node_id, max(ended_at - taken_at) AS took FROM activation.tasks WHERE state = 3 AND kind = 2 GROUP BY node_id
+)
+SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.volume, ''),
+	coalesce(r.reason, ''), r.since,
+	coalesce(greatest(q.through_major, (SELECT through_major FROM activation.quarantine WHERE node_id = '' AND kind = $1)), 0),
+	d.store IS NOT NULL, coalesce(d.complete, false), coalesce(d.trouble, ''),
+	coalesce(p.took, '0'), coalesce(a.publish_epoch, 0), coalesce(a.weight, 0)
+FROM (SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options) AS n
+LEFT JOIN activation.identity_options AS o USING (node_id)
+LEFT JOIN activation.retired AS r USING (node_id)
+LEFT JOIN activation.spaces AS d USING (node_id)
+LEFT JOIN proofs AS p USING (node_id)
+LEFT JOIN (SELECT node_id, through_major FROM activation.quarantine WHERE kind = $1) AS q USING (node_id)
+LEFT JOIN LATERAL (
+	SELECT publish_epoch, weight FROM activation.atxs WHERE node_id = n.node_id ORDER BY publish_epoch DESC LIMIT 1
+) AS a ON true
+
 -- name: holders
 SELECT name, holder
 FROM activation.lease

@@ -60,7 +60,7 @@ SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.stor
 	coalesce(nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
-	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error
+	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error, t.not_before > now()
 FROM chosen AS t
 LEFT JOIN activation.spaces AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)

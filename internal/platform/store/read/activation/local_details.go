@@ -1,0 +1,80 @@
+package activation
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var localDetailsSQL = statement("local_details")
+
+// LocalDetails is what activation stores of a local identity, beside its step.
+type LocalDetails struct {
+	Node wire.NodeID
+	// KeyFile, Units, Coinbase and Volume are its options; zero values are those of the node.
+	KeyFile  string
+	Units    uint32
+	Coinbase wire.Address
+	Volume   string
+	// Retired is why nothing is signed for it; empty if it is not retired.
+	Retired      string
+	RetiredSince *time.Time
+	// Quarantine is the last epoch for which it may not sign an ATX, or 0.
+	Quarantine wire.EpochID
+	// DataBegun, DataComplete and DataError are about its data on a post-worker's disk.
+	DataBegun, DataComplete bool
+	DataError               string
+	// LongestProof is the longest of the stored ones: proofs vary, and a resumed proof looks short.
+	LongestProof time.Duration
+	// Published and Weight are of its last ATX; without one the weight is 0.
+	Published wire.EpochID
+	Weight    uint64
+}
+
+// AllLocalDetails reads the details of all identities that have a step or options.
+func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, error) {
+	return store.Collect(ctx, q, "details of identities", func(d *LocalDetails) []any {
+		return []any{
+			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Volume,
+			&d.Retired, &d.RetiredSince, (*uint32)(&d.Quarantine), &d.DataBegun, &d.DataComplete, &d.DataError,
+			&d.LongestProof, (*uint32)(&d.Published), store.Unsigned(&d.Weight),
+		}
+	}, localDetailsSQL, int16(signing.SlotATX))
+}
+
+// KeyCopies states how many of the running activations have each key, and may sign with it.
+type KeyCopies struct {
+	Replicas uint32
+	Loaded   map[wire.NodeID]uint32
+}
+
+// CountKeys reads which keys the running activations have.
+func CountKeys(ctx context.Context, q store.Querier) (KeyCopies, error) {
+	members, err := store.Collect(ctx, q, "local identities", func(ids *[]byte) []any { return []any{ids} }, membersSQL)
+	copies := KeyCopies{Replicas: uint32(len(members)), Loaded: make(map[wire.NodeID]uint32)}
+	for _, ids := range members {
+		for id := range slices.Chunk(ids, len(wire.NodeID{})) {
+			copies.Loaded[wire.NodeID(id)]++
+		}
+	}
+	return copies, err
+}
+
+// LocalIdentities reads the identities whose keys the running activations have.
+func LocalIdentities(ctx context.Context, q store.Querier) (map[wire.NodeID]bool, error) {
+	copies, err := CountKeys(ctx, q)
+	return copies.Any(), err
+}
+
+// Any returns the identities whose key at least one activation has.
+func (c KeyCopies) Any() map[wire.NodeID]bool {
+	ids := make(map[wire.NodeID]bool, len(c.Loaded))
+	for id := range c.Loaded {
+		ids[id] = true
+	}
+	return ids
+}

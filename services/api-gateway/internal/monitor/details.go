@@ -1,0 +1,108 @@
+package monitor
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// pending is the state of an imported identity before its first step.
+const pending activation.Step = "pending"
+
+// addStepless adds the identities with a volume that have no step: those that were just imported, and retired ones
+// whose keys are not loaded. The Kubernetes operator must know of their data and their retirement.
+func (f *facts) addStepless() {
+	listed := make(map[wire.NodeID]bool, len(f.steps))
+	for i := range f.steps {
+		listed[f.steps[i].Node] = true
+	}
+	for i := range f.details {
+		switch d := &f.details[i]; {
+		case listed[d.Node], d.Volume == "":
+		case d.Retired == "":
+			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile, Step: pending})
+		default:
+			f.steps = append(f.steps, activation.IdentityStep{
+				Node: d.Node, Name: d.KeyFile, Step: activation.StepRetired, Note: d.Retired, Since: *d.RetiredSince,
+			})
+		}
+	}
+	slices.SortFunc(f.steps, func(a, b activation.IdentityStep) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), bytes.Compare(a.Node[:], b.Node[:]))
+	})
+}
+
+// addDetails completes the identities with what a client needs that manages their keys and volumes.
+func (v *Inventory) addDetails() {
+	f := v.facts
+	for i := range f.details {
+		if at, ok := v.index[f.details[i].Node]; ok {
+			f.describe(v.identities[at], &f.steps[at], &f.details[i])
+		}
+	}
+	first := make(map[wire.NodeID]*activation.Task)
+	for i := range f.tasks {
+		t := &f.tasks[i]
+		if other := first[t.Node]; t.Ended == nil && t.Kind.OnDisk() && (other == nil || t.Kind < other.Kind) {
+			first[t.Node] = t
+		}
+	}
+	for id, t := range first {
+		if data := v.Identity(id).GetStorage(); data != nil {
+			data.Task = &pb.OpenTask{Kind: t.Kind.String(), Running: f.stateOf(t) == running}
+			if t.Delayed { // the error of a task whose worker was stopped is no failure
+				data.Task.Error = t.Error
+			}
+		}
+	}
+}
+
+func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activation.LocalDetails) {
+	i.Options = &pb.IdentityOptions{Units: d.Units, Volume: d.Volume}
+	if s.Step == pending {
+		i.Since = nil
+	}
+	if d.Coinbase != (wire.Address{}) {
+		i.Options.Coinbase = address.Text(f.network.HRP, d.Coinbase)
+	}
+	i.ReplicasWithoutKey, i.Retirement = f.copies.Replicas-f.copies.Loaded[d.Node], retirementOf(d.Retired)
+	i.Storage = &pb.Storage{Begun: d.DataBegun, Complete: d.DataComplete, Error: d.DataError}
+	if d.LongestProof > 0 {
+		i.Storage.LongestProof = durationpb.New(d.LongestProof)
+	}
+	if d.Weight > 0 {
+		i.LastAtx = &pb.PublishedATX{Epoch: uint32(d.Published), Weight: d.Weight}
+	}
+	if d.Quarantine > 0 && f.calendar.EpochAt(f.now) <= d.Quarantine {
+		ends := timestamppb.New(f.calendar.EpochStart(d.Quarantine + 1))
+		i.Quarantine = &pb.Quarantine{LastEpoch: uint32(d.Quarantine), Ends: ends}
+	}
+	if d.Retired == "" && !s.Unavailable && (s.Publish == 0 || s.Publish > d.Quarantine) {
+		i.Failure = s.Note
+	}
+	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {
+		opens, closes := f.calendar.RoundEnds(s.Publish), f.calendar.RoundStart(s.Publish+1)
+		i.CycleGap = &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
+	}
+}
+
+// retirementOf returns nil for the empty reason.
+func retirementOf(reason string) *pb.Retirement {
+	switch reason {
+	case "":
+		return nil
+	case activation.RetiredExported:
+		return &pb.Retirement{Cause: pb.Retirement_CAUSE_EXPORTED, Message: reason}
+	case activation.RetiredRestored:
+		return &pb.Retirement{Cause: pb.Retirement_CAUSE_RESTORED, Message: reason}
+	}
+	return &pb.Retirement{Cause: pb.Retirement_CAUSE_UNSAFE, Message: reason}
+}

@@ -1,0 +1,90 @@
+package monitor
+
+import (
+	"encoding/binary"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// initializing returns identities of mainnet that are queued behind the initialization of the first.
+func initializing(count int) *facts {
+	n := network.Mainnet()
+	f := &facts{network: &n, calendar: atx.CalendarOf(&n), earnings: new(earnings)}
+	f.now = f.calendar.EpochStart(9)
+	for i := range count {
+		var id wire.NodeID
+		binary.BigEndian.PutUint32(id[:], uint32(i))
+		name := fmt.Sprintf("%05d.key", i)
+		f.steps = append(f.steps, activation.IdentityStep{Node: id, Name: name, Step: activation.StepInit})
+		f.details = append(f.details, activation.LocalDetails{Node: id, KeyFile: name, Units: 4, Volume: "data"})
+		f.tasks = append(f.tasks, activation.Task{
+			ID: int64(i), Kind: contract.PostInit, State: contract.TaskWaiting, Node: id, Units: 4, Created: f.now,
+		})
+	}
+	first := &f.tasks[0]
+	first.State, first.Heartbeat, first.PerSecond = contract.TaskRunning, &f.now, 2e7
+	return f
+}
+
+func TestWatchIdentities_SendsOnlyChanges(t *testing.T) {
+	f, sent := initializing(10_000), make(sentIdentities)
+	update := func() (messages []*pb.IdentityChanges) {
+		changed, removed := sent.update(newInventory(f))
+		require.NoError(t, sendChanges(func(m *pb.IdentityChanges) error {
+			messages = append(messages, m)
+			return nil
+		}, changed, removed))
+		return messages
+	}
+	all := update()
+	require.Len(t, all, 10)
+	for n, m := range all {
+		require.Len(t, m.Identities, 1000)
+		require.Equal(t, n < 9, m.More)
+	}
+
+	f.now, f.tasks[0].Done, f.tasks[0].PerSecond = f.now.Add(10*time.Second), 2e8, 2.1e7
+	f.details[7].DataError, f.steps = "missing", f.steps[:9999]
+	next := update()
+	require.Len(t, next, 1)
+	names := store.Column(next[0].Identities, func(i **pb.Identity) string { return (*i).Name })
+	require.Equal(t, []string{"00000.key", "00007.key"}, names)
+	require.Equal(t, []string{all[9].Identities[999].Id}, next[0].Removed)
+
+	f.tasks[0].PerSecond *= 2
+	require.Len(t, update(), 10, "all ETAs have halved")
+}
+
+func BenchmarkWatchIdentities_Update(b *testing.B) {
+	f, sent := initializing(10_000), make(sentIdentities)
+	sent.update(newInventory(f))
+	v := newInventory(f)
+	for b.Loop() {
+		sent.update(v)
+	}
+}
+
+func TestDetails_QuarantineIsNoFailure(t *testing.T) {
+	for _, c := range []struct {
+		quarantine, publish wire.EpochID
+		quarantined         bool
+		failure             string
+	}{{0, 9, false, "refused"}, {8, 9, false, "refused"}, {9, 9, true, ""}, {9, 10, true, "refused"}} {
+		f := initializing(1)
+		f.details[0].Quarantine, f.steps[0].Publish, f.steps[0].Note = c.quarantine, c.publish, "refused"
+		i := newInventory(f).identities[0]
+		require.Equal(t, c.quarantined, i.Quarantine != nil, c)
+		require.Equal(t, c.failure, i.Failure, c)
+	}
+}
