@@ -120,15 +120,18 @@ func (c *Certifier) OnLayer(current wire.LayerID) {
 }
 
 // OnMessage validates a certify message from gossip (spec 06 §11.3). If it completes a
-// certificate, it returns a Save. The error is internal, or RuleMultipleCertificates
-// with a Save that must also be written.
+// certificate, it returns a Save. The error is internal, or a RuleError; with
+// RuleMultipleCertificates there is a Save that must also be written.
 func (c *Certifier) OnMessage(raw []byte, current wire.LayerID, rows Rows) (validation.Action, *Save, error) {
 	var m wire.CertifyMessage
 	if err := codec.Decode(raw, &m); err != nil {
 		return validation.Reject, nil, refuse(RuleMalformed, "%v", err)
 	}
-	if !c.validator.BeaconKnown(m.LayerID) || !c.inTime(m.LayerID, current) {
-		return validation.Ignore, nil, nil
+	if !c.validator.BeaconKnown(m.LayerID) {
+		return validation.Ignore, nil, refuse(RuleUnknownBeacon, "layer %d", m.LayerID)
+	}
+	if !c.inTime(m.LayerID, current) {
+		return validation.Ignore, nil, refuse(RuleUnexpectedLayer, "layer %d in layer %d", m.LayerID, current)
 	}
 	if l := c.layers[m.LayerID]; l != nil && l.blocks[m.BlockID] != nil && l.blocks[m.BlockID].done {
 		return validation.Accept, nil, nil

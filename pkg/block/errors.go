@@ -32,6 +32,10 @@ const (
 
 // Errors of certificates (spec 06 §11).
 const (
+	// RuleUnknownBeacon: the beacon of the message's epoch is not known. The message is ignored.
+	RuleUnknownBeacon Rule = "beacon_not_available"
+	// RuleUnexpectedLayer: the message's layer is too far from the current one. The message is ignored.
+	RuleUnexpectedLayer Rule = "unexpected_layer"
 	// RuleInvalidCertificate: too few valid messages.
 	RuleInvalidCertificate Rule = "invalid_certificate"
 	// RuleMultipleCertificates: another block of the layer is also certified. The

@@ -27,7 +27,7 @@ func (e *Engine) Certify(ctx context.Context, raw []byte) (validation.Result, er
 		}
 	}
 	if err == nil && action == validation.Ignore {
-		return validation.Result{Action: action, Rule: "not_of_use"}, nil
+		return validation.Result{Action: action, Rule: "not_eligible"}, nil
 	}
 	return validation.Of(action, err)
 }
