@@ -78,39 +78,40 @@ func TestAttacked(t *testing.T) {
 	s.start()
 	s.reach(quickFirst)
 	for _, a := range attacks {
-		t.Run(a.name, func(t *testing.T) {
-			// A short attack may see only one layer. On a busy machine that can be empty, and is then applied later.
-			applied := s.attacked(t, a, post, poet)
-			require.True(t, applied || s.attacked(t, a, post, poet), "no layer was applied during two attacks")
-		})
+		t.Run(a.name, func(t *testing.T) { s.attacked(t, a, post, poet) })
 	}
 }
 
-// attacked reports whether a layer was applied during the attack.
-func (s *standalone) attacked(t *testing.T, a attack, post, poet string) bool {
+// attackLimit is how much longer than attackTime an attack may last while no layer is applied.
+const attackLimit = 6 * quickLayer
+
+// attacked runs an attack for attackTime, and until a layer was applied during it.
+func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
 	length := attackTime(t)
 	before, failed, first := s.memory(t), s.failedLayers(t), s.status()
 	// Attackers would be on other machines, so they have the lowest priority here.
 	clients := exec.CommandContext(t.Context(), "nice", "-n", "19", os.Args[0]) //nolint:gosec // itself
-	clients.Env = append(os.Environ(), "ATTACK="+strings.Join([]string{a.name, length.String(), publicAPI(s), s.api, s.poet(), post, poet}, ","))
+	clients.Env = append(os.Environ(), "ATTACK="+strings.Join([]string{a.name, (length + attackLimit).String(), publicAPI(s), s.api, s.poet(), post, poet}, ","))
 	clients.Stderr = os.Stderr
 	require.NoError(t, clients.Start())
 	ended := make(chan error, 1)
 	go func() { ended <- clients.Wait() }()
 	var waits []time.Duration // of new clients
 	most := before
-	for attacking := true; attacking; {
+	defer func() { _ = clients.Process.Kill() }()
+	for began := time.Now(); time.Since(began) < length || s.status().Applied <= first.Applied; {
 		s.greeted++
 		took, err := s.greet(t, net.IPv4(127, 0, 2+byte(s.greeted>>8), byte(s.greeted)))
 		require.NoError(t, err, "a new client")
 		waits, most = append(waits, took), max(most, s.memory(t))
 		select {
 		case err := <-ended:
-			require.NoError(t, err)
-			attacking = false
+			require.FailNow(t, "no layer was applied during the attack", "the attackers ended: %v", err)
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
+	require.NoError(t, clients.Process.Kill())
+	<-ended
 	slices.Sort(waits)
 	nearlyAll, slowest := waits[len(waits)*9/10], waits[len(waits)-1]
 	failed = s.failedLayers(t) - failed
@@ -119,7 +120,6 @@ func (s *standalone) attacked(t *testing.T, a attack, post, poet string) bool {
 	require.Zero(t, failed, "layers in which hare failed")
 	require.Less(t, (most-before)>>20, int64(200), "MB")
 	require.Less(t, nearlyAll, time.Second) // the machine may have other work, too
-	return s.status().Applied > first.Applied
 }
 
 // attackFrom runs the attackers' process; TestMain calls it.

@@ -20,7 +20,7 @@ import (
 const patience, tick = 20 * time.Second, time.Millisecond
 
 // localConfig returns the settings of a host that connects to the given ones only.
-func localConfig(t *testing.T, bootnodes ...string) Config {
+func localConfig(t testing.TB, bootnodes ...string) Config {
 	c := DefaultConfig(network.Fastnet())
 	c.Dir = t.TempDir()
 	c.Listen = []string{"/ip4/127.0.0.1/tcp/0"}
@@ -30,7 +30,7 @@ func localConfig(t *testing.T, bootnodes ...string) Config {
 }
 
 // listen returns a host that is closed at the test's end.
-func listen(t *testing.T, c Config) *Host {
+func listen(t testing.TB, c Config) *Host {
 	h, err := Listen(c, Deps{})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = h.Close() })
@@ -65,7 +65,7 @@ func (l lines) await(t *testing.T, text string) string {
 }
 
 // run runs a host until the test ends.
-func run(t *testing.T, h *Host, handlers gossip.Handlers) {
+func run(t testing.TB, h *Host, handlers gossip.Handlers) {
 	if handlers.Validate == nil {
 		handlers.Validate = func(context.Context, string, contract.GossipTopic, []byte) validation.Result {
 			return validation.Result{Action: validation.Accept}
@@ -97,7 +97,7 @@ func (m meshed) Peers() []string {
 	return peers
 }
 
-func requirePeers(t *testing.T, h *Host, n int) {
+func requirePeers(t testing.TB, h *Host, n int) {
 	t.Helper()
 	require.Eventually(t, func() bool { return h.pubsub.Load() != nil && len(meshed{h}.Peers()) == n }, patience, tick)
 }

@@ -24,11 +24,13 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 	require.NoError(t, err)
 	defer call.End()
 	message := wrapperspb.Bytes(make([]byte, 1<<20-100))
+	var unread []answer // the garbage collector would free them, and so end their count
 	send := func() (answer, error) {
 		out, err := encode(call, message, 2<<20)
 		if err != nil {
 			return answer{}, err
 		}
+		unread = append(unread, out.(answer))
 		return out.(answer), nil
 	}
 	first, err := send()
@@ -47,6 +49,7 @@ func TestEncode_CountsUntilItIsRead(t *testing.T) {
 	require.NoError(t, err)
 	_, err = send()
 	require.Error(t, err)
+	clear(unread) // the connection breaks
 	require.Eventually(t, func() bool {
 		runtime.GC()
 		_, err := send()
