@@ -37,7 +37,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run`, such as RUNFLAGS='--identities 100'.
 RUNFLAGS  ?=
 
-.PHONY: help setup browser screenshots build libpost run testnet replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: help setup browser screenshots build libpost run testnet replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
@@ -137,15 +137,23 @@ kind-down: ## delete its cluster
 replay: build ## replay a recorded network through the node, with its own Postgres
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
-test: browser ## run all tests
-	$(GO) test -timeout 20m ./...
+# Tests whose names end in _AsRoot mount disks or create network namespaces.
+LIVE := ^TestStandalone_FourEpochs$$
+test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
+	$(GO) test -timeout 20m -skip _AsRoot ./...
 	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-run system-test-skip
+	$(GO) test -C test -run '$(LIVE)' .
 
-# System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in this one.
+test-system: browser ## run the system tests, and the tests that need root
+	$(GO) test -run _AsRoot $$(git grep -l '^func Test.*_AsRoot' -- '*_test.go' ':!services/operator' ':!test' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
+
+# System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
 HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
-system-test-%:
-	$(GO) test -C test -timeout 40m -$* '$(HALF)' ./...
+system-test-first:
+	$(GO) test -C test -timeout 40m -run '$(HALF)' ./...
+system-test-second:
+	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' ./...
 
 check: fmt lint test ## what a commit must pass
 

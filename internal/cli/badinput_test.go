@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 )
 
 // refused runs smeshery standalone, which must exit with an error, and returns its stderr.
@@ -113,10 +114,11 @@ func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
 
 // A start on a full or read-only disk fails. Once that is fixed, the same command continues
 // with the same keys.
-func TestStandalone_FullOrReadOnlyDisk(t *testing.T) {
+func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
+	asroot.Require(t)
 	disk := place(t)
 	require.NoError(t, os.Mkdir(disk, 0o711))
-	require.NoError(t, unix.Mount("tmpfs", disk, "tmpfs", 0, "size=4m,mode=711"), "mounting needs root")
+	require.NoError(t, unix.Mount("tmpfs", disk, "tmpfs", 0, "size=4m,mode=711"))
 	t.Cleanup(func() { _ = unix.Unmount(disk, unix.MNT_DETACH) })
 	dir := filepath.Join(disk, "net")
 	require.Contains(t, refused(t, "--data-dir", dir), "not enough disk space for a database in "+dir)

@@ -10,13 +10,15 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // Write access to a data directory, or to the queue, must not give access to other files of the
 // node's user. Every task that uses files is run with each trap.
-func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
+func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
+	asroot.Require(t)
 	first := postdata.FileName(0)
 	link := func(name string) func(t *testing.T, dir, secret string) {
 		return func(t *testing.T, dir, secret string) {
@@ -50,10 +52,10 @@ func TestAttack_TasksReachNoOtherFiles(t *testing.T) {
 		}, "is a link"},
 		"label file of another user": {func(t *testing.T, dir, _ string) {
 			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
-			require.NoError(t, os.Chown(filepath.Join(dir, first), 4321, -1), "needs root")
+			require.NoError(t, os.Chown(filepath.Join(dir, first), 4321, -1))
 		}, "belongs to user 4321"},
 		"directory of another user": {func(t *testing.T, dir, _ string) {
-			require.NoError(t, os.Chown(dir, 4321, -1), "needs root")
+			require.NoError(t, os.Chown(dir, 4321, -1))
 		}, "belongs to user 4321"},
 		"directory is a link": {func(t *testing.T, dir, secret string) {
 			require.NoError(t, os.Remove(dir))

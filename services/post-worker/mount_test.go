@@ -79,7 +79,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.
-func TestDisk_ReadOnly(t *testing.T) {
+func TestDisk_ReadOnly_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 16)
 	dir := filepath.Join(disk.Dir, "post")
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)

@@ -323,7 +323,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	}
 }
 
-func TestDisk_Full(t *testing.T) {
+func TestDisk_Full_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 1)
 	gate := make(chan struct{}, 1024)
 	w := start(t, filepath.Join(disk.Dir, "post"), func(_ *Config, d *Deps) {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -149,8 +150,13 @@ func TestHome_PointsElsewhere(t *testing.T) {
 		_, err = Roots{home}.Find(home, id)
 		require.ErrorIs(t, err, ErrRefused)
 	}
-	require.NoError(t, Point(home, id, there))
-	require.NoError(t, os.Chown(filepath.Join(home, id.String()), 4321, -1), "needs root")
-	_, err = Roots{home}.Find(home, id)
+}
+
+func TestHome_PointerOfAnotherUser_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	home, id := t.TempDir(), wire.NodeID{7}
+	require.NoError(t, Point(home, id, t.TempDir()))
+	require.NoError(t, os.Chown(filepath.Join(home, id.String()), 4321, -1))
+	_, err := Roots{home}.Find(home, id)
 	require.ErrorIs(t, err, ErrRefused, "others send the node nowhere")
 }

@@ -25,7 +25,7 @@ func (f *filling) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error
 	return f.Engine.Labels(job, out)
 }
 
-func TestSession_OnAFullDisk(t *testing.T) {
+func TestSession_OnAFullDisk_AsRoot(t *testing.T) {
 	whole, opts := initialized(t)
 	disk := smalldisk.New(t, 1)
 	opts.Dir = At(disk.Dir)

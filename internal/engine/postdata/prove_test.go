@@ -153,7 +153,7 @@ func TestProve_VerifiesPowsOfOthers(t *testing.T) {
 	require.Zero(t, r.read)
 }
 
-func TestProve_OnAFullDisk(t *testing.T) {
+func TestProve_OnAFullDisk_AsRoot(t *testing.T) {
 	r := newRestarts(t)
 	disk := smalldisk.New(t, 1)
 	require.NoError(t, os.CopyFS(disk.Dir, os.DirFS(r.dir)))

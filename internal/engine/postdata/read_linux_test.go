@@ -21,7 +21,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func TestProve_ReadsDisksIndependently(t *testing.T) {
+func TestProve_ReadsDisksIndependently_AsRoot(t *testing.T) {
 	r := newRestarts(t)
 	disk, first := smalldisk.New(t, 1), filepath.Join(r.dir, FileName(0))
 	require.NoError(t, os.CopyFS(disk.Dir, os.DirFS(r.dir)))

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 )
 
-func TestRound_OnAFullDisk(t *testing.T) {
+func TestRound_OnAFullDisk_AsRoot(t *testing.T) {
 	want, _ := uninterrupted(t, smallRound, smallLeaves)
 	disk := smalldisk.New(t, 1)
 	files, err := Dir(disk.Dir)

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -181,10 +182,8 @@ func TestPrepare_LocksDirectory(t *testing.T) {
 }
 
 // A start as root would leave files that the directory's owner cannot read.
-func TestPrepare_RefusesRootInDirectoryOfOtherUser(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can give files away")
-	}
+func TestPrepare_RefusesRootInDirectoryOfOtherUser_AsRoot(t *testing.T) {
+	asroot.Require(t)
 	dir := t.TempDir()
 	require.NoError(t, os.Chown(dir, 1, 1))
 	_, err := datadir.Prepare(resolve(t, dir), now, rand.Reader)
@@ -283,7 +282,7 @@ func TestToken_IsPrivate(t *testing.T) {
 }
 
 // The next start after a full disk continues with the same keys.
-func TestPrepare_OnAFullDisk(t *testing.T) {
+func TestPrepare_OnAFullDisk_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, "data")
 	first := prepare(t, dir, "--identities", "2")

@@ -28,7 +28,7 @@ func TestCreate_NeverReplaces(t *testing.T) {
 	require.Equal(t, []string{"a.key"}, names(t, filepath.Dir(path)))
 }
 
-func TestWrite_OnAFullDisk(t *testing.T) {
+func TestWrite_OnAFullDisk_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 1)
 	old := filepath.Join(disk.Dir, "old")
 	require.NoError(t, atomicfile.Create(old, []byte("kept"), 0o600))

@@ -16,7 +16,7 @@ import (
 
 // While the disk is full, only the stream in memory accepts messages. When there is space
 // again, all do without a restart, and no stored message is lost.
-func TestServer_DiskFull(t *testing.T) {
+func TestServer_DiskFull_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 2000) // JetStream reserves what its streams may need
 	s, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: disk.Dir})
 	require.NoError(t, err)

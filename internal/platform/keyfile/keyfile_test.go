@@ -105,7 +105,7 @@ func FuzzParse(f *testing.F) {
 	})
 }
 
-func TestStore_OnAFullDisk(t *testing.T) {
+func TestStore_OnAFullDisk_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 1)
 	dir := filepath.Join(disk.Dir, Dir)
 	kept := Identity{Name: "a.key", Key: signing.NewKey([32]byte{1})}

@@ -12,7 +12,7 @@ import (
 )
 
 // A failed write is reported for a minute.
-func TestWritable_DiskFull(t *testing.T) {
+func TestWritable_DiskFull_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 400)
 	server := storetest.Server(t, disk.Dir, map[string]string{"shared_buffers": "16MB", "fsync": "off"})
 	db, err := store.Open(t.Context(), store.Config{URL: server.URL("postgres"), AllowSuperuser: true})

@@ -1,3 +1,3 @@
 // Package smalldisk provides a small disk for tests with a full disk: a tmpfs of a few MiB. Mounting requires
-// root; without it the tests fail. With -short they are skipped.
+// root; see package asroot.
 package smalldisk

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 )
 
 // Disk is a mounted tmpfs.
@@ -19,12 +21,10 @@ type Disk struct {
 // New mounts an empty disk for the time of the test. size is in MiB.
 func New(tb testing.TB, size int) *Disk {
 	tb.Helper()
-	if testing.Short() {
-		tb.Skip("requires a separate disk; run it without -short")
-	}
+	asroot.Require(tb)
 	dir := tb.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%dm,mode=755", size)); err != nil {
-		tb.Fatalf("mount a tmpfs at %s: %v; run this test as root with CAP_SYS_ADMIN, or skip it with -short", dir, err)
+		tb.Fatalf("mount a tmpfs at %s: %v; run this test as root with CAP_SYS_ADMIN", dir, err)
 	}
 	// Detached, because a process that is still stopping may use the directory.
 	tb.Cleanup(func() { require.NoError(tb, unix.Unmount(dir, unix.MNT_DETACH)) })

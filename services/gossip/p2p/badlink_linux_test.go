@@ -1,8 +1,6 @@
 package p2p
 
 import (
-	"errors"
-	"io/fs"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -14,22 +12,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/gossiptest"
 )
 
 // namespace has the process attributes for a network namespace of its own.
 func namespace() *syscall.SysProcAttr { return &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET} }
-
-// requireNamespaces skips a test if this process may not create network namespaces.
-func requireNamespaces(t *testing.T) {
-	t.Helper()
-	probe := exec.Command("true")
-	probe.SysProcAttr = namespace()
-	if err := probe.Run(); errors.Is(err, fs.ErrPermission) {
-		t.Skip("network namespaces need root")
-	}
-}
 
 // A bad link loses a packet in 20, and delays the others.
 const (
@@ -79,10 +68,10 @@ func badLink(t *testing.T) {
 }
 
 // Hosts with lost and late packets between them are a network as well.
-func TestHost_OverABadLink(t *testing.T) {
+func TestHost_OverABadLink_AsRoot(t *testing.T) {
 	const inside = "SMESHERY_TEST_BAD_LINK"
 	if os.Getenv(inside) == "" {
-		requireNamespaces(t)
+		asroot.Require(t)
 		again := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v")
 		again.Env, again.SysProcAttr = append(os.Environ(), inside+"=1"), namespace()
 		out, err := again.CombinedOutput()

@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -64,12 +65,12 @@ type natHost struct {
 
 const natVariable = "SMESHERY_TEST_HOST"
 
-// TestNAT_Host is no test, but what the processes of TestNAT run, until their input ends. They store
+// TestNAT_Host is no test, but what the processes of TestNAT_AsRoot run, until their input ends. They store
 // their descriptions.
 func TestNAT_Host(t *testing.T) {
 	var n natHost
 	if os.Getenv(natVariable) == "" {
-		t.Skip("started by TestNAT")
+		t.Skip("started by TestNAT_AsRoot")
 	}
 	require.NoError(t, json.Unmarshal([]byte(os.Getenv(natVariable)), &n))
 	c := DefaultConfig(network.Fastnet())
@@ -117,8 +118,8 @@ func (n natHost) start(t *testing.T, namespace string) func() contract.HostReply
 }
 
 // Two hosts behind NATs connect through a relay, and then directly (spec 08 §2.7, §2.8).
-func TestNAT(t *testing.T) {
-	requireNamespaces(t)
+func TestNAT_AsRoot(t *testing.T) {
+	asroot.Require(t)
 	prefix := fmt.Sprintf("smesh%d-", os.Getpid())
 	setup := exec.Command("sh", "-c", internet)
 	setup.Env = append(os.Environ(), "P="+prefix)

@@ -19,7 +19,7 @@ import (
 
 // One identity has a local disk that is full, and then loses its Kubernetes node. Another brings its data
 // on a shared volume, and is proved elsewhere.
-func TestVolumes(t *testing.T) {
+func TestVolumes_AsRoot(t *testing.T) {
 	w, disk, pool := newWorld(t), smalldisk.New(t, 1), newPool()
 	genesis := w.startNetwork()
 	pool.Spec.Initialize.NodeSelector, pool.Spec.WarmUpSeconds = map[string]string{corev1.LabelHostname: "a"}, 8

@@ -13,7 +13,7 @@ import (
 )
 
 // A server that cannot write its log panics and does not start again until there is room.
-func TestSupervised_FullDisk(t *testing.T) {
+func TestSupervised_FullDisk_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 400)
 	server, err := postgres.StartSupervised(t.Context(), postgres.Config{Dir: disk.Dir, Settings: fast})
 	require.NoError(t, err)
