@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
@@ -46,12 +46,12 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	running(b, w)
 	client := connect(contract.PostWorkerService)
 
-	all := func(kind contract.TaskKind, input codec.Serializer) time.Duration {
+	all := func(kind contract.TaskKind, input protobuf.Message) time.Duration {
 		began := time.Now()
 		var group sync.WaitGroup
 		for i := range 100 {
 			group.Go(func() {
-				r := contract.SubmitRequest{Kind: kind, Node: wire.NodeID{byte(i), 1}, Input: codec.MustEncode(input), Timeout: 600_000}
+				r := contract.SubmitRequest{Kind: kind, Node: wire.NodeID{byte(i), 1}, Input: protobuf.MustMarshal(input), Timeout: 600_000}
 				for {
 					reply, err := bus.Request(b.Context(), client, contract.SubmitTask(), r)
 					if err == nil && reply.State == contract.TaskCompleted {

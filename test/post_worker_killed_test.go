@@ -12,12 +12,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -116,9 +116,9 @@ func TestPostWorkerKilled(t *testing.T) {
 
 	client := nats.as(contract.PostWorkerService)
 	id, units := wire.NodeID{1, 2, 3}, params.Post.MaxNumUnits
-	submit := func(kind contract.TaskKind, input codec.Serializer) contract.TaskReply {
+	submit := func(kind contract.TaskKind, input protobuf.Message) contract.TaskReply {
 		r, err := bus.Request(t.Context(), client, contract.SubmitTask(), contract.SubmitRequest{
-			Kind: kind, Node: id, Input: codec.MustEncode(input), Timeout: uint64(time.Hour.Milliseconds()),
+			Kind: kind, Node: id, Input: protobuf.MustMarshal(input), Timeout: uint64(time.Hour.Milliseconds()),
 		})
 
 		require.NoError(t, err)
@@ -130,7 +130,7 @@ func TestPostWorkerKilled(t *testing.T) {
 	require.Eventually(t, func() bool { _, err := os.Stat(first); return err == nil }, 60*time.Second, time.Millisecond)
 	require.NoError(t, victim.Process.Kill())
 	_ = victim.Wait()
-	done := func(kind contract.TaskKind, input codec.Serializer) []byte {
+	done := func(kind contract.TaskKind, input protobuf.Message) []byte {
 		var r contract.TaskReply
 		require.Eventually(t, func() bool {
 			r = submit(kind, input)
@@ -145,14 +145,14 @@ func TestPostWorkerKilled(t *testing.T) {
 	require.NoError(t, err)
 	running(t, w)
 	var data contract.PostData
-	require.NoError(t, codec.Decode(done(contract.PostInit, setup), &data))
+	require.NoError(t, protobuf.Unmarshal(done(contract.PostInit, setup), &data))
 	require.Equal(t, units, data.Units)
 	check := postdata.CheckConfig{Scrypt: post.Scrypt{N: uint64(params.Post.ScryptN), R: 1, P: 1}, Percent: 100}
 	require.NoError(t, postdata.Check(t.Context(), postdata.At(filepath.Join(dir, id.String())), check))
 
 	challenge := wire.Hash32{7}
 	var proof contract.PostProveResult
-	require.NoError(t, codec.Decode(done(contract.PostProve, &contract.PostProveInput{Challenge: challenge}), &proof))
+	require.NoError(t, protobuf.Unmarshal(done(contract.PostProve, &contract.PostProveInput{Challenge: challenge}), &proof))
 	pow := randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: 1}, time.Minute)
 	defer pow.Close()
 	verifier, err := post.NewVerifier(post.Params{
@@ -169,14 +169,14 @@ func TestPostWorkerKilled(t *testing.T) {
 	}))
 	result := new(contract.PostVerifyResult)
 	in := &contract.PostVerifyInput{Post: proof.Post, Commitment: data.Commitment, Challenge: challenge, Units: units}
-	require.NoError(t, codec.Decode(done(contract.PostVerify, in), result))
-	require.Empty(t, result.Rule)
+	require.NoError(t, protobuf.Unmarshal(done(contract.PostVerify, in), result))
+	require.True(t, result.Valid, result.Rule)
 	in.Challenge[31]++
-	require.NoError(t, codec.Decode(done(contract.PostVerify, in), result))
+	require.NoError(t, protobuf.Unmarshal(done(contract.PostVerify, in), result))
 	require.NotEmpty(t, result.Rule)
 	puzzle := &contract.K2PowInput{Group: 3, Challenge: [8]byte{1}, Difficulty: params.Post.PowDifficulty}
 	solved := new(contract.K2PowResult)
-	require.NoError(t, codec.Decode(done(contract.K2Pow, puzzle), solved))
+	require.NoError(t, protobuf.Unmarshal(done(contract.K2Pow, puzzle), solved))
 	ok, err := (&post.PowTask{Group: 3, Challenge: puzzle.Challenge, NodeID: id, Difficulty: puzzle.Difficulty}).Check(pow, solved.Pow)
 	require.NoError(t, err)
 	require.True(t, ok)

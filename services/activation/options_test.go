@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
@@ -40,7 +40,7 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	}
 	units := func(id wire.NodeID) uint32 {
 		var in contract.PostInitInput
-		require.NoError(t, codec.Decode(w.awaitTask(t, contract.PostInit, id), &in))
+		require.NoError(t, protobuf.Unmarshal(w.awaitTask(t, contract.PostInit, id), &in))
 		return in.Units
 	}
 	old := keys[0].NodeID()

@@ -6,15 +6,15 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.
-func (s *Service) check(ctx context.Context, j *job) (codec.Serializer, error) {
+func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.PostCheckInput
-	if err := codec.Decode(j.task.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
 	dir, err := s.disk.of(j.task.Node)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -30,7 +30,7 @@ func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error
 			return 0, fmt.Errorf("k2pow of another worker: %s", r.Text)
 		case r.State == contract.TaskCompleted:
 			var out contract.K2PowResult
-			if err := codec.Decode(r.Result, &out); err != nil {
+			if err := protobuf.Unmarshal(r.Result, &out); err != nil {
 				return 0, fmt.Errorf("k2pow of another worker: %w", err)
 			}
 			return out.Pow, nil
@@ -50,7 +50,7 @@ func (d *delegated) submit(ctx context.Context, task post.PowTask) (contract.Tas
 	}
 	return bus.Request(ctx, d.s.deps.Bus, contract.SubmitTask(), contract.SubmitRequest{
 		Kind: contract.K2Pow, Node: task.NodeID, Timeout: timeout,
-		Input: codec.MustEncode(&contract.K2PowInput{
+		Input: protobuf.MustMarshal(&contract.K2PowInput{
 			Group: task.Group, Challenge: task.Challenge, Difficulty: wire.Hash32(task.Difficulty),
 		}),
 	})

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -19,9 +19,9 @@ import (
 var errLarger = errors.New("the data is larger than requested")
 
 // initialize makes an identity's data, or completes it.
-func (s *Service) initialize(ctx context.Context, j *job) (codec.Serializer, error) {
+func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.PostInitInput
-	if err := codec.Decode(j.task.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
 	if err := s.disk.checkMounted(j.store); err != nil {

@@ -7,18 +7,18 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // prove makes a PoST proof.
-func (s *Service) prove(ctx context.Context, j *job) (codec.Serializer, error) {
+func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.PostProveInput
-	if err := codec.Decode(j.task.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
 	dir, err := s.disk.of(j.task.Node)
@@ -88,9 +88,9 @@ func (s *Service) classifyProve(dir postdata.Dir, err error) error {
 }
 
 // solve solves a proof of work for another worker.
-func (s *Service) solve(ctx context.Context, j *job) (codec.Serializer, error) {
+func (s *Service) solve(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.K2PowInput
-	if err := codec.Decode(j.task.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
 	pow, err := s.pow.Solve(ctx, post.PowTask{
@@ -103,9 +103,9 @@ func (s *Service) solve(ctx context.Context, j *job) (codec.Serializer, error) {
 }
 
 // verify verifies all indices of a proof.
-func (s *Service) verify(j *job) (codec.Serializer, error) {
+func (s *Service) verify(j *job) (protobuf.Message, error) {
 	var in contract.PostVerifyInput
-	if err := codec.Decode(j.task.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
 	err := s.verifier.Verify(&post.Task{
@@ -115,7 +115,7 @@ func (s *Service) verify(j *job) (codec.Serializer, error) {
 		},
 	})
 	if err == nil {
-		return &contract.PostVerifyResult{}, nil
+		return &contract.PostVerifyResult{Valid: true}, nil
 	}
 	if rule := post.RuleOf(err); rule != "" {
 		ordinal, _ := post.InvalidIndex(err)

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -46,7 +46,7 @@ func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
 
 // remove deletes an identity's data, and no other files beside it. A repeat finds nothing to
 // delete.
-func (s *Service) remove(j *job) (codec.Serializer, error) {
+func (s *Service) remove(j *job) (protobuf.Message, error) {
 	if err := s.disk.checkMounted(j.store); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}

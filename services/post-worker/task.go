@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/codec"
 )
 
 // errSuperseded stops a task whose result is not needed any more.
@@ -179,12 +179,12 @@ func outcome(end *contract.FinishRequest) string {
 }
 
 // ending returns the request that finishes a task; nil if the queue does not expect one.
-func ending(t *contract.Task, result codec.Serializer, err, cause error) *contract.FinishRequest {
+func ending(t *contract.Task, result protobuf.Message, err, cause error) *contract.FinishRequest {
 	end := &contract.FinishRequest{ID: t.ID, Attempt: t.Attempt, Outcome: contract.TaskFailed}
 	retry, isRetry := errors.AsType[*retryError](err)
 	switch {
 	case err == nil:
-		end.Outcome, end.Result = contract.TaskDone, codec.MustEncode(result)
+		end.Outcome, end.Result = contract.TaskDone, protobuf.MustMarshal(result)
 		return end
 	case errors.Is(cause, errSuperseded):
 		return nil
@@ -201,7 +201,7 @@ func ending(t *contract.Task, result codec.Serializer, err, cause error) *contra
 }
 
 // runTask returns a panic as an error.
-func (s *Service) runTask(ctx context.Context, j *job) (result codec.Serializer, err error) {
+func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.deps.Log.Error("task panicked", "panic", p, "stack", string(debug.Stack()))

@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
@@ -24,7 +25,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -174,11 +174,11 @@ func (w *world) heartbeat(id uint64) contract.Heartbeat {
 func node(n byte) wire.NodeID { return wire.NodeID{n, 9} }
 
 func initTask(id uint64, n byte, units uint32) contract.Task {
-	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostInit, Node: node(n), Input: codec.MustEncode(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: units})}
+	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostInit, Node: node(n), Input: protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: units})}
 }
 
 func proveTask(id uint64, n byte) contract.Task {
-	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostProve, Node: node(n), Input: codec.MustEncode(&contract.PostProveInput{Challenge: wire.Hash32{4}})}
+	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostProve, Node: node(n), Input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: wire.Hash32{4}})}
 }
 
 // initializeData initializes a directory as another tool would.
@@ -210,14 +210,14 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 	var data contract.PostData
-	require.NoError(t, codec.Decode(end.Result, &data))
+	require.NoError(t, protobuf.Unmarshal(end.Result, &data))
 	require.Equal(t, node(1), data.Node)
 	require.True(t, data.Complete)
 	w.give(proveTask(2, 1))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 	var proof contract.PostProveResult
-	require.NoError(t, codec.Decode(end.Result, &proof))
+	require.NoError(t, protobuf.Unmarshal(end.Result, &proof))
 	require.Equal(t, data, proof.Data)
 	// The next worker announces the data.
 	w.stop()
@@ -273,7 +273,7 @@ func TestPostData_ExistingIsUsed(t *testing.T) {
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 	var data contract.PostData
-	require.NoError(t, codec.Decode(end.Result, &data))
+	require.NoError(t, protobuf.Unmarshal(end.Result, &data))
 	require.Equal(t, wire.ATXID{42}, data.Commitment)
 }
 
@@ -286,7 +286,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	elsewhere := filepath.Join(allowed, "other", "disk")
 	wish := func(id uint64, dir string) contract.Task {
 		task := initTask(id, 1, 2)
-		task.Input = codec.MustEncode(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: 2, Dir: dir, MaxFileSize: 4096})
+		task.Input = protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: 2, Dir: dir, MaxFileSize: 4096})
 		return task
 	}
 	w.give(wish(1, elsewhere))
@@ -495,13 +495,13 @@ func TestNew_ReportsAllProblems(t *testing.T) {
 func TestWorker_WithoutDisk(t *testing.T) {
 	w := start(t, "", nil)
 	in := &contract.K2PowInput{Group: 2, Difficulty: small().Post.PowDifficulty}
-	w.give(contract.Task{ID: 1, Kind: contract.K2Pow, Node: node(1), Input: codec.MustEncode(in)})
+	w.give(contract.Task{ID: 1, Kind: contract.K2Pow, Node: node(1), Input: protobuf.MustMarshal(in)})
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
-	w.give(contract.Task{ID: 2, Kind: contract.PostVerify, Node: node(1), Input: codec.MustEncode(&contract.PostVerifyInput{Units: 2})})
+	w.give(contract.Task{ID: 2, Kind: contract.PostVerify, Node: node(1), Input: protobuf.MustMarshal(&contract.PostVerifyInput{Units: 2})})
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome)
 	var result contract.PostVerifyResult
-	require.NoError(t, codec.Decode(end.Result, &result))
+	require.NoError(t, protobuf.Unmarshal(end.Result, &result))
 	require.NotEmpty(t, result.Rule)
 	w.queue.mu.Lock()
 	defer w.queue.mu.Unlock()
@@ -522,14 +522,14 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 			mu.Lock()
 			defer mu.Unlock()
 			var in contract.K2PowInput
-			if err := codec.Decode(r.Input, &in); err != nil {
+			if err := protobuf.Unmarshal(r.Input, &in); err != nil {
 				return reply, err
 			}
 			if asked[in.Group]++; asked[in.Group] < 3 {
 				return contract.TaskReply{State: contract.TaskRunning}, nil
 			}
 			nonce, err := pow.Solve(ctx, post.PowTask{Group: in.Group, Challenge: in.Challenge, NodeID: r.Node, Difficulty: in.Difficulty})
-			return contract.TaskReply{State: contract.TaskCompleted, Result: codec.MustEncode(&contract.K2PowResult{Pow: nonce})}, err
+			return contract.TaskReply{State: contract.TaskCompleted, Result: protobuf.MustMarshal(&contract.K2PowResult{Pow: nonce})}, err
 		})
 	require.NoError(t, err)
 	w.give(proveTask(1, 1))

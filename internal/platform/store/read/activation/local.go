@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -77,7 +77,7 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 	}
 	if len(input) > 0 {
 		var made contract.PostInitInput
-		if err := codec.Decode(input, &made); err != nil {
+		if err := protobuf.Unmarshal(input, &made); err != nil {
 			return d, false, fmt.Errorf("decode options of an identity's data: %w", err)
 		}
 		d.Dir, d.MaxFileSize = made.Dir, made.MaxFileSize

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -85,7 +85,7 @@ func TestImpostor_DiskProvesInstead(t *testing.T) {
 	challengeOne := wire.Hash32{1}
 	proof := w.honest(t, challengeOne[:]).Proof
 	require.NoError(t, w.queue.Finish(t.Context(), contract.FinishRequest{
-		ID: work[0].ID, Attempt: work[0].Attempt, Outcome: contract.TaskDone, Result: codec.MustEncode(&contract.PostProveResult{
+		ID: work[0].ID, Attempt: work[0].Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
 			Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: w.data(),
 		}),
 	}))

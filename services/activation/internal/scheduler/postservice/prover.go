@@ -12,9 +12,9 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -178,7 +178,7 @@ func (s *Server) do(ctx context.Context, t *contract.Task) {
 	event := "done"
 	switch {
 	case err == nil:
-		finish.Result = codec.MustEncode(result)
+		finish.Result = protobuf.MustMarshal(result)
 	case errors.Is(context.Cause(ctx), errNotNeeded):
 		s.metrics.proofs.WithLabelValues("dropped").Inc()
 		log.Warn("post-service did not prove in time")
@@ -238,7 +238,7 @@ func pause(ctx context.Context, d time.Duration) {
 // prove polls until there is a proof (spec 04 §6.3).
 func (s *Server) prove(ctx context.Context, t *contract.Task) (*contract.PostProveResult, error) {
 	var in contract.PostProveInput
-	if err := codec.Decode(t.Input, &in); err != nil {
+	if err := protobuf.Unmarshal(t.Input, &in); err != nil {
 		return nil, fmt.Errorf("%w: input: %w", errNoProof, err)
 	}
 	c := s.client(t.Node)

@@ -10,9 +10,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -104,7 +104,7 @@ func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
 			return err // the identity worker submits the task
 		}
 		// The identity worker may be waiting for a proof, which needs the same data.
-		input := codec.MustEncode(&contract.PostInitInput{Commitment: wire.ATXID(commitment), Units: uint32(units)})
+		input := protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID(commitment), Units: uint32(units)})
 		_, err = tx.Exec(ctx, submitSQL, int16(contract.PostInit), id[:], []byte{}, input, nil, true)
 		return err
 	})

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -66,7 +66,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.NoError(t, err)
 			require.False(t, known)
 
-			_, err = q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+			_, err = q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 			require.NoError(t, err)
 			for _, disk := range []string{"disk", "other", "new"} {
 				require.Nil(t, q.takeOne(t, "w", disk, contract.PostInit), disk)
@@ -92,7 +92,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			task := q.takeOne(t, "w", disk, contract.PostInit)
 			require.NotNil(t, task)
 			var in contract.PostInitInput
-			require.NoError(t, codec.Decode(task.Input, &in))
+			require.NoError(t, protobuf.Unmarshal(task.Input, &in))
 			require.Equal(t, contract.PostInitInput{Commitment: data(1).Commitment, Units: 1}, in)
 			d := data(1)
 			require.NoError(t, q.Finish(t.Context(), done(task, &d)))
@@ -117,7 +117,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		return reply
 	}
 	announce(contract.AnnounceRequest{Store: "disk", Place: "a:/post"})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	_, err = q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: 5, Total: 64}})

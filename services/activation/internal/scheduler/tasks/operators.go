@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -33,7 +33,7 @@ func (q *Queue) CheckData(ctx context.Context, id wire.NodeID, in *contract.Post
 	case remote:
 		return bus.Errorf(bus.Conflict, "a post-service has the identity's PoST data; run smeshery post verify there")
 	}
-	_, err = q.Submit(ctx, contract.PostCheck, id, codec.MustEncode(in), 0, true)
+	_, err = q.Submit(ctx, contract.PostCheck, id, protobuf.MustMarshal(in), 0, true)
 	return err
 }
 
@@ -44,7 +44,7 @@ func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, in *contrac
 		return fmt.Errorf("read last check: %w", err)
 	}
 	var failed contract.PostCheckInput
-	if codec.Decode(input, &failed) == nil && failed.PerMillion > in.PerMillion {
+	if protobuf.Unmarshal(input, &failed) == nil && failed.PerMillion > in.PerMillion {
 		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much", float64(failed.PerMillion)/1e4)
 	}
 	return nil

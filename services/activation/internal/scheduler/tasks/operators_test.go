@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/codec"
 )
 
 func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
@@ -58,7 +58,7 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 
 func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
 	q, half := queue(t, Config{}), &contract.PostCheckInput{PerMillion: 500_000}
-	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), codec.MustEncode(half), 0, true)
+	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), protobuf.MustMarshal(half), 0, true)
 	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = now()")
 	require.NoError(t, errors.Join(e1, e2))
 	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}), "50% has failed")

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
@@ -33,7 +33,7 @@ func (s *Provider) Info(ctx context.Context, id wire.NodeID) (smeshing.PostInfo,
 // Initialize implements smeshing.PostProvider. Existing data retains its commitment, which is
 // returned. It also returns when a post-service with the data connects.
 func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (smeshing.PostInfo, error) {
-	input := codec.MustEncode(&contract.PostInitInput{
+	input := protobuf.MustMarshal(&contract.PostInitInput{
 		Commitment: setup.Commitment, Units: setup.Units, Dir: setup.Dir, MaxFileSize: setup.MaxFileSize,
 	})
 	for again := false; ; again = true {
@@ -101,12 +101,12 @@ func (s *Provider) Prove(ctx context.Context, id wire.NodeID, challenge wire.Has
 
 // proof also reports whether the proof was stored before.
 func (s *Provider) proof(ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool) (p smeshing.PostProof, stored bool, err error) {
-	raw, stored, err := s.do(ctx, contract.PostProve, id, codec.MustEncode(&contract.PostProveInput{Challenge: challenge}), timeout, again)
+	raw, stored, err := s.do(ctx, contract.PostProve, id, protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}), timeout, again)
 	if err != nil {
 		return p, false, err
 	}
 	var r contract.PostProveResult
-	if err := codec.Decode(raw, &r); err != nil {
+	if err := protobuf.Unmarshal(raw, &r); err != nil {
 		return p, false, fmt.Errorf("stored proof: %w", err)
 	}
 	return smeshing.PostProof{Post: r.Post, Info: infoOf(&r.Data)}, stored, nil

@@ -12,9 +12,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -83,6 +83,9 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 // Submit adds a task, or returns the existing one. timeout is how long its result is needed, 0 for
 // ever. With again, a completed task is repeated.
 func (q *Queue) Submit(ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool) (contract.TaskReply, error) {
+	if input == nil {
+		input = []byte{} // a message whose fields are all zero, not NULL
+	}
 	key := input
 	if kind == contract.PostInit || kind == contract.PostCheck {
 		key = []byte{}
@@ -309,7 +312,7 @@ func complete(ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.
 	}
 	if kind == contract.PostInit {
 		var data contract.PostData
-		if err := codec.Decode(r.Result, &data); err != nil {
+		if err := protobuf.Unmarshal(r.Result, &data); err != nil {
 			return bus.Errorf(bus.BadRequest, "result: %v", err)
 		}
 		var disk string
@@ -327,7 +330,7 @@ func complete(ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.
 
 // check validates a result, so that callers can rely on its format.
 func check(kind contract.TaskKind, node wire.NodeID, result []byte) error {
-	var into codec.Serializer
+	var into protobuf.Message
 	var data *contract.PostData
 	switch kind {
 	case contract.PostInit, contract.PostCheck:
@@ -345,7 +348,7 @@ func check(kind contract.TaskKind, node wire.NodeID, result []byte) error {
 	default:
 		return bus.Errorf(bus.BadRequest, "unknown kind %d", kind)
 	}
-	if err := codec.Decode(result, into); err != nil {
+	if err := protobuf.Unmarshal(result, into); err != nil {
 		return bus.Errorf(bus.BadRequest, "result of %s: %v", kind, err)
 	}
 	if kind == contract.PostDelete && into.(*contract.PostData).Node != node ||

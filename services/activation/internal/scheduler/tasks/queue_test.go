@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
@@ -58,12 +58,12 @@ func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.Tas
 	return &tasks[0]
 }
 
-func done(task *contract.Task, result codec.Serializer) contract.FinishRequest {
-	return contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: codec.MustEncode(result)}
+func done(task *contract.Task, result protobuf.Message) contract.FinishRequest {
+	return contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result)}
 }
 
 func challenge(n byte) []byte {
-	return codec.MustEncode(&contract.PostProveInput{Challenge: wire.Hash32{n}})
+	return protobuf.MustMarshal(&contract.PostProveInput{Challenge: wire.Hash32{n}})
 }
 
 func TestAcquire_NearestDeadlineFirst(t *testing.T) {
@@ -120,12 +120,12 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	require.ErrorIs(t, q.Finish(t.Context(), done(task, other)), bus.Conflict)
 	again := submit()
 	require.Equal(t, contract.TaskCompleted, again.State)
-	require.Equal(t, codec.MustEncode(result), again.Result)
+	require.Equal(t, protobuf.MustMarshal(result), again.Result)
 }
 
 func TestAcquire_TaskOfLostWorker(t *testing.T) {
 	q := queue(t, Config{WorkerTimeout: 200 * time.Millisecond})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 	require.NoError(t, err)
 	lost := q.takeOne(t, "lost", "disk", contract.PostInit)
 	require.NotNil(t, lost)
@@ -154,7 +154,7 @@ func TestAcquire_TaskOfLostWorker(t *testing.T) {
 // Data stays on the disk where its initialization started, unless nothing was written.
 func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), codec.MustEncode(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 	require.NoError(t, err)
 	require.Nil(t, q.takeOne(t, "w", "", contract.PostInit))
 	back := func(task *contract.Task, release bool) {
@@ -203,7 +203,7 @@ func TestReap_EndsLateTasks(t *testing.T) {
 	r, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
 	require.Equal(t, contract.TaskCompleted, r.State)
-	require.Equal(t, codec.MustEncode(result), r.Result)
+	require.Equal(t, protobuf.MustMarshal(result), r.Result)
 }
 
 // After the queue was unavailable for longer than the timeout, workers continue their tasks.
@@ -394,4 +394,16 @@ func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
 	again := q.takeOne(t, "next", "disk", contract.PostProve)
 	require.NotNil(t, again, "it is not waited for")
 	require.Greater(t, again.Attempt, before.Attempt)
+}
+
+// A message whose fields are all zero has no bytes, and arrives as nil.
+func TestQueue_EmptyInputAndResult(t *testing.T) {
+	t.Parallel()
+	q := queue(t, Config{})
+	r, err := q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
+	require.NoError(t, err)
+	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{ID: r.ID, Outcome: contract.TaskDone}))
+	r, err = q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
+	require.NoError(t, err)
+	require.Equal(t, contract.TaskCompleted, r.State)
 }

@@ -8,8 +8,8 @@ SELECT kind, state, count(*), coalesce(extract(epoch FROM clock_timestamp() - mi
 FROM tasks WHERE state IN (1, 2) GROUP BY kind, state
 
 -- name: done
-UPDATE tasks SET state = 3, result = $2, worker = NULL, heartbeat = NULL, error = '', ended_at = clock_timestamp(),
-	done = greatest(done, total)
+UPDATE tasks SET state = 3, result = coalesce($2::bytea, ''), worker = NULL, heartbeat = NULL, error = '',
+	ended_at = clock_timestamp(), done = greatest(done, total)
 WHERE id = $1
 
 -- name: ended
