@@ -6,6 +6,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"time"
 )
 
 // None is a request, a reply or a notification without content.
@@ -59,4 +60,28 @@ type MissingObjects struct {
 func (m *MissingObjects) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "hint", MaxLen: 256}, &m.Hint, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "hashes", MaxCount: 8388608}, &m.Hashes, protobuf.IDs)
+}
+
+// Event is an event for users of the API. Services publish events through their outboxes;
+// consumers detect duplicates by ID.
+type Event struct {
+	// ID is unique among the events of its service.
+	ID string `json:"id,omitzero"`
+	// Kind is a name such as "atx_published".
+	Kind string `json:"kind,omitzero"`
+	// Service is the name of the service that published it.
+	Service string `json:"service,omitzero"`
+	// At is the time by that service's clock.
+	At time.Time `json:"at,omitzero"`
+	// Data is the message of events.proto that has this event_kind.
+	Data []byte `json:"data,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Event) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "kind"}, &m.Kind, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "service"}, &m.Service, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "at"}, &m.At, protobuf.Time)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "data"}, &m.Data, protobuf.Bytes)
 }

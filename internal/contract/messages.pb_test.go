@@ -4,6 +4,7 @@ package contract_test
 
 import (
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 )
 
@@ -13,6 +14,7 @@ var messages = map[string]protobuf.Message{
 	"ProtocolObject":       new(contract.ProtocolObject),
 	"ValidationResult":     new(contract.ValidationResult),
 	"MissingObjects":       new(contract.MissingObjects),
+	"Event":                new(contract.Event),
 	"ConsensusReply":       new(contract.ConsensusReply),
 	"Tick":                 new(contract.Tick),
 	"FetchedBallot":        new(contract.FetchedBallot),
@@ -21,6 +23,34 @@ var messages = map[string]protobuf.Message{
 	"LayerData":            new(contract.LayerData),
 	"ProcessRequest":       new(contract.ProcessRequest),
 	"ProcessReply":         new(contract.ProcessReply),
+	"Transactions":         new(events.Transactions),
+	"LayerExecuted":        new(events.LayerExecuted),
+	"LayersReverted":       new(events.LayersReverted),
+	"LayerUpdate":          new(events.LayerUpdate),
+	"ActivationStored":     new(events.ActivationStored),
+	"MalfeasanceStored":    new(events.MalfeasanceStored),
+	"Proposal":             new(events.Proposal),
+	"Beacon":               new(events.Beacon),
+	"SlotCount":            new(events.SlotCount),
+	"Eligibilities":        new(events.Eligibilities),
+	"InitStart":            new(events.InitStart),
+	"InitProgress":         new(events.InitProgress),
+	"InitComplete":         new(events.InitComplete),
+	"InitFailed":           new(events.InitFailed),
+	"PostServiceStarted":   new(events.PostServiceStarted),
+	"PostServiceStopped":   new(events.PostServiceStopped),
+	"PostServiceUnknown":   new(events.PostServiceUnknown),
+	"PostServiceUnproven":  new(events.PostServiceUnproven),
+	"PostStart":            new(events.PostStart),
+	"PostComplete":         new(events.PostComplete),
+	"PoetWaitRound":        new(events.PoetWaitRound),
+	"PoetRegistered":       new(events.PoetRegistered),
+	"PoetWaitProof":        new(events.PoetWaitProof),
+	"PoetProofDownloaded":  new(events.PoetProofDownloaded),
+	"PoetBestProof":        new(events.PoetBestProof),
+	"ATXPublished":         new(events.ATXPublished),
+	"LocalMalfeasance":     new(events.LocalMalfeasance),
+	"IdentityCopied":       new(events.IdentityCopied),
 	"PeerMessage":          new(contract.PeerMessage),
 	"FetchedObject":        new(contract.FetchedObject),
 	"FetchRequest":         new(contract.FetchRequest),

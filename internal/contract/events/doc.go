@@ -5,5 +5,6 @@
 // report. Events that may be lost in a crash can be published directly. Consumers decode them
 // with Decode. An event has only ids; the objects are in the database.
 //
-// Fields may be added, but never changed or removed: the stream has events of older releases.
+// The types are generated from api/bus/v1/events.proto. Fields may be added, but never changed: the
+// stream has events of older releases.
 package events

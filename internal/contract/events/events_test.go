@@ -1,13 +1,13 @@
 package events
 
 import (
-	"encoding/json"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -17,7 +17,7 @@ func TestDecode_AllKinds(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "events.consensus."+kind, m.Subject)
 		var e contract.Event
-		require.NoError(t, unversioned(m.Body, &e))
+		require.NoError(t, protobuf.Unmarshal(m.Body, &e))
 		require.Equal(t, kind, e.Kind)
 		body, err := Decode(e)
 		require.NoError(t, err)
@@ -27,7 +27,7 @@ func TestDecode_AllKinds(t *testing.T) {
 
 func TestDecode_Proposal(t *testing.T) {
 	sent := &Proposal{Status: ProposalIncluded, ID: wire.ProposalID{1}, Node: wire.NodeID{2}, Layer: 3, Body: []byte{4}}
-	data, err := json.Marshal(sent)
+	data, err := protobuf.Marshal(sent)
 	require.NoError(t, err)
 	got, err := Decode(contract.Event{Kind: sent.Kind(), Data: data})
 	require.NoError(t, err)
@@ -38,17 +38,6 @@ func TestDecode_UnknownAndInvalid(t *testing.T) {
 	body, err := Decode(contract.Event{Kind: "of the next release"})
 	require.NoError(t, err)
 	require.Nil(t, body)
-	_, err = Decode(contract.Event{Kind: "proposal", Data: []byte(`{"layer":-1}`)})
+	_, err = Decode(contract.Event{Kind: "proposal", Data: []byte{0x08}})
 	require.Error(t, err)
-}
-
-// unversioned decodes an event from its versioned envelope.
-func unversioned(body []byte, e *contract.Event) error {
-	var envelope struct {
-		Body json.RawMessage `json:"body"`
-	}
-	if err := json.Unmarshal(body, &envelope); err != nil {
-		return err
-	}
-	return json.Unmarshal(envelope.Body, e)
 }

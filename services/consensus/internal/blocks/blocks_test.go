@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -37,8 +39,18 @@ func (w *world) events(kind string) int {
 }
 
 // approved counts the events that hare decided a layer.
-func (w *world) approved() int {
-	return one[int](w, "SELECT count(*) FROM consensus.outbox WHERE subject = 'events.consensus.layer_update' AND convert_from(body, 'UTF8') LIKE '%\"status\":1%'")
+func (w *world) approved() (n int) {
+	const updates = "SELECT array_agg(body) FROM consensus.outbox WHERE subject = 'events.consensus.layer_update'"
+	for _, body := range one[[][]byte](w, updates) {
+		var event contract.Event
+		var update events.LayerUpdate
+		require.NoError(w.t, protobuf.Unmarshal(body, &event))
+		require.NoError(w.t, protobuf.Unmarshal(event.Data, &update))
+		if update.Status == events.LayerApproved {
+			n++
+		}
+	}
+	return n
 }
 
 // An empty layer is not applied before votes verify it.
