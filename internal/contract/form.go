@@ -55,14 +55,6 @@ func object[T any, P codec.Pointer[T]]() Form[T] {
 	}
 }
 
-// scale is the SCALE encoding (spec 01 §2), for messages that are not in api/bus/v1 yet.
-func scale[T any, P codec.Pointer[T]]() Form[T] {
-	return Form[T]{
-		Encode: func(v *T) ([]byte, error) { return codec.Encode(P(v)) },
-		Decode: func(b []byte, v *T) error { return codec.Decode(b, P(v)) },
-	}
-}
-
 type versioned[T any] struct {
 	V    int `json:"v"`
 	Body T   `json:"body"`

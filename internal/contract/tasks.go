@@ -41,7 +41,8 @@ func HeartbeatTasks() Endpoint[HeartbeatRequest, HeartbeatReply] {
 // is late, or has another worker. A repeat returns the same.
 func FinishTask() Endpoint[FinishRequest, None] {
 	return Endpoint[FinishRequest, None]{
-		subject: "activation.tasks.finish", owner: ActivationService, Request: message[FinishRequest](), Reply: message[None](),
+		subject: "activation.tasks.finish", owner: ActivationService,
+		Request: message[FinishRequest](), Reply: message[None](),
 	}
 }
 

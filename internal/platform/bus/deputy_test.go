@@ -92,7 +92,7 @@ func TestDeputies_MessagesAreNotHandled(t *testing.T) {
 			require.NoError(t, observer.Flush())
 
 			// An empty message is a valid SignRequest.
-			proposal := bus.StreamMessage{ID: name, Outgoing: contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject(), Body: []byte{0}}}
+			proposal := bus.StreamMessage{ID: name, Outgoing: contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject()}}
 			attacker := raw(contract.GossipService)
 			for what, attack := range deputies {
 				for _, target := range []string{sign.Subject(), rows.Subject()} {
