@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -17,7 +16,7 @@ import (
 // Run serves until ctx ends. Then it stops in order: Ready fails, queue groups are left, accepted
 // requests are finished, leases are resigned, the outbox is flushed. It returns when all goroutines
 // that it started have ended.
-func (s *Service) Run(ctx context.Context) error {
+func (s *Service) Run(ctx context.Context) (err error) {
 	defer s.lifecycle.Advance(telemetry.Stopped)
 	defer s.validator.Close()
 	if err := s.start(ctx); err != nil {
@@ -25,25 +24,28 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	// Background work continues after ctx until everything is drained.
 	background, stop := context.WithCancel(context.WithoutCancel(ctx))
-	defer stop()
+	group, background := actor.NewGroup(background)
+	defer func() { err = errors.Join(err, s.drain(stop, group)) }()
 	if s.cfg.Live {
 		s.gossip = bus.Poll(background, s.deps.Bus, contract.GossipStatus(), time.Second)
 	}
-	var group errgroup.Group
 	group.Go(func() error { return s.outbox.Run(background) })
 	group.Go(func() error { return s.holder.Run(background) })
-	err := s.scheduler.Start(ctx)
-	if err == nil {
-		group.Go(func() error { return s.scheduler.Run(background) })
-		err = errors.Join(s.validator.Serve(background), s.holder.Serve(background), s.scheduler.Serve(background))
+	if err := s.scheduler.Start(ctx); err != nil {
+		return fmt.Errorf("activation: %w", err)
 	}
-	if err == nil {
-		s.lifecycle.Advance(telemetry.Serving)
-		s.deps.Log.Info("activation ready", "identities", len(s.keyring.All()))
-		<-ctx.Done()
+	group.Go(func() error { return s.scheduler.Run(background) })
+	err = errors.Join(s.validator.Serve(background), s.holder.Serve(background), s.scheduler.Serve(background))
+	if err != nil {
+		return fmt.Errorf("activation: %w", err)
 	}
-	s.lifecycle.Advance(telemetry.Draining)
-	return errors.Join(err, s.drain(stop, &group))
+	s.lifecycle.Advance(telemetry.Serving)
+	s.deps.Log.Info("activation ready", "identities", len(s.keyring.All()))
+	select {
+	case <-ctx.Done():
+	case <-background.Done(): // a part has failed
+	}
+	return nil
 }
 
 // start returns when this process holds its identities.
@@ -65,16 +67,19 @@ func (s *Service) start(ctx context.Context) error {
 	return s.holder.Start(ctx)
 }
 
-func (s *Service) drain(stop func(), group *errgroup.Group) error {
+func (s *Service) drain(stop func(), group *actor.Group) (err error) {
+	s.lifecycle.Advance(telemetry.Draining)
 	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.Drain)
 	defer cancel()
 	s.deps.Bus.Drain(ctx)
 	stop()
-	err := errors.Join(group.Wait(), s.holder.Close(ctx))
-	if _, err := s.outbox.Flush(ctx); err != nil {
-		s.deps.Log.Warn("outbox flush failed", "err", err)
-	}
-	return err
+	defer func() { // also if Wait continues a panic
+		err = errors.Join(err, s.holder.Close(ctx))
+		if _, err := s.outbox.Flush(ctx); err != nil {
+			s.deps.Log.Warn("outbox flush failed", "err", err)
+		}
+	}()
+	return group.Wait()
 }
 
 // synced reports whether identities take part in the network.

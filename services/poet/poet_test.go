@@ -257,6 +257,37 @@ func TestRegistrations_Concurrent(t *testing.T) {
 	require.Equal(t, 413, more)
 }
 
+// The client of a write that hangs has aborted its request, so the write must not delay the next ones.
+func TestRegistrations_AfterAWriteThatHangs(t *testing.T) {
+	w := newWorld(t)
+	s, _ := w.start(func(c *Config) { c.Network.Poet.PhaseShift, c.Network.LayerDuration = time.Hour, time.Hour })
+	pow, admin := w.pow(s), storetest.Open(t, w.url, "")
+	w.register(s, request(key(1), 1, pow))
+	blocked := request(key(2), 2, pow)
+	tx, err := admin.Begin(t.Context())
+	require.NoError(t, err)
+	defer func() { _ = tx.Rollback(t.Context()) }()
+	_, err = tx.Exec(t.Context(), "INSERT INTO poet.registrations (round, node_id, challenge) VALUES (0, $1, $1)",
+		blocked.Pubkey)
+	require.NoError(t, err)
+
+	submit := func(ctx context.Context, r *rest.SubmitRequest) int {
+		post := rest.Request{Method: http.MethodPost, Path: submitPath, Body: r.Body()}
+		return s.registry.Load().Handle(ctx, post).Status
+	}
+	first, abort := context.WithCancel(t.Context())
+	go submit(first, blocked)
+	require.Eventually(t, func() bool {
+		const waits = "SELECT EXISTS (SELECT FROM pg_locks WHERE $1 = ANY (pg_blocking_pids(pid)))"
+		var hangs bool
+		return admin.QueryRow(t.Context(), waits, tx.Conn().PgConn().PID()).Scan(&hangs) == nil && hangs
+	}, 10*time.Second, time.Millisecond)
+	abort()
+	next, cancel := context.WithTimeout(t.Context(), 10*time.Second) // below the limit of a write
+	defer cancel()
+	require.Equal(t, http.StatusOK, submit(next, request(key(3), 3, pow)))
+}
+
 // Registrations of one address above its limit cost no signature check and no row; other
 // addresses register as before.
 func TestRegistrations_AreLimitedByAddress(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
+
 // maxResponse limits the size of a response. The largest proof that a server can
 // publish has less than 12 MB.
 const maxResponse = 64 << 20
@@ -102,11 +103,12 @@ func call[T any](ctx context.Context, c *Client, op rest.Operation, path string,
 
 // try sends a request and retries it by the rules of its operation.
 func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int, []byte, error)) ([]byte, error) {
+	var failed error
 	for retry := 1; ; retry++ {
 		status, body, err := request()
 		switch {
 		case ctx.Err() != nil:
-			return nil, ctx.Err()
+			return nil, ended(ctx, failed)
 		case err != nil && isPermanent(err):
 			return nil, err
 		case err == nil && !op.Retryable(status):
@@ -115,10 +117,19 @@ func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int
 			c.cfg.HTTP.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
 			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status, orNone(err))
 		}
-		if err := actor.Sleep(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())); err != nil {
-			return nil, err
+		failed = fmt.Errorf("try %d had status %d: %w", retry, status, orNone(err))
+		if actor.Sleep(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())) != nil {
+			return nil, ended(ctx, failed)
 		}
 	}
+}
+
+// ended returns why ctx has ended, with the last failure before that, which is reported nowhere else.
+func ended(ctx context.Context, failed error) error {
+	if failed == nil {
+		return context.Cause(ctx)
+	}
+	return fmt.Errorf("%w; %w", context.Cause(ctx), failed)
 }
 
 var errNone = errors.New("server unavailable")

@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
@@ -55,7 +54,7 @@ func (h *Holder) Start(ctx context.Context) error { return h.rebalance(ctx) }
 
 // Run renews, rebalances and audits the leases until ctx ends.
 func (h *Holder) Run(ctx context.Context) error {
-	var group errgroup.Group
+	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return h.leases.Run(ctx) })
 	group.Go(func() error { return h.runRebalancing(ctx) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })

@@ -15,7 +15,6 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/parallel"
 )
 
-
 // queueBytes limits each queue of requests.
 const queueBytes = 64 << 20
 

@@ -3,8 +3,9 @@ package parallel
 import (
 	"context"
 	"runtime"
-	"sync"
 	"sync/atomic"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Spread calls f for pieces of [0, n) on all cores and returns when all calls have ended. After ctx
@@ -18,9 +19,9 @@ func Spread(ctx context.Context, n, piece int, f func(from, to int)) error {
 		return ctx.Err()
 	}
 	var next atomic.Int64
-	var wg sync.WaitGroup
+	var group actor.Group
 	for range min(pieces, runtime.GOMAXPROCS(0)) {
-		wg.Go(func() {
+		group.Spawn(func() {
 			for ctx.Err() == nil {
 				from := int(next.Add(1)-1) * piece
 				if from >= n {
@@ -30,6 +31,6 @@ func Spread(ctx context.Context, n, piece int, f func(from, to int)) error {
 			}
 		})
 	}
-	wg.Wait()
+	group.Join()
 	return ctx.Err()
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
@@ -85,9 +84,8 @@ type Scheduler struct {
 	deps     Deps
 	tasks    *tasks.Queue
 	provider *tasks.Provider
-	// These are nil where neither post-workers nor post-services are configured.
+	// smesher is nil where neither post-workers nor post-services are configured.
 	smesher *smeshing.Smesher
-	poets   *poets.Servers
 	// listeners serve post-services; nil if none is configured, and before Start.
 	listeners *postservice.Server
 	// settingsTurn is held from reading or writing the settings until identities follow them.
@@ -107,9 +105,9 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 	return s, s.newSmesher()
 }
 
-func (s *Scheduler) newSmesher() (err error) {
+func (s *Scheduler) newSmesher() error {
 	cfg, deps := &s.cfg, &s.deps
-	s.poets, err = poets.New(cfg.PoETAddresses, cfg.PoETs, poets.Deps{
+	servers, err := poets.New(cfg.PoETAddresses, cfg.PoETs, poets.Deps{
 		Now: deps.Clock.Now, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
 		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
 	})
@@ -120,7 +118,7 @@ func (s *Scheduler) newSmesher() (err error) {
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
 		RetryInterval: cfg.RetryInterval,
 	}, smeshing.Deps{
-		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
+		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: servers,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
 	})
@@ -159,13 +157,12 @@ func (s *Scheduler) Start(ctx context.Context) error {
 
 // Run runs the identity workers, the task queue and the listeners until ctx ends.
 func (s *Scheduler) Run(ctx context.Context) error {
-	var group errgroup.Group
+	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return s.tasks.Run(ctx) })
 	if s.listeners != nil {
 		group.Go(func() error { return s.listeners.Run(ctx) })
 	}
 	if s.smesher != nil {
-		defer s.poets.Close()
 		group.Go(func() error { return s.smesher.Run(ctx) })
 		group.Go(func() error { return s.smesher.Regossip(ctx) })
 		group.Go(func() error { return s.followSettings(ctx) })

@@ -103,8 +103,9 @@ func (v *Validator) Intake() *intake.Intake { return v.intake }
 // Posts returns the verifier of PoST proofs, whose cores all parts of the service share.
 func (v *Validator) Posts() intake.CPU { return v.posts }
 
-// Close frees the memory of RandomX.
+// Close waits for verifications in progress, and frees the memory of RandomX.
 func (v *Validator) Close() {
+	v.posts.Pool.Close()
 	if v.pow != nil {
 		v.pow.Close()
 	}

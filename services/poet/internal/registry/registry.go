@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -49,6 +50,8 @@ type entry struct {
 	poet.Registration
 	round uint32
 	done  chan error
+	// left is closed when the client does not wait any more.
+	left <-chan struct{}
 }
 
 // New returns a front end. Registrations wait until Run is called.
@@ -96,6 +99,10 @@ func (r *Registry) more(first *entry) []*entry {
 func (r *Registry) write(ctx context.Context, batch []*entry) {
 	ctx, cancel := context.WithTimeout(ctx, writeLimit)
 	defer cancel()
+	// A write that hangs must not delay the retries of its own clients.
+	watcher, ctx := actor.NewGroup(ctx)
+	defer watcher.Stop()
+	watcher.Go(func() error { return awaitLeaving(ctx, batch) })
 	round := batch[0].round
 	accepted, fresh, err := db.Register(ctx, r.db, round, store.Column(batch, func(e **entry) poet.Registration { return (*e).Registration }))
 	if errors.Is(err, db.ErrClosed) {
@@ -119,6 +126,18 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 }
 
 const writeLimit = 20 * time.Second
+
+// awaitLeaving returns an error when no client waits for a batch any more, or nil if ctx ends before.
+func awaitLeaving(ctx context.Context, batch []*entry) error {
+	for _, e := range batch {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-e.left:
+		}
+	}
+	return context.Canceled
+}
 
 // reopen handles a round that accepted nothing: it creates the round if it does not
 // exist, or else records that it is closed. It returns db.ErrClosed either way, and the
@@ -154,7 +173,7 @@ func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registra
 	if err := r.checkCapacity(ctx, round); err != nil {
 		return err
 	}
-	e := &entry{Registration: reg, round: round, done: make(chan error, 1)}
+	e := &entry{Registration: reg, round: round, done: make(chan error, 1), left: ctx.Done()}
 	select {
 	case r.in <- e:
 	default:

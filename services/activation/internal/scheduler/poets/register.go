@@ -44,7 +44,7 @@ func (s *Server) Register(ctx context.Context, r *Registration) (Registered, err
 		return Registered{}, fmt.Errorf("poet %s: info: %w", s.Name(), err)
 	}
 	if info.PhaseShift != s.cfg.PhaseShift {
-		s.info.invalidate() // so that a corrected server is used at once
+		s.info.Invalidate() // so that a corrected server is used at once
 		return Registered{}, fmt.Errorf("poet %s: %w: %v instead of %v", s.Name(), ErrPhaseShift, info.PhaseShift, s.cfg.PhaseShift)
 	}
 	for again := false; ; again = true {
@@ -58,10 +58,12 @@ func (s *Server) Register(ctx context.Context, r *Registration) (Registered, err
 			return Registered{Round: got.RoundID, End: s.deps.Now().Add(got.Remaining)}, nil
 		case errors.Is(err, rest.ErrUnauthorized) && !again:
 			// The certificate has expired, or the challenge for proofs of work has changed.
-			s.pow.invalidate()
+			s.pow.Invalidate()
 			if err := s.dropCertificate(ctx, r.Node, &info); err != nil {
 				return Registered{}, err
 			}
+		case errors.Is(err, rest.ErrInvalidRequest) && request.Certificate == nil && !again:
+			s.pow.Invalidate() // the challenge for proofs of work may have changed (spec 03 §8.3)
 		default:
 			return Registered{}, fmt.Errorf("poet %s: submit: %w", s.Name(), err)
 		}
@@ -89,11 +91,13 @@ func (s *Server) authorized(ctx context.Context, r *Registration, info *rest.Inf
 	return request, err
 }
 
-// solvedPow is an identity's last proof of work: a registration that failed is retried with it.
-type solvedPow struct {
+// powSearch is how far an identity's last proof of work has come: nonce is the solution, or the next
+// one to try. A registration that is retried resumes there.
+type powSearch struct {
 	params    poet.PowParams
 	challenge wire.Hash32
 	nonce     uint64
+	solved    bool
 }
 
 // powStep is how many nonces are tried between checks of the context.
@@ -101,20 +105,26 @@ const powStep = 1 << 16
 
 func (s *Server) solve(ctx context.Context, params poet.PowParams, r *Registration) (uint64, error) {
 	s.mu.Lock()
-	last := s.solved[r.Node]
+	search := s.pows[r.Node]
 	s.mu.Unlock()
-	if last.challenge == r.Challenge && last.params.Equal(params) {
-		return last.nonce, nil
+	if search.challenge != r.Challenge || !search.params.Equal(params) {
+		search = powSearch{params: params, challenge: r.Challenge}
+	}
+	if search.solved {
+		return search.nonce, nil
 	}
 	if err := s.powSlots.Acquire(ctx, 1); err != nil {
 		return 0, err
 	}
 	defer s.powSlots.Release(1)
-	for first := uint64(0); ctx.Err() == nil; first += powStep {
-		if nonce, found := poet.SolvePow(params, r.Node[:], r.Challenge[:], first, powStep); found {
-			s.mu.Lock()
-			s.solved[r.Node] = solvedPow{params, r.Challenge, nonce}
-			s.mu.Unlock()
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.pows[r.Node] = search
+	}()
+	for ; ctx.Err() == nil; search.nonce += powStep {
+		if nonce, found := poet.SolvePow(params, r.Node[:], r.Challenge[:], search.nonce, powStep); found {
+			search.nonce, search.solved = nonce, true
 			return nonce, nil
 		}
 	}
@@ -136,39 +146,25 @@ func (s *Server) Certify(ctx context.Context, id wire.NodeID, makeRequest func(c
 	return nil
 }
 
-type certificateKey struct {
-	id        wire.NodeID
-	certifier string
-}
-
 func (s *Server) certificate(ctx context.Context, id wire.NodeID, makeRequest func(context.Context) (*rest.CertifyRequest, error), info *rest.Info) (poet.SignedCertificate, error) {
 	at := info.Certifier
 	if at == nil || at.URL == "" || makeRequest == nil {
 		return poet.SignedCertificate{}, ErrNoCertifier
 	}
-	key := certificateKey{id, string(at.Pubkey)}
-	s.mu.Lock()
-	one := s.certify[key]
-	if one == nil {
-		one = new(cached[poet.SignedCertificate])
-		s.certify[key] = one
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
+	defer cancel()
+	if c, ok, err := s.deps.Certificates.Load(ctx, id, at.Pubkey); ok || err != nil {
+		return c, err
 	}
-	s.mu.Unlock()
-	// One request at a time for an identity; certificates are stored in the table.
-	return one.get(ctx, s.cachePolicy(0), func(ctx context.Context) (poet.SignedCertificate, error) {
-		if c, ok, err := s.deps.Certificates.Load(ctx, id, at.Pubkey); ok || err != nil {
-			return c, err
-		}
-		request, err := makeRequest(ctx)
-		if err != nil {
-			return poet.SignedCertificate{}, err
-		}
-		c, err := poetclient.Certify(ctx, s.cfg.Certifier, *at, request)
-		if err != nil {
-			return c, err
-		}
-		return c, s.deps.Certificates.Save(ctx, id, at.Pubkey, c)
-	})
+	request, err := makeRequest(ctx)
+	if err != nil {
+		return poet.SignedCertificate{}, err
+	}
+	c, err := poetclient.Certify(ctx, s.cfg.Certifier, *at, request)
+	if err != nil {
+		return c, err
+	}
+	return c, s.deps.Certificates.Save(ctx, id, at.Pubkey, c)
 }
 
 func (s *Server) dropCertificate(ctx context.Context, id wire.NodeID, info *rest.Info) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
 // cachedRounds is how many rounds are cached for a PoET: the one in use, and the previous one for
@@ -35,7 +36,7 @@ func (r *Round) Membership(challenge wire.Hash32) (wire.MerkleProofV1, bool) {
 
 // Proof downloads, validates and stores a round's proof, once for all identities (spec 03 §14.6).
 func (s *Server) Proof(ctx context.Context, round string) (*Round, error) {
-	got, err := s.round(round).get(ctx, s.cachePolicy(-1), func(ctx context.Context) (*Round, error) {
+	got, err := cached(ctx, s, s.round(round), shared.Forever, func(ctx context.Context) (*Round, error) {
 		return s.download(ctx, round)
 	})
 	if err != nil {
@@ -44,7 +45,7 @@ func (s *Server) Proof(ctx context.Context, round string) (*Round, error) {
 	return got, nil
 }
 
-func (s *Server) round(name string) *cached[*Round] {
+func (s *Server) round(name string) *shared.Value[*Round] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if r, ok := s.rounds[name]; ok {
@@ -54,7 +55,7 @@ func (s *Server) round(name string) *cached[*Round] {
 		delete(s.rounds, s.order[0])
 		s.order = s.order[1:]
 	}
-	r := new(cached[*Round])
+	r := new(shared.Value[*Round])
 	s.rounds[name], s.order = r, append(s.order, name)
 	return r
 }

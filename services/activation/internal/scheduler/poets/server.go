@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
 // ErrPhaseShift means that the PoET's rounds begin at other times than the network requires (spec 03 §14.5).
@@ -33,7 +34,7 @@ type Config struct {
 	Certifier             poetclient.CertifierConfig
 	// Registrations bounds how many are submitted to a PoET at a time.
 	Registrations int64
-	// PowWorkers bounds how many proofs of work are solved at a time, for all PoETs together.
+	// PowWorkers bounds how many proofs of work are pows at a time, for all PoETs together.
 	PowWorkers int64
 	HTTP       *http.Client
 }
@@ -61,15 +62,11 @@ type Servers struct {
 	byName   map[string]*Server
 	names    []string
 	powSlots *semaphore.Weighted
-	stop     chan struct{}
 }
-
-// Close cancels requests in progress. It is called once.
-func (s *Servers) Close() { close(s.stop) }
 
 // New returns the servers at the addresses; it sends no request.
 func New(addresses []string, cfg Config, deps Deps) (*Servers, error) {
-	all := &Servers{stop: make(chan struct{}), byName: make(map[string]*Server), powSlots: semaphore.NewWeighted(max(cfg.PowWorkers, 1))}
+	all := &Servers{byName: make(map[string]*Server), powSlots: semaphore.NewWeighted(max(cfg.PowWorkers, 1))}
 	if cfg.HTTP == nil {
 		// All identities send requests to the same few hosts at the same time.
 		transport := http.DefaultTransport.(*http.Transport).Clone()
@@ -91,11 +88,10 @@ func New(addresses []string, cfg Config, deps Deps) (*Servers, error) {
 			return nil, fmt.Errorf("poet %s is configured twice", client.Address())
 		}
 		s := &Server{
-			cfg: cfg, deps: deps, client: client, stop: all.stop, powSlots: all.powSlots,
-			slots:   semaphore.NewWeighted(max(cfg.Registrations, 1)),
-			rounds:  make(map[string]*cached[*Round]),
-			certify: make(map[certificateKey]*cached[poet.SignedCertificate]),
-			solved:  make(map[wire.NodeID]solvedPow),
+			cfg: cfg, deps: deps, client: client, powSlots: all.powSlots,
+			slots:  semaphore.NewWeighted(max(cfg.Registrations, 1)),
+			rounds: make(map[string]*shared.Value[*Round]),
+			pows:   make(map[wire.NodeID]powSearch),
 		}
 		all.list = append(all.list, s)
 		all.names = append(all.names, client.Address())
@@ -118,18 +114,16 @@ type Server struct {
 	cfg      Config
 	deps     Deps
 	client   *poetclient.Client
-	stop     <-chan struct{}
 	slots    *semaphore.Weighted
 	powSlots *semaphore.Weighted
 
-	info cached[rest.Info]
-	pow  cached[poet.PowParams]
+	info shared.Value[rest.Info]
+	pow  shared.Value[poet.PowParams]
 
-	mu      sync.Mutex
-	rounds  map[string]*cached[*Round]
-	order   []string // of rounds, oldest first
-	certify map[certificateKey]*cached[poet.SignedCertificate]
-	solved  map[wire.NodeID]solvedPow
+	mu     sync.Mutex
+	rounds map[string]*shared.Value[*Round]
+	order  []string // of rounds, oldest first
+	pows   map[wire.NodeID]powSearch
 }
 
 // Name returns the normalised address.
@@ -137,13 +131,20 @@ func (s *Server) Name() string { return s.client.Address() }
 
 // Info returns the server's description, cached for InfoTTL.
 func (s *Server) Info(ctx context.Context) (rest.Info, error) {
-	return s.info.get(ctx, s.cachePolicy(s.cfg.InfoTTL), s.client.Info)
+	return cached(ctx, s, &s.info, s.cfg.InfoTTL, s.client.Info)
 }
 
 func (s *Server) powParams(ctx context.Context) (poet.PowParams, error) {
-	return s.pow.get(ctx, s.cachePolicy(s.cfg.PowParamsTTL), s.client.PowParams)
+	return cached(ctx, s, &s.pow, s.cfg.PowParamsTTL, s.client.PowParams)
 }
 
-func (s *Server) cachePolicy(ttl time.Duration) policy {
-	return policy{s.deps.Now, ttl, s.cfg.RequestTimeout, s.stop}
+// cached returns a value of the server, and requests it if it is older than ttl.
+func cached[T any](
+	ctx context.Context, s *Server, v *shared.Value[T], ttl time.Duration, request func(context.Context) (T, error),
+) (T, error) {
+	return v.Get(ctx, s.deps.Now, ttl, func(ctx context.Context) (T, error) {
+		ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
+		defer cancel()
+		return request(ctx)
+	})
 }

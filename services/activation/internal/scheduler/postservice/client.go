@@ -47,19 +47,17 @@ func newClient(stream pb.PostService_RegisterServer, number int64) *client {
 	}
 }
 
-func (c *client) receive() {
+// receive delivers responses, and returns why the connection must be closed.
+func (c *client) receive() error {
 	for {
 		r, err := c.stream.Recv()
-		if err != nil {
-			if errors.Is(err, io.EOF) {
-				err = errClosed
-			}
-			c.close(err)
-			return
-		}
-		if !c.deliver(r) {
-			c.close(errUnasked)
-			return
+		switch {
+		case errors.Is(err, io.EOF):
+			return errClosed
+		case err != nil:
+			return err
+		case !c.deliver(r):
+			return errUnasked
 		}
 	}
 }

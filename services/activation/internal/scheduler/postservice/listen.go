@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"runtime/debug"
-	"sync"
 	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
@@ -18,6 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
@@ -78,51 +77,52 @@ func public(a net.Addr) bool {
 }
 
 // survive returns an internal error if the handler panics.
-func (s *Server) survive(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler) (err error) {
-	defer s.recovered(&err)
-	return h(srv, stream)
+func (s *Server) survive(srv any, stream grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler) error {
+	return s.safely(func() error { return h(srv, stream) })
 }
 
-func (s *Server) surviveCall(ctx context.Context, req any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler) (_ any, err error) {
-	defer s.recovered(&err)
-	return h(ctx, req)
+func (s *Server) surviveCall(
+	ctx context.Context, request any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler,
+) (reply any, err error) {
+	err = s.safely(func() (err error) {
+		reply, err = h(ctx, request)
+		return err
+	})
+	return reply, err
 }
 
-func (s *Server) recovered(err *error) {
-	if p := recover(); p != nil {
-		s.deps.Log.Error("handler panicked", "panic", p, "stack", string(debug.Stack()))
-		*err = status.Error(codes.Internal, "internal error")
+func (s *Server) safely(handle func() error) error {
+	err := actor.Safely(handle)
+	if _, ok := errors.AsType[*actor.PanicError](err); ok {
+		s.deps.Log.Error("handler panicked", "err", err)
+		return status.Error(codes.Internal, "internal error")
 	}
+	return err
 }
 
 // Run serves until ctx ends; then streams have a second to end by themselves. It returns when all
 // goroutines that it started have ended.
 func (s *Server) Run(ctx context.Context) error {
-	errs := make(chan error, len(s.listeners)+1)
-	var group sync.WaitGroup
-	work, stop := context.WithCancel(ctx)
-	defer stop()
+	group, ctx := actor.NewGroup(ctx)
 	for _, l := range s.listeners {
-		group.Go(func() {
+		group.Go(func() error {
 			s.deps.Log.Info("post-service listener opened", "listener", l.name, "address", l.Addr().String())
-			if err := l.server.Serve(l.Listener); err != nil {
-				errs <- fmt.Errorf("%s post listener: %w", l.name, err)
+			if err := l.server.Serve(l.Listener); err != nil && ctx.Err() == nil {
+				return fmt.Errorf("%s post listener: %w", l.name, err)
 			}
+			return nil
 		})
 	}
-	if err := s.deps.Queue.OnWork(work, contract.PostProve, s.notify); err != nil {
-		errs <- err
-	}
-	group.Go(func() { s.work(work, time.Second) })
-	var err error
-	select {
-	case <-ctx.Done():
-	case err = <-errs:
-	}
-	stop()
+	group.Go(func() error {
+		if err := s.deps.Queue.OnWork(ctx, contract.PostProve, s.notify); err != nil && ctx.Err() == nil {
+			return err
+		}
+		s.work(ctx, time.Second)
+		return nil
+	})
+	<-ctx.Done()
 	s.close()
-	group.Wait()
-	return err
+	return group.Wait()
 }
 
 // close ends all streams: Register returns when its client is closed.
@@ -133,16 +133,14 @@ func (s *Server) close() {
 	}
 	s.mu.Unlock()
 	for _, l := range s.listeners {
-		ended := make(chan struct{})
-		go func() { defer close(ended); l.server.GracefulStop() }()
-		timer := time.NewTimer(time.Second)
-		select {
-		case <-ended:
-		case <-timer.C:
-			l.server.Stop()
-			<-ended
-		}
-		timer.Stop()
+		force, graceful := actor.NewGroup(context.Background())
+		force.Spawn(func() {
+			if actor.Sleep(graceful, time.Second) == nil {
+				l.server.Stop()
+			}
+		})
+		l.server.GracefulStop()
+		force.Stop()
 		_ = l.Close()
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -91,9 +92,9 @@ func (p *provers) stopAll(ids []uint64) {
 // work takes tasks for connected identities until ctx ends.
 func (s *Server) work(ctx context.Context, poll time.Duration) {
 	running := &provers{stop: make(map[uint64]context.CancelCauseFunc), all: make(map[uint64]contract.Heartbeat)}
-	var group sync.WaitGroup
-	defer group.Wait()
-	group.Go(func() { s.heartbeat(ctx, running) })
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
+	group.Spawn(func() { s.heartbeat(ctx, running) })
 	tick := time.NewTicker(poll)
 	defer tick.Stop()
 	for {
@@ -109,7 +110,7 @@ func (s *Server) work(ctx context.Context, poll time.Duration) {
 				cancel(nil)
 				continue
 			}
-			group.Go(func() {
+			group.Spawn(func() {
 				defer cancel(nil)
 				defer running.remove(&t)
 				s.do(work, &t)
@@ -205,7 +206,7 @@ func (s *Server) concurrentFailed(ctx context.Context, t *contract.Task, err err
 		return
 	}
 	s.deps.Log.Warn("post-service did not prove; PoST data on the node's disks is used as well", "smesher", t.Node, "err", err)
-	pause(ctx, 5*s.cfg.PollInterval)
+	_ = actor.Sleep(ctx, 5*s.cfg.PollInterval)
 }
 
 // finish retries until the queue replies or ctx ends: a post-service returns a proof once, and
@@ -222,16 +223,7 @@ func (s *Server) finish(ctx context.Context, r contract.FinishRequest) {
 			s.deps.Log.Warn("PoST proof not stored", "err", err)
 			return
 		}
-		pause(ctx, 200*time.Millisecond)
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-	case <-t.C:
+		_ = actor.Sleep(ctx, 200*time.Millisecond)
 	}
 }
 
@@ -266,7 +258,7 @@ func (s *Server) prove(ctx context.Context, t *contract.Task) (*contract.PostPro
 			}
 			return result, err
 		}
-		pause(ctx, s.cfg.PollInterval)
+		_ = actor.Sleep(ctx, s.cfg.PollInterval)
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
@@ -293,7 +285,7 @@ func (s *Server) verifyRetrying(ctx context.Context, id wire.NodeID, challenge w
 			return result, err
 		}
 		s.deps.Log.Warn("PoST proof verification failed; retrying", "smesher", id, "err", err)
-		pause(ctx, 5*time.Second)
+		_ = actor.Sleep(ctx, 5*time.Second)
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -159,7 +160,8 @@ func (s *Server) Register(stream pb.PostService_RegisterServer) error {
 		return status.Error(codes.FailedPrecondition, "connection not allowed: node has no coinbase set in config")
 	}
 	c := newClient(stream, s.numbers.Add(1))
-	go c.receive() // ends with the stream, which ends with this function
+	// This function cannot wait for receive, which ends with the stream, after this function.
+	actor.Detach(c.receive, c.close)
 	return s.serve(stream.Context(), c)
 }
 

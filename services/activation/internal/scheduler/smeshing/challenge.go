@@ -79,20 +79,23 @@ func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
 
 // challenge waits until registration opens, chooses what to build on, and stores it (spec 04 §5.6).
 func (w *worker) challenge(ctx context.Context) (*challenge, error) {
-	prev, err := w.previous(ctx)
-	if err != nil {
-		return nil, err
-	}
 	for {
-		plan := w.calendar.PlanChallenge(w.now(), epochOf(prev))
-		if !plan.Wait {
-			return w.build(ctx, plan.Publish, prev)
+		var c *challenge
+		var plan atx.Plan
+		err := w.inTime(ctx, "challenge", func(ctx context.Context) error {
+			prev, err := w.previous(ctx) // again after waiting: a newer ATX changes the plan
+			if err != nil {
+				return err
+			}
+			if plan = w.calendar.PlanChallenge(w.now(), epochOf(prev)); !plan.Wait {
+				c, err = w.build(ctx, plan.Publish, prev)
+			}
+			return err
+		})
+		if err != nil || !plan.Wait {
+			return c, err
 		}
 		if err := w.waitWindow(ctx, &plan); err != nil {
-			return nil, err
-		}
-		// A newer ATX changes the plan.
-		if prev, err = w.previous(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -133,7 +136,14 @@ func (w *worker) build(ctx context.Context, publish wire.EpochID, prev *atx.Row)
 		return nil, err
 	}
 	c.Positioning = atx.ChoosePositioning(w.cfg.Network.Genesis.GoldenATX(), found, prev)
-	return c, w.tx(ctx, "challenge", func(tx pgx.Tx) error { return w.insertChallenge(ctx, tx, c) })
+	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
+	stored := new(challenge)
+	return stored, w.tx(ctx, "challenge", func(tx pgx.Tx) error {
+		if err := w.insertChallenge(ctx, tx, c); err != nil {
+			return err
+		}
+		return scanChallenge(tx.QueryRow(ctx, selectChallenge, w.id[:]), stored)
+	})
 }
 
 // initial adds the initial PoST proof, if it is still valid.
@@ -168,7 +178,8 @@ func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) e
 		}
 	}
 	_, err := tx.Exec(ctx, `INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`, w.id[:], int64(c.Publish), int64(c.Sequence), bytesOf(c.Previous),
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (node_id) DO NOTHING`,
+		w.id[:], int64(c.Publish), int64(c.Sequence), bytesOf(c.Previous),
 		c.Positioning[:], bytesOf(c.Commitment), nonce, indices, pow)
 	return err
 }

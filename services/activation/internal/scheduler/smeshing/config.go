@@ -32,9 +32,6 @@ type Config struct {
 	Units    uint32
 	// RetryInterval is the pause after all PoETs failed; default 25 s.
 	RetryInterval time.Duration
-	// Backoff is the first pause after an ATX could not be stored; it doubles up to a minute.
-	// Default 1 s.
-	Backoff time.Duration
 }
 
 // Intake validates and stores local ATXs like all others.
@@ -67,9 +64,6 @@ type Deps struct {
 func (c *Config) setDefaults() {
 	if c.RetryInterval <= 0 {
 		c.RetryInterval = 25 * time.Second
-	}
-	if c.Backoff <= 0 {
-		c.Backoff = time.Second
 	}
 	if c.Units == 0 {
 		c.Units = c.Network.Post.MinNumUnits

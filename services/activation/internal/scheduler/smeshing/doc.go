@@ -11,10 +11,11 @@
 // guard signs; what it refuses is aborted.
 //
 // Work that identities have in common is done once: the search for an ATX to build on
-// (search), and everything about PoETs (internal/poets). internal/clock waits, so that
+// (search), and everything about PoETs (package poets). Package clock waits, so that
 // tests can move the time.
 //
 // Failure: a failed attempt is retried as spec 04 §5.5 says, with rows retained or deleted
-// accordingly, and the reason stored in the table of steps. No failure of an identity ends
-// the process.
+// accordingly, and the reason stored in the table of steps. Timeouts and pauses are parts of
+// the time until the next PoET round (ADR 0034). A panic in a worker or its children restarts
+// that worker only.
 package smeshing

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -206,15 +206,15 @@ func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement
 // certify gets certificates from the certifiers of all PoETs. Registrations without one need a
 // proof of work.
 func (w *worker) certify(ctx context.Context) {
-	var group sync.WaitGroup
+	group, ctx := actor.NewGroup(ctx)
 	for _, server := range w.deps.PoETs.All() {
-		group.Go(func() {
+		group.Spawn(func() {
 			if err := server.Certify(ctx, w.id, w.certifyRequest); err != nil && !errors.Is(err, poets.ErrNoCertifier) && ctx.Err() == nil {
 				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", err)
 			}
 		})
 	}
-	group.Wait()
+	group.Join()
 }
 
 // errNothingToCertify: the identity has no PoST proof yet.

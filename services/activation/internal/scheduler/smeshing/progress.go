@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -60,13 +61,15 @@ type rows struct {
 	nipost        *nipost
 }
 
+const selectChallenge = `SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
+	poet_ref, member_nodes, member_index FROM challenges WHERE node_id = $1`
+
 func (w *worker) load(ctx context.Context) (*rows, error) {
 	r := new(rows)
 	b := new(pgx.Batch)
 	b.Queue(`SELECT nonce, indices, pow, challenge, units, commitment, vrf_nonce FROM initial_posts WHERE node_id = $1`,
 		w.id[:]).QueryRow(optionalRow(&r.initial, scanInitial))
-	b.Queue(`SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow, poet_ref, member_nodes, member_index
-		FROM challenges WHERE node_id = $1`, w.id[:]).QueryRow(optionalRow(&r.challenge, scanChallenge))
+	b.Queue(selectChallenge, w.id[:]).QueryRow(optionalRow(&r.challenge, scanChallenge))
 	b.Queue(`SELECT poet, round, challenge, round_end FROM registrations WHERE node_id = $1 ORDER BY poet`,
 		w.id[:]).Query(func(rows pgx.Rows) error {
 		var err error
@@ -181,16 +184,19 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 	return w.step("after " + place)
 }
 
+// storeBackoff is for results that could not be stored.
+func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, Max: time.Minute} }
+
 // retryTx retries tx until the database is available, for results that cannot be requested again
 // once a PoET round has begun.
 func (w *worker) retryTx(ctx context.Context, place string, f func(pgx.Tx) error) error {
-	for {
+	for failures := 1; ; failures++ {
 		err := w.tx(ctx, place, f)
 		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || strings.HasPrefix(store.Code(err), "23") || ctx.Err() != nil {
 			return err
 		}
 		w.log.Warn("storing result failed; retrying", "what", place, "err", err)
-		if err := w.deps.Clock.Sleep(ctx, w.now().Add(w.cfg.Backoff)); err != nil {
+		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
 			return err
 		}
 	}

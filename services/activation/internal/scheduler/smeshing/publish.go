@@ -66,9 +66,8 @@ func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) err
 	if err := w.Smesher.step("before store"); err != nil {
 		return err
 	}
-	for wait := w.cfg.Backoff; ; wait = min(2*wait, time.Minute) {
-		now := w.now()
-		out, err := w.storing.do(ctx, intake.Item{Blob: blob, Source: atx.Source{Local: true}, Received: now})
+	for failures := 1; ; failures++ {
+		out, err := w.storing.Do(ctx, intake.Item{Blob: blob, Source: atx.Source{Local: true}, Received: w.now()})
 		switch {
 		case err != nil:
 		case out.Action == validation.Accept || errors.Is(out.Err, atx.ErrKnown):
@@ -79,8 +78,9 @@ func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) err
 			err = out.Err
 		}
 		w.log.Warn("storing ATX failed; retrying", "atx", id, "err", err)
+		retry := w.retryAt(storeBackoff().Pause(failures))
 		w.setNote(ctx, fmt.Errorf("store ATX %v: %w", id, err))
-		if err := w.deps.Clock.Sleep(ctx, now.Add(wait)); err != nil {
+		if err := w.deps.Clock.Sleep(ctx, retry); err != nil {
 			return err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -19,22 +20,26 @@ import (
 // register registers with PoETs concurrently, until their rounds begin (spec 04 §5.8). It returns
 // the successful registrations.
 func (w *worker) register(ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step) ([]registration, error) {
-	w.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
-	signature, err := w.sign(ctx, signing.SignPoet{Challenge: hash})
+	var signature wire.EdSignature
+	err := w.inTime(ctx, "signature", func(ctx context.Context) (err error) {
+		w.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
+		signature, err = w.sign(ctx, signing.SignPoet{Challenge: hash})
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
 	request := &poets.Registration{
 		Node: w.id, Challenge: hash, Prefix: w.prefix[:], Signature: signature, Deadline: step.Deadline, CertifyRequest: w.certifyRequest,
 	}
+	group, ctx := actor.NewGroup(ctx)
 	trying, cancel := w.deps.Clock.WithDeadline(ctx, step.Abort)
 	defer cancel()
 	var mu sync.Mutex
-	var group sync.WaitGroup
 	var done []registration
 	var failed error
 	for _, name := range step.Register {
-		group.Go(func() {
+		group.Spawn(func() {
 			r, err := w.registerAt(ctx, trying, name, c, request)
 			mu.Lock()
 			defer mu.Unlock()
@@ -48,12 +53,16 @@ func (w *worker) register(ctx context.Context, c *challenge, hash wire.Hash32, s
 			}
 		})
 	}
-	group.Wait()
+	group.Join()
 	return done, failed
 }
 
 func (w *worker) registerAt(ctx, trying context.Context, name string, c *challenge, request *poets.Registration) (registration, error) {
-	got, err := w.deps.PoETs.Server(name).Register(trying, request)
+	var got poets.Registered
+	err := w.inTime(trying, "registration", func(ctx context.Context) (err error) {
+		got, err = w.deps.PoETs.Server(name).Register(ctx, request)
+		return err
+	})
 	w.metrics.countRequest(opRegister, err)
 	if err != nil {
 		return registration{}, err
@@ -72,7 +81,7 @@ func (w *worker) registerAt(ctx, trying context.Context, name string, c *challen
 
 // sign requests a signature from the guard. A refusal is permanent.
 func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature, error) {
-	v, err := w.signing.do(ctx, guard.Item{NodeID: w.id, Request: r})
+	v, err := w.signing.Do(ctx, guard.Item{NodeID: w.id, Request: r})
 	if err != nil {
 		return wire.EdSignature{}, err
 	}
@@ -93,8 +102,8 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 	w.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
 		Node: w.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(w.now())), Until: ends,
 	})
+	group, waiting := actor.NewGroup(ctx)
 	var mu sync.Mutex
-	var group sync.WaitGroup
 	var list []atx.FetchedProof
 	rounds := make(map[string]*poets.Round)
 	places := make(map[string]registration)
@@ -103,10 +112,10 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 		if server == nil || r.Challenge != hash {
 			continue
 		}
-		group.Go(func() {
-			round, err := w.await(ctx, server, &r, c.Publish)
+		group.Spawn(func() {
+			round, err := w.await(waiting, server, &r, c.Publish)
 			if err != nil {
-				if ctx.Err() == nil {
+				if waiting.Err() == nil {
 					w.log.Warn("PoET proof not available", "poet", r.Poet, "round", r.Round, "err", err)
 				}
 				return
@@ -117,7 +126,7 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 			rounds[r.Poet], places[r.Poet] = round, r
 		})
 	}
-	group.Wait()
+	group.Join()
 	best, err := atx.BestProof(list)
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package smeshing
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"sync"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -19,7 +19,7 @@ import (
 // key share a search.
 type search struct {
 	mu      sync.Mutex
-	results map[searchKey]*searchResult
+	results map[searchKey]*shared.Value[*atx.Candidate]
 }
 
 // searchKey is the newest publish epoch to search, and the purpose: a positioning ATX, or a
@@ -29,37 +29,30 @@ type searchKey struct {
 	commitment bool
 }
 
-type searchResult struct {
-	done  chan struct{}
-	found *atx.Candidate
-	err   error
-}
-
 // maxSearches bounds the cache. Identities are rarely in more epochs at a time.
 const maxSearches = 4
 
 // find returns the best candidate, or nil for the golden ATX. A failed search is not cached. One
 // that ran out of time is, because there is no time for another.
 func (s *search) find(ctx context.Context, in *Smesher, key searchKey, trusted wire.NodeID, ends time.Time) (*atx.Candidate, error) {
-	s.mu.Lock()
-	f, ok := s.results[key]
-	if !ok {
-		f = &searchResult{done: make(chan struct{})}
-		s.cache(key, f)
-		in.searches.Go(func() { s.run(context.WithoutCancel(ctx), in, key, f, trusted, ends) })
+	ttl := shared.Forever
+	if key.commitment {
+		ttl = 0
 	}
-	s.mu.Unlock()
-	select {
-	case <-ctx.Done():
-		return nil, context.Cause(ctx)
-	case <-f.done:
-		return f.found, f.err
-	}
+	return s.result(key).Get(ctx, in.deps.Clock.Now, ttl, func(ctx context.Context) (*atx.Candidate, error) {
+		return in.candidate(ctx, key, trusted, ends)
+	})
 }
 
-func (s *search) cache(key searchKey, f *searchResult) {
+// result returns the cache entry of a key, for which it may evict the oldest.
+func (s *search) result(key searchKey) *shared.Value[*atx.Candidate] {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if found, ok := s.results[key]; ok {
+		return found
+	}
 	if s.results == nil {
-		s.results = make(map[searchKey]*searchResult)
+		s.results = make(map[searchKey]*shared.Value[*atx.Candidate])
 	}
 	for len(s.results) >= maxSearches {
 		oldest := key
@@ -73,28 +66,8 @@ func (s *search) cache(key searchKey, f *searchResult) {
 		}
 		delete(s.results, oldest)
 	}
-	s.results[key] = f
-}
-
-func (s *search) run(ctx context.Context, in *Smesher, key searchKey, f *searchResult, trusted wire.NodeID, ends time.Time) {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	go func() {
-		select {
-		case <-in.stopped:
-			stop()
-		case <-ctx.Done():
-		}
-	}()
-	f.found, f.err = in.candidate(ctx, key, trusted, ends)
-	if f.err != nil || key.commitment {
-		s.mu.Lock()
-		if s.results[key] == f {
-			delete(s.results, key)
-		}
-		s.mu.Unlock()
-	}
-	close(f.done)
+	s.results[key] = new(shared.Value[*atx.Candidate])
+	return s.results[key]
 }
 
 // candidate returns the highest ATX of an honest identity whose chain is valid (spec 04 §5.7).
@@ -125,7 +98,7 @@ func (s *Smesher) candidate(ctx context.Context, key searchKey, trusted wire.Nod
 	switch {
 	case failed == nil:
 		return found, nil
-	case errors.Is(context.Cause(timed), context.DeadlineExceeded):
+	case timed.Err() != nil && ctx.Err() == nil:
 		s.deps.Log.Warn("search for positioning ATX timed out", "limit", key.limit)
 		return verified(ranked, marked), nil
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -27,19 +28,18 @@ type Smesher struct {
 	search   search
 	metrics  *metrics
 	prefix   [20]byte
-	signing  batcher[guard.Item, guard.SignResult]
-	storing  batcher[intake.Item, atx.Outcome]
+	signing  *shared.Batcher[guard.Item, guard.SignResult]
+	storing  *shared.Batcher[intake.Item, atx.Outcome]
 
 	coinbase atomic.Pointer[wire.Address]
 	options  atomic.Pointer[contract.DataOptions]
 	running  atomic.Bool
 	waiting  atomic.Bool   // the supervised identity waits for its operator
 	updates  chan struct{} // wakes Run
-	stopped  chan struct{} // closed when Run ends
-	searches sync.WaitGroup
 
 	// supervisor restarts a worker that panics.
 	supervisor *actor.Supervisor
+	goroutines actor.Group
 
 	mu      sync.Mutex
 	workers map[wire.NodeID]*handle
@@ -54,6 +54,13 @@ type handle struct {
 	cancel   context.CancelFunc
 	done     chan struct{}
 	position *atomic.Pointer[position]
+	// cancelled is guarded by Smesher.mu.
+	cancelled bool
+}
+
+func (h *handle) stop() {
+	h.cancelled = true
+	h.cancel()
 }
 
 // New returns a Smesher that starts workers as soon as it runs.
@@ -65,10 +72,10 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s := &Smesher{
 		cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network), prefix: cfg.Network.Genesis.ID(),
 		workers: make(map[wire.NodeID]*handle), updates: make(chan struct{}, 1),
-		stopped: make(chan struct{}), step: func(string) error { return nil },
+		step: func(string) error { return nil },
 	}
-	s.signing = batcher[guard.Item, guard.SignResult]{run: deps.Sign, maxBatch: 1 << 12}
-	s.storing = batcher[intake.Item, atx.Outcome]{run: s.handle, maxBatch: 1 << 9}
+	s.signing = shared.NewBatcher(1<<12, deps.Sign)
+	s.storing = shared.NewBatcher(1<<9, s.handle)
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
@@ -156,18 +163,24 @@ func (s *Smesher) reconcile(ctx context.Context) {
 	held := s.deps.Held()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.running.Load() { // under the lock: no worker starts after Stop has listed them
+	running := s.running.Load() // under the lock: no worker starts after Stop has listed them
+	if !running {
 		held = nil
 	}
+	lost := 0
 	for id, r := range s.workers {
-		if held[id] != r.term {
-			r.cancel()
+		if held[id] != r.term && !r.cancelled {
+			r.stop()
+			lost++
 		}
 		select {
 		case <-r.done:
 			delete(s.workers, id)
 		default:
 		}
+	}
+	if lost > 0 && running {
+		s.deps.Log.Warn("identity workers stopped: leases not trusted", "identities", lost)
 	}
 	for id, term := range held {
 		if _, ok := s.workers[id]; ok || ctx.Err() != nil || s.mustWait(id) {
@@ -176,21 +189,20 @@ func (s *Smesher) reconcile(ctx context.Context) {
 		workerCtx, cancel := context.WithCancel(ctx)
 		r := &handle{term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position])}
 		s.workers[id] = r
-		go func() {
+		s.goroutines.Spawn(func() {
 			defer close(r.done)
 			defer cancel()
 			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {
 				s.newWorker(id, term, r.position).run(ctx)
 				return nil
 			})
-		}()
+		})
 	}
 }
 
 // End stops the workers of identities whose leases are about to be released, and waits for them.
 func (s *Smesher) End(ids []wire.NodeID) {
 	for _, r := range s.cancel(ids) {
-		r.cancel()
 		<-r.done
 	}
 }
@@ -200,7 +212,7 @@ func (s *Smesher) cancel(ids []wire.NodeID) (out []*handle) {
 	defer s.mu.Unlock()
 	for _, id := range ids {
 		if r, ok := s.workers[id]; ok {
-			r.cancel()
+			r.stop()
 			out = append(out, r)
 		}
 	}
@@ -213,10 +225,6 @@ func (s *Smesher) endAll() {
 	for _, r := range s.workers {
 		r.cancel()
 	}
-	for id, r := range s.workers {
-		<-r.done
-		delete(s.workers, id)
-	}
-	close(s.stopped)
-	s.searches.Wait()
+	s.goroutines.Join()
+	clear(s.workers)
 }

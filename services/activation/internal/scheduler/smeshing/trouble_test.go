@@ -173,11 +173,10 @@ func TestWorker_SlotSignedBefore(t *testing.T) {
 	require.Equal(t, 1, w.count(t, "audit WHERE event = 'refused'"))
 }
 
-// A certificate replaces proofs of work.
-func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
-	p := newSite(t, testNetwork(), 1, 300)
+// addCertifier gives the first PoET a certifier, and returns the number of requests to that.
+func (p *site) addCertifier(t *testing.T) *atomic.Int32 {
 	key := ed25519.NewKeyFromSeed(make([]byte, 32))
-	asked := atomic.Int32{}
+	asked := new(atomic.Int32)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		asked.Add(1)
 		var request struct{ Metadata post.Statement }
@@ -194,10 +193,17 @@ func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
 			"certificate": signed.Data, "signature": signed.Signature, "pub_key": key.Public().(ed25519.PublicKey),
 		})
 	}))
-	defer server.Close()
+	t.Cleanup(server.Close)
 	public := key.Public().(ed25519.PublicKey)
 	p.poets[0].Rest.Info.Certifier = &rest.CertifierInfo{URL: server.URL, Pubkey: public}
 	p.poets[0].Rest.Gate.Certifier = &rest.TrustedKeys{Default: public}
+	return asked
+}
+
+// A certificate replaces proofs of work.
+func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	asked := p.addCertifier(t)
 	p.poets[0].Rest.Gate.Pow.Current.Difficulty = 255 // not solvable
 	db := newDB(t)
 	w := p.start(t, db, nil, nil)

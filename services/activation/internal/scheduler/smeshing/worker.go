@@ -67,6 +67,11 @@ func (w *worker) run(ctx context.Context) {
 
 // handleFailure applies the policy for a failed attempt, and returns what to do next.
 func (w *worker) handleFailure(ctx context.Context, err error, now func(context.Context) error) func(context.Context) error {
+	pause := w.nextLayer().Sub(w.now())
+	if errors.Is(err, atx.ErrPoetUnstable) {
+		pause = w.cfg.RetryInterval
+	}
+	retry := w.retryAt(pause)
 	w.log.Warn("ATX attempt failed; retrying", "err", err)
 	w.setNote(ctx, err)
 	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
@@ -74,16 +79,16 @@ func (w *worker) handleFailure(ctx context.Context, err error, now func(context.
 	case errors.Is(err, errCrash):
 		<-ctx.Done()
 	case errors.Is(err, atx.ErrPoetUnstable):
-		_ = w.deps.Clock.Sleep(ctx, w.now().Add(w.cfg.RetryInterval))
+		_ = w.deps.Clock.Sleep(ctx, retry)
 	case errors.Is(err, errInitialPost):
 		if w.resetDone(ctx, w.resetAll(ctx)) {
 			return w.prepare
 		}
 	case errors.Is(err, atx.ErrChallengeExpired), errors.Is(err, errPermanent):
 		w.resetDone(ctx, w.reset(ctx))
-		w.nextLayer(ctx)
+		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 	default:
-		w.nextLayer(ctx)
+		_ = w.deps.Clock.Sleep(ctx, retry)
 	}
 	return now
 }
@@ -96,20 +101,19 @@ var errCrash = errors.New("crash")
 func (w *worker) resetDone(ctx context.Context, err error) bool {
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("resetting progress failed", "err", err)
-		w.nextLayer(ctx)
+		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 	}
 	return err == nil
 }
 
 func (w *worker) now() time.Time { return w.deps.Clock.Now() }
 
-func (w *worker) nextLayer(ctx context.Context) {
-	clock := w.calendar.Clock
-	at := clock.Genesis
-	if now := w.now(); !now.Before(at) {
-		at = clock.Start(clock.LayerAt(now) + 1)
+func (w *worker) nextLayer() time.Time {
+	clock, now := w.calendar.Clock, w.now()
+	if now.Before(clock.Genesis) {
+		return clock.Genesis
 	}
-	_ = w.deps.Clock.Sleep(ctx, at)
+	return clock.Start(clock.LayerAt(now) + 1)
 }
 
 // pollInterval is how often conditions are checked for which there is no notification.
@@ -132,7 +136,11 @@ func (w *worker) attempt(ctx context.Context) error {
 	if err := w.waitSynced(ctx); err != nil {
 		return err
 	}
-	rows, err := w.load(ctx)
+	var rows *rows
+	err := w.inTime(ctx, "progress", func(ctx context.Context) (err error) {
+		rows, err = w.load(ctx)
+		return err
+	})
 	if err != nil {
 		return err
 	}

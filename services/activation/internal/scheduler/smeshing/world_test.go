@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"os"
 	"sync"
 	"testing"
@@ -57,6 +58,18 @@ type site struct {
 	poets   []*poetstest.Server
 	disk    *disk
 	keys    []signing.Key
+	// intercept, if set, sees each request to a PoET or certifier first, in the goroutine that sends it.
+	intercept func(*http.Request) error
+}
+
+// RoundTrip implements http.RoundTripper.
+func (p *site) RoundTrip(r *http.Request) (*http.Response, error) {
+	if p.intercept != nil {
+		if err := p.intercept(r); err != nil {
+			return nil, err
+		}
+	}
+	return http.DefaultTransport.RoundTrip(r)
 }
 
 func newSite(t testing.TB, n network.Params, identities int, leaves ...uint64) *site {
@@ -117,6 +130,7 @@ func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, chan
 	servers, err := poets.New(p.addresses(), poets.Config{
 		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: 5 * time.Second, InfoTTL: time.Minute, PowParamsTTL: time.Minute,
 		MaxRetries: 1, RetryDelay: time.Millisecond, Registrations: 16, PowWorkers: 2,
+		HTTP: &http.Client{Transport: p},
 	}, poets.Deps{
 		Now: p.clock.Now, Certificates: Certificates{DB: db},
 		Store: func(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error {
@@ -148,7 +162,7 @@ func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, chan
 	ctx, cancel := context.WithCancel(context.Background())
 	var group sync.WaitGroup
 	group.Go(func() { _ = w.Run(ctx) })
-	w.stop = sync.OnceFunc(func() { cancel(); group.Wait(); servers.Close() })
+	w.stop = sync.OnceFunc(func() { cancel(); group.Wait() })
 	t.Cleanup(w.stop)
 	return w
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 )
@@ -52,22 +53,16 @@ var errConnected = errors.New("the identity's post-service connected")
 
 // initialize has a worker initialize the data, unless a post-service connects before it is done.
 func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte, again bool) error {
-	working, end := context.WithCancelCause(ctx)
-	defer end(nil)
-	go func() {
-		tick := time.NewTicker(10 * s.Queue.cfg.Poll)
-		defer tick.Stop()
-		for {
-			select {
-			case <-working.Done():
-				return
-			case <-tick.C:
-			}
+	watcher, working := actor.NewGroup(ctx)
+	defer watcher.Stop()
+	watcher.Go(func() error {
+		for actor.Sleep(working, 10*s.Queue.cfg.Poll) == nil {
 			if _, _, remote, err := s.Queue.info(working, id); err == nil && remote {
-				end(errConnected)
+				return errConnected
 			}
 		}
-	}()
+		return nil
+	})
 	_, _, err := s.do(working, contract.PostInit, id, input, 0, again)
 	if errors.Is(context.Cause(working), errConnected) {
 		return s.Queue.CancelInit(ctx, id)

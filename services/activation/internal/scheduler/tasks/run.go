@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -53,9 +51,9 @@ func (q *Queue) OnWork(ctx context.Context, kind contract.TaskKind, f func()) er
 // Run expires tasks and delivers results until ctx ends. Failures of Postgres are logged and
 // retried.
 func (q *Queue) Run(ctx context.Context) error {
-	var group errgroup.Group
-	group.Go(func() error { q.deliver(ctx); return nil })
-	group.Go(func() error { q.reap(ctx); return nil })
+	group, ctx := actor.NewGroup(ctx)
+	group.Spawn(func() { q.deliver(ctx) })
+	group.Spawn(func() { q.reap(ctx) })
 	return group.Wait()
 }
 

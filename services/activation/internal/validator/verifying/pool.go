@@ -43,6 +43,7 @@ type Pool struct {
 	cfg      Config
 	verifier *post.Verifier
 	queues   [Sync + 1]chan job
+	running  actor.Group
 
 	mu      sync.Mutex // also for receiving from queues
 	workers int
@@ -86,6 +87,9 @@ func (p *Pool) Verify(ctx context.Context, priority Priority, tasks []post.Task)
 	return errs
 }
 
+// Close waits for the workers. Call it when no Verify is in progress.
+func (p *Pool) Close() { p.running.Join() }
+
 // limit returns the number of workers that may run now.
 func (p *Pool) limit() int {
 	if p.cfg.Proving != nil && p.cfg.Proving() {
@@ -100,7 +104,7 @@ func (p *Pool) grow() {
 	defer p.mu.Unlock()
 	if p.workers < p.limit() {
 		p.workers++
-		go p.work()
+		p.running.Spawn(p.work)
 	}
 }
 

@@ -1,0 +1,7 @@
+// Package shared has work that many identities need and one of them does: a Value that is fetched
+// once, and a Batcher that handles their items together.
+//
+// The work runs in the goroutine of one caller, under that caller's context. So no goroutine
+// outlives its callers, the deadline of a caller ends work that hangs, and a panic reaches the
+// supervisor of exactly one identity. If the caller's context ends, a waiting caller takes over.
+package shared
