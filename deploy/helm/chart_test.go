@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -107,8 +108,8 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
 			expected = append(expected, store.WriterRole(a.Service))
 		}
-		if a.Service == contract.OperatorService {
-			expected[1] = store.OperatorRole
+		if a.Service == contract.ActivationService {
+			expected = append(expected, "key-transfer")
 		}
 		var logins []string
 		for file, key := range secretFiles(m.pods()[a.Service]) {
@@ -125,6 +126,40 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 		}
 		require.ElementsMatch(t, expected, logins)
 	}
+}
+
+func TestChart_OperatorReachesOnlyThePrivateAPI(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"])
+	operator, gateway := secretFiles(m.pods()["operator"]), secretFiles(m.pods()["api-gateway"])
+	require.Equal(t, []string{"ca.crt", "key-transfer", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(operator)))
+	require.NotContains(t, gateway, "key-transfer", "it could read keys")
+	verify := func(holder map[string]string, authority, host string, usage x509.ExtKeyUsage) {
+		secret, roots := m["Secret/n-credentials"], x509.NewCertPool()
+		require.True(t, roots.AppendCertsFromPEM(entry(t, secret, authority)))
+		pair, err := tls.X509KeyPair(entry(t, secret, holder["tls.crt"]), entry(t, secret, holder["tls.key"]))
+		require.NoError(t, err)
+		_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, KeyUsages: []x509.ExtKeyUsage{usage}})
+		require.NoError(t, err)
+	}
+	verify(operator, gateway["operators-ca.crt"], "", x509.ExtKeyUsageClientAuth)
+	verify(gateway, operator["ca.crt"], "n-private-api", x509.ExtKeyUsageServerAuth)
+	require.Contains(t, m.pods()["operator"].list("containers")[0]["args"], "--api=n-private-api:9093")
+	require.Equal(t, 9093, m["Service/n-private-api"].list("spec", "ports")[0]["port"])
+
+	clients := make(map[any]any)
+	for _, rule := range m["NetworkPolicy/n-api-gateway"].list("spec", "ingress") {
+		for _, from := range rule.list("from") {
+			clients[rule.list("ports")[0]["port"]] = from.at("podSelector", "matchLabels", component)
+		}
+	}
+	require.Equal(t, map[any]any{9093: "operator"}, clients)
+}
+
+// entry returns a file of a Secret.
+func entry(t *testing.T, secret object, key string) []byte {
+	raw, err := base64.StdEncoding.DecodeString(secret.at("data", key).(string))
+	require.NoError(t, err)
+	return raw
 }
 
 func TestChart_WorkerPools(t *testing.T) {
@@ -146,11 +181,7 @@ func TestChart_HostPort(t *testing.T) {
 
 func TestChart_GeneratesCertificates(t *testing.T) {
 	m := render(t, "smeshery", "--set certificateSecret=a,postServices.caSecret=a,postServices.generateFor={node.example,192.0.2.7}")
-	file := func(name string) []byte {
-		raw, err := base64.StdEncoding.DecodeString(m["Secret/a"].at("data", name).(string))
-		require.NoError(t, err)
-		return raw
-	}
+	file := func(name string) []byte { return entry(t, m["Secret/a"], name) }
 	roots := x509.NewCertPool()
 	require.True(t, roots.AppendCertsFromPEM(file("ca.crt")))
 	verify := func(name, host string, usage x509.ExtKeyUsage) error {
@@ -216,7 +247,8 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
 		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",
 
-		"certificateSecret=a,privateAPI.caSecret=b,postServices.caSecret=b": "must differ",
+		"certificateSecret=a,privateAPI.caSecret=b,postServices.caSecret=b":          "must differ",
+		"mode=split,operator.enabled=true,certificateSecret=a,privateAPI.caSecret=b": "operator.certificateSecret",
 	} {
 		out, err := template("smeshery", "--set "+values).CombinedOutput()
 		require.Error(t, err, values)

@@ -147,6 +147,7 @@ scenario_isolation() {
 		connects node-0-gossip-0 $address || fail "$address is closed to its own node"
 		! connects node-2-node-0 $address || fail "$address is open to another node"
 	done
+	! connects node-0-gossip-0 node-0-private-api:9093 || fail "the private API is open to other pods than the operator"
 	connects node-0-post-worker-0 node-0-nats:4222 || fail "a worker cannot reach NATS"
 	! connects node-0-post-worker-0 observer:8080 || fail "a worker can connect to anything"
 }

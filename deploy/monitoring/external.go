@@ -67,8 +67,8 @@ var external = []struct {
 			Name: "OperatorMissing", For: 5 * time.Minute, Severity: problems.Critical,
 			Summary: "No operator leads",
 			Meaning: "No workers start. A cycle gap without the operator costs all its identities an epoch.",
-			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it logs `waiting for a server` while it cannot " +
-				"log in to Postgres or NATS.",
+			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it is not ready while it cannot reach " +
+				"the private API.",
 			Resolution: "Restore its pods, or the server. If you removed the operator, silence the alert: it ends " +
 				"after a day.",
 		},

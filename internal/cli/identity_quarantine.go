@@ -47,8 +47,8 @@ Identities of the Kubernetes operator then sign only after you confirm their key
 			return exitError, err
 		}
 		fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", q.Layer, q.Epoch)
-		if q.Handovers > 0 {
-			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their key transfer: %d; see kubectl get identities\n", q.Handovers)
+		if q.KeyTransfers > 0 {
+			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their key transfer: %d; see kubectl get identities\n", q.KeyTransfers)
 		}
 		return exitOK, nil
 	})

@@ -489,6 +489,7 @@ type Smeshery struct {
 	APIStreamIDs          int           `mapstructure:"api-stream-ids"`
 	PrivateAPIAuth        string        `mapstructure:"private-api-auth"`
 	PrivateAPICACert      string        `mapstructure:"private-api-ca-cert"`
+	KeyTransferSecretFile string        `mapstructure:"key-transfer-secret-file"`
 	PoetPowDifficulty     uint32        `mapstructure:"poet-pow-difficulty"`
 	PoetRegistrations     int           `mapstructure:"poet-registrations"`
 	Connections           int           `mapstructure:"connections"`

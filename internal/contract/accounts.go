@@ -70,16 +70,13 @@ func contracts() map[string]contract {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(),
+				ImportKey("*"), RetireIdentity("*"),
 			},
 			publishes:  []subject{LogLevels()},
 			subscribes: append(each(Services(), Problems), LayerTick()),
 			consumes:   []subject{AllEvents()},
 		},
 		PoetService: {},
-		OperatorService: {
-			calls:    []subject{Network(), AdmitIdentity("*"), RetireIdentity("*")},
-			measures: []subject{AllEvents()},
-		},
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),

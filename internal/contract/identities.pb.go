@@ -4,8 +4,6 @@ package contract
 
 import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
-	"github.com/smeshery/smeshery/pkg/layerclock"
-	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"time"
 )
@@ -207,26 +205,29 @@ func (m *NamedIdentity) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "name"}, &m.Name, protobuf.String)
 }
 
-// AdmitRequest requests that the node signs for an identity.
-type AdmitRequest struct {
+// ImportKeyRequest requests that the node signs for an identity.
+type ImportKeyRequest struct {
 	NamedIdentity
 	Options IdentityOptions `json:"options,omitzero"`
-	// Handover is required unless the node has the key, and the identity is not retired.
-	Handover *Handover `json:"handover,omitzero"`
+	// KeyTransfer is required unless the node has the key, and the identity is not retired.
+	KeyTransfer *KeyTransfer `json:"key_transfer,omitzero"`
+	// DryRun validates the request and changes nothing.
+	DryRun bool `json:"dry_run,omitzero"`
 }
 
 // Fields implements protobuf.Message.
-func (m *AdmitRequest) Fields(c *protobuf.Coder) {
+func (m *ImportKeyRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "named_identity"}, &m.NamedIdentity, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "options"}, &m.Options, protobuf.Nested)
-	protobuf.Optional(c, protobuf.Field{Number: 3, Name: "handover"}, &m.Handover, protobuf.Nested)
+	protobuf.Optional(c, protobuf.Field{Number: 3, Name: "key_transfer"}, &m.KeyTransfer, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "dry_run"}, &m.DryRun, protobuf.Bool)
 }
 
-// Handover is a key, with its owner's statement that no other node signs with it (ADR 0025).
-type Handover struct {
-	// Ticket is that of AdmitReply.
+// KeyTransfer is a key, with its owner's statement that no other node signs with it (ADR 0025).
+type KeyTransfer struct {
+	// Ticket is that of ImportKeyReply.
 	Ticket string `json:"ticket,omitzero"`
-	// Key is of keyfile.Seal, for AdmitReply.Recipient.
+	// Key is sealed with the keyfile.TransferSecret, for the other fields.
 	Key []byte `json:"key,omitzero"`
 	// Records is the document of the identity's last export; optional.
 	Records []byte `json:"records,omitzero"`
@@ -236,27 +237,24 @@ type Handover struct {
 }
 
 // Fields implements protobuf.Message.
-func (m *Handover) Fields(c *protobuf.Coder) {
+func (m *KeyTransfer) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "ticket"}, &m.Ticket, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "key"}, &m.Key, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "records"}, &m.Records, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "complete"}, &m.Complete, protobuf.Bool)
 }
 
-// AdmitReply has either Admitted, or what a Handover needs.
-type AdmitReply struct {
-	Admitted bool `json:"admitted,omitzero"`
+// ImportKeyReply has either Imported, or what a KeyTransfer needs.
+type ImportKeyReply struct {
+	Imported bool `json:"imported,omitzero"`
 	// Ticket is valid only on this node, and only until the identity is held or retired again.
 	Ticket string `json:"ticket,omitzero"`
-	// Recipient is a public key of this process.
-	Recipient []byte `json:"recipient,omitzero"`
 }
 
 // Fields implements protobuf.Message.
-func (m *AdmitReply) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "admitted"}, &m.Admitted, protobuf.Bool)
+func (m *ImportKeyReply) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "imported"}, &m.Imported, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "ticket"}, &m.Ticket, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "recipient"}, &m.Recipient, protobuf.Bytes)
 }
 
 // RetireReply has the records of a retired identity.
@@ -272,43 +270,4 @@ type RetireReply struct {
 func (m *RetireReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "records"}, &m.Records, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "since"}, &m.Since, protobuf.Time)
-}
-
-// NetworkReply has the parameters that are needed to plan volumes and proofs.
-type NetworkReply struct {
-	HRP            string             `json:"hrp,omitzero"`
-	LabelsPerUnit  uint64             `json:"labels_per_unit,omitzero"`
-	Clock          layerclock.Clock   `json:"clock,omitzero"`
-	LayersPerEpoch uint32             `json:"layers_per_epoch,omitzero"`
-	Poet           network.PoetParams `json:"poet,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *NetworkReply) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "hrp"}, &m.HRP, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "labels_per_unit"}, &m.LabelsPerUnit, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "clock"}, &m.Clock, func(c *protobuf.Coder, v *layerclock.Clock) { protobuf.Nested(c, (*LayerClock)(v)) })
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "layers_per_epoch"}, &m.LayersPerEpoch, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "poet"}, &m.Poet, func(c *protobuf.Coder, v *network.PoetParams) { protobuf.Nested(c, (*PoetParams)(v)) })
-}
-
-// LayerClock is a layerclock.Clock.
-type LayerClock layerclock.Clock
-
-// Fields implements protobuf.Message.
-func (m *LayerClock) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "genesis"}, &m.Genesis, protobuf.Time)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "layer_duration"}, &m.LayerDuration, protobuf.Duration)
-}
-
-// PoetParams is a network.PoetParams.
-type PoetParams network.PoetParams
-
-// Fields implements protobuf.Message.
-func (m *PoetParams) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "phase_shift"}, &m.PhaseShift, protobuf.Duration)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "cycle_gap"}, &m.CycleGap, protobuf.Duration)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "grace_period"}, &m.GracePeriod, protobuf.Duration)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "positioning_atx_selection_timeout"}, &m.PositioningATXSelectionTimeout, protobuf.Duration)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "request_timeout"}, &m.RequestTimeout, protobuf.Duration)
 }

@@ -27,7 +27,8 @@ func (c *Config) activation() activation.Config {
 		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
 		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
-		PostServices: activation.PostServices{Plain: s.API.PostListener, Admission: c.connectionLimits()},
+		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
+		PostServices:   activation.PostServices{Plain: s.API.PostListener, Admission: c.connectionLimits()},
 	}
 	if p := &out.PostServices; c.tlsForPost() {
 		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey

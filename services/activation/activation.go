@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -37,6 +38,8 @@ type Config struct {
 	// Identities is a directory of key files; without it the service validates only and signs
 	// nothing.
 	Identities string
+	// TransferSecret opens the keys of the Kubernetes operator; without it none is imported.
+	TransferSecret keyfile.TransferSecret
 	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
 	// they could send proofs that are wrong elsewhere.
 	Seed []byte
@@ -117,8 +120,7 @@ type Service struct {
 func Schema() store.Schema {
 	return store.Schema{
 		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part(), db.ListsPart()},
-		AppendOnly:  []string{"signed_slots", "audit"},
-		ForOperator: []string{"atxs", "identity_options", "members", "quarantine", "retired", "spaces", "steps", "tasks"},
+		AppendOnly: []string{"signed_slots", "audit"},
 	}
 }
 

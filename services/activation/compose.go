@@ -52,6 +52,7 @@ func (s *Service) compose() error {
 func (c *Config) keys() keys.Config {
 	return keys.Config{
 		Network: c.Network, Dir: c.Identities, Replica: c.Replica, ExclusiveID: c.ExclusiveID, LeaseTTL: c.LeaseTTL,
+		TransferSecret: c.TransferSecret,
 	}
 }
 

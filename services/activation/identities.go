@@ -37,13 +37,13 @@ type Quarantine struct {
 	// Layer and Epoch are the last ones in quarantine; Epoch is that of ATXs.
 	Layer wire.LayerID
 	Epoch wire.EpochID
-	// Handovers is how many identities of the Kubernetes operator it has retired until a new handover.
-	Handovers int64
+	// KeyTransfers is how many identities of the Kubernetes operator it has retired until a new key transfer.
+	KeyTransfers int64
 }
 
 // QuarantineRestored prevents all identities from signing in slots that may have been signed in
 // rows that a restored database lacks: all slots until now. Signing that was suspended because of a
-// copy or a restore resumes after that; the operator's identities also need a new handover. db
+// copy or a restore resumes after that; the operator's identities also need a new key transfer. db
 // connects as activation.
 func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string) (Quarantine, error) {
 	layer := params.Clock().LayerAt(now)
@@ -54,7 +54,7 @@ func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Param
 		err = guard.ReinstateCopied(ctx, db)
 	}
 	if err == nil {
-		q.Handovers, err = guard.RetireRestored(ctx, db)
+		q.KeyTransfers, err = guard.RetireRestored(ctx, db)
 	}
 	if err == nil {
 		err = ConfirmMoved(ctx, db)

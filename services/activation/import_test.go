@@ -31,42 +31,47 @@ type owner struct {
 func newOwner(t *testing.T, dir, url string) *owner {
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
+	secret := filepath.Join(t.TempDir(), "secret")
+	require.NoError(t, os.WriteFile(secret, []byte("the secret of activation and operator"), 0o600))
 	w := start(t, params, func(s *setup) {
+		s.config.TransferSecret = keyfile.TransferSecret(secret)
 		s.url, s.config.Identities, s.config.LeaseTTL = url, filepath.Join(dir, keyfile.Dir), 5*time.Second
 	})
-	return &owner{w, t, connect(t, w.server, contract.OperatorService), signing.NewKey([32]byte{7}), "a.key"}
+	return &owner{w, t, connect(t, w.server, contract.APIService), signing.NewKey([32]byte{7}), "a.key"}
 }
 
 func (o *owner) id() contract.NamedIdentity {
 	return contract.NamedIdentity{Node: o.key.NodeID(), Name: o.name}
 }
 
-func (o *owner) admit(h *contract.Handover) (contract.AdmitReply, error) {
-	return bus.Request(o.t.Context(), o.conn, contract.AdmitIdentity(o.cfg.Replica), contract.AdmitRequest{
-		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "data"}, Handover: h,
+func (o *owner) importKey(h *contract.KeyTransfer) (contract.ImportKeyReply, error) {
+	return bus.Request(o.t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
+		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "data"}, KeyTransfer: h,
 	})
 }
 
-// handover returns a valid one.
-func (o *owner) handover(records []byte, complete bool) *contract.Handover {
-	reply, err := o.admit(nil)
+// transfer returns a valid one.
+func (o *owner) transfer(records []byte, complete bool) *contract.KeyTransfer {
+	reply, err := o.importKey(nil)
 	require.NoError(o.t, err)
-	require.False(o.t, reply.Admitted)
-	sealed, err := keyfile.Seal(o.key, reply.Recipient)
-	require.NoError(o.t, err)
-	return &contract.Handover{Ticket: reply.Ticket, Key: sealed, Records: records, Complete: complete}
+	require.False(o.t, reply.Imported)
+	return o.seal(keyfile.Statement{Ticket: reply.Ticket, Records: records, Complete: complete})
 }
 
-func (o *owner) admitted(h *contract.Handover) bool {
-	reply, err := o.admit(h)
+func (o *owner) seal(s keyfile.Statement) *contract.KeyTransfer {
+	sealed, err := o.cfg.TransferSecret.Seal(o.key, s)
 	require.NoError(o.t, err)
-	return reply.Admitted
+	return &contract.KeyTransfer{Ticket: s.Ticket, Key: sealed, Records: s.Records, Complete: s.Complete}
+}
+
+func (o *owner) imported(h *contract.KeyTransfer) bool {
+	reply, err := o.importKey(h)
+	require.NoError(o.t, err)
+	return reply.Imported
 }
 
 func (o *owner) accepts(ticket string) bool {
-	h := o.handover(nil, true)
-	h.Ticket = ticket
-	return o.admitted(h)
+	return o.imported(o.seal(keyfile.Statement{Ticket: ticket, Complete: true}))
 }
 
 func (o *owner) retire() (contract.RetireReply, error) {
@@ -87,7 +92,7 @@ func (o *owner) signs(layer wire.LayerID) (signed bool) {
 func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 	dir := t.TempDir()
 	o := newOwner(t, dir, "")
-	first := o.handover(nil, true)
+	first := o.transfer(nil, true)
 	require.False(t, newOwner(t, t.TempDir(), "").accepts(first.Ticket), "another node")
 	o.stop()
 	empty := newOwner(t, t.TempDir(), o.url)
@@ -96,22 +101,22 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 
 	o = newOwner(t, dir, o.url)
 	require.True(t, o.accepts(first.Ticket))
-	require.True(t, o.admitted(nil))
+	require.True(t, o.imported(nil))
 	require.True(t, o.signs(1))
 	require.NoError(t, os.Remove(filepath.Join(o.cfg.Identities, o.name)))
 	require.False(t, o.accepts(first.Ticket), "the file was moved away")
 
-	second := o.handover(nil, true)
-	require.True(t, o.admitted(second))
+	second := o.transfer(nil, true)
+	require.True(t, o.imported(second))
 	_, err := o.retire()
 	require.NoError(t, err)
 	require.False(t, o.accepts(second.Ticket), "retired")
-	require.True(t, o.admitted(o.handover(nil, true)))
+	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(2))
 
 	o.stop()
 	o = newOwner(t, dir, "")
-	_, err = o.admit(nil)
+	_, err = o.importKey(nil)
 	require.ErrorContains(t, err, "signing is suspended")
 	_, err = o.retire()
 	require.ErrorContains(t, err, "signing is suspended", "this database lacks the records")
@@ -119,14 +124,14 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 
 func TestKeyImport_BackupDoesNotUndoRetirement(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
-	require.True(t, o.admitted(o.handover(nil, true)))
+	require.True(t, o.imported(o.transfer(nil, true)))
 	// Database and key file are from before the retirement.
 	require.NoError(t, keyfile.Store(o.cfg.Identities, keyfile.Identity{Name: o.name + keyfile.RetiredSuffix, Key: o.key}))
 	_, err := keyfile.Load(o.cfg.Identities)
 	require.ErrorIs(t, err, keyfile.ErrNoKeys)
-	require.False(t, o.admitted(nil))
+	require.False(t, o.imported(nil))
 
-	require.True(t, o.admitted(o.handover(nil, false)))
+	require.True(t, o.imported(o.transfer(nil, false)))
 	_, err = keyfile.Load(o.cfg.Identities)
 	require.NoError(t, err)
 }
@@ -138,16 +143,16 @@ func (o *owner) quarantine() Quarantine {
 }
 
 // The backup lacks a retirement, and no operator runs that could repeat it.
-func TestKeyImport_RestoreRequiresHandover(t *testing.T) {
+func TestKeyImport_RestoreRequiresKeyTransfer(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
-	require.True(t, o.admitted(o.handover(nil, true)))
+	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
-	require.EqualValues(t, 1, o.quarantine().Handovers)
+	require.EqualValues(t, 1, o.quarantine().KeyTransfers)
 	retired, err := read.Retired(t.Context(), o.db)
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{o.key.NodeID()}, retired)
 
-	require.True(t, o.admitted(o.handover(nil, false)))
+	require.True(t, o.imported(o.transfer(nil, false)))
 	require.True(t, o.signs(2))
 }
 
@@ -155,7 +160,7 @@ func TestKeyImport_RestoreRequiresHandover(t *testing.T) {
 func TestKeyImport_RestoreInvalidatesTickets(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	for range 2 {
-		ticket := o.handover(nil, true).Ticket
+		ticket := o.transfer(nil, true).Ticket
 		o.quarantine()
 		require.False(t, o.accepts(ticket))
 	}
@@ -163,7 +168,7 @@ func TestKeyImport_RestoreInvalidatesTickets(t *testing.T) {
 
 func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
-	require.True(t, from.admitted(from.handover(nil, false)))
+	require.True(t, from.imported(from.transfer(nil, false)))
 	require.False(t, from.signs(1), "its records were lost")
 	require.True(t, from.signs(5))
 	retired, err := from.retire()
@@ -175,33 +180,63 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	_, err = keyfile.Load(from.cfg.Identities)
 	require.ErrorIs(t, err, keyfile.ErrNoKeys, "for a start with an older database")
 
-	require.True(t, to.admitted(to.handover(retired.Records, true)))
+	require.True(t, to.imported(to.transfer(retired.Records, true)))
 	require.False(t, to.signs(5))
 	require.True(t, to.signs(6))
 
 	to.key, to.name = signing.NewKey([32]byte{8}), "b.key"
-	_, err = to.admit(to.handover(retired.Records, true))
+	_, err = to.importKey(to.transfer(retired.Records, true))
 	require.ErrorContains(t, err, "the records are of")
 	id := to.key.NodeID()
 	_, err = to.db.Exec(t.Context(), "INSERT INTO posts VALUES ($1, $1, NULL, 0, 1, 0, 1, 0)", id[:])
 	require.NoError(t, err)
-	require.True(t, to.admitted(to.handover(nil, true)))
+	require.True(t, to.imported(to.transfer(nil, true)))
 	require.False(t, to.signs(1), "its ATX shows that it is not new")
 }
 
 func TestKeyImport_OneNameForOneKey(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
-	h := o.handover(nil, true)
-	require.True(t, o.admitted(h))
+	h := o.transfer(nil, true)
+	require.True(t, o.imported(h))
 	o.name = "b.key"
-	_, err := o.admit(h)
+	_, err := o.importKey(h)
 	require.ErrorIs(t, err, bus.Conflict)
 	_, err = o.retire()
 	require.ErrorIs(t, err, bus.NotFound)
 	o.key = signing.NewKey([32]byte{8})
-	_, err = o.admit(h)
+	_, err = o.importKey(h)
 	require.ErrorContains(t, err, "expected the key of")
 	o.name = "a.key"
-	_, err = o.admit(nil)
+	_, err = o.importKey(nil)
 	require.ErrorIs(t, err, bus.Conflict)
+}
+
+// The API gateway relays transfers, and may be compromised.
+func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	h := o.transfer(nil, false)
+	h.Complete = true
+	_, err := o.importKey(h)
+	require.ErrorContains(t, err, "another statement")
+
+	captured := o.transfer(nil, true)
+	require.True(t, o.imported(captured))
+	_, err = o.retire()
+	require.NoError(t, err)
+	captured.Ticket = o.transfer(nil, true).Ticket
+	_, err = o.importKey(captured)
+	require.ErrorContains(t, err, "another statement")
+}
+
+func TestKeyImport_DryRunChangesNothing(t *testing.T) {
+	o := newOwner(t, t.TempDir(), "")
+	require.True(t, o.imported(o.transfer(nil, true)))
+	reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
+		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "other"}, DryRun: true,
+	})
+	require.NoError(t, err)
+	require.True(t, reply.Imported)
+	options, err := read.OptionsOf(t.Context(), o.db, o.key.NodeID())
+	require.NoError(t, err)
+	require.Equal(t, "data", options.Volume)
 }

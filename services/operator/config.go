@@ -6,31 +6,31 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
 	"github.com/smeshery/smeshery/services/operator/internal/pool"
 )
 
 // config has the flags, which the chart sets.
 type config struct {
-	namespace, release, database, listener string
+	namespace, release, transferSecret, listener string
 
-	interval time.Duration
-	bus      bus.Config
-	workers  pool.Config
+	node    node.Node
+	workers pool.Config
 }
 
 func parseFlags() (*config, error) {
-	c := &config{bus: bus.Config{Service: contract.OperatorService}}
+	c := new(config)
 	required := []struct {
 		value       *string
 		name, usage string
 	}{
 		{&c.namespace, "namespace", "namespace of the node and its resources"},
 		{&c.release, "release", "spec.release of the resources to reconcile"},
-		{&c.database, "database", "URL of the node's Postgres, without a user"},
-		{&c.bus.URL, "nats", "URLs of the node's NATS servers"},
-		{&c.bus.Credentials, "nats-credentials", "directory with operator.nk"},
+		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},
+		{&c.node.Certificates.CA, "ca-cert", "file with the authority of the node's certificate"},
+		{&c.node.Certificates.Cert, "cert", "file with the operator's certificate"},
+		{&c.node.Certificates.Key, "key", "file with its key"},
+		{&c.transferSecret, "key-transfer-secret-file", "file with the secret of the same setting of activation"},
 		{&c.workers.Template, "worker-template", "name of the PodTemplate of workers"},
 		{&c.workers.OpenCLImage, "opencl-image", "image of workers with OpenCL devices"},
 		{&c.workers.LowPriority, "low-priority", "PriorityClass of workers that give way to proofs"},
@@ -38,13 +38,12 @@ func parseFlags() (*config, error) {
 	for _, f := range required {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
-	flag.StringVar(&c.bus.RootCAs, "nats-tls-ca-cert", "", "authority of the NATS servers' certificates")
 	flag.Func("certificate-secret", "Secret with certificates whose expiry pools report; may be repeated", func(name string) error {
 		c.workers.CertificateSecrets = append(c.workers.CertificateSecrets, name)
 		return nil
 	})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
-	flag.DurationVar(&c.interval, "interval", 5*time.Second, "pause between reads of the node's identities")
+	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry, and twice that between runs of pools")
 	flag.Parse()
 
 	var problems []error
@@ -53,8 +52,8 @@ func parseFlags() (*config, error) {
 			problems = append(problems, fmt.Errorf("--%s is missing: %s", f.name, f.usage))
 		}
 	}
-	if c.interval < 100*time.Millisecond {
-		problems = append(problems, fmt.Errorf("--interval is %s, expected at least 100ms", c.interval))
+	if c.node.Interval < 100*time.Millisecond {
+		problems = append(problems, fmt.Errorf("--interval is %s, expected at least 100ms", c.node.Interval))
 	}
 	if flag.NArg() > 0 {
 		problems = append(problems, fmt.Errorf("unexpected argument %q", flag.Arg(0)))

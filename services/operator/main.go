@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
-	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
@@ -19,28 +17,24 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/identity"
 	"github.com/smeshery/smeshery/services/operator/internal/identityset"
-	"github.com/smeshery/smeshery/services/operator/internal/node"
 	"github.com/smeshery/smeshery/services/operator/internal/pool"
 )
 
 func main() {
-	log := telemetry.ForService(telemetry.NewLogger(os.Stderr, telemetry.DefaultLogConfig()), contract.OperatorService)
+	log := telemetry.ForService(telemetry.NewLogger(os.Stderr, telemetry.DefaultLogConfig()), "operator")
 	ctrl.SetLogger(logr.FromSlogHandler(log.Handler()))
 	klog.SetSlogLogger(log)
 	cfg, err := parseFlags()
 	if err == nil {
-		err = run(ctrl.SetupSignalHandler(), cfg, log)
+		err = run(ctrl.SetupSignalHandler(), cfg)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "smeshery-operator:", err)
@@ -48,54 +42,26 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, cfg *config, log *slog.Logger) error {
-	db, err := await(ctx, log, func() (*store.DB, error) {
-		return store.Open(ctx, store.Config{URL: cfg.database, Operator: true, MaxConns: 2})
-	})
-	if err != nil {
-		return fmt.Errorf("--database: %w", err)
-	}
-	defer db.Close()
-	// Without metrics, which can be registered only once.
-	probe, err := await(ctx, log, func() (*bus.Conn, error) { return bus.Connect(cfg.bus, bus.Deps{}) })
-	if err != nil {
-		return fmt.Errorf("--nats: %w", err)
-	}
-	probe.Close()
-	conn, err := bus.Connect(cfg.bus, bus.Deps{Log: log, Registry: metrics.Registry})
-	if err != nil {
-		return fmt.Errorf("--nats: %w", err)
-	}
-	defer conn.Close()
-	m, err := newManager(cfg, func(r *http.Request) error { return errors.Join(conn.Ready(), db.Ping(r.Context())) })
+func run(ctx context.Context, cfg *config) error {
+	n := &cfg.node
+	m, err := newManager(cfg, func(r *http.Request) error { return n.Ping(r.Context()) })
 	if err != nil {
 		return fmt.Errorf("connect to Kubernetes: %w", err)
 	}
-	n := &node.Node{DB: db, Bus: conn, Interval: cfg.interval}
-	c := &cluster.Client{Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"), Namespace: cfg.namespace, Release: api.Release(cfg.release)}
-	if err := errors.Join(identity.Register(m, c, n), identityset.Register(m, c, cfg.interval/2), pool.Register(m, c, n, cfg.workers), m.Add(cluster.Metrics{Client: c})); err != nil {
+	c := &cluster.Client{
+		Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"),
+		Namespace: cfg.namespace, Release: api.Release(cfg.release),
+	}
+	err = errors.Join(
+		identity.Register(m, c, n, keyfile.TransferSecret(cfg.transferSecret)),
+		identityset.Register(m, c, n.Interval/2),
+		pool.Register(m, c, n, cfg.workers),
+		m.Add(cluster.Metrics{Client: c}),
+	)
+	if err != nil {
 		return err
 	}
 	return m.Start(ctx)
-}
-
-// await connects for up to ten minutes: a new release starts its servers, and the migration that
-// creates the login, together with the operator.
-func await[T any](ctx context.Context, log *slog.Logger, connect func() (T, error)) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
-	defer cancel()
-	for {
-		conn, err := connect()
-		if err == nil {
-			return conn, nil
-		}
-		log.Warn("waiting for a server", telemetry.KeyErr, err)
-		select {
-		case <-ctx.Done():
-			return conn, err
-		case <-time.After(2 * time.Second):
-		}
-	}
 }
 
 func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {

@@ -12,5 +12,5 @@ const schemaName = "state"
 
 // Schema returns the service's schema in Postgres.
 func Schema() store.Schema {
-	return store.Schema{Name: schemaName, Parts: []store.Part{db.Part(), db.ListsPart(), outbox.Part(), lease.Part()}, ForOperator: []string{"rewards"}}
+	return store.Schema{Name: schemaName, Parts: []store.Part{db.Part(), db.ListsPart(), outbox.Part(), lease.Part()}}
 }

@@ -416,6 +416,325 @@ func (x *CheckDataRequest) GetPercent() float64 {
 	return 0
 }
 
+type ImportKeyRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Of its key file: NAME.key.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// These three replace all options of the identity; see IdentityOptions.
+	Units         uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
+	Coinbase      string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Volume        string       `protobuf:"bytes,5,opt,name=volume,proto3" json:"volume,omitempty"`
+	Transfer      *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportKeyRequest) Reset() {
+	*x = ImportKeyRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportKeyRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportKeyRequest) ProtoMessage() {}
+
+func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
+func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ImportKeyRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ImportKeyRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ImportKeyRequest) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *ImportKeyRequest) GetCoinbase() string {
+	if x != nil {
+		return x.Coinbase
+	}
+	return ""
+}
+
+func (x *ImportKeyRequest) GetVolume() string {
+	if x != nil {
+		return x.Volume
+	}
+	return ""
+}
+
+func (x *ImportKeyRequest) GetTransfer() *KeyTransfer {
+	if x != nil {
+		return x.Transfer
+	}
+	return nil
+}
+
+// KeyTransfer is a key, with its owner's statement that no other node signs with it.
+type KeyTransfer struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Ticket string                 `protobuf:"bytes,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// Encrypted with the node's key-transfer-secret-file. The encryption authenticates the other fields, too.
+	SealedKey []byte `protobuf:"bytes,2,opt,name=sealed_key,json=sealedKey,proto3" json:"sealed_key,omitempty"`
+	// Those of the identity's last retirement or export; optional.
+	Records []byte `protobuf:"bytes,3,opt,name=records,proto3" json:"records,omitempty"`
+	// The key signed nothing but what the records have. Otherwise all slots until now are put in quarantine.
+	Complete      bool `protobuf:"varint,4,opt,name=complete,proto3" json:"complete,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *KeyTransfer) Reset() {
+	*x = KeyTransfer{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *KeyTransfer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*KeyTransfer) ProtoMessage() {}
+
+func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
+func (*KeyTransfer) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *KeyTransfer) GetTicket() string {
+	if x != nil {
+		return x.Ticket
+	}
+	return ""
+}
+
+func (x *KeyTransfer) GetSealedKey() []byte {
+	if x != nil {
+		return x.SealedKey
+	}
+	return nil
+}
+
+func (x *KeyTransfer) GetRecords() []byte {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *KeyTransfer) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+type ImportKeyResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Every running activation has the key and the options.
+	Imported bool `protobuf:"varint,1,opt,name=imported,proto3" json:"imported,omitempty"`
+	// Otherwise a transfer needs this ticket. It is valid only on this node, and only once.
+	Ticket        string `protobuf:"bytes,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ImportKeyResponse) Reset() {
+	*x = ImportKeyResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ImportKeyResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ImportKeyResponse) ProtoMessage() {}
+
+func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
+func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *ImportKeyResponse) GetImported() bool {
+	if x != nil {
+		return x.Imported
+	}
+	return false
+}
+
+func (x *ImportKeyResponse) GetTicket() string {
+	if x != nil {
+		return x.Ticket
+	}
+	return ""
+}
+
+type RetireIdentityRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Of its key file.
+	Name          string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetireIdentityRequest) Reset() {
+	*x = RetireIdentityRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetireIdentityRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetireIdentityRequest) ProtoMessage() {}
+
+func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
+func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *RetireIdentityRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *RetireIdentityRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+type RetireIdentityResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A document that fits into a Kubernetes Secret: a quarantine replaces all slots but those of ATXs.
+	Records []byte `protobuf:"bytes,1,opt,name=records,proto3" json:"records,omitempty"`
+	// When signing ended.
+	Since         *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=since,proto3" json:"since,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetireIdentityResponse) Reset() {
+	*x = RetireIdentityResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetireIdentityResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetireIdentityResponse) ProtoMessage() {}
+
+func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
+func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *RetireIdentityResponse) GetRecords() []byte {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *RetireIdentityResponse) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Since
+	}
+	return nil
+}
+
 type SetLogLevelRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A service, a module of go-spacemesh, or "*" for all.
@@ -428,7 +747,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -440,7 +759,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -453,7 +772,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -480,7 +799,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -492,7 +811,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -505,7 +824,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -525,7 +844,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -537,7 +856,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -550,7 +869,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -587,21 +906,45 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"B\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\"\xb6\x01\n" +
+	"\x10ImportKeyRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
+	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
+	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x16\n" +
+	"\x06volume\x18\x05 \x01(\tR\x06volume\x124\n" +
+	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\"z\n" +
+	"\vKeyTransfer\x12\x16\n" +
+	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
+	"\n" +
+	"sealed_key\x18\x02 \x01(\fR\tsealedKey\x12\x18\n" +
+	"\arecords\x18\x03 \x01(\fR\arecords\x12\x1a\n" +
+	"\bcomplete\x18\x04 \x01(\bR\bcomplete\"G\n" +
+	"\x11ImportKeyResponse\x12\x1a\n" +
+	"\bimported\x18\x01 \x01(\bR\bimported\x12\x16\n" +
+	"\x06ticket\x18\x02 \x01(\tR\x06ticket\";\n" +
+	"\x15RetireIdentityRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"d\n" +
+	"\x16RetireIdentityResponse\x12\x18\n" +
+	"\arecords\x18\x01 \x01(\fR\arecords\x120\n" +
+	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"B\n" +
 	"\x12SetLogLevelRequest\x12\x16\n" +
 	"\x06module\x18\x01 \x01(\tR\x06module\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\",\n" +
 	"\x12ListActionsRequest\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x03R\x06before\"D\n" +
 	"\x13ListActionsResponse\x12-\n" +
-	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xd0\x04\n" +
+	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xf7\x05\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
 	"\rAddIdentities\x12!.smeshery.v1.AddIdentitiesRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
 	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12I\n" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
-	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
+	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12J\n" +
+	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
+	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12C\n" +
 	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
@@ -617,44 +960,55 @@ func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 	return file_api_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_api_smeshery_v1_actions_proto_goTypes = []any{
-	(*Action)(nil),                // 0: smeshery.v1.Action
-	(*StartSmeshingRequest)(nil),  // 1: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),   // 2: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),  // 3: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),    // 4: smeshery.v1.SetCoinbaseRequest
-	(*InitializeDataRequest)(nil), // 5: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),      // 6: smeshery.v1.CheckDataRequest
-	(*SetLogLevelRequest)(nil),    // 7: smeshery.v1.SetLogLevelRequest
-	(*ListActionsRequest)(nil),    // 8: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),   // 9: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil), // 10: google.protobuf.Timestamp
+	(*Action)(nil),                 // 0: smeshery.v1.Action
+	(*StartSmeshingRequest)(nil),   // 1: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),    // 2: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),   // 3: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),     // 4: smeshery.v1.SetCoinbaseRequest
+	(*InitializeDataRequest)(nil),  // 5: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),       // 6: smeshery.v1.CheckDataRequest
+	(*ImportKeyRequest)(nil),       // 7: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 8: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 9: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 10: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 11: smeshery.v1.RetireIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 12: smeshery.v1.SetLogLevelRequest
+	(*ListActionsRequest)(nil),     // 13: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 14: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 15: google.protobuf.Timestamp
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
-	10, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	0,  // 1: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	1,  // 2: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	2,  // 3: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	3,  // 4: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	4,  // 5: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	5,  // 6: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	6,  // 7: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	7,  // 8: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	8,  // 9: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	0,  // 10: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	0,  // 11: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	0,  // 12: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	0,  // 13: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	0,  // 14: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	0,  // 15: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	0,  // 16: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	9,  // 17: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	10, // [10:18] is the sub-list for method output_type
-	2,  // [2:10] is the sub-list for method input_type
-	2,  // [2:2] is the sub-list for extension type_name
-	2,  // [2:2] is the sub-list for extension extendee
-	0,  // [0:2] is the sub-list for field type_name
+	15, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	8,  // 1: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	15, // 2: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	0,  // 3: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	1,  // 4: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	2,  // 5: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	3,  // 6: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	4,  // 7: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	5,  // 8: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	6,  // 9: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	7,  // 10: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	10, // 11: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	12, // 12: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	13, // 13: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	0,  // 14: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	0,  // 15: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	0,  // 16: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	0,  // 17: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	0,  // 18: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	0,  // 19: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	9,  // 20: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	11, // 21: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	0,  // 22: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	14, // 23: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	14, // [14:24] is the sub-list for method output_type
+	4,  // [4:14] is the sub-list for method input_type
+	4,  // [4:4] is the sub-list for extension type_name
+	4,  // [4:4] is the sub-list for extension extendee
+	0,  // [0:4] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_actions_proto_init() }
@@ -668,7 +1022,7 @@ func file_api_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   10,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -25,6 +25,8 @@ const (
 	ActionService_SetCoinbase_FullMethodName    = "/smeshery.v1.ActionService/SetCoinbase"
 	ActionService_InitializeData_FullMethodName = "/smeshery.v1.ActionService/InitializeData"
 	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
+	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
+	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
 	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
 )
@@ -51,6 +53,13 @@ type ActionServiceClient interface {
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
 	// that of a task in NodeService.GetIdentity.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
+	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
+	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
+	// needs. A call without a transfer is only audited if it changes options.
+	ImportKey(ctx context.Context, in *ImportKeyRequest, opts ...grpc.CallOption) (*ImportKeyResponse, error)
+	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
+	// NOT_FOUND: the node has no such key of that name.
+	RetireIdentity(ctx context.Context, in *RetireIdentityRequest, opts ...grpc.CallOption) (*RetireIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
 	// ListActions reads the audit, the newest action first.
@@ -125,6 +134,26 @@ func (c *actionServiceClient) CheckData(ctx context.Context, in *CheckDataReques
 	return out, nil
 }
 
+func (c *actionServiceClient) ImportKey(ctx context.Context, in *ImportKeyRequest, opts ...grpc.CallOption) (*ImportKeyResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ImportKeyResponse)
+	err := c.cc.Invoke(ctx, ActionService_ImportKey_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) RetireIdentity(ctx context.Context, in *RetireIdentityRequest, opts ...grpc.CallOption) (*RetireIdentityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RetireIdentityResponse)
+	err := c.cc.Invoke(ctx, ActionService_RetireIdentity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
@@ -167,6 +196,13 @@ type ActionServiceServer interface {
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
 	// that of a task in NodeService.GetIdentity.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
+	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
+	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
+	// needs. A call without a transfer is only audited if it changes options.
+	ImportKey(context.Context, *ImportKeyRequest) (*ImportKeyResponse, error)
+	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
+	// NOT_FOUND: the node has no such key of that name.
+	RetireIdentity(context.Context, *RetireIdentityRequest) (*RetireIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
 	// ListActions reads the audit, the newest action first.
@@ -198,6 +234,12 @@ func (UnimplementedActionServiceServer) InitializeData(context.Context, *Initial
 }
 func (UnimplementedActionServiceServer) CheckData(context.Context, *CheckDataRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method CheckData not implemented")
+}
+func (UnimplementedActionServiceServer) ImportKey(context.Context, *ImportKeyRequest) (*ImportKeyResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ImportKey not implemented")
+}
+func (UnimplementedActionServiceServer) RetireIdentity(context.Context, *RetireIdentityRequest) (*RetireIdentityResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RetireIdentity not implemented")
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
@@ -334,6 +376,42 @@ func _ActionService_CheckData_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_ImportKey_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ImportKeyRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ImportKey(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ImportKey_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ImportKey(ctx, req.(*ImportKeyRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_RetireIdentity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RetireIdentityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).RetireIdentity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_RetireIdentity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).RetireIdentity(ctx, req.(*RetireIdentityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetLogLevelRequest)
 	if err := dec(in); err != nil {
@@ -400,6 +478,14 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CheckData",
 			Handler:    _ActionService_CheckData_Handler,
+		},
+		{
+			MethodName: "ImportKey",
+			Handler:    _ActionService_ImportKey_Handler,
+		},
+		{
+			MethodName: "RetireIdentity",
+			Handler:    _ActionService_RetireIdentity_Handler,
 		},
 		{
 			MethodName: "SetLogLevel",

@@ -84,7 +84,10 @@ operator:
   enabled: false
   # One leader, and standbys.
   replicas: 2
-  # How often it reads the node's identities.
+  # Only with privateAPI.caSecret: a Secret with the operator's tls.crt and tls.key from that authority, and the ca.crt
+  # of the node's certificate, which must be valid for RELEASE-private-api. Otherwise the chart generates certificates.
+  certificateSecret: ""
+  # The pause before it connects to the node again. It plans workers twice in this time.
   interval: 5s
   # For a thousand identities; see the guide.
   resources: {requests: {cpu: 20m, memory: 96Mi}}
@@ -139,7 +142,7 @@ console:
   from: []
 
 privateAPI:
-  # A Secret with the ca.crt of the certificates of operators. Empty turns the private API off.
+  # A Secret with the ca.crt of the certificates of operators. Empty closes the private API to all but the Kubernetes operator.
   caSecret: ""
   # RELEASE-private-api, on 9093.
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
@@ -173,7 +176,7 @@ nats:
   # The chart's own server.
   server: {storage: 4Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
 
-# Generates the services' passwords and keys once, in the Secret RELEASE-credentials. Tools that render
+# Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render
 # without a cluster, such as Argo CD, would generate them each time: turn it off, and provide that Secret.
 generateCredentials: true
 

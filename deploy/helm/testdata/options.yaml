@@ -9,5 +9,6 @@ poet: {enabled: true}
 certificateSecret: node
 postServices: {caSecret: post-services, service: {type: LoadBalancer, annotations: {pool: inner}}}
 privateAPI: {caSecret: operators}
+operator: {certificateSecret: operator}
 serviceMonitor: {enabled: true, labels: {release: prometheus}}
 config: {logging: {log-encoder: json}, p2p: {min-peers: 30}}

@@ -93,16 +93,16 @@ func TestReplicated_ServerLost(t *testing.T) {
 		require.Len(t, stream.CachedInfo().Cluster.Replicas, 2, "in addition to the leader")
 	}
 
-	cfg.Service = contract.OperatorService
-	operator, state := eventually(t, cfg), connectTo(t, servers[0], contract.StateService)
+	cfg.Service = contract.APIService
+	gateway, state := eventually(t, cfg), connectTo(t, servers[0], contract.StateService)
 	await := func(check func(*assert.CollectT)) {
 		require.EventuallyWithT(t, check, 90*time.Second, 100*time.Millisecond)
 	}
-	whole := func(t *assert.CollectT) { require.NoError(t, operator.Replicated(ctx)) }
+	whole := func(t *assert.CollectT) { require.NoError(t, gateway.Replicated(ctx)) }
 	await(whole)
 	stop()
 	await(func(t *assert.CollectT) {
-		require.EqualError(t, operator.Replicated(ctx), `1 of 3 servers lost: ["server-2"]`)
+		require.EqualError(t, gateway.Replicated(ctx), `1 of 3 servers lost: ["server-2"]`)
 	})
 	messages := []bus.StreamMessage{event(t, 1)}
 	await(func(t *assert.CollectT) { require.NoError(t, state.Publish(ctx, messages)[0]) })

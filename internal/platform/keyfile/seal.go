@@ -1,42 +1,76 @@
 package keyfile
 
 import (
-	"crypto/ecdh"
-	"crypto/hpke"
+	"bytes"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hkdf"
+	"crypto/sha256"
 	"fmt"
+	"os"
 
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
-const sealInfo = "smeshery key file"
+// minSecret is the least length of a TransferSecret, in bytes.
+const minSecret = 32
 
-// Recipient opens keys that were sealed for it (RFC 9180), so that no server or log between two
-// processes has them.
-type Recipient struct{ private hpke.PrivateKey }
+// TransferSecret is the path of a file that only activation and the owner of the keys can read. A key that is sealed
+// with it passes the API gateway and NATS, which can neither read the key nor change its statement (ADR 0031).
+type TransferSecret string
 
-// NewRecipient returns one with a new key pair, which is never stored.
-func NewRecipient() (Recipient, error) {
-	private, err := hpke.DHKEM(ecdh.X25519()).GenerateKey()
-	return Recipient{private}, err
+// Statement is what the owner of a key states with its transfer (ADR 0025).
+type Statement struct {
+	// Ticket states that no other node signs with the key.
+	Ticket string
+	// Records is the document of the identity's last export; optional.
+	Records []byte
+	// Complete states that the key signed nothing but what Records has.
+	Complete bool
 }
 
-// Public returns the recipient for Seal.
-func (r Recipient) Public() []byte { return r.private.PublicKey().Bytes() }
+func (s Statement) bytes() []byte {
+	return fmt.Appendf(nil, "%q %x %t", s.Ticket, sha256.Sum256(s.Records), s.Complete)
+}
+
+// Seal encrypts a key, so that it opens only with the same statement.
+func (t TransferSecret) Seal(key signing.Key, s Statement) ([]byte, error) {
+	aead, err := t.cipher()
+	if err != nil {
+		return nil, err
+	}
+	return aead.Seal(nil, nil, Format(key), s.bytes()), nil
+}
 
 // Open returns the key of Seal.
-func (r Recipient) Open(sealed []byte) (signing.Key, error) {
-	content, err := hpke.Open(r.private, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(sealInfo), sealed)
+func (t TransferSecret) Open(sealed []byte, s Statement) (signing.Key, error) {
+	aead, err := t.cipher()
 	if err != nil {
-		return signing.Key{}, fmt.Errorf("open sealed key: %w", err)
+		return signing.Key{}, err
+	}
+	content, err := aead.Open(nil, nil, sealed, s.bytes())
+	if err != nil {
+		return signing.Key{}, fmt.Errorf("the key was sealed with another secret, or for another statement: %w", err)
 	}
 	return Parse(content)
 }
 
-// Seal encrypts a key for a recipient.
-func Seal(key signing.Key, recipient []byte) ([]byte, error) {
-	public, err := hpke.DHKEM(ecdh.X25519()).NewPublicKey(recipient)
+// cipher reads the file each time, so that a new secret needs no restart.
+func (t TransferSecret) cipher() (cipher.AEAD, error) {
+	secret, err := os.ReadFile(string(t))
 	if err != nil {
-		return nil, fmt.Errorf("seal key: %w", err)
+		return nil, fmt.Errorf("key-transfer-secret-file: %w", err)
 	}
-	return hpke.Seal(public, hpke.HKDFSHA256(), hpke.AES256GCM(), []byte(sealInfo), Format(key))
+	if secret = bytes.TrimSpace(secret); len(secret) < minSecret {
+		return nil, fmt.Errorf("key-transfer-secret-file has %d bytes, expected at least %d", len(secret), minSecret)
+	}
+	key, err := hkdf.Key(sha256.New, secret, nil, "smeshery key transfer", 32)
+	if err != nil {
+		return nil, err
+	}
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCMWithRandomNonce(block)
 }

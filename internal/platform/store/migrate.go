@@ -22,8 +22,6 @@ type Schema struct {
 	Parts []Part
 	// AppendOnly are tables without permissions to update or delete rows.
 	AppendOnly []string
-	// ForOperator are the tables that OperatorRole may read.
-	ForOperator []string
 }
 
 // Part is a set of tables with its own migrations: those of the service, or of a library such

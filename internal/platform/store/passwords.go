@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -22,9 +21,6 @@ func SetPasswords(ctx context.Context, url, passfile string, schemas ...Schema) 
 	roles := []string{ReaderRole}
 	for _, s := range schemas {
 		roles = append(roles, WriterRole(s.Name))
-	}
-	if slices.ContainsFunc(schemas, func(s Schema) bool { return len(s.ForOperator) > 0 }) {
-		roles = append(roles, OperatorRole)
 	}
 	passwords, err := readPasswords(passfile, roles)
 	if err != nil {

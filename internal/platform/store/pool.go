@@ -25,8 +25,6 @@ type Config struct {
 	Schema string
 	// ReadOnly selects the reader role instead of the writer role.
 	ReadOnly bool
-	// Operator selects OperatorRole instead of both.
-	Operator bool
 	// AllowSuperuser is for commands of the database's owner, never for services.
 	AllowSuperuser bool
 	// MaxConns is the maximum size of the pool; 0 is 8.
@@ -125,8 +123,6 @@ func (cfg Config) role() (string, error) {
 	switch {
 	case cfg.Schema != "" && !validName(cfg.Schema):
 		return "", fmt.Errorf("schema name %q: expected lower-case letters, digits and _", cfg.Schema)
-	case cfg.Operator:
-		return OperatorRole, nil
 	case cfg.ReadOnly:
 		return ReaderRole, nil
 	case cfg.Schema != "":

@@ -11,9 +11,6 @@ import (
 // ReaderRole may read all tables of all services.
 const ReaderRole = "smeshery_reader"
 
-// OperatorRole is the login of the Kubernetes operator, which may read only Schema.ForOperator.
-const OperatorRole = "smeshery_operator"
-
 // WriterRole returns the only role that may write the tables of a schema. It is also the login
 // of the service.
 func WriterRole(schema string) string { return "smeshery_" + schema }
@@ -28,9 +25,6 @@ func validName(s string) bool { return namePattern.MatchString(s) }
 // after "tuple concurrently updated".
 func migrateRoles(ctx context.Context, conn *pgx.Conn, s Schema) error {
 	sql := strings.NewReplacer("$reader", ReaderRole, "$writer", WriterRole(s.Name)).Replace(rolesSQL)
-	if len(s.ForOperator) > 0 {
-		sql += ";" + strings.ReplaceAll(operatorSQL, "$operator", OperatorRole)
-	}
 	var err error
 	for range retries {
 		_, err = conn.Exec(ctx, sql)
@@ -87,17 +81,7 @@ BEGIN
 END
 $do$`
 
-const operatorSQL = `
-DO $do$
-BEGIN
-	IF NOT EXISTS (SELECT FROM pg_roles WHERE rolname = '$operator') THEN
-		CREATE ROLE $operator LOGIN;
-	END IF;
-EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL;
-END
-$do$`
-
-// grants returns the permissions of writer, reader and operator; other roles have none. The tables
+// grants returns the permissions of writer and reader; other roles have none. The tables
 // belong to the role that migrates, so that services cannot alter them, drop triggers or change
 // permissions. It runs after every migration.
 func (s Schema) grants() string {
@@ -111,12 +95,6 @@ GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA $schema TO $reader, $writer;
 REVOKE INSERT, UPDATE, DELETE ON schema_version FROM $writer;`)
 	for _, table := range s.AppendOnly {
 		sql += "\nREVOKE UPDATE, DELETE ON " + pgx.Identifier{table}.Sanitize() + " FROM " + WriterRole(s.Name) + ";"
-	}
-	if len(s.ForOperator) > 0 {
-		sql += "\nGRANT USAGE ON SCHEMA " + s.Name + " TO " + OperatorRole + ";"
-	}
-	for _, table := range s.ForOperator {
-		sql += "\nGRANT SELECT ON " + pgx.Identifier{table}.Sanitize() + " TO " + OperatorRole + ";"
 	}
 	return sql
 }

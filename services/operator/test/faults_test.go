@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,6 +33,7 @@ func TestFaults(t *testing.T) {
 	w.configure(time.Now(), "")
 	w.startServices("activation", "keys")
 	w.awaitRows(1, "activation.members")
+	gateway := w.startGateway("gateway")
 	w.startOperator("300ms", "--certificate-secret=tls", "--metrics-listener", metrics)
 	w.create(kubernetesNode("m", 64, 0))
 	w.create(pool)
@@ -45,12 +47,18 @@ func TestFaults(t *testing.T) {
 	w.setCertificate(newCert, newKey)
 	first := w.awaitHealed("first")
 
+	t.Log("the API gateway")
+	gateway.stop()
+	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "watch the node")
+	w.startGateway("gateway")
+	w.awaitReason(pool, api.Ready)
+
 	t.Log("NATS")
 	w.natsServer.stop()
-	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "NATS")
+	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "NATS is unavailable")
 	w.nats.Configure(t, "tls { cert_file: %q, key_file: %q }", oldCert, oldKey)
 	expired := w.start(bin+"smeshery", "nats-server", w.nats.File)
-	require.Contains(t, w.awaitReason(pool, "CertificateExpired"), "NATS")
+	w.await(pool, func() bool { return strings.Contains(pool.Status.Conditions[0].Message, "certificate has expired") })
 	expired.stop()
 	w.nats.Configure(t, "tls { cert_file: %q, key_file: %q }", newCert, newKey)
 	w.start(bin+"smeshery", "nats-server", w.nats.File)
@@ -60,7 +68,7 @@ func TestFaults(t *testing.T) {
 	atOnce, cancel := context.WithCancel(t.Context())
 	cancel()
 	w.postgres.Stop(atOnce)
-	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "read from Postgres")
+	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "Postgres is unavailable")
 	w.db = storetest.Open(t, standby.URL(standby.Database()), "")
 	require.Equal(t, 1, w.count("pg_promote() AS promoted WHERE promoted"))
 	w.awaitHealed("third")

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -35,6 +34,10 @@ const (
 	quarantined = "activation.quarantine WHERE node_id = decode($1, 'hex')"
 )
 
+// audited is a continuation for count, with a pattern of the descriptions of the operator's actions.
+const audited = `activation.audit WHERE event = 'action'
+	AND detail::jsonb->>'actor' LIKE 'CN=kubernetes-operator %' AND detail::jsonb->>'description' LIKE $1`
+
 // The node never syncs, so that its identities need no workers.
 func TestIdentities(t *testing.T) {
 	w := newWorld(t)
@@ -42,6 +45,7 @@ func TestIdentities(t *testing.T) {
 	w.run(bin+"smeshery", "identity", "create", "--count=0", "--data-dir", w.dir+"/keys")
 	a, b := w.startServices("activation", "keys", "--name=a"), w.startServices("activation", "keys", "--name=b")
 	w.awaitRows(2, "activation.members")
+	w.startGateway("gateway")
 	leader := w.startOperator("300ms")
 	w.create(newPool())
 	for _, c := range []struct {
@@ -95,6 +99,9 @@ func testSet(w *world) {
 	w.confirm(last, api.MovedTo)
 	require.EqualValues(t, 2, last.Spec.Units, "those of its data, not of the set")
 	w.awaitRows(1, held, id)
+	for action, n := range map[string]int{"Import the key of": 2, "Set the options of": 2, "Retire": 1} {
+		require.GreaterOrEqual(t, w.count(audited, action+" set-2.key%"), n, action)
+	}
 
 	w.create(newIdentity("set-3"))
 	w.awaitReason(newIdentity("set-3"), api.Ready)
@@ -115,6 +122,7 @@ func testBroughtKey(w *world) {
 	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`, keyfile.Format(k), api.MovedTo)
 	w.awaitEvent(i.Name, "KeyTransferRequired")
 	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
+	require.Zero(t, w.count(audited, "%brought.key%"), "waiting for a confirmation changes nothing")
 	w.confirm(i, api.RecoveredTo)
 	require.Equal(t, k.NodeID().String(), i.Status.ID)
 	require.NotZero(t, w.count(quarantined, i.Status.ID))
@@ -171,7 +179,7 @@ func testMistakes(w *world) {
 		w.create(o)
 	}
 	require.Equal(t, "3 units, expected 1 to 2", w.awaitReason(large, "Refused"))
-	require.Contains(t, w.awaitReason(i, "InvalidCoinbase"), "standalone1")
+	require.Contains(t, w.awaitReason(i, "InvalidSpec"), "standalone1")
 	w.patch(i, `{"spec": {"coinbase": null}}`)
 	w.awaitReason(i, "PoolNotFound")
 	w.patch(i, `{"spec": {"pool": "pool"}}`)
@@ -208,11 +216,6 @@ func testPermissions(w *world) {
 	for _, o := range []client.Object{&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")}} {
 		require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), o)))
 	}
-
-	require.Equal(t, 1, w.count("pg_roles WHERE rolname = $1 AND oid IN (SELECT usesysid FROM pg_stat_activity)", store.OperatorRole))
-	const allowed = "pg_stat_user_tables WHERE has_table_privilege($1::name, relid, $2::text)"
-	require.Equal(t, 9, w.count(allowed, store.OperatorRole, "SELECT"))
-	require.Zero(t, w.count(allowed, store.OperatorRole, "INSERT, UPDATE, DELETE, TRUNCATE"))
 }
 
 // What the chart generates stays the same.

@@ -21,10 +21,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/layerclock"
-	"github.com/smeshery/smeshery/pkg/network"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
@@ -61,6 +57,7 @@ func BenchmarkScale(b *testing.B) {
 	f.configure(time.Now(), "")
 	activation := f.startServices("activation", "keys", "--lease-ttl=30s")
 	f.awaitRows(1, "activation.members")
+	gateway := f.startGateway("gateway")
 	f.operator = f.startOperator("5s")
 	pool := newPool()
 	pool.Spec.OpenCL, pool.Spec.Initialize.Resources = new(api.OpenCL), &corev1.ResourceRequirements{Limits: corev1.ResourceList{gpu: resource.MustParse("1")}}
@@ -71,6 +68,7 @@ func BenchmarkScale(b *testing.B) {
 	activation.stop()
 	f.measure("initialize", f.initialize)
 	f.operator.stop()
+	gateway.stop()
 	f.prepareGap()
 	f.operator = f.startOperator("5s")
 	f.measure("gap", f.prove)
@@ -182,16 +180,10 @@ func (f *farm) prepareGap() {
 
 	opens := time.Now().Add(4 * *proofTakes)
 	f.opens.Store(&opens)
-	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, URL: f.nats.URL, Credentials: f.nats.Credentials}, bus.Deps{})
-	require.NoError(f.t, err)
-	f.t.Cleanup(conn.Close)
-	_, err = bus.Serve(ctx, conn, contract.Network(), bus.Queue{Length: 1, Full: actor.Reject}, func(context.Context, contract.None) (contract.NetworkReply, error) {
-		return contract.NetworkReply{
-			Clock: layerclock.Clock{Genesis: opens.Add(-time.Hour), LayerDuration: time.Hour}, LayersPerEpoch: 1,
-			Poet: network.PoetParams{PhaseShift: cycleGap, CycleGap: cycleGap},
-		}, nil
-	})
-	require.NoError(f.t, err)
+	// An epoch lasts an hour, and its gap begins with it.
+	f.configure(opens.Add(-time.Hour), fmt.Sprintf(`"main": {"layer-duration": "6m", "layers-per-epoch": 10},
+		"poet": {"phase-shift": "%[1]s", "cycle-gap": "%[1]s"},`, cycleGap))
+	f.startGateway("gateway of the gap")
 }
 
 func (f *farm) pods(phase corev1.PodPhase) (n int) {

@@ -56,6 +56,8 @@ type world struct {
 	natsServer *process
 
 	dir, database, kubeconfig, config string
+	// api is the address of the private API.
+	api string
 }
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
@@ -72,6 +74,11 @@ func newWorld(t testing.TB) *world {
 	})
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
 		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
+
+	w.api = strings.Replace(w.freeAddress(), "127.0.0.1", "localhost", 1)
+	for name, content := range w.secret(release + "-credentials").Data {
+		w.file(name, content)
+	}
 
 	w.postgres = storetest.Server(t, t.TempDir(), nil) // with durable commits, for measurements
 	owner := w.postgres.URL(w.postgres.Database())
@@ -134,13 +141,21 @@ func (w *world) startScheduler() {
 func (w *world) configure(genesis time.Time, more string) {
 	w.config = w.file("config.json", fmt.Appendf(nil, `{"preset": "standalone", "genesis": {"genesis-time": %q}, %s
 		"smeshing": {"smeshing-coinbase": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg"},
-		"smeshery": {"database": %q, "nats": %q, "nats-credentials": %q, "metrics-listener": "127.0.0.1:0"}}`,
-		genesis.UTC().Format(time.RFC3339), more, w.database, w.nats.URL, w.nats.Credentials))
+		"smeshery": {"database": %q, "nats": %q, "nats-credentials": %q, "metrics-listener": "127.0.0.1:0",
+			"key-transfer-secret-file": %q}}`,
+		genesis.UTC().Format(time.RFC3339), more, w.database, w.nats.URL, w.nats.Credentials, w.dir+"/key-transfer"))
 }
 
 // startServices starts a process of the node with a data directory of that name.
 func (w *world) startServices(targets, dir string, flags ...string) *process {
 	return w.start(bin+"smeshery", append([]string{"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir)}, flags...)...)
+}
+
+// startGateway serves only the private API, with the certificates that the chart has generated.
+func (w *world) startGateway(dir string) *process {
+	return w.startServices("api-gateway", dir, "--grpc-public-listener=", "--console-listener=",
+		"--grpc-private-listener", w.api, "--private-api-auth=mtls", "--private-api-ca-cert", w.dir+"/api-ca.crt",
+		"--grpc-tls-cert", w.dir+"/api.crt", "--grpc-tls-key", w.dir+"/api.key")
 }
 
 // startNetwork starts all services but post-workers, with a PoET, and the operator.
@@ -151,6 +166,7 @@ func (w *world) startNetwork() network.Genesis {
 	w.startServices("activation", "keys")
 	w.awaitRows(1, "activation.members") // it creates the streams
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
+	w.startGateway("gateway")
 	w.startOperator("300ms")
 	w.runKubernetesNodes((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
 	return genesis
@@ -169,7 +185,7 @@ func (w *world) operatorUser() *envtest.AuthenticatedUser {
 	return user
 }
 
-// startOperator uses the arguments of its Deployment, except for addresses.
+// startOperator uses the arguments of its Deployment, except for addresses and files.
 func (w *world) startOperator(interval string, flags ...string) *process {
 	var d appsv1.Deployment
 	require.NoError(w.t, w.Get(w.t.Context(), key(release+"-operator"), &d))
@@ -177,7 +193,8 @@ func (w *world) startOperator(interval string, flags ...string) *process {
 	require.NoError(w.t, err)
 	args := d.Spec.Template.Spec.Containers[0].Args
 	args = append(args, "--kubeconfig", w.file("operator", kubeconfig),
-		"--database", w.database, "--nats", w.nats.URL, "--nats-credentials", w.nats.Credentials, "--metrics-listener=127.0.0.1:0", "--interval", interval)
+		"--api", w.api, "--ca-cert", w.dir+"/api-ca.crt", "--cert", w.dir+"/operator.crt", "--key", w.dir+"/operator.key",
+		"--key-transfer-secret-file", w.dir+"/key-transfer", "--metrics-listener=127.0.0.1:0", "--interval", interval)
 	return w.start(bin+"smeshery-operator", append(args, flags...)...)
 }
 

@@ -199,8 +199,7 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               deadline:
-                description: The start of the PoET round before which the next registration
-                  or proof must be done.
+                description: When its next registration or ATX is due.
                 format: date-time
                 type: string
               epoch:

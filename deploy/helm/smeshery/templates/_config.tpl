@@ -36,6 +36,7 @@
   {{- $_ := set $api "grpc-private-listener" ":9093" }}
   {{- $_ := merge $own (dict "private-api-auth" "mtls" "private-api-ca-cert" "/secrets/operators-ca.crt") }}
 {{- end }}
+{{- if and $v.operator.enabled (eq .w.service "activation") }}{{ $_ := set $own "key-transfer-secret-file" "/secrets/key-transfer" }}{{ end }}
 {{- if and $ports.p2p $v.p2p.keySecret }}{{ $_ := set $p2p "datadir" "/tmp" }}{{ end }}
 {{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
 {{- if hasKey .w "openclProvider" }}{{ $_ := set $data "smeshing-opts-provider" .w.openclProvider }}{{ end }}
@@ -79,11 +80,27 @@
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
-{{- if or .w.ports.post .w.ports.private }}
+{{- if and $v.operator.enabled (eq .w.service "activation") }}
+  {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
+{{- end }}
+{{- if and .w.ports.private (not $v.privateAPI.caSecret) }}
+  {{- include "smeshery.secretFile" (list $generated "api.crt" "tls.crt") }}
+  {{- include "smeshery.secretFile" (list $generated "api.key" "tls.key") }}
+  {{- include "smeshery.secretFile" (list $generated "api-ca.crt" "operators-ca.crt") }}
+{{- else if or .w.ports.post .w.ports.private }}
   {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.crt" "tls.crt") }}
   {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.key" "tls.key") }}
   {{- include "smeshery.secretFile" (list $v.postServices.caSecret "ca.crt" "post-services-ca.crt") }}
   {{- include "smeshery.secretFile" (list $v.privateAPI.caSecret "ca.crt" "operators-ca.crt") }}
+{{- end }}
+{{- end }}
+
+{{/* The files in /secrets of the operator, which has no login for Postgres or NATS. */}}
+{{- define "smeshery.operatorSecrets" -}}
+{{- $generated := print .Release.Name "-credentials" }}{{ $own := .Values.operator.certificateSecret }}
+{{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
+{{- range $file, $key := dict "ca.crt" "api-ca.crt" "tls.crt" "operator.crt" "tls.key" "operator.key" }}
+  {{- include "smeshery.secretFile" (ternary (list $generated $key $file) (list $own $file $file) (empty $own)) }}
 {{- end }}
 {{- end }}
 

@@ -8,7 +8,7 @@ The workloads that run services, as YAML by name. Each has its values, and:
 {{- $ports := dict "gossip" (dict "p2p" 7513) "api-gateway" (dict "grpc" 9092 "json" 9070) }}
 {{- if $v.poet.enabled }}{{ $_ := set $ports "poet" (dict "poet" 10010) }}{{ end }}
 {{- if $v.postServices.caSecret }}{{ $_ := set $ports "activation" (dict "post" 9095) }}{{ end }}
-{{- if $v.privateAPI.caSecret }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
+{{- if or $v.privateAPI.caSecret $v.operator.enabled }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
 {{- $out := dict }}
 {{- if eq $v.mode "single" }}
   {{- $all := dict }}

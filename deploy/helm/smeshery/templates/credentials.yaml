@@ -3,7 +3,7 @@
 {{- $old := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
 {{- $lines := dict }}
-{{- range list "reader" "activation" "consensus" "gossip" "operator" "poet" "state" }}
+{{- range list "reader" "activation" "consensus" "gossip" "poet" "state" }}
   {{- $_ := set $lines . (printf "*:*:*:smeshery_%s:%s\n" . (print "postgres/" . "/" $seed | sha256sum)) }}
 {{- end }}
 apiVersion: v1
@@ -17,8 +17,20 @@ data:
   seed: {{ b64enc $seed }}
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
   services.pgpass: {{ values $lines | sortAlpha | join "" | b64enc }}
-  {{- range $service := append (keys .Values.services) "operator" | sortAlpha }}
-  {{ $service }}.pgpass: {{ print (ternary "" $lines.reader (eq $service "operator")) (get $lines $service) | b64enc }}
+  {{- range $service := keys .Values.services | sortAlpha }}
+  {{ $service }}.pgpass: {{ print $lines.reader (get $lines $service) | b64enc }}
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
+  {{- end }}
+  key-transfer: {{ print "key-transfer/" $seed | sha256sum | b64enc }}
+  {{- /* For the operator's connection to the private API. The authority's key is not stored. */}}
+  {{- if dig "data" "api-ca.crt" "" $old }}
+  {{- pick $old.data "api-ca.crt" "api.crt" "api.key" "operator.crt" "operator.key" | toYaml | nindent 2 }}
+  {{- else if and .Values.operator.enabled (not .Values.privateAPI.caSecret) }}
+  {{- $ca := genCA "authority of the private API" 3650 }}
+  {{- $api := genSignedCert "api-gateway" (list "127.0.0.1") (list (print .Release.Name "-private-api") "localhost") 3650 $ca }}
+  {{- $operator := genSignedCert "kubernetes-operator" nil nil 3650 $ca }}
+  {{- range $file, $pem := dict "api-ca.crt" $ca.Cert "api.crt" $api.Cert "api.key" $api.Key "operator.crt" $operator.Cert "operator.key" $operator.Key }}
+  {{ $file }}: {{ b64enc $pem }}
+  {{- end }}
   {{- end }}
 {{- end }}

@@ -61,7 +61,4 @@ spec:
               {{- range $service, $_ := .Values.services }}
               - {key: {{ $service }}.nk, path: {{ $service }}.nk}
               {{- end }}
-              {{- if .Values.operator.enabled }}
-              - {key: operator.nk, path: operator.nk}
-              {{- end }}
 {{- end }}

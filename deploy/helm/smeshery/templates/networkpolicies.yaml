@@ -7,7 +7,10 @@ spec:
   podSelector: {matchLabels: {{ $release }}}
   policyTypes: [Ingress]
   ingress:
-    - from: [{podSelector: {matchLabels: {{ $release }}}}]
+    - from:
+        - podSelector:
+            matchLabels: {{ $release }}
+            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: [operator]}]
       ports: [{port: 4222}, {port: 5432}, {port: 9090}]
     {{- with .Values.networkPolicy.metricsFrom }}
     - from: {{ toJson . }}
@@ -54,10 +57,12 @@ spec:
     matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    - ports:
-        {{- range $w.ports }}
-        - port: {{ . }}
-        {{- end }}
+    {{- range $port, $number := $w.ports }}
+    - ports: [{port: {{ $number }}}]
+      {{- if and (eq $port "private") (not $.Values.privateAPI.caSecret) }}
+      from: [{podSelector: {matchLabels: {{ include "smeshery.selector" (dict "root" $ "name" "operator") | fromYaml | toJson }}}}]
+      {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.operator.enabled }}
 {{- $v := .Values }}{{ $release := .Release.Name }}
-{{- $c := dict "root" . "name" "operator" "image" "smeshery-operator" "w" (merge (dict "service" "operator" "ports" dict) $v.operator) }}
+{{- $c := dict "root" . "name" "operator" "image" "smeshery-operator" "w" $v.operator }}
 {{- $own := pick (get $v.services "post-worker") "resources" "annotations" }}
 {{- $worker := dict "root" . "name" "post-workers" "image" "smeshery" "w" (merge (dict "service" "post-worker" "ports" dict) $own) }}
 {{- $config := include "smeshery.config" $worker }}
@@ -24,13 +24,12 @@ spec:
           args:
             - --namespace={{ .Release.Namespace }}
             - --release={{ $release }}
-            - {{ print "--database=" (include "smeshery.database" .) | quote }}
-            - --nats={{ (fromJson $config).smeshery.nats }}
-            - --nats-credentials=/secrets
-            {{- if $v.nats.caSecret }}
-            - --nats-tls-ca-cert=/secrets/nats-ca.crt
-            {{- end }}
-            {{- range list $v.certificateSecret $v.postServices.caSecret $v.privateAPI.caSecret | compact | uniq }}
+            - --api={{ $release }}-private-api:9093
+            - --ca-cert=/secrets/ca.crt
+            - --cert=/secrets/tls.crt
+            - --key=/secrets/tls.key
+            - --key-transfer-secret-file=/secrets/key-transfer
+            {{- range list $v.certificateSecret $v.postServices.caSecret $v.privateAPI.caSecret $v.operator.certificateSecret | compact | uniq }}
             - --certificate-secret={{ . }}
             {{- end }}
             - --worker-template={{ $release }}-post-workers
@@ -43,7 +42,7 @@ spec:
           volumeMounts:
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
-        - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.secrets" $c | fromYamlArray | toJson }}}}
+        - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.operatorSecrets" . | fromYamlArray | toJson }}}}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -49,6 +49,9 @@
 {{- if and $v.privateAPI.caSecret (eq $v.privateAPI.caSecret $v.postServices.caSecret) }}
   {{- fail "privateAPI.caSecret must differ from postServices.caSecret: post-services could change the coinbase" }}
 {{- end }}
+{{- if and $v.operator.enabled (ne (empty $v.privateAPI.caSecret) (empty $v.operator.certificateSecret)) }}
+  {{- fail "privateAPI.caSecret and operator.certificateSecret require each other: the operator is a client of the private API" }}
+{{- end }}
 {{- $peers := ternary (int $v.services.gossip.replicas) 1 $split }}
 {{- if and $v.p2p.advertise (ne (len $v.p2p.advertise) $peers) }}
   {{- fail (printf "p2p.advertise: %d addresses, expected %d, one for each peer" (len $v.p2p.advertise) $peers) }}

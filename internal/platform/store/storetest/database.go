@@ -193,7 +193,7 @@ func fingerprint(schemas []store.Schema) (string, error) {
 	h := sha256.New() // writing to a hash never fails
 	_, _ = fmt.Fprintln(h, "v3")
 	for _, s := range schemas {
-		_, _ = fmt.Fprintf(h, "schema %q %q %q\n", s.Name, s.AppendOnly, s.ForOperator)
+		_, _ = fmt.Fprintf(h, "schema %q %q\n", s.Name, s.AppendOnly)
 		for _, p := range s.Parts {
 			_, _ = fmt.Fprintf(h, "part %q\n", p.Name)
 			err := fs.WalkDir(p.Files, ".", func(path string, d fs.DirEntry, err error) error {

@@ -29,6 +29,7 @@ type Config struct {
 	Dir                  string
 	Replica, ExclusiveID string
 	LeaseTTL             time.Duration
+	TransferSecret       keyfile.TransferSecret
 }
 
 // Deps are the dependencies of a Keyring; all but Registry are required.

@@ -66,8 +66,17 @@ func actorOf(ctx context.Context) string {
 	return fmt.Sprintf("%s (API, %s)", name, host)
 }
 
-// audited does an action between its two entries in the audit.
+// audited is record for an action that the next page must show. It reads all identities.
 func (s *Server) audited(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
+	action, err := s.record(ctx, description, do)
+	if action != nil {
+		s.Monitor.Fresh(ctx)
+	}
+	return action, err
+}
+
+// record does an action between its two entries in the audit.
+func (s *Server) record(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
 	ctx = context.WithoutCancel(ctx)
 	action := &pb.Action{Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description, Ended: true}
 	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{Actor: action.Actor, Description: description})
@@ -82,7 +91,6 @@ func (s *Server) audited(ctx context.Context, description string, do func(contex
 	if _, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
 		s.Log.Error("result of action not stored in the audit", "action", description, telemetry.KeyErr, err)
 	}
-	s.Monitor.Fresh(ctx) // so that the next page shows it
 	return action, failure.Err()
 }
 

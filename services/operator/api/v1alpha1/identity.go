@@ -85,7 +85,7 @@ type IdentityStatus struct {
 	Epoch int64 `json:"epoch,omitempty"`
 	// The weight of the last ATX.
 	Weight int64 `json:"weight,omitempty"`
-	// The start of the PoET round before which the next registration or proof must be done.
+	// When its next registration or ATX is due.
 	Deadline   *metav1.Time `json:"deadline,omitempty"`
 	LastReward *Reward      `json:"lastReward,omitempty"`
 	// The Kubernetes node of the last worker.

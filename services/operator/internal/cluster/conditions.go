@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"strings"
@@ -44,16 +43,7 @@ func Unavailable(err error) error {
 	if err == nil {
 		return nil
 	}
-	if e, ok := errors.AsType[x509.CertificateInvalidError](err); ok && e.Reason == x509.Expired {
-		return Expired(e.Cert, "Postgres or NATS")
-	}
-	return Problem("NodeUnavailable", "%v; check activation, Postgres and NATS", err)
-}
-
-// Expired returns the problem of a certificate that is not valid now.
-func Expired(c *x509.Certificate, owner string) error {
-	return Problem("CertificateExpired", "the certificate %q %v of %s is valid only from %s to %s; renew it",
-		c.Subject, c.DNSNames, owner, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
+	return Problem("NodeUnavailable", "%v; check the API gateways, activation, Postgres and NATS", err)
 }
 
 // maxMessage is the most bytes of an event's note.

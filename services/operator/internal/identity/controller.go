@@ -8,7 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/workqueue"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
@@ -27,19 +28,24 @@ import (
 
 type reconciler struct {
 	*cluster.Client
-	node *node.Node
+	node   *node.Node
+	secret keyfile.TransferSecret
 	// cache has the metadata of Secrets with api.LabelIdentity.
 	cache client.Reader
 }
 
-// Register adds the controller, which polls the node while it runs.
-func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
-	r := &reconciler{c, n, m.GetCache()}
+// Register adds the controller, which watches the node while it runs.
+func Register(m manager.Manager, c *cluster.Client, n *node.Node, secret keyfile.TransferSecret) error {
+	r := &reconciler{c, n, secret, m.GetCache()}
 	spec := builder.WithPredicates(predicate.GenerationChangedPredicate{})
 	notCreated := builder.WithPredicates(predicate.Funcs{CreateFunc: func(event.CreateEvent) bool { return false }})
 	byLabel := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
 		return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
 	})
+	changes := make(chan event.GenericEvent)
+	if err := m.Add(manager.RunnableFunc(func(ctx context.Context) error { return r.watch(ctx, changes) })); err != nil {
+		return err
+	}
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, spec).
 		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
@@ -49,12 +55,22 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node) error {
 		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
 			return []reconcile.Request{r.ofClaim(o.GetName())}
 		}), notCreated).
-		WatchesRawSource(source.Func(func(ctx context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
-			go n.Poll(ctx, func(volume string) { q.Add(r.ofClaim(volume)) })
-			return nil
-		})).
+		WatchesRawSource(source.Channel(changes, &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: 16}).
 		Complete(r)
+}
+
+// watch sends an event for each identity that changes on the node.
+func (r *reconciler) watch(ctx context.Context, changes chan<- event.GenericEvent) error {
+	r.node.Watch(ctx, func(volume string) {
+		key := r.ofClaim(volume)
+		i := &api.Identity{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+		select {
+		case changes <- event.GenericEvent{Object: i}:
+		case <-ctx.Done():
+		}
+	})
+	return nil
 }
 
 func (r *reconciler) ofClaim(name string) reconcile.Request {
@@ -104,19 +120,18 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 // maintain imports the key, claims its volume, and writes its status.
 func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snapshot) (reconcile.Result, error) {
 	old := i.DeepCopy()
-	problem := r.admit(ctx, i, s)
+	problem := r.importKey(ctx, i, s)
 	cluster.Set(i, &i.Status.Conditions, api.KeyImported, problem)
 	row := s.Identities[i.Status.ID]
-	describe(&i.Status, &row, s.Calendar())
+	describe(&i.Status, &row)
 	var pod corev1.Pod
 	if err := r.Get(ctx, r.Key(i.Worker()), &pod); client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, err
 	}
 	i.Status.KubernetesNode = cmp.Or(pod.Spec.NodeName, i.Status.KubernetesNode)
 	if problem == nil {
-		now := time.Now()
-		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkKubernetesNode(ctx, i, &pod), workerProblem(&pod, now), nodeProblem(&row),
-			r.retainKey(ctx, i), quarantineProblem(&row, s.Calendar(), now))
+		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkKubernetesNode(ctx, i, &pod),
+			workerProblem(&pod, time.Now()), nodeProblem(&row), r.retainKey(ctx, i), quarantineProblem(&row))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {

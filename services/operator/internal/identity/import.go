@@ -1,26 +1,29 @@
 package identity
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
+	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
+
+// actionTimeout bounds a call of the node. All calls are idempotent, so they are repeated after it.
+const actionTimeout = time.Minute
 
 // imported reports whether the node accepted the present spec.
 func imported(i *api.Identity) bool {
@@ -28,134 +31,125 @@ func imported(i *api.Identity) bool {
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == i.Generation
 }
 
-func optionsOf(i *api.Identity, hrp string) (contract.IdentityOptions, error) {
-	o := contract.IdentityOptions{Units: uint32(i.Spec.Units), Volume: i.Claim()}
-	if i.Spec.Coinbase == "" {
-		return o, nil
-	}
-	coinbase, err := address.Parse(hrp, i.Spec.Coinbase)
-	if err != nil {
-		return o, cluster.Problem("InvalidCoinbase", "spec.coinbase: %v; expected an address that begins with %s1", err, hrp)
-	}
-	o.Coinbase = &coinbase
-	return o, nil
-}
+// keyFile returns the name of the identity's key on the node.
+func keyFile(i *api.Identity) string { return i.Name + ".key" }
 
-// admit makes every activation have the key and the options, and sets the status' ID and Ticket.
-func (r *reconciler) admit(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
-	options, err := optionsOf(i, s.Network.HRP)
+// importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
+func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
 	row := s.Identities[i.Status.ID]
-	if imported(i) && row.Loaded && row.Retired == "" && row.Coinbase == *cmp.Or(options.Coinbase, new(wire.Address)) {
+	if imported(i) && row.Loaded && row.Retired == "" && strings.EqualFold(row.Coinbase, i.Spec.Coinbase) {
 		return nil
 	}
 	i.Status.Ticket = ""
-	if err := cmp.Or(cluster.Unavailable(r.node.Available(s)), err); err != nil {
+	if err := s.Available(); err != nil {
+		return cluster.Unavailable(err)
+	}
+	k := keyImport{r, i, s.Actions, &pb.ImportKeyRequest{
+		Name: keyFile(i), Units: uint32(i.Spec.Units), Coinbase: i.Spec.Coinbase, Volume: i.Claim(),
+	}}
+	if err := k.run(ctx); err != nil {
 		return err
 	}
-	a := admission{r, i, s.Replicas[0], contract.AdmitRequest{Options: options}}
-	if err := a.run(ctx); err != nil {
-		return err
-	}
-	i.Status.ID, a.request.Handover = a.request.Node.String(), nil
-	for _, a.replica = range s.Replicas[1:] {
-		if err := a.require(ctx); err != nil {
-			return err
-		}
-	}
+	i.Status.ID = k.request.Id
 	return nil
 }
 
-// admission is one attempt to have a replica admit an identity.
-type admission struct {
+// keyImport is one attempt to import a key.
+type keyImport struct {
 	*reconciler
 	identity *api.Identity
-	replica  string
-	request  contract.AdmitRequest
+	actions  pb.ActionServiceClient
+	request  *pb.ImportKeyRequest
 }
 
-func (a *admission) run(ctx context.Context) (err error) {
-	a.request.NamedIdentity, err = a.identify(ctx, a.identity)
-	if errors.Is(err, errNoSecret) && !a.identity.Spec.ExistingKey {
-		return a.generate(ctx)
+func (k *keyImport) run(ctx context.Context) (err error) {
+	k.request.Id, err = k.identify(ctx, k.identity)
+	if errors.Is(err, errNoSecret) && !k.identity.Spec.ExistingKey {
+		return k.generate(ctx)
 	}
 	if err != nil {
-		return keyProblem(a.identity, err)
+		return keyProblem(k.identity, err)
 	}
-	reply, err := a.send(ctx)
-	if err != nil || reply.Admitted {
+	reply, err := k.send(ctx)
+	if err != nil || reply.Imported {
 		return err
 	}
-	return a.bring(ctx, &reply)
+	return k.bring(ctx, reply.Ticket)
 }
 
 // generate asks the node first: it refuses the name if it has the key of a Secret that was deleted.
-func (a *admission) generate(ctx context.Context) error {
+func (k *keyImport) generate(ctx context.Context) error {
 	var seed [32]byte
 	_, _ = rand.Read(seed[:]) // never fails
 	key := signing.NewKey(seed)
-	a.request.Node = key.NodeID()
-	reply, err := a.send(ctx)
+	k.request.Id = key.NodeID().String()
+	reply, err := k.send(ctx)
 	if err != nil {
 		return err
 	}
 	secret := &corev1.Secret{
-		ObjectMeta: retained(a.identity, a.identity.KeySecret()), Immutable: new(true),
+		ObjectMeta: retained(k.identity, k.identity.KeySecret()), Immutable: new(true),
 		Data: map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
 	secret.Annotations = map[string]string{api.MovedTo: reply.Ticket}
-	if err := a.Create(ctx, secret); err != nil {
+	if err := k.Create(ctx, secret); err != nil {
 		return fmt.Errorf("store key: %w", err)
 	}
-	return a.handOver(ctx, key, reply.Recipient, &contract.Handover{Ticket: reply.Ticket, Complete: true})
+	return k.transfer(ctx, key, keyfile.Statement{Ticket: reply.Ticket, Complete: true})
 }
 
-// bring hands over the key of an existing Secret, if that has the ticket.
-func (a *admission) bring(ctx context.Context, reply *contract.AdmitReply) error {
-	i := a.identity
-	key, notes, err := a.readKey(ctx, i)
+// bring transfers the key of an existing Secret, if that has the ticket.
+func (k *keyImport) bring(ctx context.Context, ticket string) error {
+	i := k.identity
+	key, annotations, err := k.readKey(ctx, i)
 	if err != nil {
 		return keyProblem(i, err)
 	}
-	recovered := notes[api.RecoveredTo] == reply.Ticket
-	if !recovered && notes[api.MovedTo] != reply.Ticket {
-		i.Status.Ticket = reply.Ticket
-		return cluster.Problem("KeyTransferRequired", "another node may sign with this key, which would cancel the identity. Make sure that none does. "+
-			"If the key never signed, or the Secret %s has all that it signed: kubectl -n %s annotate --overwrite secret %s %s=%s; "+
-			"otherwise use %s, which costs up to two epochs", i.RecordsSecret(), i.Namespace, i.KeySecret(), api.MovedTo, reply.Ticket, api.RecoveredTo)
+	recovered := annotations[api.RecoveredTo] == ticket
+	if !recovered && annotations[api.MovedTo] != ticket {
+		i.Status.Ticket = ticket
+		return cluster.Problem("KeyTransferRequired",
+			"another node may sign with this key, which would cancel the identity. Make sure that none does. "+
+				"If the key never signed, or the Secret %s has all that it signed: "+
+				"kubectl -n %s annotate --overwrite secret %s %s=%s; otherwise use %s, which costs up to two epochs",
+			i.RecordsSecret(), i.Namespace, i.KeySecret(), api.MovedTo, ticket, api.RecoveredTo)
 	}
-	records, err := a.readRecords(ctx, i)
+	records, err := k.readRecords(ctx, i)
 	if err != nil {
 		return err
 	}
-	return a.handOver(ctx, key, reply.Recipient, &contract.Handover{Ticket: reply.Ticket, Records: records, Complete: !recovered})
+	return k.transfer(ctx, key, keyfile.Statement{Ticket: ticket, Records: records, Complete: !recovered})
 }
 
-func (a *admission) handOver(ctx context.Context, key signing.Key, recipient []byte, h *contract.Handover) (err error) {
-	if h.Key, err = keyfile.Seal(key, recipient); err != nil {
+func (k *keyImport) transfer(ctx context.Context, key signing.Key, s keyfile.Statement) error {
+	sealed, err := k.secret.Seal(key, s)
+	if err != nil {
 		return err
 	}
-	a.request.Handover = h
-	return a.require(ctx)
-}
-
-// require sends the request, and fails unless the identity is imported.
-func (a *admission) require(ctx context.Context) error {
-	reply, err := a.send(ctx)
-	if err == nil && !reply.Admitted {
-		return cluster.Problem("KeyNotLoaded", "%s lacks the key; all replicas of activation must share one volume", a.replica)
-	}
+	k.request.Transfer = &pb.KeyTransfer{Ticket: s.Ticket, SealedKey: sealed, Records: s.Records, Complete: s.Complete}
+	_, err = k.send(ctx)
 	return err
 }
 
-func (a *admission) send(ctx context.Context) (contract.AdmitReply, error) {
-	reply, err := bus.Request(ctx, a.node.Bus, contract.AdmitIdentity(a.replica), a.request)
-	return reply, requestProblem(err)
+func (k *keyImport) send(ctx context.Context) (*pb.ImportKeyResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
+	defer cancel()
+	reply, err := k.actions.ImportKey(ctx, k.request)
+	if err == nil && !reply.Imported && reply.Ticket == "" {
+		// The empty ticket would equal a missing annotation.
+		err = errors.New("the node returned no ticket")
+	}
+	return reply, actionProblem(err)
 }
 
-// requestProblem returns the problem of a request to the node; nil for nil.
-func requestProblem(err error) error {
-	if e, ok := errors.AsType[*bus.Error](err); ok && (e.Code == bus.BadRequest || e.Code == bus.Conflict) {
-		return cluster.Problem("Refused", "%s", e.Text)
+// actionProblem returns the problem of a call of the node; nil for nil.
+func actionProblem(err error) error {
+	switch s := status.Convert(err); s.Code() {
+	case codes.InvalidArgument:
+		return cluster.Problem("InvalidSpec", "%s", s.Message())
+	case codes.FailedPrecondition:
+		return cluster.Problem("Refused", "%s", s.Message())
+	default:
+		return cluster.Unavailable(err)
 	}
-	return cluster.Unavailable(err)
 }

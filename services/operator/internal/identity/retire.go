@@ -3,10 +3,11 @@ package identity
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -14,8 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
@@ -36,8 +36,10 @@ func (r *reconciler) finalize(ctx context.Context, i *api.Identity, s *node.Snap
 }
 
 // requestRetirement returns nil for an identity that was never imported.
-func (r *reconciler) requestRetirement(ctx context.Context, i *api.Identity, s *node.Snapshot) (*contract.RetireReply, error) {
-	if err := r.node.Available(s); err != nil {
+func (r *reconciler) requestRetirement(
+	ctx context.Context, i *api.Identity, s *node.Snapshot,
+) (*pb.RetireIdentityResponse, error) {
+	if err := s.Available(); err != nil {
 		return nil, cluster.Unavailable(err)
 	}
 	id, err := r.identify(ctx, i)
@@ -46,11 +48,13 @@ func (r *reconciler) requestRetirement(ctx context.Context, i *api.Identity, s *
 	} else if err != nil {
 		return nil, err
 	}
-	reply, err := bus.Request(ctx, r.node.Bus, contract.RetireIdentity(s.Replicas[0]), id)
-	if errors.Is(err, bus.NotFound) {
+	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
+	defer cancel()
+	reply, err := s.Actions.RetireIdentity(ctx, &pb.RetireIdentityRequest{Id: id, Name: keyFile(i)})
+	if status.Code(err) == codes.NotFound {
 		return nil, nil
 	}
-	return &reply, requestProblem(err)
+	return reply, actionProblem(err)
 }
 
 func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
@@ -65,6 +69,9 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 	return nil
 }
 
+// strayRetry is the pause after the node has refused a retirement. Each attempt is written to its audit.
+const strayRetry = 30 * time.Second
+
 // retireStray retires an identity of the node that has no resource. A restored backup has those that
 // were deleted after it, and may sign elsewhere by now. Its records are old, so they are not stored.
 func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snapshot) reconcile.Result {
@@ -72,23 +79,26 @@ func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snaps
 	if i.Status.ID = s.Active[i.Claim()]; i.Status.ID == "" {
 		return reconcile.Result{}
 	}
+	if s.Available() != nil {
+		return reconcile.Result{RequeueAfter: r.node.Interval}
+	}
 	reply, err := r.requestRetirement(ctx, i, s)
 	if err != nil {
 		log.FromContext(ctx).Error(err, "retiring an identity without a resource failed; retrying")
-		return reconcile.Result{RequeueAfter: r.node.Interval}
+		return reconcile.Result{RequeueAfter: strayRetry}
 	}
 	if reply != nil {
-		log.FromContext(ctx).Info("identity without a resource retired", "since", reply.Since)
+		log.FromContext(ctx).Info("identity without a resource retired", "since", reply.Since.AsTime())
 	}
 	return reconcile.Result{}
 }
 
 // storeRecords retains newer ones that were brought from another node, but never imported.
-func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *contract.RetireReply) error {
+func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *pb.RetireIdentityResponse) error {
 	secret := &corev1.Secret{ObjectMeta: retained(i, i.RecordsSecret())}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {
 		var stored struct{ Exported time.Time }
-		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil && stored.Exported.After(reply.Since)
+		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil && stored.Exported.After(reply.Since.AsTime())
 		if !newer {
 			secret.Data = map[string][]byte{api.RecordsEntry: reply.Records}
 		}

@@ -11,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
@@ -28,18 +27,16 @@ func retained(i *api.Identity, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: i.Namespace, Name: name, Labels: map[string]string{api.LabelIdentity: i.Name}}
 }
 
-// identify reads the Secret only until the identity is imported. The name is set also with an error.
-func (r *reconciler) identify(ctx context.Context, i *api.Identity) (id contract.NamedIdentity, err error) {
-	id.Name = i.Name + ".key"
+// identify returns the id in hex. It reads the Secret only until the key is imported.
+func (r *reconciler) identify(ctx context.Context, i *api.Identity) (string, error) {
 	if i.Status.ID != "" {
-		err = id.Node.UnmarshalText([]byte(i.Status.ID))
-		return id, err
+		return i.Status.ID, nil
 	}
 	key, _, err := r.readKey(ctx, i)
-	if err == nil {
-		id.Node = key.NodeID()
+	if err != nil {
+		return "", err
 	}
-	return id, err
+	return key.NodeID().String(), nil
 }
 
 func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.Key, annotations map[string]string, err error) {

@@ -9,48 +9,43 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/atx"
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
 )
 
-var phases = map[read.Step]string{
-	read.StepStopped: "Stopped", read.StepWaitSync: "WaitingForSync", read.StepWaitData: "WaitingForData",
-	read.StepInit: "Queued", read.StepInitialPost: "InitialProof", read.StepWaitWindow: "WaitingForRound",
-	read.StepRegister: "Registering", read.StepWaitPoet: "Registered", read.StepProve: "Proving",
-	read.StepWaitPublish: "Proved", read.StepPublish: "Publishing", read.StepPublished: "Published",
+// phases are by the states of smeshery.v1.
+var phases = map[string]string{
+	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", node.StateWaitData: "WaitingForData",
+	"initializing": "Queued", "initial_proof": "InitialProof", "waiting_for_window": "WaitingForRound",
+	"registering": "Registering", "waiting_for_poet": "Registered", "proving": "Proving",
+	"waiting_to_publish": "Proved", "publishing": "Publishing", "published": "Published", "retired": "Retired",
 }
 
 // describe sets the fields that come from the node; row is zero if that does not know the identity.
-func describe(s *api.IdentityStatus, row *node.Identity, calendar atx.Calendar) {
+func describe(s *api.IdentityStatus, row *node.Identity) {
 	p := row.Progress
 	*s = api.IdentityStatus{
 		ID: s.ID, Ticket: s.Ticket, KubernetesNode: s.KubernetesNode, Conditions: s.Conditions,
-		Phase: cmp.Or(phases[row.Step], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
+		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
 	}
 	if row.Complete {
 		s.Initialized = api.Complete
 	} else if p.Total > 0 {
 		s.Initialized = fmt.Sprintf("%d%%", min(99, 100*p.Done/p.Total))
 	}
-	if p.PerSecond > 0 {
-		s.ETA = duration.HumanDuration(time.Duration((p.Total-p.Done)/p.PerSecond) * time.Second)
+	if !p.At.IsZero() && row.Retired == "" {
+		s.Phase = "Initializing"
+	}
+	if !p.ETA.IsZero() {
+		s.ETA = duration.HumanDuration(max(0, p.ETA.Sub(p.At)))
 	}
 	if row.RewardLayer > 0 {
-		s.LastReward = &api.Reward{Layer: int64(row.RewardLayer), Time: *seconds(calendar.Clock.Start(row.RewardLayer)), Smidge: row.Reward}
+		s.LastReward = &api.Reward{Layer: row.RewardLayer, Time: *seconds(row.RewardTime), Smidge: row.Reward}
 	}
-	switch {
-	case row.Retired != "":
-		s.Phase = "Retired"
-	case !p.At.IsZero():
-		s.Phase = "Initializing"
-	case row.Publish == 0:
-	case row.Step == read.StepWaitWindow, row.Step == read.StepRegister:
-		s.Deadline = seconds(calendar.RoundStart(row.Publish))
-	default:
-		s.Deadline = seconds(calendar.RoundStart(row.Publish + 1))
+	if !row.Deadline.IsZero() {
+		s.Deadline = seconds(row.Deadline)
 	}
 }
 
@@ -60,29 +55,29 @@ func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 // nodeProblem returns that of an imported identity.
 func nodeProblem(row *node.Identity) error {
 	switch {
-	case read.AwaitsHandover(row.Retired):
+	case row.RetiredFor == pb.Retirement_CAUSE_EXPORTED, row.RetiredFor == pb.Retirement_CAUSE_RESTORED:
 		return cluster.Progress("Resuming", "the node has accepted the key transfer")
 	case row.Retired != "":
 		return cluster.Problem("Retired", "%s", row.Retired)
-	case row.Trouble != "":
-		return cluster.Problem("DataUnavailable", "%s", row.Trouble)
+	case row.DataError != "":
+		return cluster.Problem("DataUnavailable", "%s", row.DataError)
 	case row.TaskError != "":
 		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if it is full", row.TaskError, row.Volume)
-	case row.Step == read.StepStopped:
+	case row.State == node.StateStopped:
 		return cluster.Problem("Stopped", "smeshing is stopped on this node; start it with StartSmeshing of the private API")
-	case row.Note != "" && (row.Publish == 0 || row.Publish > row.Quarantine): // those in quarantine must fail
-		return cluster.Problem("AttemptFailed", "%s", row.Note)
+	case row.Failure != "":
+		return cluster.Problem("AttemptFailed", "%s", row.Failure)
 	}
 	return nil
 }
 
 // quarantineProblem lasts for weeks and requires no action, so it must hide no other problem.
-func quarantineProblem(row *node.Identity, calendar atx.Calendar, now time.Time) error {
-	if row.Quarantine == 0 || calendar.EpochAt(now) > row.Quarantine {
+func quarantineProblem(row *node.Identity) error {
+	if row.Quarantine == 0 {
 		return nil
 	}
 	return cluster.Problem(api.Quarantined, "its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
-		row.Quarantine+1, calendar.EpochStart(row.Quarantine+1).UTC().Format(time.RFC3339))
+		row.Quarantine+1, row.QuarantineEnds.Format(time.RFC3339))
 }
 
 // lostAfter is how long after its grace period a deleted pod shows that its Kubernetes node is lost.

@@ -9,7 +9,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/smeshery/smeshery/pkg/post"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
@@ -22,15 +21,15 @@ func (r *reconciler) claim(ctx context.Context, i *api.Identity, s *node.Snapsho
 	missing := apierrors.IsNotFound(err)
 	switch {
 	case missing && !s.Identities[i.Status.ID].Begun:
-		return client.IgnoreAlreadyExists(r.Create(ctx, newClaim(i, s.Network.LabelsPerUnit)))
+		return client.IgnoreAlreadyExists(r.Create(ctx, newClaim(i, s.Status.GetUnitBytes())))
 	case missing, claim.DeletionTimestamp != nil, claim.Status.Phase == corev1.ClaimLost:
 		return cluster.Problem("VolumeLost", "the claim %s or its volume was deleted; create a claim of that name with the PoST data, or an empty one to initialize again", i.Claim())
 	}
 	return err
 }
 
-func newClaim(i *api.Identity, labelsPerUnit uint64) *corev1.PersistentVolumeClaim {
-	labels := int64(i.Spec.Units) * int64(labelsPerUnit) * post.LabelSize
+func newClaim(i *api.Identity, unitBytes uint64) *corev1.PersistentVolumeClaim {
+	labels := int64(i.Spec.Units) * int64(unitBytes)
 	// By default ext4 reserves 5 % for root, and uses 2 % itself.
 	mebibytes := (labels+labels/12)>>20 + 64
 	meta := retained(i, i.Claim())

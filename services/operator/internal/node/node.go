@@ -4,25 +4,31 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"sync/atomic"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	health "google.golang.org/grpc/health/grpc_health_v1"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
 )
 
 // Node is safe for concurrent use.
 type Node struct {
-	DB  *store.DB
-	Bus *bus.Conn
-	// Interval is the pause between polls.
+	// Address is that of the private API, as HOST:PORT. Its certificate must be for HOST.
+	Address string
+	// Certificates are read for each connection, so that a renewal needs no restart.
+	Certificates mtls.Files
+	// Interval is the pause before a new connection, and before controllers check the node again.
 	Interval time.Duration
 
 	latest atomic.Pointer[Snapshot]
 }
 
-// ErrStarting is the error of snapshots before the first poll.
+// ErrStarting is the error of snapshots before the first connection has succeeded or failed.
 var ErrStarting = errors.New("the operator is starting")
 
 // Latest returns the newest snapshot.
@@ -33,56 +39,40 @@ func (n *Node) Latest() *Snapshot {
 	return &Snapshot{Err: ErrStarting}
 }
 
-// Poll reads snapshots until ctx ends. After each it calls changed with the volume of each identity
-// that differs from the one before.
-func (n *Node) Poll(ctx context.Context, changed func(volume string)) {
+// Watch updates the snapshot until ctx ends. It calls changed with the volume of each identity that differs from the
+// snapshot before.
+func (n *Node) Watch(ctx context.Context, changed func(volume string)) {
 	for {
-		old := n.Latest()
-		next := n.read(ctx, *old)
-		n.latest.Store(next)
-		for id, i := range next.Identities {
-			if i != old.Identities[id] {
-				changed(i.Volume)
-			}
-		}
-		for id, i := range old.Identities {
-			if _, ok := next.Identities[id]; !ok {
-				changed(i.Volume)
-			}
-		}
-		select {
-		case <-ctx.Done():
+		err := n.follow(ctx, changed)
+		failed := *n.Latest()
+		failed.Err = err
+		n.latest.Store(&failed)
+		if actor.Sleep(ctx, n.Interval) != nil {
 			return
-		case <-time.After(n.Interval):
 		}
 	}
 }
 
-func (n *Node) read(ctx context.Context, last Snapshot) *Snapshot {
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	if last.Network.LayersPerEpoch == 0 {
-		if last.Network, last.Err = bus.Request(ctx, n.Bus, contract.Network(), contract.None{}); last.Err != nil {
-			return &last
-		}
-	}
-	replication := n.Bus.Replicated(ctx) // first: it may wait, and rows get stale
-	next, err := last.next(ctx, n.DB)
+// Ping returns nil if the node accepts the operator's certificate. It works without Watch, so also on a standby.
+func (n *Node) Ping(ctx context.Context) error {
+	conn, err := n.dial()
 	if err != nil {
-		last.Err = fmt.Errorf("read from Postgres: %w", err)
-		return &last
+		return err
 	}
-	next.Replication = replication
-	return next
+	defer conn.Close()
+	_, err = health.NewHealthClient(conn).Check(ctx, new(health.HealthCheckRequest))
+	return err
 }
 
-// Available returns why requests would fail now.
-func (n *Node) Available(s *Snapshot) error {
-	switch {
-	case s.Err != nil:
-		return s.Err
-	case len(s.Replicas) == 0:
-		return errors.New("no activation is running")
+func (n *Node) dial() (*grpc.ClientConn, error) {
+	host, _, err := net.SplitHostPort(n.Address)
+	if err != nil {
+		return nil, err
 	}
-	return n.Bus.Ready()
+	config, err := n.Certificates.LoadClient(host)
+	if err != nil {
+		return nil, fmt.Errorf("the operator's certificate: %w", err)
+	}
+	// Without "passthrough", gRPC would also search DNS for a service configuration.
+	return grpc.NewClient("passthrough:///"+n.Address, grpc.WithTransportCredentials(credentials.NewTLS(config)))
 }

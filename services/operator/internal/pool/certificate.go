@@ -36,15 +36,22 @@ func certificateProblem(secret *corev1.Secret, now time.Time) error {
 			return cluster.Problem("InvalidCertificate", "%v; the Secret %s needs tls.crt and tls.key, or an authority's ca.crt", err, secret.Name)
 		}
 		if now.After(pair.Leaf.NotAfter) {
-			return cluster.Expired(pair.Leaf, "the Secret "+secret.Name)
+			return expired(pair.Leaf, "the Secret "+secret.Name)
 		}
 	}
 	for _, file := range slices.Sorted(maps.Keys(secret.Data)) {
 		if c := lastToExpire(secret.Data[file]); c != nil && now.After(c.NotAfter) {
-			return cluster.Expired(c, file+" in the Secret "+secret.Name)
+			return expired(c, file+" in the Secret "+secret.Name)
 		}
 	}
 	return nil
+}
+
+// expired returns the problem of a certificate that is not valid now.
+func expired(c *x509.Certificate, owner string) error {
+	return cluster.Problem("CertificateExpired",
+		"the certificate %q %v of %s is valid only from %s to %s; renew it",
+		c.Subject, c.DNSNames, owner, c.NotBefore.Format(time.RFC3339), c.NotAfter.Format(time.RFC3339))
 }
 
 // lastToExpire returns nil for a file without certificates. A bundle may retain an old authority beside the new one.

@@ -119,12 +119,12 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 	capacity := p.checkKubernetesNodes(ctx)
-	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.node.Available(p.snapshot)), capacity, p.checkCertificates(ctx), p.checkNATS())
+	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.snapshot.Available()), capacity, p.checkCertificates(ctx), p.checkNATS())
 }
 
 func (p *pass) checkNATS() error {
-	if err := p.snapshot.Replication; err != nil {
-		return cluster.Problem("NATSDegraded", "%v; restore the NATS servers: the node publishes only while more than half of them run", err)
+	if why := p.snapshot.NATSError(); why != "" {
+		return cluster.Problem("NATSDegraded", "%v; restore the NATS servers: the node publishes only while more than half of them run", why)
 	}
 	return nil
 }

@@ -2,5 +2,5 @@
 // pod for each identity that package plan selects.
 //
 // Pods belong to the release's PodTemplate, so that an uninstall frees their devices. While the
-// node's database is unavailable, no worker is started or stopped.
+// node's API or database is unavailable, no worker is started or stopped.
 package pool

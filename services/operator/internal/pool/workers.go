@@ -10,10 +10,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/smeshery/smeshery/internal/contract"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
 	"github.com/smeshery/smeshery/services/operator/internal/plan"
 )
 
@@ -48,26 +47,25 @@ func (p *pass) startWorkers(ctx context.Context) error {
 // jobOf returns the work for which an identity needs its volume now, or within the warm-up.
 func (p *pass) jobOf(i *api.Identity) (plan.Job, bool) {
 	row := p.snapshot.Identities[i.Status.ID]
-	job := plan.Job{Identity: i.Name, Takes: row.ProofTook, Blocked: row.Task == 0 || row.Trouble != ""}
+	job := plan.Job{Identity: i.Name, Takes: row.LongestProof, Blocked: row.Task == "" || row.DataError != ""}
 	switch {
 	case row.Retired != "":
 		return job, false
-	case row.Trouble != "", row.Step == read.StepWaitData && row.Task == 0:
+	case row.DataError != "", row.State == node.StateWaitData && row.Task == "":
 		return job, true // only a worker can find the data
-	case row.Task == contract.PostInit:
+	case row.Task == node.PostInit:
 		job.Initialize = true
-	case row.Step == read.StepWaitPoet, row.Step == read.StepProve:
-		calendar := p.snapshot.Calendar()
-		opens := calendar.RoundEnds(row.Publish).UTC()
+	case !row.GapOpens.IsZero():
+		opens := row.GapOpens
 		if s := &p.pool.Status; s.NextGap == nil || opens.Before(s.NextGap.Time) {
 			s.NextGap = new(metav1.Unix(opens.Unix(), 0))
 		}
 		if opens.Sub(p.now) <= time.Duration(p.pool.Spec.WarmUpSeconds)*time.Second {
-			job.Opens, job.Closes = opens, calendar.RoundStart(row.Publish+1).UTC()
+			job.Opens, job.Closes = opens, row.GapCloses
 			return job, !job.Stale(p.now)
 		}
 	}
-	return job, row.Task != 0
+	return job, row.Task != ""
 }
 
 // locate adds where the volume is; false if it cannot be mounted, which the identity reports.

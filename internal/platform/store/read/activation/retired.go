@@ -16,8 +16,8 @@ const (
 	RetiredRestored = "it may have moved before the quarantine; confirm the key transfer that its Identity asks for"
 )
 
-// AwaitsHandover reports whether a reason of a retirement is one of those.
-func AwaitsHandover(reason string) bool {
+// AwaitsKeyTransfer reports whether a reason of a retirement is one of those.
+func AwaitsKeyTransfer(reason string) bool {
 	return reason == RetiredExported || reason == RetiredRestored
 }
 

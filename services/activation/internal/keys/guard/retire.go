@@ -54,7 +54,7 @@ func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeI
 }
 
 // RetireRestored retires the identities of the Kubernetes operator, and returns how many were active.
-// Its resources are deleted and moved without the node's backups, so only a new handover shows that
+// Its resources are deleted and moved without the node's backups, so only a new key transfer shows that
 // an identity is still here (ADR 0025).
 func RetireRestored(ctx context.Context, db store.Beginner) (retired int64, err error) {
 	err = exclusively(ctx, db, func(tx pgx.Tx) error {

@@ -35,7 +35,7 @@ func HistoryOf(ctx context.Context, conn *store.DB, id wire.NodeID) (h History, 
 	return h, nil
 }
 
-// Ticket returns that of a handover to the key directory with this stamp. It changes before the
+// Ticket returns that of a key transfer to the key directory with this stamp. It changes before the
 // identity signs, and when it is retired. All identities that are new here have the same one.
 func (h *History) Ticket(stamp string) string {
 	sum := wire.Sum(fmt.Appendf(nil, "%s/%d/%d", stamp, h.term, h.RetiredSince.UnixMicro()))

@@ -66,7 +66,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	require.NotContains(t, append(first, second...), keys[7])
 }
 
-func TestMember_WaitsForTheHandover(t *testing.T) {
+func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 	database := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{lease.Part(), db.Part()}})
 	keys := make([]wire.NodeID, 100)
 	for i := range keys {

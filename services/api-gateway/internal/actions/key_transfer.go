@@ -1,0 +1,129 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+)
+
+// maxKeyName is the longest name of a key file, in bytes.
+const maxKeyName = 100
+
+// ImportKey implements ActionService. A client repeats it for weeks while it waits for a person's confirmation, so
+// a call that changes nothing is not audited.
+func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.ImportKeyResponse, error) {
+	id, e1 := namedIdentity(r.Id, r.Name)
+	coinbase, e2 := s.coinbase(r.Coinbase)
+	replicas, e3 := s.replicas(ctx)
+	if err := cmp.Or(e1, e2, e3); err != nil {
+		return nil, err
+	}
+	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
+		Units: r.Units, Coinbase: coinbase, Volume: r.Volume,
+	}}}
+	options := fmt.Sprintf("units: %d, coinbase: %s, volume: %.253s",
+		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Volume)
+	if t := r.Transfer; t != nil {
+		k.request.KeyTransfer = &contract.KeyTransfer{Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Complete: t.Complete}
+		_, err := s.record(ctx, fmt.Sprintf("Import the key of %s with ticket %.40q, records complete: %t, %s",
+			describe(id), t.Ticket, t.Complete, options), k.run)
+		return &pb.ImportKeyResponse{Imported: true}, err
+	}
+	if reply, err := k.dryRun(ctx); err != nil || !reply.Imported {
+		return &pb.ImportKeyResponse{Ticket: reply.Ticket}, statusOf(err).Err()
+	}
+	switch stored, err := activation.OptionsOf(ctx, s.Node.DB, id.Node); {
+	case err != nil:
+		return nil, node.Failed(err)
+	case reflect.DeepEqual(stored, k.request.Options): // replicas only load the key, as they would at a restart
+		return &pb.ImportKeyResponse{Imported: true}, statusOf(k.run(ctx)).Err()
+	}
+	_, err := s.record(ctx, fmt.Sprintf("Set the options of %s to %s", describe(id), options), k.run)
+	return &pb.ImportKeyResponse{Imported: true}, err
+}
+
+// keyImport is a request for all running activations.
+type keyImport struct {
+	node     *node.Node
+	replicas []string
+	request  contract.ImportKeyRequest
+}
+
+func (k keyImport) dryRun(ctx context.Context) (contract.ImportKeyReply, error) {
+	k.request.DryRun = true
+	return request(ctx, k.node, contract.ImportKey(k.replicas[0]), k.request)
+}
+
+// run has the first replica store the key, and the others load it from the directory that they share.
+func (k keyImport) run(ctx context.Context) error {
+	for _, replica := range k.replicas {
+		switch reply, err := request(ctx, k.node, contract.ImportKey(replica), k.request); {
+		case err != nil:
+			return err
+		case reply.Imported:
+			k.request.KeyTransfer = nil
+		case k.request.KeyTransfer != nil:
+			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the present one")
+		default:
+			return status.Errorf(codes.FailedPrecondition,
+				"%s lacks the key; all replicas of activation must share one volume", replica)
+		}
+	}
+	return nil
+}
+
+// RetireIdentity implements ActionService.
+func (s *Server) RetireIdentity(ctx context.Context, r *pb.RetireIdentityRequest) (*pb.RetireIdentityResponse, error) {
+	id, e1 := namedIdentity(r.Id, r.Name)
+	replicas, e2 := s.replicas(ctx)
+	if err := cmp.Or(e1, e2); err != nil {
+		return nil, err
+	}
+	var reply contract.RetireReply
+	_, err := s.record(ctx, "Retire "+describe(id), func(ctx context.Context) (err error) {
+		reply, err = request(ctx, s.Node, contract.RetireIdentity(replicas[0]), id)
+		if errors.Is(err, bus.NotFound) {
+			return status.Errorf(codes.NotFound, "the node has no key file %s for this identity", id.Name)
+		}
+		return err
+	})
+	return &pb.RetireIdentityResponse{Records: reply.Records, Since: timestamppb.New(reply.Since)}, err
+}
+
+// replicas returns the running activations, of which there is at least one.
+func (s *Server) replicas(ctx context.Context) ([]string, error) {
+	ctx, cancel := s.Node.Bound(ctx)
+	defer cancel()
+	replicas, err := activation.Replicas(ctx, s.Node.DB)
+	if err == nil && len(replicas) == 0 {
+		err = status.Error(codes.Unavailable, node.ErrNoActivation.Error())
+	}
+	return replicas, node.Failed(err)
+}
+
+func namedIdentity(id, name string) (contract.NamedIdentity, error) {
+	out := contract.NamedIdentity{Name: name}
+	if err := out.Node.UnmarshalText([]byte(id)); err != nil {
+		return out, invalid("id is %.80q, expected 64 hexadecimal digits", id)
+	}
+	if name == "" || len(name) > maxKeyName {
+		return out, invalid("name has %d bytes, expected 1 to %d", len(name), maxKeyName)
+	}
+	return out, nil
+}
+
+func describe(id contract.NamedIdentity) string {
+	return nameOf(&activation.IdentityStep{Node: id.Node, Name: id.Name})
+}

@@ -1,0 +1,56 @@
+package node
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+func withVolumes(state string, ids ...string) (out []*pb.Identity) {
+	for _, id := range ids {
+		out = append(out, &pb.Identity{Id: id, State: state, Options: &pb.IdentityOptions{Volume: id + "-data"}})
+	}
+	return out
+}
+
+func TestSession_PublishesWholeUpdates(t *testing.T) {
+	n := new(Node)
+	var changed []string
+	s := &session{node: n, changed: func(volume string) { changed = append(changed, volume) }}
+	expect := func(ids []string, volumes ...string) {
+		t.Helper()
+		require.Equal(t, ids, slices.Sorted(maps.Keys(n.Latest().Identities)))
+		require.ElementsMatch(t, volumes, changed)
+		changed = nil
+	}
+	s.add(&pb.IdentityChanges{Identities: withVolumes("pending", "a", "b"), More: true})
+	require.ErrorIs(t, n.Latest().Err, ErrStarting)
+	s.add(&pb.IdentityChanges{Identities: append(withVolumes("pending", "c", "d"), &pb.Identity{Id: "no volume"})})
+	expect([]string{"a", "b", "c", "d"}, "a-data", "b-data", "c-data", "d-data")
+
+	s.add(&pb.IdentityChanges{Identities: withVolumes("proving", "a"), Removed: []string{"b"}})
+	expect([]string{"a", "c", "d"}, "a-data", "b-data")
+
+	s = &session{node: n, changed: s.changed} // d was removed between two connections
+	s.add(&pb.IdentityChanges{Identities: withVolumes("proving", "a", "c")})
+	expect([]string{"a", "c"}, "c-data", "d-data")
+}
+
+func TestProgress_IsSampled(t *testing.T) {
+	at := func(second int64, perSecond float64, running bool, last Progress) Progress {
+		return progressOf(&pb.Identity{
+			Data:    &pb.Progress{Done: uint64(second), PerSecond: perSecond},
+			Storage: &pb.Storage{Task: &pb.OpenTask{Kind: PostInit, Running: running}},
+		}, last, time.Unix(second, 0))
+	}
+	first := at(1, 100, true, Progress{})
+	require.Equal(t, first, at(9, 100, true, first), "too early")
+	require.EqualValues(t, 41, at(41, 100, true, first).Done)
+	require.Zero(t, at(9, 0, true, first).PerSecond, "it has stalled")
+	require.Equal(t, Progress{Done: 9}, at(9, 0, false, first), "its worker is gone")
+}

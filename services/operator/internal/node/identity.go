@@ -1,0 +1,100 @@
+package node
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+// Values of smeshery.v1 on which the operator acts: states of identities, and a kind of tasks.
+const (
+	StateStopped  = "stopped"
+	StateWaitData = "waiting_for_data"
+	PostInit      = "PostInit"
+)
+
+// Identity is the part of a smeshery.v1.Identity that controllers use. It is comparable, so that they run only when
+// that part changes. Times are in UTC, and zero if they are not set.
+type Identity struct {
+	Volume string
+	// Coinbase is empty for that of the node.
+	Coinbase string
+	// Loaded is set if every running activation has the key and may sign.
+	Loaded bool
+
+	State    string
+	Deadline time.Time
+	// Failure is why it does not advance, Retired why it does not sign, DataError why its data cannot be used.
+	Failure, Retired, DataError string
+	RetiredFor                  pb.Retirement_Cause
+	// Quarantine is the last epoch for which it may not sign an ATX, or 0.
+	Quarantine     uint32
+	QuarantineEnds time.Time
+	// Begun and Complete are about its PoST data.
+	Begun, Complete bool
+
+	// Task is the kind of an open one that needs the volume, or empty. TaskError is why it is retried.
+	Task, TaskError string
+	Progress        Progress
+	LongestProof    time.Duration
+	// GapOpens and GapCloses are the cycle gap in which it has to prove.
+	GapOpens, GapCloses time.Time
+
+	// Epoch and Weight are of its last ATX.
+	Epoch, Weight int64
+	// Reward is its last one, in smidge.
+	Reward, RewardLayer int64
+	RewardTime          time.Time
+}
+
+// Progress is that of an initialization, in labels.
+type Progress struct {
+	Done, Total, PerSecond int64
+	// ETA is only set while a worker runs. At is when the progress was received then.
+	ETA, At time.Time
+}
+
+// sampleInterval limits the changes of a Progress, each of which is written to the API server.
+const sampleInterval = 30 * time.Second
+
+func identityOf(i *pb.Identity, last Progress, now time.Time) Identity {
+	data, task, reward := i.Storage, i.Storage.GetTask(), i.LastReward
+	return Identity{
+		Volume: i.Options.GetVolume(), Coinbase: i.Options.GetCoinbase(), Loaded: i.ReplicasWithoutKey == 0,
+		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
+		Retired: i.Retirement.GetMessage(), RetiredFor: i.Retirement.GetCause(),
+		Quarantine: i.Quarantine.GetLastEpoch(), QuarantineEnds: timeOf(i.Quarantine.GetEnds()),
+		Begun: data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
+		Task: task.GetKind(), TaskError: task.GetError(), Progress: progressOf(i, last, now),
+		LongestProof: data.GetLongestProof().AsDuration(),
+		GapOpens:     timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),
+		Epoch: int64(i.LastAtx.GetEpoch()), Weight: int64(i.LastAtx.GetWeight()),
+		Reward: int64(reward.GetAmount()), RewardLayer: int64(reward.GetLayer()), RewardTime: timeOf(reward.GetTime()),
+	}
+}
+
+func progressOf(i *pb.Identity, last Progress, now time.Time) Progress {
+	task := i.Storage.GetTask()
+	if task.GetKind() != PostInit {
+		return Progress{}
+	}
+	p := Progress{Done: int64(i.Data.GetDone()), Total: int64(i.Data.GetTotal())}
+	if !task.Running {
+		return p
+	}
+	p.PerSecond, p.ETA, p.At = int64(i.Data.GetPerSecond()), timeOf(i.Data.GetEta()), now
+	// A worker that starts or stalls is shown at once: no further change may follow.
+	if (p.PerSecond == 0) == (last.PerSecond == 0) && now.Sub(last.At) < sampleInterval {
+		return last
+	}
+	return p
+}
+
+func timeOf(t *timestamppb.Timestamp) time.Time {
+	if t == nil {
+		return time.Time{}
+	}
+	return t.AsTime()
+}

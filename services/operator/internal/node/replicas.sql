@@ -1,1 +1,0 @@
-SELECT instance, identities FROM activation.members WHERE expires_at > clock_timestamp() ORDER BY instance
