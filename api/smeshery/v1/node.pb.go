@@ -78,7 +78,7 @@ func (x Retirement_Cause) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Retirement_Cause.Descriptor instead.
 func (Retirement_Cause) EnumDescriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16, 0}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17, 0}
 }
 
 type GetStatusRequest struct {
@@ -117,6 +117,42 @@ func (*GetStatusRequest) Descriptor() ([]byte, []int) {
 	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{0}
 }
 
+type WatchStatusRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchStatusRequest) Reset() {
+	*x = WatchStatusRequest{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchStatusRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchStatusRequest) ProtoMessage() {}
+
+func (x *WatchStatusRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchStatusRequest.ProtoReflect.Descriptor instead.
+func (*WatchStatusRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{1}
+}
+
 type Status struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Time    *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=time,proto3" json:"time,omitempty"`
@@ -145,7 +181,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[1]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -157,7 +193,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[1]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -170,7 +206,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{1}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Status) GetTime() *timestamppb.Timestamp {
@@ -295,7 +331,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[2]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -307,7 +343,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[2]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -320,7 +356,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{2}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Deadline) GetName() string {
@@ -357,7 +393,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -369,7 +405,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -382,7 +418,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Problem) GetAlert() string {
@@ -450,7 +486,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -462,7 +498,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -475,7 +511,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Service) GetName() string {
@@ -521,7 +557,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -533,7 +569,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -546,7 +582,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -594,7 +630,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -606,7 +642,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -619,7 +655,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *StateCount) GetState() string {
@@ -650,7 +686,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -662,7 +698,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -675,7 +711,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -709,7 +745,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -721,7 +757,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -734,7 +770,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -763,7 +799,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -775,7 +811,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -788,7 +824,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -829,7 +865,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -841,7 +877,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -854,7 +890,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -903,7 +939,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -915,7 +951,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -928,7 +964,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -953,7 +989,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -965,7 +1001,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -978,7 +1014,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -997,7 +1033,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1009,7 +1045,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1022,7 +1058,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1083,7 +1119,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1095,7 +1131,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1108,7 +1144,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Identity) GetId() string {
@@ -1258,7 +1294,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1270,7 +1306,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1283,7 +1319,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1318,7 +1354,7 @@ type Retirement struct {
 
 func (x *Retirement) Reset() {
 	*x = Retirement{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1330,7 +1366,7 @@ func (x *Retirement) String() string {
 func (*Retirement) ProtoMessage() {}
 
 func (x *Retirement) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1343,7 +1379,7 @@ func (x *Retirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
 func (*Retirement) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Retirement) GetCause() Retirement_Cause {
@@ -1371,7 +1407,7 @@ type Quarantine struct {
 
 func (x *Quarantine) Reset() {
 	*x = Quarantine{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1383,7 +1419,7 @@ func (x *Quarantine) String() string {
 func (*Quarantine) ProtoMessage() {}
 
 func (x *Quarantine) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1396,7 +1432,7 @@ func (x *Quarantine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quarantine.ProtoReflect.Descriptor instead.
 func (*Quarantine) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Quarantine) GetLastEpoch() uint32 {
@@ -1431,7 +1467,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1443,7 +1479,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1456,7 +1492,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -1507,7 +1543,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1519,7 +1555,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1532,7 +1568,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -1566,7 +1602,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1578,7 +1614,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1591,7 +1627,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -1619,7 +1655,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1631,7 +1667,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1644,7 +1680,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -1675,7 +1711,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1687,7 +1723,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1700,7 +1736,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -1743,7 +1779,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1755,7 +1791,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1768,7 +1804,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -1805,7 +1841,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1817,7 +1853,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1830,7 +1866,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -1913,7 +1949,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1925,7 +1961,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1938,7 +1974,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -1995,7 +2031,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2007,7 +2043,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2020,7 +2056,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Step) GetName() string {
@@ -2062,7 +2098,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2074,7 +2110,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2087,7 +2123,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2142,7 +2178,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2154,7 +2190,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2167,7 +2203,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2195,7 +2231,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2207,7 +2243,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2220,7 +2256,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2303,7 +2339,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2315,7 +2351,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2328,7 +2364,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Task) GetId() int64 {
@@ -2427,7 +2463,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2439,7 +2475,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2452,7 +2488,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Worker) GetName() string {
@@ -2531,7 +2567,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2543,7 +2579,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2556,7 +2592,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Disk) GetPlace() string {
@@ -2624,7 +2660,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2636,7 +2672,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2649,7 +2685,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -2670,7 +2706,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2682,7 +2718,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2695,7 +2731,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -2725,7 +2761,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2737,7 +2773,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2750,7 +2786,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -2786,7 +2822,8 @@ var File_api_smeshery_v1_node_proto protoreflect.FileDescriptor
 const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
-	"\x10GetStatusRequest\"\xd3\x04\n" +
+	"\x10GetStatusRequest\"\x14\n" +
+	"\x12WatchStatusRequest\"\xd3\x04\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -3024,9 +3061,10 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x04R\abalance\x12#\n" +
 	"\repoch_rewards\x18\x03 \x01(\x04R\fepochRewards\x12%\n" +
-	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards2\xe2\x03\n" +
+	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards2\xa9\x04\n" +
 	"\vNodeService\x12?\n" +
-	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12Y\n" +
+	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12E\n" +
+	"\vWatchStatus\x12\x1f.smeshery.v1.WatchStatusRequest\x1a\x13.smeshery.v1.Status0\x01\x12Y\n" +
 	"\x0eListIdentities\x12\".smeshery.v1.ListIdentitiesRequest\x1a#.smeshery.v1.ListIdentitiesResponse\x12V\n" +
 	"\x0fWatchIdentities\x12#.smeshery.v1.WatchIdentitiesRequest\x1a\x1c.smeshery.v1.IdentityChanges0\x01\x12L\n" +
 	"\vGetIdentity\x12\x1f.smeshery.v1.GetIdentityRequest\x1a\x1c.smeshery.v1.IdentityHistory\x129\n" +
@@ -3046,117 +3084,120 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(Retirement_Cause)(0),          // 0: smeshery.v1.Retirement.Cause
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
-	(*Status)(nil),                 // 2: smeshery.v1.Status
-	(*Deadline)(nil),               // 3: smeshery.v1.Deadline
-	(*Problem)(nil),                // 4: smeshery.v1.Problem
-	(*Service)(nil),                // 5: smeshery.v1.Service
-	(*Totals)(nil),                 // 6: smeshery.v1.Totals
-	(*StateCount)(nil),             // 7: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 8: smeshery.v1.Eligibilities
-	(*EpochRewards)(nil),           // 9: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 10: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 11: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 12: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 13: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 14: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 15: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 16: smeshery.v1.IdentityOptions
-	(*Retirement)(nil),             // 17: smeshery.v1.Retirement
-	(*Quarantine)(nil),             // 18: smeshery.v1.Quarantine
-	(*Storage)(nil),                // 19: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 20: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 21: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 22: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 23: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 24: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 25: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 26: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 27: smeshery.v1.Step
-	(*Signature)(nil),              // 28: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 29: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 30: smeshery.v1.Work
-	(*Task)(nil),                   // 31: smeshery.v1.Task
-	(*Worker)(nil),                 // 32: smeshery.v1.Worker
-	(*Disk)(nil),                   // 33: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 34: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 35: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 36: smeshery.v1.Coinbase
-	nil,                            // 37: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 38: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 39: google.protobuf.Duration
+	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
+	(*Status)(nil),                 // 3: smeshery.v1.Status
+	(*Deadline)(nil),               // 4: smeshery.v1.Deadline
+	(*Problem)(nil),                // 5: smeshery.v1.Problem
+	(*Service)(nil),                // 6: smeshery.v1.Service
+	(*Totals)(nil),                 // 7: smeshery.v1.Totals
+	(*StateCount)(nil),             // 8: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 9: smeshery.v1.Eligibilities
+	(*EpochRewards)(nil),           // 10: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 11: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 12: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 13: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 14: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 15: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 16: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 17: smeshery.v1.IdentityOptions
+	(*Retirement)(nil),             // 18: smeshery.v1.Retirement
+	(*Quarantine)(nil),             // 19: smeshery.v1.Quarantine
+	(*Storage)(nil),                // 20: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 21: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 22: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 23: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 24: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 25: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 26: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 27: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 28: smeshery.v1.Step
+	(*Signature)(nil),              // 29: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 30: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 31: smeshery.v1.Work
+	(*Task)(nil),                   // 32: smeshery.v1.Task
+	(*Worker)(nil),                 // 33: smeshery.v1.Worker
+	(*Disk)(nil),                   // 34: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 35: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 36: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 37: smeshery.v1.Coinbase
+	nil,                            // 38: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 39: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 40: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	38, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	3,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	4,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	5,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	6,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	9,  // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	38, // 6: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	38, // 7: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	7,  // 8: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	8,  // 9: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	38, // 10: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	15, // 11: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	15, // 12: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	38, // 13: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	23, // 14: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	8,  // 15: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	10, // 16: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	3,  // 17: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	16, // 18: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	17, // 19: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
-	18, // 20: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
-	19, // 21: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	21, // 22: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	22, // 23: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	39, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	4,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	5,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	6,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	7,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	10, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	39, // 6: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	39, // 7: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	8,  // 8: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	9,  // 9: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	39, // 10: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	16, // 11: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	16, // 12: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	39, // 13: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	24, // 14: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	9,  // 15: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	11, // 16: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	4,  // 17: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	17, // 18: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	18, // 19: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
+	19, // 20: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
+	20, // 21: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	22, // 22: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	23, // 23: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	0,  // 24: smeshery.v1.Retirement.cause:type_name -> smeshery.v1.Retirement.Cause
-	38, // 25: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
-	20, // 26: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	39, // 27: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	38, // 28: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	38, // 29: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	38, // 30: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	15, // 31: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	27, // 32: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	26, // 33: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	31, // 34: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	28, // 35: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	10, // 36: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	27, // 37: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	8,  // 38: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	38, // 39: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	38, // 40: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	31, // 41: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	31, // 42: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	32, // 43: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	33, // 44: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	39, // 45: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	23, // 46: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	38, // 47: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	38, // 48: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	38, // 49: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	37, // 50: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	39, // 51: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	36, // 52: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	39, // 25: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
+	21, // 26: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	40, // 27: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	39, // 28: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	39, // 29: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	39, // 30: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	16, // 31: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	28, // 32: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	27, // 33: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	32, // 34: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	29, // 35: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	11, // 36: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	28, // 37: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	9,  // 38: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	39, // 39: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	39, // 40: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	32, // 41: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	32, // 42: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	33, // 43: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	34, // 44: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	40, // 45: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	24, // 46: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	39, // 47: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	39, // 48: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	39, // 49: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	38, // 50: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	40, // 51: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	37, // 52: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
 	1,  // 53: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	11, // 54: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	13, // 55: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	24, // 56: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	29, // 57: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	34, // 58: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	2,  // 59: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	12, // 60: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	14, // 61: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	25, // 62: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	30, // 63: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	35, // 64: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	59, // [59:65] is the sub-list for method output_type
-	53, // [53:59] is the sub-list for method input_type
+	2,  // 54: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	12, // 55: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	14, // 56: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	25, // 57: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	30, // 58: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	35, // 59: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 60: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 61: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	13, // 62: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	15, // 63: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	26, // 64: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	31, // 65: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	36, // 66: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	60, // [60:67] is the sub-list for method output_type
+	53, // [53:60] is the sub-list for method input_type
 	53, // [53:53] is the sub-list for extension type_name
 	53, // [53:53] is the sub-list for extension extendee
 	0,  // [0:53] is the sub-list for field type_name
@@ -3173,7 +3214,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   37,
+			NumMessages:   38,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

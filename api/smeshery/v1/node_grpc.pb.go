@@ -23,6 +23,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	NodeService_GetStatus_FullMethodName       = "/smeshery.v1.NodeService/GetStatus"
+	NodeService_WatchStatus_FullMethodName     = "/smeshery.v1.NodeService/WatchStatus"
 	NodeService_ListIdentities_FullMethodName  = "/smeshery.v1.NodeService/ListIdentities"
 	NodeService_WatchIdentities_FullMethodName = "/smeshery.v1.NodeService/WatchIdentities"
 	NodeService_GetIdentity_FullMethodName     = "/smeshery.v1.NodeService/GetIdentity"
@@ -39,6 +40,8 @@ type NodeServiceClient interface {
 	// GetStatus returns whether all is well, and what to do if not. It also replies while services or
 	// Postgres are unavailable, with the last known values.
 	GetStatus(ctx context.Context, in *GetStatusRequest, opts ...grpc.CallOption) (*Status, error)
+	// WatchStatus sends the status each time that the node has read it, about once a second.
+	WatchStatus(ctx context.Context, in *WatchStatusRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Status], error)
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(ctx context.Context, in *ListIdentitiesRequest, opts ...grpc.CallOption) (*ListIdentitiesResponse, error)
 	// WatchIdentities sends all identities, and then those that have changed or are gone. A slow client skips
@@ -70,6 +73,25 @@ func (c *nodeServiceClient) GetStatus(ctx context.Context, in *GetStatusRequest,
 	return out, nil
 }
 
+func (c *nodeServiceClient) WatchStatus(ctx context.Context, in *WatchStatusRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Status], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[0], NodeService_WatchStatus_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[WatchStatusRequest, Status]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_WatchStatusClient = grpc.ServerStreamingClient[Status]
+
 func (c *nodeServiceClient) ListIdentities(ctx context.Context, in *ListIdentitiesRequest, opts ...grpc.CallOption) (*ListIdentitiesResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListIdentitiesResponse)
@@ -82,7 +104,7 @@ func (c *nodeServiceClient) ListIdentities(ctx context.Context, in *ListIdentiti
 
 func (c *nodeServiceClient) WatchIdentities(ctx context.Context, in *WatchIdentitiesRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[IdentityChanges], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[0], NodeService_WatchIdentities_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &NodeService_ServiceDesc.Streams[1], NodeService_WatchIdentities_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -138,6 +160,8 @@ type NodeServiceServer interface {
 	// GetStatus returns whether all is well, and what to do if not. It also replies while services or
 	// Postgres are unavailable, with the last known values.
 	GetStatus(context.Context, *GetStatusRequest) (*Status, error)
+	// WatchStatus sends the status each time that the node has read it, about once a second.
+	WatchStatus(*WatchStatusRequest, grpc.ServerStreamingServer[Status]) error
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(context.Context, *ListIdentitiesRequest) (*ListIdentitiesResponse, error)
 	// WatchIdentities sends all identities, and then those that have changed or are gone. A slow client skips
@@ -161,6 +185,9 @@ type UnimplementedNodeServiceServer struct{}
 
 func (UnimplementedNodeServiceServer) GetStatus(context.Context, *GetStatusRequest) (*Status, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetStatus not implemented")
+}
+func (UnimplementedNodeServiceServer) WatchStatus(*WatchStatusRequest, grpc.ServerStreamingServer[Status]) error {
+	return status.Error(codes.Unimplemented, "method WatchStatus not implemented")
 }
 func (UnimplementedNodeServiceServer) ListIdentities(context.Context, *ListIdentitiesRequest) (*ListIdentitiesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListIdentities not implemented")
@@ -215,6 +242,17 @@ func _NodeService_GetStatus_Handler(srv interface{}, ctx context.Context, dec fu
 	}
 	return interceptor(ctx, in, info, handler)
 }
+
+func _NodeService_WatchStatus_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(WatchStatusRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(NodeServiceServer).WatchStatus(m, &grpc.GenericServerStream[WatchStatusRequest, Status]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type NodeService_WatchStatusServer = grpc.ServerStreamingServer[Status]
 
 func _NodeService_ListIdentities_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListIdentitiesRequest)
@@ -328,6 +366,11 @@ var NodeService_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "WatchStatus",
+			Handler:       _NodeService_WatchStatus_Handler,
+			ServerStreams: true,
+		},
 		{
 			StreamName:    "WatchIdentities",
 			Handler:       _NodeService_WatchIdentities_Handler,

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -89,6 +90,18 @@ func (m *Monitor) Current(ctx context.Context) *Snapshot {
 		return s
 	}
 	return m.refresh(context.WithoutCancel(ctx), 1)
+}
+
+// Next waits for a snapshot that is newer than last.
+func (m *Monitor) Next(ctx context.Context, last *Snapshot) (*Snapshot, error) {
+	for {
+		if s := m.Current(ctx); s != last {
+			return s, nil
+		}
+		if err := actor.Sleep(ctx, interval/4); err != nil {
+			return nil, err
+		}
+	}
 }
 
 // Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.

@@ -3,6 +3,7 @@ package monitor
 import (
 	"context"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -40,6 +41,19 @@ func withSnapshot[T any](ctx context.Context, m *Monitor, call func(context.Cont
 // GetStatus implements NodeService.
 func (s Server) GetStatus(ctx context.Context, _ *pb.GetStatusRequest) (*pb.Status, error) {
 	return s.Monitor.Fresh(ctx).Status, nil
+}
+
+// WatchStatus implements NodeService. A slow client skips snapshots.
+func (s Server) WatchStatus(_ *pb.WatchStatusRequest, stream grpc.ServerStreamingServer[pb.Status]) error {
+	for now := s.Monitor.Fresh(stream.Context()); ; {
+		err := stream.Send(now.Status)
+		if err == nil {
+			now, err = s.Monitor.Next(stream.Context(), now)
+		}
+		if err != nil {
+			return err
+		}
+	}
 }
 
 // ListIdentities implements NodeService.

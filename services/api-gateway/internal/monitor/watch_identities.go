@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // WatchIdentities implements NodeService. There is no queue: when a client has read one update, the next is the
@@ -26,8 +25,8 @@ func (s Server) WatchIdentities(_ *pb.WatchIdentitiesRequest, stream grpc.Server
 				return err
 			}
 		}
-		for last := now.Inventory; now.Inventory == last; now = s.Monitor.Current(ctx) {
-			if err := actor.Sleep(ctx, interval/4); err != nil {
+		for last := now.Inventory; now.Inventory == last; {
+			if now, err = s.Monitor.Next(ctx, now); err != nil {
 				return err
 			}
 		}
