@@ -252,7 +252,7 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 		{initTask(5, 4, 2), "bad metadata"},
 		{initTask(6, 5, 99), "99 units, at most"},
 		{proveTask(7, 6), "metadata file is missing"},
-		{contract.Task{ID: 8, Kind: contract.PostProve}, "input"},
+		{contract.Task{ID: 8, Kind: contract.PostProve, Input: []byte{0xff}}, "input"},
 	} {
 		w.give(c.task)
 		end := <-w.queue.finished

@@ -80,7 +80,11 @@ func (n *node) Publish(_ context.Context, batch []bus.StreamMessage) []error {
 	n.mu.Lock()
 	for _, m := range batch {
 		topic := contract.GossipTopic(m.Subject[strings.LastIndexByte(m.Subject, '.')+1:])
-		n.published = append(n.published, published{topic, m.ID, m.Body, time.Now()})
+		var body []byte
+		if err := contract.GossipOut(topic).Form.Decode(m.Body, &body); err != nil {
+			panic(err)
+		}
+		n.published = append(n.published, published{topic, m.ID, body, time.Now()})
 	}
 	isolated, fresh := n.isolated, n.published[len(n.published)-len(batch):]
 	n.mu.Unlock()
