@@ -1,9 +1,6 @@
 package contract
 
 import (
-	"encoding/json"
-	"fmt"
-
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/codec"
 )
@@ -54,28 +51,3 @@ func object[T any, P codec.Pointer[T]]() Form[T] {
 		},
 	}
 }
-
-type versioned[T any] struct {
-	V    int `json:"v"`
-	Body T   `json:"body"`
-}
-
-// asJSON is for messages that are not in api/bus/v1 yet.
-func asJSON[T any](version int) Form[T] {
-	return Form[T]{
-		Encode: func(v *T) ([]byte, error) { return json.Marshal(versioned[*T]{version, v}) },
-		Decode: func(b []byte, v *T) error {
-			in := versioned[T]{}
-			if err := json.Unmarshal(b, &in); err != nil {
-				return err
-			}
-			if in.V > version {
-				return fmt.Errorf("message version %d, expected at most %d", in.V, version)
-			}
-			*v = in.Body
-			return nil
-		},
-	}
-}
-
-func none() Form[None] { return message[None]() }

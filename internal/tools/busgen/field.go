@@ -79,20 +79,11 @@ func (f *file) value(d protoreflect.FieldDescriptor) value {
 	case d.Enum() != nil:
 		return value{string(d.Enum().Name()), "protobuf.Uint"}
 	case d.Message() != nil:
-		return nested(d.Message())
+		return value{string(d.Message().Name()), "protobuf.Nested"}
 	default:
 		f.fail(d, "type "+name+" is not supported")
 	}
 	return v
-}
-
-func nested(m protoreflect.MessageDescriptor) value {
-	existing := option(m, "go_struct")
-	if existing == "" {
-		return value{string(m.Name()), "protobuf.Nested"}
-	}
-	const converted = "func(c *protobuf.Coder, v *%s) { protobuf.Nested(c, (*%s)(v)) }"
-	return value{existing, fmt.Sprintf(converted, existing, m.Name())}
 }
 
 // initialisms are the words that Go does not write with only one capital.

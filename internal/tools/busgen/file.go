@@ -82,10 +82,6 @@ func (f *file) enum(e protoreflect.EnumDescriptor) {
 
 func (f *file) message(m protoreflect.MessageDescriptor) {
 	f.comment(m)
-	if existing := option(m, "go_struct"); existing != "" {
-		f.printf("type %s %s\n", m.Name(), existing)
-		return
-	}
 	f.printf("type %s struct {", m.Name())
 	for _, d := range each(m.Fields()) {
 		f.comment(d)
