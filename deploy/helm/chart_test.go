@@ -291,7 +291,7 @@ func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
 
 func TestMonitoringChart(t *testing.T) {
 	m := render(t, "../monitoring", "")
-	require.Len(t, m["PrometheusRule/n-rules"].list("spec", "groups"), len(monitoring.Groups()))
+	require.Len(t, m["PrometheusRule/n-rules"].list("spec", "groups")[0].list("rules"), len(monitoring.Alerts()))
 	for _, d := range monitoring.Dashboards() {
 		raw, err := d.JSON()
 		require.NoError(t, err)
