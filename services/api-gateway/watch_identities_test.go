@@ -38,7 +38,8 @@ func TestWatchIdentities_FollowsRows(t *testing.T) {
 	a := one(`INSERT INTO identity_options VALUES (sha256('a'), 'a.key', 2, NULL, 'a-data')`)
 	require.Equal(t, []any{"a.key", "pending", "a-data"}, []any{a.Name, a.State, a.Options.Volume})
 
-	b := one(`INSERT INTO steps (node_id, name, step, publish_epoch) VALUES (sha256('b'), 'b.key', 'waiting_for_poet', 7)`)
+	b := one(`INSERT INTO steps (node_id, name, step, publish_epoch)
+		VALUES (sha256('b'), 'b.key', 'waiting_for_poet', 7)`)
 	require.Equal(t, "b.key", b.Name)
 	require.Equal(t, g.Seed.Network().Poet.CycleGap, b.CycleGap.Closes.AsTime().Sub(b.CycleGap.Opens.AsTime()))
 

@@ -43,7 +43,7 @@ func parseFlags() (*config, error) {
 		return nil
 	})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
-	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry, and twice that between runs of pools")
+	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry; pools run twice in it")
 	flag.Parse()
 
 	var problems []error

@@ -36,7 +36,9 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 	options := fmt.Sprintf("units: %d, coinbase: %s, volume: %.253s",
 		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Volume)
 	if t := r.Transfer; t != nil {
-		k.request.KeyTransfer = &contract.KeyTransfer{Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Complete: t.Complete}
+		k.request.KeyTransfer = &contract.KeyTransfer{
+			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Complete: t.Complete,
+		}
 		_, err := s.record(ctx, fmt.Sprintf("Import the key of %s with ticket %.40q, records complete: %t, %s",
 			describe(id), t.Ticket, t.Complete, options), k.run)
 		return &pb.ImportKeyResponse{Imported: true}, err

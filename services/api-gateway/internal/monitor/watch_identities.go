@@ -12,7 +12,9 @@ import (
 
 // WatchIdentities implements NodeService. There is no queue: when a client has read one update, the next is the
 // difference to the newest inventory. So a slow client skips states, and costs one pointer for each identity.
-func (s Server) WatchIdentities(_ *pb.WatchIdentitiesRequest, stream grpc.ServerStreamingServer[pb.IdentityChanges]) error {
+func (s Server) WatchIdentities(
+	_ *pb.WatchIdentitiesRequest, stream grpc.ServerStreamingServer[pb.IdentityChanges],
+) error {
 	ctx := stream.Context()
 	now, err := s.Monitor.Complete(ctx)
 	if err != nil {

@@ -39,7 +39,8 @@ func (n *Node) follow(ctx context.Context, changed func(volume string)) error {
 	defer conn.Close()
 	streams, ctx := actor.NewGroup(ctx)
 	defer streams.Stop()
-	client, s := pb.NewNodeServiceClient(conn), &session{node: n, actions: pb.NewActionServiceClient(conn), changed: changed}
+	client := pb.NewNodeServiceClient(conn)
+	s := &session{node: n, actions: pb.NewActionServiceClient(conn), changed: changed}
 	statuses := receive(ctx, streams, client.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
 	for silent := time.NewTimer(silence); ; {
