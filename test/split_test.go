@@ -19,7 +19,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
 	"github.com/smeshery/smeshery/internal/tools/process"
+	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // processes are the replicas of a split network. A name is that of the service, and a number if
@@ -59,7 +61,8 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 		"--database", database, "--nats", nats.URL, "--nats-credentials", nats.Credentials,
 		"--preset", "standalone", "--config", configFile(t, quick), "--data-dir", s.dir,
 		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
-		"--smeshing-start", "--post-init-keys", "*", "--poet-listener", port(t), "--grpc-json-listener", s.api,
+		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}), "--post-init-keys", "*",
+		"--poet-listener", port(t), "--grpc-json-listener", s.api,
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
 	}, args...)
