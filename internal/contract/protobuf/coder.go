@@ -1,10 +1,12 @@
 package protobuf
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -140,6 +142,10 @@ func (c *Coder) putDouble(v float64) {
 
 // putLength starts a value of n bytes.
 func (c *Coder) putLength(n int) {
+	// append grows a large slice only by a quarter, which would copy a long list many times.
+	if need := n + 2*binary.MaxVarintLen32; need > cap(c.out)-len(c.out) {
+		c.out = slices.Grow(c.out, max(need, len(c.out)))
+	}
 	c.out = protowire.AppendVarint(protowire.AppendTag(c.out, c.number, protowire.BytesType), uint64(n))
 	c.zero = n == 0
 }
