@@ -27,6 +27,9 @@ func (c *Config) complete() error {
 	} else {
 		c.completePeers()
 	}
+	if !c.Smeshing.Start { // otherwise Check requires a size
+		c.Smeshing.Opts.NumUnits = cmp.Or(c.Smeshing.Opts.NumUnits, c.Post.MinNumUnits)
+	}
 	if c.Main.Metrics && !c.set["smeshery.metrics-listener"] {
 		c.Smeshery.MetricsListener = c.publicMetrics()
 	}
@@ -70,7 +73,6 @@ func (c *Config) completeZeros() {
 			}
 		}
 	}
-	c.Smeshing.Opts.NumUnits = cmp.Or(c.Smeshing.Opts.NumUnits, c.Post.MinNumUnits)
 }
 
 // removeRepetitions undoes that flags of lists append their values twice (spec 09 §11.1).
