@@ -105,7 +105,7 @@ func (b *browser) checkList() {
 func (b *browser) checkMarkup(f *farm) {
 	const markup = `"><img id=injected src=x onerror=alert(1)>`
 	b.open("/identities?q=injected")
-	f.exec("UPDATE activation.steps SET name = $1, note = $1 WHERE name = 'rack1-0001.key'", markup+"\r\revent: view\rdata: forged\r\r")
+	f.exec("UPDATE activation.steps SET name = $1, message = $1 WHERE name = 'rack1-0001.key'", markup+"\r\revent: view\rdata: forged\r\r")
 	f.exec("UPDATE activation.workers SET report = jsonb_set(report, '{devices, 0}', to_jsonb($1::text))", markup)
 	f.refresh()
 	b.shows("#rows", markup+" event: view data: forged")

@@ -173,7 +173,7 @@ func (m *moveFlags) apply(ctx context.Context, e *env, cfg *config.Config, plan 
 	if atxs > 0 {
 		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
 	}
-	waiting, err := activation.MoveIn(ctx, db, all...)
+	waiting, err := activation.ImportIdentities(ctx, db, all...)
 	if err != nil {
 		return exitError, err
 	}

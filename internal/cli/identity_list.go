@@ -49,7 +49,7 @@ connected but whose key is missing.`)
 		for _, k := range found {
 			i := listedIdentity{Name: k.Name, ID: k.Key.NodeID().String()}
 			if s, ok := steps[k.Key.NodeID()]; ok {
-				i.Step, i.Data, i.Note = string(s.Step), s.Data(), s.Note
+				i.Step, i.Data, i.Note = string(s.Step), s.Data(), s.Message
 			}
 			out = append(out, i)
 		}

@@ -56,9 +56,9 @@ const (
 type AcquireRequest struct {
 	// Worker is a name that no other running worker has.
 	Worker string `json:"worker,omitzero"`
-	// Store is the name of the worker's disk; workers that share a disk share the name.
+	// Disk is the name of the worker's disk; workers that share a disk share the name.
 	// Empty is no disk: only K2Pow and PostVerify.
-	Store string     `json:"store,omitzero"`
+	Disk  string     `json:"disk,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
 }
@@ -66,7 +66,7 @@ type AcquireRequest struct {
 // Fields implements protobuf.Message.
 func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker", MaxLen: 128}, &m.Worker, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "store", MaxLen: 128}, &m.Store, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
 }
@@ -205,10 +205,10 @@ func (m *DamagedData) Fields(c *protobuf.Coder) {
 
 // AnnounceRequest describes all PoST data on a disk.
 type AnnounceRequest struct {
-	// Store is empty if the directory has no name: it is new, or its disk is not
+	// Disk is empty if the directory has no name: it is new, or its disk is not
 	// mounted.
-	Store string     `json:"store,omitzero"`
-	Data  []PostData `json:"data,omitzero"`
+	Disk string     `json:"disk,omitzero"`
+	Data []PostData `json:"data,omitzero"`
 	// Place is the machine and the directory where the disk is mounted.
 	Place string `json:"place,omitzero"`
 	// Damaged is data that cannot be used as it is, also of Spaces.
@@ -217,7 +217,7 @@ type AnnounceRequest struct {
 
 // Fields implements protobuf.Message.
 func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "store", MaxLen: 128}, &m.Store, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "data", MaxCount: 65536}, &m.Data, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "damaged", MaxCount: 65536}, &m.Damaged, protobuf.Nested)

@@ -28,7 +28,7 @@ func (c *Config) activation() activation.Config {
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
 		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
-		PostServices:   activation.PostServices{Plain: s.API.PostListener, Admission: c.connectionLimits()},
+		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
 	}
 	if p := &out.PostServices; c.tlsForPost() {
 		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey

@@ -52,7 +52,7 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 	steps, err := read.Steps(t.Context(), w.db)
 	require.NoError(t, err)
 	require.Equal(t, keys[0].NodeID(), steps[0].Node)
-	require.Equal(t, guard.ReasonMalicious, steps[0].Note)
+	require.Equal(t, guard.ReasonMalicious, steps[0].Message)
 	require.Empty(t, published, "once")
 	require.EqualValues(t, 1, w.metric(t, "smeshery_activation_identities_retired_total", "reason", "malicious"))
 }
@@ -87,7 +87,7 @@ func TestCopiedKey_IsRetired(t *testing.T) {
 			f.offer(t, contract.TopicATX, "peer", otherATX(t, own, &n, keys[0]))
 			steps, err := read.Steps(t.Context(), f.db)
 			require.NoError(t, err)
-			require.Equal(t, guard.ReasonCopied, steps[0].Note)
+			require.Equal(t, guard.ReasonCopied, steps[0].Message)
 			require.EqualValues(t, 1, f.metric(t, "smeshery_activation_identities_retired_total", "reason", "copied"))
 		})
 	}

@@ -68,9 +68,9 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	queue, err := tasks.New(w.db, w.deps.Bus, tasks.Config{}, w.deps.Log, nil)
 	require.NoError(t, err)
 	take := func(place string) (ids []wire.NodeID) {
-		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Store: "at " + place, Place: place})
+		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "at " + place, Place: place})
 		require.NoError(t, err)
-		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Store: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
+		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
 		require.NoError(t, err)
 		for _, task := range taken {
 			ids = append(ids, task.Node)

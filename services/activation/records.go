@@ -41,10 +41,10 @@ type (
 	RecordsData = records.Data
 )
 
-// MoveIn adds the records of identities of another node, all or none, and returns those that cannot
+// ImportIdentities adds the records of identities of another node, all or none, and returns those that cannot
 // build an ATX yet because their last one is not stored here. A repeat changes nothing. db connects
 // as activation.
-func MoveIn(ctx context.Context, db *store.DB, identities ...*Records) ([]wire.NodeID, error) {
+func ImportIdentities(ctx context.Context, db *store.DB, identities ...*Records) ([]wire.NodeID, error) {
 	if err := records.Import(ctx, db, identities...); err != nil {
 		return nil, err
 	}

@@ -189,7 +189,7 @@ func (f *farm) reach(step read.Step) {
 			case s.Step == step:
 				there++
 				continue
-			case s.Note != "":
+			case s.Message != "":
 				at = now.Add(100 * time.Millisecond) // it may be working again
 			case s.Step != read.StepWaitWindow && s.Step != read.StepWaitPoet && s.Step != read.StepWaitPublish:
 			case s.Until.After(now):

@@ -87,7 +87,7 @@ func TestSuspended(t *testing.T) {
 			_, err := db.Exec(t.Context(), `UPDATE activation.installation SET server = 'another'`)
 			require.NoError(t, err)
 		}, "the database was restored or copied"},
-		"note damaged": {func(t *testing.T, h *home) {
+		"marker file damaged": {func(t *testing.T, h *home) {
 			require.NoError(t, os.WriteFile(filepath.Join(h.keys, marker), []byte("{"), 0o600))
 		}, "is damaged"},
 		"database and marker file restored in place": {func(t *testing.T, h *home) {

@@ -122,9 +122,9 @@ func TestPostSetupStatus_OfDataInitializedElsewhere(t *testing.T) {
 			Opts: &v1.PostSetupOpts{DataDir: "/post/" + local.String(), NumUnits: units, MaxFileSize: 4 << 30, ProviderId: &cpu, Throttle: true},
 		}
 	}
-	g.write(t, "activation", "INSERT INTO spaces (node_id, store, commitment, units, nonce, complete) VALUES ($1, 'disk', $2, 5, 1, true)", local[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete) VALUES ($1, 'disk', $2, 5, 1, true)", local[:], make([]byte, 32))
 	same(t, expected(5), status())
-	g.write(t, "activation", "UPDATE spaces SET complete = false, trouble = 'disk is not mounted'")
+	g.write(t, "activation", "UPDATE post_data SET complete = false, trouble = 'disk is not mounted'")
 	require.Equal(t, v1.PostSetupStatus_STATE_ERROR, status().State)
 	g.write(t, "activation", "INSERT INTO post_services (node_id, holder, connection, seen, commitment, units, labels_per_unit) VALUES ($1, 'one', 1, now(), $2, 7, 1)", local[:], make([]byte, 32))
 	same(t, expected(7), status())

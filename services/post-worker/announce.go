@@ -37,12 +37,12 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 		r.Place = contract.VolumePlace + s.cfg.Volume
 	}
 	var err error
-	if r.Store, err = s.disk.readName(); err == nil {
+	if r.Disk, err = s.disk.readName(); err == nil {
 		r.Data, r.Damaged, err = s.disk.scan(&s.params)
 	}
 	if err != nil {
 		// Like an unmounted disk: nothing on it can be used.
-		r.Store, r.Data, r.Damaged = "", nil, nil
+		r.Disk, r.Data, r.Damaged = "", nil, nil
 	}
 	if !force && time.Since(s.announced.at) < announceInterval && reflect.DeepEqual(r, s.announced.last) {
 		return nil
@@ -53,9 +53,9 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 		return errors.Join(callErr, err)
 	}
 	s.announced.last, s.announced.at = r, time.Now()
-	if err == nil && r.Store == "" && (reply.Lost == 0 || len(r.Data) > 0) {
+	if err == nil && r.Disk == "" && (reply.Lost == 0 || len(r.Data) > 0) {
 		if err = s.disk.create(); err == nil {
-			r.Store = s.disk.store()
+			r.Disk = s.disk.lastName()
 			if reply, callErr = bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r); callErr != nil {
 				s.announced.at = time.Time{}
 				return callErr
@@ -87,15 +87,15 @@ func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceR
 	switch {
 	case err != nil:
 		trouble = err.Error()
-	case r.Store == "":
+	case r.Disk == "":
 		trouble = "no disk is mounted"
 	}
 	if trouble != s.announced.trouble {
 		s.announced.trouble = trouble
 		if trouble == "" {
-			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "store", r.Store)
+			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", r.Disk)
 		} else {
-			s.deps.Log.Error("data directory is not available; mount its disk, or write a new name to the file \"store\" to use it as a new disk",
+			s.deps.Log.Error("data directory is not available; mount its disk, or write a new name to the file \"disk\" to use it as a new disk",
 				"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// storeFile has the disk's name in the queue. Workers that share a directory share it.
-const storeFile = "store"
+// nameFile has the disk's name in the queue. Workers that share a directory share it.
+const nameFile = "disk"
 
 // ErrOtherIdentity is returned for a directory with data of another identity.
 var ErrOtherIdentity = errors.New("the data belongs to another identity")
@@ -39,8 +39,8 @@ func newDisk(dir string, more []string) *disk {
 	return &disk{dir: dir, roots: append(postdata.Roots{dir}, more...), checked: make(map[string]string)}
 }
 
-// store returns the name that the disk had when it was last read.
-func (d *disk) store() string {
+// lastName returns the name that the disk had when it was last read.
+func (d *disk) lastName() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.name
@@ -48,8 +48,8 @@ func (d *disk) store() string {
 
 // readName reads the disk's name. A directory without one is new, or its disk is not mounted.
 func (d *disk) readName() (string, error) {
-	path := filepath.Join(d.dir, storeFile)
-	raw, err := postdata.ReadFile(postdata.At(d.dir), storeFile)
+	path := filepath.Join(d.dir, nameFile)
+	raw, err := postdata.ReadFile(postdata.At(d.dir), nameFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
@@ -80,7 +80,7 @@ func (d *disk) create() error {
 		return fmt.Errorf("data directory: %w", err)
 	}
 	// If two workers create it, the first name is used.
-	err := atomicfile.Create(filepath.Join(d.dir, storeFile), []byte(suffix()+suffix()+"\n"), 0o600)
+	err := atomicfile.Create(filepath.Join(d.dir, nameFile), []byte(suffix()+suffix()+"\n"), 0o600)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("name data directory: %w", err)
 	}

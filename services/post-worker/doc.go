@@ -5,7 +5,7 @@
 // with its progress, and returns results. Files are in its data directory, in the layout
 // that other tools of the network read:
 //
-//	data-dir/store                       the disk's name in the queue
+//	data-dir/disk                        the disk's name in the queue
 //	data-dir/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
 //	data-dir/<node id, hex>              or a file with the path of that directory
 //	data-dir/postdata_*                  or one identity's only, as nodes have it

@@ -24,7 +24,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	if err := s.disk.checkMounted(j.store); err != nil {
+	if err := s.disk.checkMounted(j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	dir, err := s.disk.place(j.task.Node, in.Dir)
@@ -58,7 +58,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := session.Run(ctx); err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
-	if err := s.disk.checkMounted(j.store); err != nil {
+	if err := s.disk.checkMounted(j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	data, _, flaw, err := s.disk.data(opts.Dir, &s.params)

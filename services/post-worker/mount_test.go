@@ -21,13 +21,13 @@ func TestDisk_NotMountedAtAStart(t *testing.T) {
 	root := t.TempDir()
 	dir, disk := filepath.Join(root, "post"), filepath.Join(root, "disk")
 	initializeData(t, filepath.Join(disk, node(1).String()), node(1), wire.ATXID{1}, 2)
-	require.NoError(t, os.WriteFile(filepath.Join(disk, storeFile), []byte("known\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(disk, nameFile), []byte("known\n"), 0o600))
 	for _, point := range []string{"missing", "empty"} {
 		if point == "empty" {
 			require.NoError(t, os.Mkdir(dir, 0o700))
 		}
 		w := startAfter(t, dir, 1, func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond })
-		require.Empty(t, (<-w.queue.announced).Store)
+		require.Empty(t, (<-w.queue.announced).Disk)
 		require.Contains(t, w.logs.text(), "data directory is not available")
 		left, err := filepath.Glob(filepath.Join(dir, "*"))
 		require.NoError(t, err)
@@ -35,7 +35,7 @@ func TestDisk_NotMountedAtAStart(t *testing.T) {
 		require.NoError(t, os.RemoveAll(dir))
 		require.NoError(t, os.Rename(disk, dir))
 		r := w.untilAnnounced(t, proves)
-		require.Equal(t, "known", r.Store)
+		require.Equal(t, "known", r.Disk)
 		w.give(proveTask(1, 1))
 		require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 		w.stop()
@@ -59,7 +59,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	w.queue.lost.Store(1)
 	require.NoError(t, os.Rename(dir, disk))
 	require.NoError(t, os.Mkdir(dir, 0o700))
-	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Store == "" && w.queue.lost.Load() == 1 })
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Disk == "" && w.queue.lost.Load() == 1 })
 	close(gate)
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
@@ -72,7 +72,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	require.Empty(t, left)
 	require.NoError(t, os.Remove(dir))
 	require.NoError(t, os.Rename(disk, dir))
-	require.Eventually(t, func() bool { return w.disk.store() != "" }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return w.disk.lastName() != "" }, 20*time.Second, time.Millisecond)
 	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
@@ -83,10 +83,10 @@ func TestDisk_ReadOnly_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 16)
 	dir := filepath.Join(disk.Dir, "post")
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, storeFile), []byte("known\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, nameFile), []byte("known\n"), 0o600))
 	disk.ReadOnly(true)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond })
-	require.Equal(t, "known", w.untilAnnounced(t, proves).Store)
+	require.Equal(t, "known", w.untilAnnounced(t, proves).Disk)
 	w.give(proveTask(1, 1))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)

@@ -47,7 +47,7 @@ func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
 // remove deletes an identity's data, and no other files beside it. A repeat finds nothing to
 // delete.
 func (s *Service) remove(j *job) (protobuf.Message, error) {
-	if err := s.disk.checkMounted(j.store); err != nil {
+	if err := s.disk.checkMounted(j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	id := j.task.Node

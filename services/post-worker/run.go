@@ -115,11 +115,11 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	defer poll.Stop()
 	for ctx.Err() == nil {
 		if room := len(free); room > 0 {
-			tasks, store := s.take(ctx, l, room)
+			tasks, disk := s.take(ctx, l, room)
 			for _, t := range tasks {
 				<-free
 				running.Spawn(func() {
-					s.do(background, &t, store)
+					s.do(background, &t, disk)
 					free <- struct{}{}
 					l.notify()
 				})
@@ -133,14 +133,14 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	}
 }
 
-func (s *Service) take(ctx context.Context, l *lane, room int) (tasks []contract.Task, store string) {
+func (s *Service) take(ctx context.Context, l *lane, room int) (tasks []contract.Task, disk string) {
 	r := contract.AcquireRequest{Worker: s.name, Kinds: l.kinds, Max: uint32(room)}
 	if s.disk != nil {
-		r.Store = s.disk.store()
+		r.Disk = s.disk.lastName()
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
 	if err != nil && ctx.Err() == nil {
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
-	return reply.Tasks, r.Store
+	return reply.Tasks, r.Disk
 }

@@ -28,8 +28,8 @@ func newRunning() *running { return &running{tasks: make(map[uint64]*job)} }
 
 // job is a task in progress.
 type job struct {
-	task  *contract.Task
-	store string // the disk when it was accepted
+	task *contract.Task
+	disk string // the disk when it was accepted
 	// attempt is the task's latest attempt.
 	attempt     atomic.Uint32
 	cancel      context.CancelCauseFunc
@@ -129,7 +129,7 @@ type retryError struct {
 func (b *retryError) Unwrap() error { return b.error }
 
 // do works on a task and finishes it.
-func (s *Service) do(ctx context.Context, t *contract.Task, store string) {
+func (s *Service) do(ctx context.Context, t *contract.Task, disk string) {
 	work, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	if t.Timeout > 0 {
@@ -137,7 +137,7 @@ func (s *Service) do(ctx context.Context, t *contract.Task, store string) {
 		work, end = context.WithTimeoutCause(work, time.Duration(t.Timeout)*time.Millisecond, errSuperseded)
 		defer end()
 	}
-	j := &job{task: t, store: store, cancel: cancel}
+	j := &job{task: t, disk: disk, cancel: cancel}
 	if !s.running.add(j) {
 		return
 	}

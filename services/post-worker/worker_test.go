@@ -224,7 +224,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{data}, announced.Data)
-	require.Equal(t, w.disk.store(), announced.Store)
+	require.Equal(t, w.disk.lastName(), announced.Disk)
 	require.NotEqual(t, w.name, next.name)
 }
 
@@ -506,7 +506,7 @@ func TestWorker_WithoutDisk(t *testing.T) {
 	w.queue.mu.Lock()
 	defer w.queue.mu.Unlock()
 	for _, r := range w.queue.requests {
-		require.Empty(t, r.Store)
+		require.Empty(t, r.Disk)
 		require.NotContains(t, r.Kinds, contract.PostInit)
 	}
 }

@@ -24,8 +24,8 @@ UNION ALL SELECT id, 0, s.step, now() - s.ago::interval, '' FROM active, (VALUES
 INSERT INTO activation.steps (node_id, name, step, publish_epoch, since)
 SELECT id, name, step, CASE step WHEN 'initializing' THEN 0 WHEN 'proving' THEN 30 ELSE 31 END, now() - interval '4 h' FROM farm;
 
-INSERT INTO activation.stores SELECT DISTINCT rack, rack || ':/srv/post', true FROM farm;
-INSERT INTO activation.spaces (node_id, store, commitment, units, labels_per_unit, nonce, complete)
+INSERT INTO activation.disks SELECT DISTINCT rack, rack || ':/srv/post', true FROM farm;
+INSERT INTO activation.post_data (node_id, disk, commitment, units, labels_per_unit, nonce, complete)
 SELECT id, rack, sha256('commitment'), units, 1::bigint << 32, 1, step <> 'initializing' FROM farm;
 INSERT INTO activation.workers
 SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place', rack || ':/srv/post',

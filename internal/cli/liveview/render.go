@@ -93,8 +93,8 @@ func identityLines(s *State) (out []string) {
 				line += ", " + remaining(left) + " left"
 			}
 		}
-		if id.Note != "" {
-			line += " (" + id.Note + ")"
+		if id.Message != "" {
+			line += " (" + id.Message + ")"
 		}
 		out = append(out, line)
 	}
@@ -142,8 +142,8 @@ func summarise(s *State, step activation.Step) string {
 		}
 		n++
 		publish = max(publish, id.Publish)
-		if id.Note != "" {
-			noted = id.Note
+		if id.Message != "" {
+			noted = id.Message
 		}
 		if p, left, known := id.done(s.Now); known {
 			progress++
@@ -248,7 +248,7 @@ func changedSteps(before, now *State) (out []string) {
 	var moved []activation.Step
 	for i := range now.Identities {
 		id := &now.Identities[i]
-		if old := was[id.Node]; old.Step == id.Step && old.Publish == id.Publish && old.Note == id.Note {
+		if old := was[id.Node]; old.Step == id.Step && old.Publish == id.Publish && old.Message == id.Message {
 			continue
 		}
 		moved = append(moved, id.Step)
@@ -256,8 +256,8 @@ func changedSteps(before, now *State) (out []string) {
 		if _, left, known := id.done(now.Now); known && left > 0 {
 			line += ", until " + id.Until.Local().Format("15:04:05")
 		}
-		if id.Note != "" {
-			line += " (" + id.Note + ")"
+		if id.Message != "" {
+			line += " (" + id.Message + ")"
 		}
 		out = append(out, line)
 	}

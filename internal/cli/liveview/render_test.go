@@ -43,7 +43,7 @@ func TestRender_FewIdentities(t *testing.T) {
 	waiting := identity(1, activation.StepWaitPoet)
 	waiting.Since, waiting.Until = s.Now.Add(-30*time.Second), s.Now.Add(30*time.Second)
 	stuck := identity(2, activation.StepRegister)
-	stuck.Note = "no PoET available"
+	stuck.Message = "no PoET available"
 	s.Identities = []Identity{making, waiting, stuck}
 	s.Layers = []Layer{{ID: 22, Ballots: 3, Decided: true, Output: wire.BlockID{0xab}, Certified: true, Applied: true, Block: wire.BlockID{0xab}, StateRoot: wire.Hash32{0xcd}}}
 	text := strings.Join(Render(s, 100, 30), "\n")
@@ -84,7 +84,7 @@ func TestRender_FitsTerminal(t *testing.T) {
 		s := at(rapid.Float64Range(-100, 1e6).Draw(t, "now"))
 		for i := range rapid.IntRange(0, 60).Draw(t, "identities") {
 			id := identity(byte(i), rapid.SampledFrom(steps).Draw(t, "step"))
-			id.Note = rapid.StringN(0, 50, 50).Draw(t, "note")
+			id.Message = rapid.StringN(0, 50, 50).Draw(t, "note")
 			s.Identities = append(s.Identities, id)
 		}
 		width, height := rapid.IntRange(1, 200).Draw(t, "width"), rapid.IntRange(1, 60).Draw(t, "height")

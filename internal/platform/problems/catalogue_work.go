@@ -84,7 +84,7 @@ var (
 		Meaning: "No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a " +
 			"hard deadline.",
 		Diagnosis: "Dashboard PoST work; whether workers are connected, and which disks they report " +
-			"(`activation.spaces`).",
+			"(`activation.post_data`).",
 		Resolution: "Start a worker on the machine with the data; in a cluster check the pool's scaling and node " +
 			"selectors.",
 	}
@@ -94,7 +94,7 @@ var (
 		Meaning: "Existing data is not available: a disk is not mounted, a directory was moved, a file is " +
 			"truncated or belongs to other data. It is not initialized again automatically. The identities cannot " +
 			"prove, and will lose their next ATX.",
-		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.spaces.trouble` " +
+		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.post_data.trouble` " +
 			"for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, " +
 			"`data directory is not available`.",
 		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +

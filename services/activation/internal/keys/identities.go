@@ -99,7 +99,7 @@ func (h *Holder) listIdentities(ctx context.Context, _ contract.None) (contract.
 		_, info.Held = held[id]
 		if i := slices.IndexFunc(steps, func(s read.IdentityStep) bool { return s.Node == id }); i >= 0 {
 			s := &steps[i]
-			info.Step, info.Publish, info.Until, info.Note, info.Data = string(s.Step), s.Publish, s.Until, s.Note, s.Data()
+			info.Step, info.Publish, info.Until, info.Note, info.Data = string(s.Step), s.Publish, s.Until, s.Message, s.Data()
 		}
 		reply.Identities = append(reply.Identities, info)
 	}

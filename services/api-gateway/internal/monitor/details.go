@@ -31,7 +31,7 @@ func (f *facts) addStepless() {
 			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile, Step: pending})
 		default:
 			f.steps = append(f.steps, activation.IdentityStep{
-				Node: d.Node, Name: d.KeyFile, Step: activation.StepRetired, Note: d.Retired, Since: *d.RetiredSince,
+				Node: d.Node, Name: d.KeyFile, Step: activation.StepRetired, Message: d.Retired, Since: *d.RetiredSince,
 			})
 		}
 	}
@@ -86,7 +86,7 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 		i.Quarantine = &pb.Quarantine{LastEpoch: uint32(d.Quarantine), Ends: ends}
 	}
 	if d.Retired == "" && !s.Unavailable && (s.Publish == 0 || s.Publish > d.Quarantine) {
-		i.Failure = s.Note
+		i.Failure = s.Message
 	}
 	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {
 		opens, closes := f.calendar.RoundEnds(s.Publish), f.calendar.RoundStart(s.Publish+1)

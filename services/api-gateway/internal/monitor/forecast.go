@@ -25,7 +25,7 @@ func (f *facts) forecast(all []*pb.Task) {
 	for i, t := range all {
 		if row := &f.tasks[i]; t.Progress.PerSecond > 0 {
 			f.expect(t, left(t.Progress), t.Progress.PerSecond)
-			lanes := []lane{{row.Kind, row.Store}}
+			lanes := []lane{{row.Kind, row.Disk}}
 			if row.Kind == contract.PostInit { // new data goes to any disk
 				lanes = append(lanes, lane{kind: row.Kind})
 			}
@@ -40,7 +40,7 @@ func (f *facts) forecast(all []*pb.Task) {
 		speed[l] = cmp.Or(speed[l], f.disk(&d).BytesPerSecond)
 	}
 	for i, t := range all {
-		if l := (lane{f.tasks[i].Kind, f.tasks[i].Store}); t.Ended == nil && t.Progress.Eta == nil && speed[l] > 0 {
+		if l := (lane{f.tasks[i].Kind, f.tasks[i].Disk}); t.Ended == nil && t.Progress.Eta == nil && speed[l] > 0 {
 			ahead[l] += left(t.Progress)
 			f.expect(t, ahead[l], speed[l])
 		}

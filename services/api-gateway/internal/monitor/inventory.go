@@ -84,7 +84,7 @@ func newInventory(f *facts) *Inventory {
 		s := &f.steps[i]
 		// Without any key, activation is unavailable or suspended.
 		if len(f.keys) > 0 && !f.keys[s.Node] && s.Step != activation.StepRetired && s.Step != pending {
-			s.Step, s.Note, s.Unavailable = noKey, "", false
+			s.Step, s.Message, s.Unavailable = noKey, "", false
 		}
 		labels := f.labels(uint64(s.Units))
 		v.index[s.Node], v.identities[i] = i, &pb.Identity{

@@ -83,24 +83,24 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		all.add(cause, finding{identity: i, note: "no running activation has its key"})
 		return
 	case s.Step == activation.StepRetired:
-		if s.Note != activation.RetiredExported {
-			all.add(problems.IdentityRetired, finding{identity: i, note: s.Note, subject: s.Note})
+		if s.Message != activation.RetiredExported {
+			all.add(problems.IdentityRetired, finding{identity: i, note: s.Message, subject: s.Message})
 		}
 		return
 	case s.Unavailable && !s.Connected:
-		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Note})
-	case s.Note != "":
-		all.add(problems.StepFailing, finding{identity: i, note: s.Note})
+		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Message})
+	case s.Message != "":
+		all.add(problems.StepFailing, finding{identity: i, note: s.Message})
 	}
 	if s.Publish > 0 && s.Step != activation.StepPublished {
 		left := f.calendar.RoundStart(s.Publish).Sub(f.now)
-		overdue := s.Note != "" || left < f.network.Poet.GracePeriod/4
+		overdue := s.Message != "" || left < f.network.Poet.GracePeriod/4
 		if s.Step == activation.StepRegister && left.Seconds() < epoch*problems.RegistrationShare && overdue {
-			note := cmp.Or(s.Note, "not registered yet")
+			note := cmp.Or(s.Message, "not registered yet")
 			all.add(problems.RegistrationMissing, finding{identity: i, note: note, duration: new(left)})
 		}
 		if left := f.calendar.PublishEnds(s.Publish).Sub(f.now); left.Seconds() < epoch*problems.PublishShare {
-			note := cmp.Or(s.Note, "its ATX is not published yet")
+			note := cmp.Or(s.Message, "its ATX is not published yet")
 			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})
 		}
 	}
@@ -146,7 +146,7 @@ func (v *Inventory) checkTasks(all findings) {
 	for i := range f.tasks {
 		// A lane between two tasks is busy, too.
 		if t := &f.tasks[i]; f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < workerTimeout {
-			busy[lane{t.Kind, t.Store}], busy[lane{kind: t.Kind}] = true, true
+			busy[lane{t.Kind, t.Disk}], busy[lane{kind: t.Kind}] = true, true
 		}
 	}
 	for i := range f.tasks {
@@ -154,7 +154,7 @@ func (v *Inventory) checkTasks(all findings) {
 		found := finding{identity: v.Identity(t.Node), subject: t.Kind.String()}
 		stalled := t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
 		switch is, waited := f.stateOf(t), f.now.Sub(t.Created); {
-		case is == waiting && waited > problems.WorkerWait && !busy[lane{t.Kind, t.Store}]:
+		case is == waiting && waited > problems.WorkerWait && !busy[lane{t.Kind, t.Disk}]:
 			found.note, found.duration = cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited)
 			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:

@@ -32,7 +32,7 @@ func healthy() *facts {
 	for i := range byte(2) {
 		f.steps = append(f.steps, activation.IdentityStep{Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i}, Store: "disk", Units: 4,
+			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i}, Disk: "disk", Units: 4,
 			Created: f.now.Add(-time.Hour), Deadline: new(f.calendar.PublishEnds(30)),
 		})
 	}
@@ -53,7 +53,7 @@ func TestForecast(t *testing.T) {
 	require.EqualValues(t, 1, v.work.Late)
 	require.Equal(t, "1.key", v.queue[0].IdentityName)
 
-	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Store, f.tasks[0].PerSecond = contract.PostInit, contract.PostInit, "", 1e-9
+	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond = contract.PostInit, contract.PostInit, "", 1e-9
 	v = newInventory(f)
 	require.EqualValues(t, 2, v.work.Late)
 	require.Empty(t, v.problems, "new data only joins a later round")
@@ -70,16 +70,16 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck failed":            incident(activation.IncidentTask, uint8(contract.PostCheck)),
 
-		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Note = activation.StepRetired, "copied" },
+		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "copied" },
 		"of 2 identities is missing":     func(f *facts) { f.steps[0].Unavailable, f.steps[1].Unavailable = true, true },
 		"without weight are missing":     func(f *facts) { delete(f.keys, wire.NodeID{1}) },
 		"Keys are missing": func(f *facts) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})
 		},
-		"Identities do not advance":      func(f *facts) { f.steps[0].Note = "PoET refused" },
+		"Identities do not advance":      func(f *facts) { f.steps[0].Message = "PoET refused" },
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
-		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Store = "another" },
+		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Disk = "another" },
 		"has 9h0m0s left to publish":     func(f *facts) { f.now = f.calendar.PublishEnds(30).Add(-9 * time.Hour) },
 		"A worker was lost":              func(f *facts) { f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}} },
 		"longer than the cycle gap":      func(f *facts) { f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}} },

@@ -82,7 +82,7 @@ func TestDetails_QuarantineIsNoFailure(t *testing.T) {
 		failure             string
 	}{{0, 9, false, "refused"}, {8, 9, false, "refused"}, {9, 9, true, ""}, {9, 10, true, "refused"}} {
 		f := initializing(1)
-		f.details[0].Quarantine, f.steps[0].Publish, f.steps[0].Note = c.quarantine, c.publish, "refused"
+		f.details[0].Quarantine, f.steps[0].Publish, f.steps[0].Message = c.quarantine, c.publish, "refused"
 		i := newInventory(f).identities[0]
 		require.Equal(t, c.quarantined, i.Quarantine != nil, c)
 		require.Equal(t, c.failure, i.Failure, c)

@@ -48,7 +48,7 @@ func (v *Inventory) planWork() {
 		}
 		if t.Late {
 			v.work.Late++
-			late[lane{f.tasks[i].Kind, f.tasks[i].Store}]++
+			late[lane{f.tasks[i].Kind, f.tasks[i].Disk}]++
 		}
 		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
 			identity.Units, identity.Data = f.tasks[i].Units, t.Progress

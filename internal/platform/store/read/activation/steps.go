@@ -32,7 +32,7 @@ const (
 	StepWaitPublish Step = "waiting_to_publish"
 	StepPublish     Step = "publishing"
 	StepPublished   Step = "published"
-	// StepRetired: nothing is signed for the identity, though its key is here; Note has the
+	// StepRetired: nothing is signed for the identity, though its key is here; Message has the
 	// reason.
 	StepRetired Step = "retired"
 )
@@ -51,8 +51,8 @@ type IdentityStep struct {
 	// Until is the expected end of the step; zero if unknown.
 	Until time.Time
 	Since time.Time
-	// Note is why the identity does not advance; empty if it does.
-	Note string
+	// Message is why the identity does not advance; empty if it does.
+	Message string
 	// Remote is set if a post-service has to provide the data; otherwise post-workers initialize
 	// it.
 	Remote bool
@@ -60,7 +60,7 @@ type IdentityStep struct {
 	// that on a post-worker's disk; 0 without data.
 	Connected bool
 	Units     uint32
-	// Unavailable is set if data on a post-worker's disk is missing or damaged; Note has the
+	// Unavailable is set if data on a post-worker's disk is missing or damaged; Message has the
 	// reason.
 	Unavailable bool
 }
@@ -89,7 +89,7 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s IdentityStep, err error) {
 		var node []byte
 		var publish, until, units int64
-		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Note, &s.Since, &s.Remote, &s.Connected, &units, &s.Unavailable); err != nil {
+		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Message, &s.Since, &s.Remote, &s.Connected, &units, &s.Unavailable); err != nil {
 			return s, err
 		}
 		s.Node, s.Publish, s.Units = wire.NodeID(node), wire.EpochID(publish), uint32(units)

@@ -24,9 +24,9 @@ type Task struct {
 	Kind  contract.TaskKind
 	State contract.TaskState
 	Node  wire.NodeID
-	// Worker is empty unless it runs; Store is the disk of the identity's data, Units its size.
-	Worker, Store string
-	Units         uint32
+	// Worker is empty unless it runs; Disk is the disk of the identity's data, Units its size.
+	Worker, Disk string
+	Units        uint32
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
 	Done, Total uint64
 	PerSecond   float64
@@ -43,7 +43,7 @@ func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Er
 
 func (t *Task) columns() []any {
 	return []any{
-		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Store, &t.Units, store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
+		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units, store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
 		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed,
 	}
 }

@@ -82,7 +82,7 @@ CREATE TABLE steps (
 	publish_epoch bigint NOT NULL DEFAULT 0,
 	-- Nanoseconds since 1970; 0 where nothing is waited for.
 	until         bigint NOT NULL DEFAULT 0,
-	note          text NOT NULL DEFAULT '',
+	message       text NOT NULL DEFAULT '',
 	since         timestamptz NOT NULL DEFAULT clock_timestamp()
 );
 COMMENT ON TABLE steps IS 'Where each identity is in its life, for people to look at; nothing depends on it.';

@@ -33,19 +33,19 @@ CREATE INDEX tasks_running ON tasks (heartbeat) WHERE state = 2;
 CREATE INDEX tasks_due ON tasks (deadline) WHERE state IN (1, 2);
 CREATE INDEX tasks_ended ON tasks (ended_at) WHERE state IN (3, 4);
 
-CREATE TABLE spaces (
+CREATE TABLE post_data (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	-- The disk that the data lies on; NULL while no worker has begun.
-	store           text,
+	disk           text,
 	commitment      bytea CHECK (length(commitment) = 32),
 	units           bigint NOT NULL DEFAULT 0,
 	labels_per_unit bigint NOT NULL DEFAULT 0,
 	nonce           bigint,
 	complete        boolean NOT NULL DEFAULT false,
-	CHECK (NOT complete OR (store IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
+	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
-COMMENT ON TABLE spaces IS 'Where data of own identities lies; only workers with that disk get its tasks.';
-CREATE INDEX spaces_by_store ON spaces (store);
+COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';
+CREATE INDEX post_data_by_disk ON post_data (disk);
 
 CREATE TABLE post_services (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),

@@ -13,7 +13,7 @@ COMMENT ON TABLE step_history IS 'When each step first began, and its last failu
 CREATE FUNCTION record_step() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO step_history AS h
-	VALUES (NEW.node_id, NEW.publish_epoch, NEW.step, NEW.since, NEW.note)
+	VALUES (NEW.node_id, NEW.publish_epoch, NEW.step, NEW.since, NEW.message)
 	ON CONFLICT (node_id, publish_epoch, step) DO UPDATE SET failure = excluded.failure
 	WHERE excluded.failure NOT IN ('', h.failure);
 	RETURN NULL;

@@ -39,15 +39,15 @@ type Checker struct {
 
 	mu    sync.Mutex
 	claim claim
-	// next is when both sides are noted again, by the database's clock.
+	// next is when both sides are recorded again, by the database's clock.
 	next time.Time
 	// since is that of the first of the mismatches that nobody has confirmed: other
 	// processes go on with the database.
 	since time.Time
 }
 
-// noteEvery is how many signatures a restore can lack unnoticed after a crash, in time.
-const noteEvery = time.Minute
+// markEvery is how many signatures a restore can lack unnoticed after a crash, in time.
+const markEvery = time.Minute
 
 // New returns a Checker of a directory. leases names those of the identities whose keys
 // are in it. db acts as activation.
@@ -65,8 +65,8 @@ type row struct {
 	auditRows          int64
 	machine, place     *string // nil if it does not know the directory
 	seen               *time.Time
-	notes              []string // empty if an older release wrote the note
-	guarded            bool     // whether it has guarded keys that have no note
+	markers            []string // empty if an older release wrote the marker
+	guarded            bool     // whether it has guarded keys that have no marker
 }
 
 // Check fails with a *MismatchError while identities may be signing elsewhere. With
@@ -86,7 +86,7 @@ func (c *Checker) Stamp(ctx context.Context) (string, error) {
 	if err := c.Check(ctx); err != nil {
 		return "", err
 	}
-	n, _, err := readNote(c.dir)
+	n, _, err := readMarker(c.dir)
 	switch {
 	case err != nil:
 		return "", err
@@ -115,20 +115,20 @@ func (c *Checker) compareBoth(ctx context.Context) error {
 	return err
 }
 
-// Close notes the end, so that no restore lacks a signature unnoticed, and leaves the
+// Close records the end, so that no restore lacks a signature unnoticed, and leaves the
 // keys to others.
 func (c *Checker) Close(ctx context.Context) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.next = time.Time{}
 	if err := c.compareBoth(ctx); err != nil {
-		c.log.Debug("key directory not noted", "err", err)
+		c.log.Debug("key directory not recorded", "err", err)
 	}
 	c.claim.release()
 }
 
 func (c *Checker) check(ctx context.Context, l location) error {
-	n, file, err := readNote(c.dir)
+	n, file, err := readMarker(c.dir)
 	var found *MismatchError
 	if err != nil && !errors.As(err, &found) {
 		return err
@@ -160,7 +160,7 @@ func (c *Checker) check(ctx context.Context, l location) error {
 	if err := c.save(ctx, n, r.here, l); err != nil {
 		return err
 	}
-	c.since, c.next = time.Time{}, r.now.Add(noteEvery)
+	c.since, c.next = time.Time{}, r.now.Add(markEvery)
 	return nil
 }
 
@@ -195,7 +195,7 @@ func (c *Checker) unconfirmed(found *MismatchError, confirmed *time.Time) error 
 	return found
 }
 
-func (c *Checker) read(ctx context.Context, n *note, l location) (r row, err error) {
+func (c *Checker) read(ctx context.Context, n *marker, l location) (r row, err error) {
 	var directory *uuid.UUID
 	var leases []string
 	if n != nil {
@@ -204,12 +204,12 @@ func (c *Checker) read(ctx context.Context, n *note, l location) (r row, err err
 		leases = c.leases()
 	}
 	err = c.db.QueryRow(ctx, statement("read"), directory, leases).Scan(&r.id, &r.server, &r.checked, &r.confirmed,
-		&r.here, &r.running, &r.now, &r.auditRows, &r.machine, &r.place, &r.seen, &r.notes, &r.guarded)
+		&r.here, &r.running, &r.now, &r.auditRows, &r.machine, &r.place, &r.seen, &r.markers, &r.guarded)
 	return r, err
 }
 
 // compare returns the first mismatch.
-func (c *Checker) compare(n *note, file string, r row, l location) *MismatchError {
+func (c *Checker) compare(n *marker, file string, r row, l location) *MismatchError {
 	mismatch := func(since time.Time, format string, args ...any) *MismatchError {
 		return &MismatchError{Reason: fmt.Sprintf(format, args...), since: since}
 	}
@@ -232,7 +232,7 @@ func (c *Checker) compare(n *note, file string, r row, l location) *MismatchErro
 	if d := l.differs(location{machine: *r.machine, place: *r.place}); d != "" {
 		return mismatch(*r.seen, "the directory of keys was copied or moved: %s", d)
 	}
-	if len(r.notes) > 0 && !slices.ContainsFunc(r.notes, func(known string) bool { return samePlace(known, file) }) {
+	if len(r.markers) > 0 && !slices.ContainsFunc(r.markers, func(known string) bool { return samePlace(known, file) }) {
 		since := *r.seen
 		if n.CheckedAt.After(since) {
 			since = n.CheckedAt // by the other copy
@@ -242,9 +242,9 @@ func (c *Checker) compare(n *note, file string, r row, l location) *MismatchErro
 	return nil
 }
 
-// save has both sides note each other. Without an old note the directory gets a new id.
-func (c *Checker) save(ctx context.Context, old *note, server string, l location) error {
-	n := note{Directory: uuid.New()}
+// save has both sides record each other. Without an old marker file the directory gets a new id.
+func (c *Checker) save(ctx context.Context, old *marker, server string, l location) error {
+	n := marker{Directory: uuid.New()}
 	if old != nil {
 		n.Directory = old.Directory
 	}

@@ -35,7 +35,7 @@ func (c *claim) othersBeside(at int64) bool {
 	return c.lock(unix.F_OFD_GETLK, unix.F_WRLCK, 0, at) || c.lock(unix.F_OFD_GETLK, unix.F_WRLCK, at+1, 0)
 }
 
-// lock reports whether F_OFD_GETLK found a lock. Where a file system has none, the note
+// lock reports whether F_OFD_GETLK found a lock. Where a file system has none, the marker file
 // alone tells of others, a little later.
 func (c *claim) lock(command int, kind int16, from, length int64) bool {
 	l := unix.Flock_t{Type: kind, Start: from, Len: length}

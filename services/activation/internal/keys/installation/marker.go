@@ -16,11 +16,11 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 )
 
-// File is the name of the note in a directory of keys.
+// File is the name of the marker file in a directory of keys.
 const File = "installation.json"
 
-// note is what a directory of keys retains of its database.
-type note struct {
+// marker is what a directory of keys retains of its database.
+type marker struct {
 	Database  uuid.UUID `json:"database"`
 	Directory uuid.UUID `json:"directory"`
 	// AuditRows is the number of the newest one.
@@ -29,8 +29,8 @@ type note struct {
 	CheckedAt time.Time `json:"checked_at"`
 }
 
-// readNote returns nil where there is none. file is the file that it found.
-func readNote(dir string) (n *note, file string, err error) {
+// readMarker returns nil where there is none. file is the file that it found.
+func readMarker(dir string) (n *marker, file string, err error) {
 	path := filepath.Join(dir, File)
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -51,7 +51,7 @@ func readNote(dir string) (n *note, file string, err error) {
 	if err != nil {
 		return nil, "", err
 	}
-	n = new(note)
+	n = new(marker)
 	if err := json.Unmarshal(raw, n); err != nil {
 		return nil, "", &MismatchError{Reason: fmt.Sprintf("%s is damaged: %v", path, err), since: info.ModTime()}
 	}
@@ -59,8 +59,8 @@ func readNote(dir string) (n *note, file string, err error) {
 	return n, n.file(place), err
 }
 
-// write replaces the note. announce has the database know the file before it is in place.
-func (n *note) write(dir string, announce func(file string) error) error {
+// write replaces the marker file. announce has the database know the file before it is in place.
+func (n *marker) write(dir string, announce func(file string) error) error {
 	raw, err := json.MarshalIndent(n, "", "  ")
 	if err != nil {
 		return err
@@ -74,8 +74,8 @@ func (n *note) write(dir string, announce func(file string) error) error {
 	})
 }
 
-// file identifies the file of a note, also where inodes are used again and have no birth time.
-func (n *note) file(place string) string {
+// file identifies the file of a marker file, also where inodes are used again and have no birth time.
+func (n *marker) file(place string) string {
 	return fmt.Sprintf("written %s, %s", n.CheckedAt.UTC().Format(time.RFC3339Nano), place)
 }
 
@@ -85,7 +85,7 @@ type location struct {
 	machine string
 	// place has the directory's inode and, where the filesystem keeps it, birth time.
 	place string
-	// writable is false of directories that can hold no note, such as mounted secrets.
+	// writable is false of directories that can hold no marker file, such as mounted secrets.
 	writable bool
 }
 

@@ -2,10 +2,10 @@
 //
 // Every process renews a row. Of the processes whose rows have not expired and which have
 // an identity's key, the one with the highest hash over both should hold it (rendezvous
-// hashing). So all processes compute the same shares without messages, and when one joins
-// or leaves, only its own share moves. An identity cannot sign while it moves, so a new process
+// hashing). So all processes compute the same shards without messages, and when one joins
+// or leaves, only its own shard moves. An identity cannot sign while it moves, so a new process
 // waits for the next moment for a graceful shutdown (ADR 0027), except with identities that no earlier one has.
 //
-// A share decides only which leases a process tries to acquire or resigns. Only the holder
-// of the lease may sign, so temporary disagreement about shares is harmless.
+// A shard decides only which leases a process tries to acquire or resigns. Only the holder
+// of the lease may sign, so temporary disagreement about shards is harmless.
 package sharding

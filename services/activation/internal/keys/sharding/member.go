@@ -57,7 +57,7 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("share identities: %w", err)
 	}
-	return m.share(keys, waits, others, retired), nil
+	return m.shard(keys, waits, others, retired), nil
 }
 
 // other is another member whose heartbeat has not expired.
@@ -79,7 +79,7 @@ func scanOther(row pgx.CollectableRow) (o other, err error) {
 	return o, nil
 }
 
-func (m *Member) share(keys []wire.NodeID, waits bool, others []other, retired map[wire.NodeID]bool) []wire.NodeID {
+func (m *Member) shard(keys []wire.NodeID, waits bool, others []other, retired map[wire.NodeID]bool) []wire.NodeID {
 	mine := make([]wire.NodeID, 0, len(keys))
 	for _, id := range keys {
 		if !retired[id] && m.wins(id, waits, others) {

@@ -37,7 +37,7 @@ func (w *world) impostor(t *testing.T) {
 
 // announce puts the identity's data on a disk of the node.
 func (w *world) announce(t *testing.T) {
-	_, err := w.queue.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{w.data()}})
+	_, err := w.queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{w.data()}})
 	require.NoError(t, err)
 }
 
@@ -50,7 +50,7 @@ func (w *world) data() contract.PostData {
 
 // worker takes a proof, as the worker with the disk does.
 func (w *world) worker(t *testing.T) []contract.Task {
-	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{Worker: "w", Store: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1})
+	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{Worker: "w", Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1})
 	require.NoError(t, err)
 	return work
 }

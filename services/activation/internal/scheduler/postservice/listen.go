@@ -44,7 +44,7 @@ func (s *Server) listen() error {
 }
 
 func (s *Server) bind(name, addr string, secure credentials.TransportCredentials) error {
-	l, err := connlimit.Listen(context.Background(), addr, name, s.cfg.Admission, s.metrics.connections)
+	l, err := connlimit.Listen(context.Background(), addr, name, s.cfg.Connections, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("%s post listener: %w", name, err)
 	}

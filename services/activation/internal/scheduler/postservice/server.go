@@ -50,8 +50,8 @@ type Config struct {
 	// UnprovenTimeout is how long a post-service that never proved may take for a proof when
 	// another one connects for its identity; default 30 s.
 	UnprovenTimeout time.Duration
-	// Admission limits connections; zero values are the defaults.
-	Admission connlimit.Limits
+	// Connections are the limits of each listener; zero values are the defaults.
+	Connections connlimit.Limits
 }
 
 // Identity is an identity of this node, with the name of its key file.
@@ -115,11 +115,11 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	or(&cfg.PingInterval, 5*time.Second)
 	or(&cfg.HangTimeout, 10*time.Minute)
 	or(&cfg.UnprovenTimeout, 30*time.Second)
-	if cfg.Admission == (connlimit.Limits{}) {
-		cfg.Admission = connlimit.DefaultLimits()
+	if cfg.Connections == (connlimit.Limits{}) {
+		cfg.Connections = connlimit.DefaultLimits()
 	}
 	// The node sends first, and has its own timeout for the response.
-	cfg.Admission.ServerFirst, cfg.Admission.Request = true, 2*cfg.MetadataTimeout
+	cfg.Connections.ServerFirst, cfg.Connections.Request = true, 2*cfg.MetadataTimeout
 	m, err := newMetrics(deps.Registry)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (s *Server) serve(ctx context.Context, c *client) error {
 		log.Debug("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
-	if err := s.admit(ctx, c, c.link); err != nil {
+	if err := s.register(ctx, c, c.link); err != nil {
 		log.Warn("post-service refused", "err", err)
 		return status.Error(codes.Unknown, err.Error())
 	}
@@ -295,7 +295,7 @@ func (s *Server) replace(id wire.NodeID, c *client) *client {
 	return nil
 }
 
-func (s *Server) admit(ctx context.Context, c *client, link *tasks.Connection) error {
+func (s *Server) register(ctx context.Context, c *client, link *tasks.Connection) error {
 	if err := s.claim(ctx, c, link.Data.Node); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ const hadData = `SELECT coalesce(s.trouble, ''),
 		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
 		OR EXISTS (SELECT FROM atxs WHERE node_id = $1) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
 	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs WHERE node_id = $1)
-FROM (SELECT) AS one LEFT JOIN spaces AS s ON s.node_id = $1`
+FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1`
 
 const noDataHere = "it had PoST data, but no disk of this node has it: bring the data here, connect its post-service, " +
 	`or run "smeshery identity reinitialize"`

@@ -16,7 +16,7 @@ func TestLostData_IsWaitedFor(t *testing.T) {
 		"mounted again": func(t *testing.T, _ *process, dir string) { require.NoError(t, os.Rename(dir+".gone", dir)) },
 		"requested": func(t *testing.T, w *process, _ string) {
 			id := w.keys[0].NodeID()
-			_, err := w.db.Exec(t.Context(), "INSERT INTO spaces (node_id, reinitialize) VALUES ($1, true)", id[:])
+			_, err := w.db.Exec(t.Context(), "INSERT INTO post_data (node_id, reinitialize) VALUES ($1, true)", id[:])
 			require.NoError(t, err)
 		},
 	} {
@@ -35,7 +35,7 @@ func TestLostData_IsWaitedFor(t *testing.T) {
 			steps, err := read.Steps(t.Context(), db)
 			require.NoError(t, err)
 			require.Equal(t, read.StepWaitData, steps[0].Step)
-			require.Contains(t, steps[0].Note, "no disk of this node has it")
+			require.Contains(t, steps[0].Message, "no disk of this node has it")
 			require.NoDirExists(t, dir)
 			mend(t, w, dir)
 			w.drive(t, func() bool { return w.published(t) >= 2 })

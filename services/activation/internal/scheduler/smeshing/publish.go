@@ -79,7 +79,7 @@ func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) err
 		}
 		w.log.Warn("storing ATX failed; retrying", "atx", id, "err", err)
 		retry := w.retryAt(storeBackoff().Pause(failures))
-		w.setNote(ctx, fmt.Errorf("store ATX %v: %w", id, err))
+		w.setMessage(ctx, fmt.Errorf("store ATX %v: %w", id, err))
 		if err := w.deps.Clock.Sleep(ctx, retry); err != nil {
 			return err
 		}

@@ -80,7 +80,7 @@ func TestRegister_FailureInTheLastLayer(t *testing.T) {
 	})
 	layers := w.calendar.Clock
 	require.Equal(t, layers.LayerAt(w.calendar.WindowOpens(1)), layers.LayerAt(w.calendar.RoundStart(1).Add(-1)))
-	w.requireRegistered(t, func() bool { return w.count(t, "steps WHERE note <> ''") == 1 })
+	w.requireRegistered(t, func() bool { return w.count(t, "steps WHERE message <> ''") == 1 })
 }
 
 // A PoET rejects a proof of work with outdated parameters as invalid, not as unauthorized.

@@ -73,7 +73,7 @@ func (w *worker) handleFailure(ctx context.Context, err error, now func(context.
 	}
 	retry := w.retryAt(pause)
 	w.log.Warn("ATX attempt failed; retrying", "err", err)
-	w.setNote(ctx, err)
+	w.setMessage(ctx, err)
 	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
 	switch {
 	case errors.Is(err, errCrash):

@@ -191,8 +191,8 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 	for _, s := range steps {
 		at := now.Add(20 * time.Millisecond)
 		switch waits := s.Step == read.StepWaitWindow || s.Step == read.StepWaitPoet || s.Step == read.StepWaitPublish; {
-		case s.Note != "":
-			// It may be working again: the note stays until the next step. So advance slowly.
+		case s.Message != "":
+			// It may be working again: the message stays until the next step. So advance slowly.
 			at = now.Add(100 * time.Millisecond)
 		case !waits:
 			return now, false

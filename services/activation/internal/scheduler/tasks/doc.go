@@ -11,7 +11,7 @@
 //	   └── retry (after a delay), or no heartbeat for WorkerTimeout ┘
 //
 // The nearest deadline goes first. A result is stored in the transaction that completes
-// the task. The data of an identity is on one disk (a store): the first worker that starts
+// the task. The data of an identity is on one disk: the first worker that starts
 // it decides which, and only workers with that disk get its tasks. A post-service that is
 // connected for an identity proves concurrently to the disk with its data, or instead of it
 // if it proved before: the first proof is stored.

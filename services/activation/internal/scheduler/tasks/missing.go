@@ -16,7 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Notes for operators about PoST data that cannot be used.
+// Messages for operators about PoST data that cannot be used.
 const (
 	causeDisk    = "its PoST data is on a disk that is not mounted where it was"
 	causeMissing = "its PoST data is missing on its disk"
@@ -34,13 +34,13 @@ type trouble struct {
 func markMissing(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
 	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
 	found := append(store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }), here...)
-	_, err := tx.Exec(ctx, missingSQL, r.Store, found, causeDisk+remedy, causeMissing+remedy)
+	_, err := tx.Exec(ctx, missingSQL, r.Disk, found, causeDisk+remedy, causeMissing+remedy)
 	return err
 }
 
 func markDamaged(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
 	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
-	_, err := tx.Exec(ctx, damagedSQL, r.Store, store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }),
+	_, err := tx.Exec(ctx, damagedSQL, r.Disk, store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }),
 		store.Column(r.Damaged, func(d *contract.DamagedData) string { return message(d.Reason) + remedy }), here)
 	return err
 }

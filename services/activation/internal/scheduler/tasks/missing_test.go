@@ -11,11 +11,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// trouble returns the note about an identity's data.
+// trouble returns the message about an identity's data.
 func (q *Queue) trouble(t *testing.T, n byte) (text string) {
 	t.Helper()
 	id := node(n)
-	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT coalesce((SELECT trouble FROM spaces WHERE node_id = $1), '')", id[:]).Scan(&text))
+	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT coalesce((SELECT trouble FROM post_data WHERE node_id = $1), '')", id[:]).Scan(&text))
 	return text
 }
 
@@ -27,7 +27,7 @@ func (q *Queue) events(t *testing.T) (n int) {
 
 func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 	const place = "host:/post"
-	here := contract.AnnounceRequest{Store: "disk", Place: place, Data: []contract.PostData{data(1), data(2)}}
+	here := contract.AnnounceRequest{Disk: "disk", Place: place, Data: []contract.PostData{data(1), data(2)}}
 	damaged := here
 	damaged.Data = here.Data[1:]
 	damaged.Damaged = []contract.DamagedData{{Node: node(1), Reason: "postdata_metadata.json: unexpected end"}}
@@ -41,8 +41,8 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 		lost uint32
 	}{
 		"disk not mounted":     {contract.AnnounceRequest{Place: place}, "not mounted", 2},
-		"another disk mounted": {contract.AnnounceRequest{Store: "other", Place: place, Data: []contract.PostData{data(9)}}, "not mounted", 2},
-		"directory missing":    {contract.AnnounceRequest{Store: "disk", Place: place, Data: here.Data[1:]}, "missing on its disk", 0},
+		"another disk mounted": {contract.AnnounceRequest{Disk: "other", Place: place, Data: []contract.PostData{data(9)}}, "not mounted", 2},
+		"directory missing":    {contract.AnnounceRequest{Disk: "disk", Place: place, Data: here.Data[1:]}, "missing on its disk", 0},
 		"metadata damaged":     {damaged, "postdata_metadata.json", 0},
 		"file missing":         {partial, "postdata_1.bin is missing", 0},
 	} {
@@ -116,7 +116,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		require.NoError(t, err)
 		return reply
 	}
-	announce(contract.AnnounceRequest{Store: "disk", Place: "a:/post"})
+	announce(contract.AnnounceRequest{Disk: "disk", Place: "a:/post"})
 	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
@@ -129,7 +129,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	begun := data(1)
 	begun.Complete, begun.Nonce = false, nil
 	unfinished := contract.AnnounceRequest{
-		Store: "disk", Place: "a:/post", Data: []contract.PostData{begun},
+		Disk: "disk", Place: "a:/post", Data: []contract.PostData{begun},
 		Damaged: []contract.DamagedData{{Node: node(1), Reason: "postdata_0.bin is too short"}},
 	}
 	announce(unfinished)
@@ -140,13 +140,13 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 
 	// Two workers share the disk; one of them loses it.
-	announce(contract.AnnounceRequest{Store: "disk", Place: "b:/post", Data: []contract.PostData{d}})
+	announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	announce(contract.AnnounceRequest{Place: "a:/post"})
 	require.Empty(t, q.trouble(t, 1))
 	announce(contract.AnnounceRequest{Place: "b:/post"})
 	require.NotEmpty(t, q.trouble(t, 1))
-	require.Empty(t, announce(contract.AnnounceRequest{Store: "copy", Place: "c:/post", Data: []contract.PostData{d}}).Elsewhere)
+	require.Empty(t, announce(contract.AnnounceRequest{Disk: "copy", Place: "c:/post", Data: []contract.PostData{d}}).Elsewhere)
 	require.Empty(t, q.trouble(t, 1))
-	reply := announce(contract.AnnounceRequest{Store: "disk", Place: "b:/post", Data: []contract.PostData{d}})
+	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 }

@@ -49,7 +49,7 @@ func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 	q, id := queue(t, Config{}), node(1)
 	_, err := q.db.Exec(t.Context(), "INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 3)", id[:])
 	require.NoError(t, err)
-	_, err = q.db.Exec(t.Context(), "UPDATE steps SET note = 'refused'; UPDATE steps SET note = ''; UPDATE steps SET step = 'proving', since = clock_timestamp()")
+	_, err = q.db.Exec(t.Context(), "UPDATE steps SET message = 'refused'; UPDATE steps SET message = ''; UPDATE steps SET step = 'proving', since = clock_timestamp()")
 	require.NoError(t, err)
 	steps, err := read.StepHistory(t.Context(), q.db, id, 3, 3)
 	require.NoError(t, err)

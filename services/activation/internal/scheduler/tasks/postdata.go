@@ -16,21 +16,21 @@ import (
 // Announce stores what data is on a disk. Data that is missing or damaged since is marked, and
 // operators are notified; it is not initialized again.
 func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply contract.AnnounceReply, err error) {
-	if r.Store == "" && r.Place == "" {
-		return reply, bus.Errorf(bus.BadRequest, "announcement has neither store nor place")
+	if r.Disk == "" && r.Place == "" {
+		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
 	}
 	var changed []trouble
 	err = store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
 		if r.Place != "" {
-			if _, err := tx.Exec(ctx, seeStoreSQL, r.Store, r.Place); err != nil {
+			if _, err := tx.Exec(ctx, seeDiskSQL, r.Disk, r.Place); err != nil {
 				return err
 			}
 		}
 		if err := markMissing(ctx, tx, &r); err != nil {
 			return err
 		}
-		if r.Store != "" {
-			if reply.Elsewhere, err = putData(ctx, tx, r.Store, r.Data); err != nil {
+		if r.Disk != "" {
+			if reply.Elsewhere, err = putData(ctx, tx, r.Disk, r.Data); err != nil {
 				return err
 			}
 		}

@@ -25,11 +25,11 @@ var (
 	requeueAllSQL                           = statement("requeue_all")
 	doneSQL, failedSQL, retrySQL            = statement("done"), statement("failed"), statement("retry")
 	deletedSQL                              = statement("deleted")
-	releaseSQL, putSpacesSQL                = statement("release"), statement("put_spaces")
+	releaseSQL, putSpacesSQL                = statement("release"), statement("put_data")
 	infoSQL, endedSQL, cancelSQL            = statement("info"), statement("ended"), statement("cancel")
 	provingSQL, countsSQL                   = statement("proving"), statement("counts")
-	seeStoreSQL, missingSQL, damagedSQL     = statement("see_store"), statement("missing_spaces"), statement("damaged_spaces")
-	reportSQL, lostHereSQL, reinitializeSQL = statement("report_spaces"), statement("lost_here"), statement("reinitialize")
+	seeDiskSQL, missingSQL, damagedSQL      = statement("see_disk"), statement("missing_data"), statement("damaged_data")
+	reportSQL, lostHereSQL, reinitializeSQL = statement("report_data"), statement("lost_here"), statement("reinitialize")
 	begunSQL, unavailableSQL                = statement("begun"), statement("unavailable")
 	connectSQL, renewSQL, disconnectSQL     = statement("connect"), statement("renew"), statement("disconnect")
 	openProofsSQL, provedSQL                = statement("open_proofs"), statement("proved")
@@ -123,7 +123,7 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 // Acquire assigns tasks to a worker.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
-	return q.acquire(ctx, takeSQL, r.Worker, kinds, r.Store, min(r.Max, 256), q.cfg.WorkerTimeout.Milliseconds())
+	return q.acquire(ctx, takeSQL, r.Worker, kinds, r.Disk, min(r.Max, 256), q.cfg.WorkerTimeout.Milliseconds())
 }
 
 // AcquireRemote assigns the proofs of identities whose post-services are connected to this process,
@@ -316,7 +316,7 @@ func complete(ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.
 			return bus.Errorf(bus.BadRequest, "result: %v", err)
 		}
 		var disk string
-		err := tx.QueryRow(ctx, "SELECT coalesce(store, '') FROM spaces WHERE node_id = $1 FOR UPDATE", node[:]).Scan(&disk)
+		err := tx.QueryRow(ctx, "SELECT coalesce(disk, '') FROM post_data WHERE node_id = $1 FOR UPDATE", node[:]).Scan(&disk)
 		if err != nil || disk == "" {
 			return errSuperseded
 		}

@@ -50,7 +50,7 @@ func data(n byte) contract.PostData {
 
 func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.TaskKind) *contract.Task {
 	t.Helper()
-	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{Worker: worker, Store: disk, Kinds: kinds, Max: 1})
+	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{Worker: worker, Disk: disk, Kinds: kinds, Max: 1})
 	require.NoError(t, err)
 	if len(tasks) == 0 {
 		return nil
@@ -68,7 +68,7 @@ func challenge(n byte) []byte {
 
 func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1), data(2), data(3)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1), data(2), data(3)}})
 	require.NoError(t, err)
 	for n, left := range map[byte]time.Duration{1: 3 * time.Hour, 2: time.Hour, 3: 2 * time.Hour} {
 		_, err := q.Submit(t.Context(), contract.PostProve, node(n), challenge(n), left, false)
@@ -87,7 +87,7 @@ func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 
 func TestFinish_AcceptsOneResult(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	submit := func() contract.TaskReply {
 		r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
@@ -168,14 +168,14 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	task := q.takeOne(t, "w", "b", contract.PostInit)
 	require.NotNil(t, task)
 	// Data in progress is not missing, though there is no file yet.
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "b"})
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"})
 	require.NoError(t, err)
 	d := data(1)
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
-	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "a", Data: []contract.PostData{d}})
+	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Data: []contract.PostData{d}})
 	require.NoError(t, err)
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "b"}) // it was deleted
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"}) // it was deleted
 	require.NoError(t, err)
 	_, ok, err := q.Info(t.Context(), node(1))
 	require.NoError(t, err)
@@ -184,7 +184,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 
 func TestReap_EndsLateTasks(t *testing.T) {
 	q := queue(t, Config{WorkerTimeout: 300 * time.Millisecond, Poll: 10 * time.Millisecond})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -274,7 +274,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 
 	// A proof of replaced data is made again.
 	d.Units = 2
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{d}})
+	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{d}})
 	require.NoError(t, err)
 	go prove()
 	result.Data = d
@@ -292,9 +292,9 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	running(t, q)
 	provider := &Provider{Queue: q, Now: time.Now}
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
-	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM spaces")
+	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM post_data")
 	require.NoError(t, err)
 	deleted := make(chan error, 2)
 	for range 2 {
@@ -336,7 +336,7 @@ func prove2(t *testing.T, provider *Provider, proved chan error) {
 // well.
 func TestPostServices_AreUsedFirst(t *testing.T) {
 	q := queue(t, Config{Poll: 10 * time.Millisecond, WorkerTimeout: time.Hour})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)
@@ -383,7 +383,7 @@ func TestPostServices_AreUsedFirst(t *testing.T) {
 
 func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Store: "disk", Data: []contract.PostData{data(1)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
 	_, err = q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 	require.NoError(t, err)

@@ -14,12 +14,12 @@ WITH proofs AS (
 SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.volume, ''),
 	coalesce(r.reason, ''), r.since,
 	coalesce(greatest(q.through_major, (SELECT through_major FROM activation.quarantine WHERE node_id = '' AND kind = $1)), 0),
-	d.store IS NOT NULL, coalesce(d.complete, false), coalesce(d.trouble, ''),
+	d.disk IS NOT NULL, coalesce(d.complete, false), coalesce(d.trouble, ''),
 	coalesce(p.took, '0'), coalesce(a.publish_epoch, 0), coalesce(a.weight, 0)
 FROM (SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options) AS n
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.retired AS r USING (node_id)
-LEFT JOIN activation.spaces AS d USING (node_id)
+LEFT JOIN activation.post_data AS d USING (node_id)
 LEFT JOIN proofs AS p USING (node_id)
 LEFT JOIN (SELECT node_id, through_major FROM activation.quarantine WHERE kind = $1) AS q USING (node_id)
 LEFT JOIN LATERAL (
@@ -69,9 +69,9 @@ WHERE node_id = $1 AND (publish_epoch = 0 OR publish_epoch BETWEEN $2 AND $3)
 ORDER BY began
 
 -- name: steps
--- Missing or damaged data replaces the note of the identity.
+-- Missing or damaged data replaces the message of the identity.
 WITH s AS (
-	SELECT node_id, name, step, publish_epoch, until, note, since, remote
+	SELECT node_id, name, step, publish_epoch, until, message, since, remote
 	FROM activation.steps
 	WHERE node_id NOT IN (SELECT node_id FROM activation.retired)
 	UNION ALL
@@ -83,11 +83,11 @@ WITH s AS (
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
-	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND s.step <> 'retired' THEN d.trouble ELSE s.note END, s.since, s.remote,
+	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND s.step <> 'retired' THEN d.trouble ELSE s.message END, s.since, s.remote,
 	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> ''
 FROM s
 LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'
-LEFT JOIN activation.spaces AS d ON d.node_id = s.node_id
+LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id
 
 -- name: weights

@@ -7,7 +7,7 @@ SELECT coalesce(p.units, CASE WHEN s.complete THEN s.units END, i.units, s.units
 	CASE WHEN p.node_id IS NULL THEN coalesce(s.trouble, '') ELSE '' END
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.initializations i USING (node_id)
-LEFT JOIN activation.spaces s USING (node_id)
+LEFT JOIN activation.post_data s USING (node_id)
 LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock_timestamp() - interval '15 s'
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
@@ -15,20 +15,20 @@ WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble 
 -- name: disks
 -- Proofs of a disk overlap, so its speed is their size by the time in which any of them ran.
 WITH proofs AS (
-	SELECT s.store, sum(s.units) AS units, range_agg(tstzrange(t.taken_at, t.ended_at)) AS busy
+	SELECT s.disk, sum(s.units) AS units, range_agg(tstzrange(t.taken_at, t.ended_at)) AS busy
 	FROM (
 		SELECT node_id, taken_at, ended_at FROM activation.tasks
 		WHERE state = 3 AND kind = 2 AND taken_at < ended_at ORDER BY ended_at DESC LIMIT 2000
-	) AS t JOIN activation.spaces AS s USING (node_id)
-	GROUP BY s.store
+	) AS t JOIN activation.post_data AS s USING (node_id)
+	GROUP BY s.disk
 ), stored AS (
-	SELECT store, count(*) AS identities, sum(units) AS units FROM activation.spaces GROUP BY store
+	SELECT disk, count(*) AS identities, sum(units) AS units FROM activation.post_data GROUP BY disk
 )
 SELECT d.name, d.place, d.present, coalesce(s.identities, 0), coalesce(s.units, 0)::bigint,
 	coalesce(p.units / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM unnest(p.busy) AS r), 0)
-FROM (SELECT DISTINCT ON (name) * FROM activation.stores ORDER BY name, present DESC, place) AS d
-LEFT JOIN stored AS s ON s.store = d.name
-LEFT JOIN proofs AS p ON p.store = d.name
+FROM (SELECT DISTINCT ON (name) * FROM activation.disks ORDER BY name, present DESC, place) AS d
+LEFT JOIN stored AS s ON s.disk = d.name
+LEFT JOIN proofs AS p ON p.disk = d.name
 WHERE d.present OR s.identities > 0
 ORDER BY d.place
 
@@ -48,21 +48,21 @@ WITH chosen AS (
 )
 
 -- name: location
-SELECT coalesce((SELECT place FROM activation.stores WHERE name = s.store ORDER BY present DESC, place LIMIT 1), ''),
+SELECT coalesce((SELECT place FROM activation.disks WHERE name = s.disk ORDER BY present DESC, place LIMIT 1), ''),
 	coalesce(s.commitment, p.commitment, i.commitment)
 FROM (SELECT $1::bytea AS node_id) AS n
-LEFT JOIN activation.spaces AS s USING (node_id)
+LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.post_services AS p USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
-SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.store, ''),
+SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.disk, ''),
 	coalesce(nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
 	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error, t.not_before > now()
 FROM chosen AS t
-LEFT JOIN activation.spaces AS s USING (node_id)
+LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
 ORDER BY t.ended_at DESC, t.deadline, t.id
 

@@ -44,7 +44,7 @@ FROM tasks WHERE id = $1 FOR UPDATE
 -- is stored.
 SELECT t.id, 0, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
 	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false
-FROM tasks AS t JOIN spaces AS s ON s.node_id = t.node_id AND s.complete
+FROM tasks AS t JOIN post_data AS s ON s.node_id = t.node_id AND s.complete
 WHERE t.kind = 2 AND t.state IN (1, 2) AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
 
 -- name: proved
@@ -67,7 +67,7 @@ WHERE state = 2 AND deadline > clock_timestamp() AND heartbeat < clock_timestamp
 UNION ALL SELECT kind, false FROM late
 
 -- name: release
-UPDATE spaces SET store = NULL, complete = false WHERE node_id = $1 AND NOT finished
+UPDATE post_data SET disk = NULL, complete = false WHERE node_id = $1 AND NOT finished
 
 -- name: renew
 UPDATE post_services SET seen = clock_timestamp() WHERE holder = $1 AND node_id = ANY ($2::bytea[])
@@ -104,25 +104,25 @@ RETURNING id, state, input = $4, coalesce(result, ''), error
 WITH next AS (
 	SELECT t.id, t.state = 2 AS lost
 	FROM tasks AS t
-	LEFT JOIN spaces AS s ON s.node_id = t.node_id
+	LEFT JOIN post_data AS s ON s.node_id = t.node_id
 	LEFT JOIN identity_options AS o ON o.node_id = t.node_id
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		AND CASE t.kind
 			-- Missing or damaged data is initialized again only if an operator requests it.
-			WHEN 1 THEN $3::text <> '' AND coalesce(s.store, $3) = $3 AND coalesce(s.trouble, '') = ''
+			WHEN 1 THEN $3::text <> '' AND coalesce(s.disk, $3) = $3 AND coalesce(s.trouble, '') = ''
 				-- New data is initialized on the identity's volume, and a named volume has no other.
-				AND (s.store IS NOT NULL OR coalesce(o.volume, '') = (
-					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM stores WHERE name = $3 AND present))
+				AND (s.disk IS NOT NULL OR coalesce(o.volume, '') = (
+					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM disks WHERE name = $3 AND present))
 			-- A post-service that proved before is preferred for half of the time.
-			WHEN 2 THEN s.store = $3 AND s.complete AND NOT EXISTS (
+			WHEN 2 THEN s.disk = $3 AND s.complete AND NOT EXISTS (
 				SELECT FROM post_services AS p
 				WHERE p.node_id = t.node_id AND p.proved AND p.seen > clock_timestamp() - $5::bigint * interval '1 millisecond'
 					AND CASE WHEN t.deadline = 'infinity' THEN true
 						ELSE clock_timestamp() < t.created_at + (t.deadline - t.created_at) / 2 END)
-			WHEN 5 THEN $3 <> '' AND coalesce(s.store, $3) = $3
-			WHEN 6 THEN s.store = $3
+			WHEN 5 THEN $3 <> '' AND coalesce(s.disk, $3) = $3
+			WHEN 6 THEN s.disk = $3
 			ELSE true
 		END
 	ORDER BY t.deadline, t.id
@@ -135,9 +135,9 @@ WITH next AS (
 	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost
 ), claimed AS (
 	-- The disk where data is started is the only one for it.
-	INSERT INTO spaces AS s (node_id, store)
+	INSERT INTO post_data AS s (node_id, disk)
 	SELECT node_id, $3 FROM taken WHERE kind = 1
-	ON CONFLICT (node_id) DO UPDATE SET store = excluded.store WHERE s.store IS NULL
+	ON CONFLICT (node_id) DO UPDATE SET disk = excluded.disk WHERE s.disk IS NULL
 )
 SELECT id, attempts, kind, node_id, CASE WHEN deadline = 'infinity' THEN 0
 	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost
@@ -151,7 +151,7 @@ WITH next AS (
 	FROM tasks AS t
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $3::bigint * interval '1 millisecond')
 		AND t.kind = 2 AND t.node_id = ANY ($2::bytea[])
-		AND NOT EXISTS (SELECT FROM spaces AS s WHERE s.node_id = t.node_id AND s.complete)
+		AND NOT EXISTS (SELECT FROM post_data AS s WHERE s.node_id = t.node_id AND s.complete)
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 	ORDER BY t.deadline, t.id
 	FOR UPDATE OF t SKIP LOCKED

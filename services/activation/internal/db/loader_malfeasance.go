@@ -43,23 +43,6 @@ func (l *Loader) Merged(q []ATXEpoch, each func(ATXEpoch, wire.ATXID)) {
 	}, marriages, epochs)
 }
 
-// Poets reads the columns of PoET proofs that ATX validation needs.
-func (l *Loader) Poets(refs []wire.PoetProofRef, each func(wire.PoetProofRef, atx.PoetProof)) {
-	if len(refs) == 0 {
-		return
-	}
-	var ref, statement raw
-	var leaves int64
-	l.query("load_poets", []any{&ref, &leaves, &statement}, func() {
-		each(wire.PoetProofRef(ref), atx.PoetProof{Leaves: uint64(leaves), Statement: wire.Hash32(statement)})
-	}, keys(refs))
-}
-
-// PoetRefs reads which PoET proofs are stored.
-func (l *Loader) PoetRefs(refs []wire.PoetProofRef, each func(wire.PoetProofRef)) {
-	l.Poets(refs, func(ref wire.PoetProofRef, _ atx.PoetProof) { each(ref) })
-}
-
 // Malicious reads which identities have a malfeasance proof.
 func (l *Loader) Malicious(nodes []wire.NodeID, each func(wire.NodeID)) {
 	l.nodes("load_malicious", nodes, each)

@@ -1,0 +1,22 @@
+-- Data that is gone is not data that was never made: it is waited for, unless an
+-- operator requests that it is initialized again.
+
+ALTER TABLE post_data
+	ADD COLUMN finished boolean NOT NULL DEFAULT false,
+	ADD COLUMN trouble  text NOT NULL DEFAULT '',
+	ADD COLUMN reported text NOT NULL DEFAULT '',
+	ADD COLUMN reinitialize   boolean NOT NULL DEFAULT false;
+COMMENT ON COLUMN post_data.finished IS 'The data was complete once.';
+COMMENT ON COLUMN post_data.trouble IS 'Why data that was begun cannot be used now; empty if nothing is wrong.';
+COMMENT ON COLUMN post_data.reported IS 'The trouble that operators were notified of.';
+COMMENT ON COLUMN post_data.reinitialize IS 'An operator requested that what is missing is initialized again.';
+UPDATE post_data SET finished = complete;
+
+CREATE TABLE disks (
+	name    text NOT NULL CHECK (name <> ''),
+	place   text NOT NULL CHECK (place <> ''),
+	present boolean NOT NULL DEFAULT true,
+	PRIMARY KEY (name, place)
+);
+COMMENT ON TABLE disks IS 'Disks by the machines and directories where workers found them, and whether each is there now.';
+CREATE INDEX disks_by_place ON disks (place);
