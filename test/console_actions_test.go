@@ -32,7 +32,7 @@ func TestConsole_Actions(t *testing.T) {
 	s := startSplit(t, []string{"local.key", "b.key"}, "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
 		"--console-listener", listener, "--grpc-private-listener", private)
 	o := &operated{split: s, private: private}
-	o.prints("100%", "identities", "b.key")
+	o.prints("100%", "identity", "list", "b.key")
 	o.b = newBrowser(t, "http://"+listener)
 	o.signIn()
 	o.addIdentities()
@@ -46,7 +46,10 @@ func TestConsole_Actions(t *testing.T) {
 }
 
 func (o *operated) node(args ...string) (string, error) {
-	out, err := smeshery(o.t, slices.Concat([]string{"node"}, args, []string{"--api", o.private, "--data-dir", o.dir})...).CombinedOutput()
+	if args[0] != "identity" {
+		args = slices.Insert(args, 0, "node")
+	}
+	out, err := smeshery(o.t, append(args, "--api", o.private, "--data-dir", o.dir)...).CombinedOutput()
 	return string(out), err
 }
 
@@ -96,10 +99,10 @@ func (o *operated) addIdentities() {
 	o.submit("add-identities", "count", "1", "prefix", "rack")
 	o.b.shows("#done", "rack-0001.key")
 	require.FileExists(o.t, filepath.Join(o.dir, "identities", "rack-0001.key"))
-	o.prints("100%", "identities", "rack-0001")
+	o.prints("100%", "identity", "list", "rack-0001")
 
-	o.prints("done: Add identities rack-0002.key", "add-identities", "rack")
-	o.prints("waiting_for_data", "identities", "rack-0002")
+	o.prints("done: Add identities rack-0002.key", "identity", "create", "--prefix", "rack")
+	o.prints("waiting_for_data", "identity", "list", "rack-0002")
 	o.submit("initialize", "identity", "rack-0002", "units", "2")
 	o.b.shows("#done", "Initialize the PoST data of rack-0002.key")
 	o.b.open("/identities/rack-0002")
@@ -112,8 +115,8 @@ func (o *operated) changeCoinbases() {
 	o.submit("coinbase", "coinbase", all)
 	o.b.shows("#done", all)
 	o.prints("done: ", "coinbase", own, "rack-0001")
-	o.prints(own, "identity", "rack-0001")
-	o.prints(all, "identity", "rack-0002")
+	o.prints(own, "identity", "info", "rack-0001")
+	o.prints(all, "identity", "info", "rack-0002")
 	o.prints(own, "coinbases")
 }
 
@@ -138,10 +141,10 @@ func (o *operated) repairData() {
 	require.NoError(o.t, os.Remove(file))
 	o.b.open("/")
 	o.b.shows("#problems", "is missing or damaged")
-	o.prints("done: ", "initialize", "rack-0001")
+	o.prints("done: ", "identity", "initialize", "rack-0001")
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Initialize\s+rack-0001.key\s+done/.test(tasks.innerText)`)
-	o.prints("done: ", "check-data", "rack-0001", "--percent", "100")
+	o.prints("done: ", "identity", "check-data", "rack-0001", "--percent", "100")
 	o.b.until(`/Check data\s+rack-0001.key\s+done/.test(tasks.innerText)`)
 	o.prints("[CPU]", "work")
 }
@@ -160,12 +163,12 @@ func (o *operated) stopAndStart() {
 	o.submit("stop")
 	o.b.shows("#done", "Stop smeshing")
 	o.prints("Smeshing is stopped", "status")
-	o.prints("stopped", "identities")
+	o.prints("stopped", "identity", "list")
 	_, err := o.node("status")
 	require.EqualError(o.t, err, "exit status 1")
 	o.submit("start")
 	o.b.shows("#done", "Start smeshing")
-	o.prints("0 of 0", "identities", "--state", "stopped")
+	o.prints("identities: 0", "identity", "list", "--state", "stopped")
 	o.b.shows("#audit", "operator (API, 127.0.0.1)")
 	o.prints("operator (console, 127.0.0.1)", "audit")
 	o.b.inspect("actions")

@@ -56,7 +56,7 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 	s.checkExport(names[1])
 }
 
-// checkExport exports an identity of a running node and imports it again. In between nothing is
+// checkExport exports an identity of a running node, and imports it into the stopped one. In between nothing is
 // signed for it, and the others are not affected.
 func (s *standalone) checkExport(name string) {
 	s.t.Helper()
@@ -79,10 +79,11 @@ func (s *standalone) checkExport(name string) {
 	}, 2*time.Minute, 200*time.Millisecond)
 	s.cli(export("second.json")...)
 	require.Equal(s.t, before.Signed, readRecords(s.t, filepath.Join(dir, "second.json")).Signed)
+	s.refuse([]string{"identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir}, "stop the node first")
+	require.Less(s.t, s.interrupt(), 5*time.Second)
 	for range 2 {
 		require.Contains(s.t, s.cli("identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir), before.Identity)
 	}
-	require.Less(s.t, s.interrupt(), 5*time.Second)
 	s.cli(export("third.json")...)
 	require.Subset(s.t, readRecords(s.t, filepath.Join(dir, "third.json")).Signed, before.Signed, "an import adds, it replaces nothing")
 }
@@ -113,12 +114,12 @@ func readRecords(t *testing.T, path string) (r records) {
 // checkIdentities lists the identities of a running node.
 func (s *standalone) checkIdentities() (names []string) {
 	s.t.Helper()
-	var list []struct{ Name, ID string }
+	var list struct{ Identities []struct{ Name, ID string } }
 	require.NoError(s.t, json.Unmarshal([]byte(s.cli("identity", "list", "--json", "--data-dir", s.dir)), &list))
-	require.Len(s.t, list, 3)
+	require.Len(s.t, list.Identities, 3)
 	text := s.cli("identity", "list", "--data-dir", s.dir)
-	for _, k := range list {
-		require.Contains(s.t, text, k.ID)
+	for _, k := range list.Identities {
+		require.Contains(s.t, text, k.ID[:10])
 		require.Contains(s.t, s.cli("identity", "info", k.Name, "--data-dir", s.dir), k.ID)
 		names = append(names, k.Name)
 	}

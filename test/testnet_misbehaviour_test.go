@@ -137,11 +137,13 @@ func (c *control) retired(node string) map[string]string {
 	c.t.Helper()
 	out, err := smeshery(c.t, "identity", "list", "--json", "--data-dir", filepath.Join(c.dir, node)).Output()
 	require.NoError(c.t, err)
-	var list []struct{ Name, Step, Note string }
+	var list struct {
+		Identities []struct{ Name, State, Note string }
+	}
 	require.NoError(c.t, json.Unmarshal(out, &list))
 	notes := make(map[string]string)
-	for _, i := range list {
-		if i.Step == "retired" {
+	for _, i := range list.Identities {
+		if i.State == "retired" {
 			notes[i.Name] = i.Note
 		}
 	}

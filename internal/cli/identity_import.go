@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/tools/importer"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -24,7 +25,7 @@ import (
 	"github.com/smeshery/smeshery/services/activation"
 )
 
-const importText = `Imports identities from another node.
+const importText = `Imports identities from another node. This node must be stopped.
 
 FILE was written by identity export. Copy the key file to the identities directory of this
 node before the node starts.
@@ -109,7 +110,10 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
 		return exitOK, nil
 	}
-	return m.apply(ctx, e, cfg, plan, keys)
+	description := fmt.Sprintf("Import %d identities of %.200q", len(plan.Identities), plan.Dir)
+	return exitOK, m.changeStopped(ctx, description, func(db *store.DB) error {
+		return m.apply(ctx, e, db, cfg, plan, keys)
+	})
 }
 
 func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network.Params) (*importer.Plan, error) {
@@ -153,12 +157,9 @@ func (m *moveFlags) postDir(cfg *config.Config) string {
 }
 
 // apply imports signing records, then PoST data, then keys. Each step can be repeated.
-func (m *moveFlags) apply(ctx context.Context, e *env, cfg *config.Config, plan *importer.Plan, keys *importer.Keys) (int, error) {
-	db, done, err := m.open(ctx, true)
-	if err != nil {
-		return exitError, err
-	}
-	defer done()
+func (m *moveFlags) apply(
+	ctx context.Context, e *env, db *store.DB, cfg *config.Config, plan *importer.Plan, keys *importer.Keys,
+) error {
 	var all []*activation.Records
 	for _, i := range plan.Identities {
 		all = append(all, i.Records)
@@ -168,23 +169,23 @@ func (m *moveFlags) apply(ctx context.Context, e *env, cfg *config.Config, plan 
 		return err == nil && len(found) > 0
 	})
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if atxs > 0 {
 		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
 	}
 	waiting, err := activation.ImportIdentities(ctx, db, all...)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	for _, i := range plan.Identities {
 		if i.Data != nil && i.Data.Stored.Complete && m.post != "leave" {
 			if err := i.Data.Use(m.postDir(cfg), m.post == "move"); err != nil {
-				return exitError, fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
+				return fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
 			}
 		}
 		if err := keys.Place(i); err != nil {
-			return exitError, fmt.Errorf("%w; repeat the same command to resume", err)
+			return fmt.Errorf("%w; repeat the same command to resume", err)
 		}
 		if slices.Contains(waiting, i.Key.NodeID()) {
 			fmt.Fprintf(e.stdout, "%s builds no ATX until this node has synced its last one\n", i.Name)
@@ -194,15 +195,15 @@ func (m *moveFlags) apply(ctx context.Context, e *env, cfg *config.Config, plan 
 	if !m.rename {
 		fmt.Fprintf(e.stdout, "never start the old node with them again: run the same command with --rename-keys, or delete %s\n",
 			filepath.Join(plan.Dir, "identities"))
-		return exitOK, nil
+		return nil
 	}
 	for _, i := range plan.Identities {
 		if err := i.RenameKey(plan.Dir); err != nil {
-			return exitError, err
+			return err
 		}
 	}
 	fmt.Fprintf(e.stdout, "renamed the keys in %s to *.key.moved\n", plan.Dir)
-	return exitOK, nil
+	return nil
 }
 
 // show prints the plan.

@@ -75,6 +75,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 		return out.String()
 	}
 
+	commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
 	before := filesIn(t, dir)
 	text := identity(exitOK, "import", old, "--post-dir", postDir, "--dry-run")
 	require.Contains(t, text, "published in epoch 3 for epoch 4")
@@ -127,6 +128,7 @@ func TestIdentityImport_PostData(t *testing.T) {
 	for _, where := range []string{"move", "leave"} {
 		dir := place(t)
 		params := prepared(t, dir)
+		commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
 		old, key, postDir := formerNode(t, &params, keyfile.LocalName)
 		out := new(output)
 		code := run(t.Context(), &env{stdout: out, stderr: out}, []string{"identity", "import", old, "--post-dir", postDir, "--post", where, "--data-dir", dir})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/services/activation"
 )
 
@@ -17,7 +18,7 @@ func identityQuarantine(e *env) *cobra.Command {
 	extends the quarantine to now.
 
 A node that detects that it was copied, moved or restored signs nothing until this command
-was run. First make sure that no other copy of it will ever start again.
+was run. Stop it, and make sure that no other copy of it will ever start again.
 
 Identities of the Kubernetes operator then sign only after you confirm their key transfer.`).withDatabase()
 	moved := f.set.Bool("moved", false, "the node was stopped and moved, and no copy of it has run since: resume signing without quarantine")
@@ -30,26 +31,26 @@ Identities of the Kubernetes operator then sign only after you confirm their key
 		if err != nil {
 			return exitError, err
 		}
-		db, done, err := f.open(ctx, *moved) // a quarantine requires a stopped node
-		if err != nil {
-			return exitError, err
-		}
-		defer done()
 		if *moved {
-			if err := activation.ConfirmMoved(ctx, db); err != nil {
-				return exitError, err
+			return exitOK, f.changeStopped(ctx, "Confirm that the node was moved", func(db *store.DB) error {
+				err := activation.ConfirmMoved(ctx, db)
+				if err == nil {
+					fmt.Fprintln(e.stdout, "signing is enabled here; never start the node from its old directory or database again")
+				}
+				return err
+			})
+		}
+		description := fmt.Sprintf("Quarantine all identities: %.200q", *reason)
+		return exitOK, f.changeStopped(ctx, description, func(db *store.DB) error {
+			q, err := activation.QuarantineRestored(ctx, db, &params, time.Now(), *reason)
+			if err != nil {
+				return err
 			}
-			fmt.Fprintln(e.stdout, "signing is enabled here; never start the node from its old directory or database again")
-			return exitOK, nil
-		}
-		q, err := activation.QuarantineRestored(ctx, db, &params, time.Now(), *reason)
-		if err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", q.Layer, q.Epoch)
-		if q.KeyTransfers > 0 {
-			fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their key transfer: %d; see kubectl get identities\n", q.KeyTransfers)
-		}
-		return exitOK, nil
+			fmt.Fprintf(e.stdout, "signing is disabled for layers up to %d, and for ATXs of epochs up to %d\n", q.Layer, q.Epoch)
+			if q.KeyTransfers > 0 {
+				fmt.Fprintf(e.stdout, "identities of the Kubernetes operator that sign only after you confirm their key transfer: %d; see kubectl get identities\n", q.KeyTransfers)
+			}
+			return nil
+		})
 	})
 }

@@ -11,13 +11,15 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/config"
-	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 )
@@ -41,82 +43,59 @@ func (f *identityFlags) settings() (*config.Config, error) {
 	return cfg, err
 }
 
-// open opens the tables of activation, in the database of --database or in the private one
-// of the data directory, which it starts if necessary. If the node is running, it connects
-// to its database if shared is true, and returns an error otherwise.
-func (f *identityFlags) open(ctx context.Context, shared bool) (db *store.DB, done func(), err error) {
-	url, stop := *f.database, func() {}
-	if url == "" {
-		if url, stop, err = f.privateDatabase(ctx, shared); err != nil {
-			return nil, nil, err
-		}
-	}
-	if err := store.Migrate(ctx, url, node.Schemas()...); err != nil {
-		stop()
-		return nil, nil, err
-	}
-	db, err = store.Open(ctx, store.Config{URL: url, Schema: activation.Schema().Name, MaxConns: 2, AllowSuperuser: true})
-	if err != nil {
-		stop()
-		return nil, nil, err
-	}
-	return db, func() { db.Close(); stop() }, nil
-}
-
-func (f *identityFlags) privateDatabase(ctx context.Context, shared bool) (url string, stop func(), err error) {
-	cfg := postgres.Config{Dir: filepath.Join(*f.dir, "postgres")}
-	server, err := postgres.Start(ctx, cfg)
-	switch {
-	case errors.Is(err, postgres.ErrInUse) && shared:
-		url, err = postgres.RunningURL(cfg)
-		return url, func() {}, err
-	case errors.Is(err, postgres.ErrInUse):
-		return "", nil, fmt.Errorf("%w; stop the node first", err)
-	case err != nil:
-		return "", nil, err
-	}
-	return server.URL(server.Database()), func() {
-		stopping, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
-		defer cancel()
-		server.Stop(stopping)
-	}, nil
-}
-
 func identityExport(e *env) *cobra.Command {
 	f := newIdentityFlags("export NAME.key FILE [flags]", "retire an identity and export its signing records", `Retires an identity on this node and writes the records of what it signed to FILE, so
 	that another node can continue with it and never signs twice. FILE does not contain the
 	key: move the key file to the other node, then import FILE there. Only an import ends the
 	retirement.`).withDatabase()
+	n := newNodeClient(e, f.set, f.dir)
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 2, 2); err != nil {
 			return exitError, err
 		}
-		k, err := f.find(f.rest[0])
+		name, file := args[0], args[1]
+		if err := isNew(file); err != nil { // before the identity is retired
+			return exitError, err
+		}
+		raw, err := f.export(ctx, n, name)
 		if err != nil {
 			return exitError, err
 		}
-		params, err := f.params()
-		if err != nil {
-			return exitError, err
+		if err := atomicfile.Create(file, raw, 0o600); err != nil {
+			return exitError, fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command", name, err)
 		}
-		if err := isNew(f.rest[1]); err != nil { // before the identity is retired
-			return exitError, err
-		}
-		db, done, err := f.open(ctx, true)
-		if err != nil {
-			return exitError, err
-		}
-		defer done()
-		raw, err := activation.ExportRecords(ctx, db, time.Now(), params.Genesis.ID(), k.Key.NodeID())
-		if err != nil {
-			return exitError, err
-		}
-		if err := atomicfile.Create(f.rest[1], raw, 0o600); err != nil {
-			return exitError, fmt.Errorf("%s is retired, but writing its records failed: %w; run the same command again", k.Key.NodeID(), err)
-		}
-		fmt.Fprintf(e.stdout, "%s is retired; its records are in %s; move them to the other node with %s\n", k.Key.NodeID(), f.rest[1], filepath.Join(f.keys(), k.Name))
+		fmt.Fprintf(e.stdout, "%s is retired; move its key file and its records in %s to the other node\n", name, file)
 		return exitOK, nil
 	})
+}
+
+// export retires an identity of a running or a stopped node, and returns its records.
+func (f *identityFlags) export(ctx context.Context, n *nodeClient, name string) (raw []byte, err error) {
+	err = n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		reply, err := pb.NewActionServiceClient(conn).ExportIdentity(ctx, &pb.ExportIdentityRequest{Identity: name})
+		if raw = reply.GetRecords(); status.Code(err) == codes.ResourceExhausted {
+			return fmt.Errorf("%s may be retired, but its records were not returned; stop the node and repeat the "+
+				"command: %v", name, status.Convert(err).Message())
+		}
+		return err
+	})
+	if !errors.Is(err, errNoNode) {
+		return raw, err
+	}
+	k, err := findKey(*f.dir, name)
+	if err != nil {
+		return nil, err
+	}
+	params, err := f.params()
+	if err != nil {
+		return nil, err
+	}
+	id := k.Key.NodeID()
+	err = f.changeStopped(ctx, fmt.Sprintf("Retire and export %s (%x)", k.Name, id[:5]), func(db *store.DB) (err error) {
+		raw, err = activation.ExportRecords(ctx, db, time.Now(), params.Genesis.ID(), id)
+		return err
+	})
+	return raw, err
 }
 
 // isNew returns an error if a file exists, or if that cannot be checked.
@@ -159,17 +138,14 @@ func identityImport(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		db, done, err := f.open(ctx, true)
-		if err != nil {
-			return exitError, err
-		}
-		defer done()
-		id, err := activation.ImportRecords(ctx, db, params.Genesis.ID(), raw)
-		if err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(e.stdout, "imported the records of %s\n", id)
-		return exitOK, nil
+		description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
+		return exitOK, f.changeStopped(ctx, description, func(db *store.DB) error {
+			id, err := activation.ImportRecords(ctx, db, params.Genesis.ID(), raw)
+			if err == nil {
+				fmt.Fprintf(e.stdout, "imported the records of %s\n", id)
+			}
+			return err
+		})
 	})
 }
 

@@ -12,8 +12,9 @@ import (
 
 func migrateCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
-		Use: "migrate --database URL [--passfile FILE]", Short: "migrate the schemas of a database",
-		Long: "Migrates the schemas of all services to this release. The role of the URL must be\n" +
+		Use: "migrate --database URL [--passfile FILE] | --data-dir DIR", Short: "migrate the schemas of a database",
+		Long: "Migrates the schemas of all services to this release. No other command does, except the\n" +
+			"start of a whole node. With --data-dir the node must be stopped. The role of the URL must be\n" +
 			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
@@ -21,15 +22,21 @@ func migrateCommand(e *env) *cobra.Command {
 	}
 	fs := c.Flags()
 	database := fs.String("database", "", "`URL` of the Postgres database")
+	dir := fs.String("data-dir", "", "`directory` of a stopped node with a private Postgres, instead of --database")
 	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if err := noArguments(args); err != nil {
 			return exitError, err
 		}
-		if *database == "" {
-			return exitError, usagef("--database is missing")
+		if *database == "" && *dir == "" {
+			return exitError, usagef("--database is missing, or --data-dir for a private Postgres")
 		}
-		if err := store.Migrate(ctx, *database, node.Schemas()...); err != nil {
+		url, stop, err := reachDatabase(ctx, *database, *dir)
+		if err != nil {
+			return exitError, err
+		}
+		defer stop()
+		if err := store.Migrate(ctx, url, node.Schemas()...); err != nil {
 			return exitError, err
 		}
 		for _, s := range node.Schemas() {
@@ -38,7 +45,7 @@ func migrateCommand(e *env) *cobra.Command {
 		if *passfile == "" {
 			return exitOK, nil
 		}
-		if err := store.SetPasswords(ctx, *database, *passfile, node.Schemas()...); err != nil {
+		if err := store.SetPasswords(ctx, url, *passfile, node.Schemas()...); err != nil {
 			return exitError, err
 		}
 		fmt.Fprintf(e.stdout, "services log in with the passwords in %s\n", *passfile)

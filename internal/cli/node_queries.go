@@ -19,34 +19,25 @@ import (
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
-func (n *nodeClient) queries() []*cobra.Command {
-	filter, queue, wallet, older := new(pb.ListIdentitiesRequest), new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActionsRequest)
-	overview := nodeCall(n, "status", "show what needs attention; the exit code is 1 if anything does", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
+func nodeQueries(e *env) []*cobra.Command {
+	queue, wallet, older := new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActionsRequest)
+	overview := nodeCall(e, "status", "show what needs attention; the exit code is 1 if anything does", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
 		return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
 	}, showStatus)
-	list := nodeCall(n, "identities [NAME]", "list identities", func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
-		filter.Query = args[0]
-		return pb.NewNodeServiceClient(c).ListIdentities(ctx, filter)
-	}, showIdentities)
-	list.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
-	list.Flags().StringVar(&filter.Sort, "sort", "name", "`order`: name, state, units, data, weight, eligibilities, reward or deadline; - before it reverses it")
-	one := nodeCall(n, "identity IDENTITY", "show the history of an identity", func(ctx context.Context, c *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
-		return pb.NewNodeServiceClient(c).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
-	}, showHistory)
-	work := nodeCall(n, "work", "list PoST tasks and workers", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+	work := nodeCall(e, "work", "list PoST tasks and workers", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
 		return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
 	}, showWork)
-	coinbases := nodeCall(n, "coinbases", "list coinbases with balances and rewards", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
+	coinbases := nodeCall(e, "coinbases", "list coinbases with balances and rewards", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
 		return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
 	}, showCoinbases)
-	audit := nodeCall(n, "audit", "list the actions of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
+	audit := nodeCall(e, "audit", "list the actions of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
 		return pb.NewActionServiceClient(c).ListActions(ctx, older)
 	}, showActions)
 	audit.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
-	for c, offset := range map[*cobra.Command]*uint32{list: &filter.Offset, work: &queue.Offset, coinbases: &wallet.Offset} {
+	for c, offset := range map[*cobra.Command]*uint32{work: &queue.Offset, coinbases: &wallet.Offset} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
 	}
-	return []*cobra.Command{overview, list, one, work, coinbases, audit}
+	return []*cobra.Command{overview, work, coinbases, audit}
 }
 
 func localTime(t *timestamppb.Timestamp) string {
@@ -87,30 +78,6 @@ func showStatus(w io.Writer, s *pb.Status) {
 		printRow(w, "", cmp.Or(p.Detail, p.Meaning))
 		printRow(w, "to do", p.Resolution)
 	}
-}
-
-func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
-	printRow(w, "name", "state", "units", "data", "weight", "eligibilities", "used", "last reward", "next deadline", "note")
-	for _, i := range r.Identities {
-		printRow(w, i.Name, i.State, i.Units, progressText(i.Data), i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetUsed(),
-			rewards.Coins(i.LastReward.GetAmount()), localTime(i.NextDeadline.GetTime()), i.Note)
-	}
-	fmt.Fprintf(w, "%d of %d\n", len(r.Identities), r.Total)
-}
-
-func showHistory(w io.Writer, h *pb.IdentityHistory) {
-	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase, h.DataLocation)
-	steps := func(title string, all []*pb.Step) {
-		fmt.Fprintf(w, "\n%s\n", title)
-		for _, s := range all {
-			printRow(w, "", localTime(s.Began), s.Name, s.Failure)
-		}
-	}
-	steps("setup", h.Setup)
-	for _, e := range h.Epochs {
-		steps(fmt.Sprintf("epoch %d: weight %d, rewards %s", e.Epoch, e.Weight, rewards.Coins(e.Rewards)), e.Steps)
-	}
-	showTasks(w, h.Tasks)
 }
 
 func showTasks(w io.Writer, all []*pb.Task) {

@@ -91,12 +91,11 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 		return exitError, err
 	}
 	printAddresses(ctx, e, n, &nc)
-	w := liveview.NewWatcher(liveview.Config{
-		DB: n.DB(), Bus: n.Bus(), Network: &nc.Network, Coinbase: dir.Coinbase,
-		CoinbaseText: dir.Config.Smeshing.Coinbase, Now: time.Now,
-		Stalled: n.Stalled,
+	view := liveview.New(e.screen())
+	err = runNode(ctx, n, func(ctx context.Context) error {
+		defer view.Close()
+		return n.WatchStatus(ctx, view.Show)
 	})
-	err = runNode(ctx, n, func(ctx context.Context) error { return liveview.Show(ctx, w, e.screen()) })
 	if err == nil {
 		fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")
 	}

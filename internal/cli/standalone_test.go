@@ -121,9 +121,12 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	await(t, out, `identity b [0-9a-f]{8}: `)
 	log = filepath.Join(copied, "smeshery.log")
 	require.Eventually(t, func() bool { return strings.Contains(logged(t, log), "signing suspended") }, time.Minute, 10*time.Millisecond)
+	require.Zero(t, stop(), out)
 	code, text = quarantine("--moved")
 	require.Zero(t, code, text)
-	require.Eventually(t, func() bool { return strings.Contains(logged(t, log), "signing resumed") }, time.Minute, 10*time.Millisecond)
+	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
+	accepted := func() bool { return strings.Contains(logged(t, log), "key directory accepted") }
+	require.Eventually(t, accepted, time.Minute, 10*time.Millisecond)
 	require.Zero(t, stop(), out)
 }
 

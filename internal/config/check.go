@@ -332,7 +332,7 @@ func (c *checker) smeshing() {
 
 // services are the API services that a listener may serve.
 var services = []string{
-	"smeshery", "global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug", "post", "postInfo",
+	"smeshery", "smeshery_status", "global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug", "post", "postInfo",
 	"activation_v2alpha1", "reward_v2alpha1", "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1", "transaction_v2alpha1", "account_v2alpha1",
 	"malfeasance_v2alpha1", "activation_stream_v2alpha1", "reward_stream_v2alpha1", "layer_stream_v2alpha1", "transaction_stream_v2alpha1",
 	"malfeasance_stream_v2alpha1", "activation_v2beta1", "reward_v2beta1", "network_v2beta1", "node_v2beta1", "layer_v2beta1", "transaction_v2beta1",

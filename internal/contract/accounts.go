@@ -70,7 +70,7 @@ func contracts() map[string]contract {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(),
-				ImportKey("*"), RetireIdentity("*"),
+				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"),
 			},
 			publishes:  []subject{LogLevels()},
 			subscribes: append(each(Services(), Problems), LayerTick()),

@@ -11,7 +11,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/services/activation"
@@ -148,16 +150,19 @@ func (n *Node) ready(name string) error {
 	return nil
 }
 
-// Stalled returns the reason why the network makes no blocks, if a service of this process
-// knows one; else nil.
-func (n *Node) Stalled() error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	for _, r := range n.running {
-		if s, ok := r.service.(interface{ Stalled() error }); ok {
-			if err := s.Stalled(); err != nil {
-				return err
-			}
+// WatchStatus calls show with each status of the node, until ctx ends or show fails. It requires the gateway in this
+// process, and waits while that restarts.
+func (n *Node) WatchStatus(ctx context.Context, show func(*pb.Status) error) error {
+	var status *pb.Status
+	for ctx.Err() == nil {
+		gateway := n.api()
+		if gateway == nil {
+			_ = actor.Sleep(ctx, time.Second) // the loop checks ctx
+			continue
+		}
+		status = gateway.NextStatus(ctx, status)
+		if err := show(status); err != nil {
+			return err
 		}
 	}
 	return nil

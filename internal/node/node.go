@@ -38,8 +38,8 @@ type Config struct {
 	// store.Config.URL), prepared with `smeshery migrate`. Empty starts a private one.
 	DatabaseURL string
 	// AdminURL is the same database with the login of its owner, as for `smeshery migrate`.
-	// It is used for migrations and for recovery from a checkpoint, never by services;
-	// optional.
+	// It is used for the migrations of a whole node and for recovery from a checkpoint, never
+	// by services; optional.
 	AdminURL string
 	// NATS configures connections to an external NATS server. Without a URL, an embedded one
 	// is started.
@@ -128,7 +128,8 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if err := n.openDatabase(starting); err != nil {
 		return nil, err
 	}
-	if n.cfg.AdminURL != "" {
+	// A process with some services may start beside others of an older release.
+	if whole := n.database != nil || len(n.cfg.Targets) == 0; whole && n.cfg.AdminURL != "" {
 		if err := store.Migrate(starting, n.cfg.AdminURL, Schemas()...); err != nil {
 			return nil, n.cfg.flagError("--database-admin", n.cfg.DatabaseURL, err)
 		}

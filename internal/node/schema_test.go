@@ -46,3 +46,18 @@ func TestStart_NewerSchema(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorIs(t, start(), store.ErrSchemaTooNew)
 }
+
+func TestStart_SomeServicesDoNotMigrate(t *testing.T) {
+	t.Parallel()
+	url := storetest.URL(t, node.Schemas()...)
+	owner, err := pgx.Connect(t.Context(), url)
+	require.NoError(t, err)
+	defer func() { _ = owner.Close(context.Background()) }()
+	_, err = owner.Exec(t.Context(), "DROP SCHEMA poet CASCADE")
+	require.NoError(t, err)
+	_, err = node.Start(t.Context(), node.Config{
+		DatabaseURL: storetest.Services(t, url), AdminURL: url,
+		Network: network.Fastnet(), Targets: []string{contract.StateService},
+	})
+	require.ErrorIs(t, err, store.ErrSchemaTooOld)
+}

@@ -29,6 +29,7 @@ func (c *Config) api() apigateway.Config {
 		QueryTimeout: apigateway.DefaultConfig().QueryTimeout, SmesherStreamInterval: s.API.SmesherStreamInterval,
 		Data:          contract.DataOptions{Dir: s.Smeshing.Opts.DataDir, MaxFileSize: s.Smeshing.Opts.MaxFileSize},
 		CheckpointDir: filepath.Join(c.DataDir, "checkpoint"),
+		Socket:        datadir.Socket(c.DataDir),
 		Console: apigateway.ConsoleConfig{
 			Listener: own.ConsoleListener, AnyPort: s.DefaultConsole(), Auth: own.ConsoleAuth,
 			OperatorTokenFile: cmp.Or(own.ConsoleOperatorToken, c.tokenFile()), ViewerTokenFile: own.ConsoleViewerToken,

@@ -6,14 +6,15 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	tables "github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 // ExportRecords retires an identity and returns its guard records as a JSON document, for tools
@@ -62,11 +63,9 @@ func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Param
 	return q, err
 }
 
-// Reinitialize requests that missing PoST data of an identity is initialized again. Without it, the
-// identity waits until the data is available. Labels on disk are retained. db connects as
-// activation; a running service follows within seconds.
-func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
-	return tasks.Reinitialize(ctx, db, id)
+// Audit is contract.Audit for commands that change a stopped node. db connects as activation.
+func Audit(ctx context.Context, db *store.DB, r contract.AuditRequest) (id int64, err error) {
+	return tables.InsertAction(ctx, db, r)
 }
 
 // ConfirmMoved states that the data directory or the database was moved, and that no

@@ -37,6 +37,10 @@ type Config struct {
 	TLSListener     string
 	JSONListener    string
 
+	// Socket is the path of a Unix socket with smeshery.v1, for the commands of this process's user; empty is none.
+	// Nothing else may be in its directory.
+	Socket string
+
 	// Names of services (spec 09 §2.1).
 	PublicServices  []string
 	PrivateServices []string

@@ -25,7 +25,8 @@ func (s *Service) Hub() *live.Hub { return s.hub }
 
 // WithBackends replaces the other services by constants.
 func (d Deps) WithBackends(s v1.Smeshing, n v1.Network, post network.PostParams) Deps {
-	d.backends = &backends{s, n, post}
+	unaudited := func(ctx context.Context, _ string, do func(context.Context) error) error { return do(ctx) }
+	d.backends = &backends{s, n, post, unaudited}
 	return d
 }
 

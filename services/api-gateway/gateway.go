@@ -11,9 +11,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/console"
@@ -107,6 +109,9 @@ func build(cfg Config, deps Deps) (*Service, error) {
 			return nil, err
 		}
 	}
+	if s.selected[serve.Socket], err = s.catalogue.Choose(serve.Socket, []string{ownAPI}); err != nil {
+		return nil, err
+	}
 	if cfg.JSONListener != "" {
 		if s.selected[JSON], err = s.catalogue.Choose(serve.Public, cfg.PublicServices); err != nil {
 			return nil, err
@@ -145,6 +150,16 @@ func (s *Service) Ready() error {
 // Log returns a handler that passes records to next, and errors to
 // NodeService.ErrorStream as well. Use it for the logs of all services in the process.
 func (s *Service) Log(next slog.Handler) slog.Handler { return s.hub.Log(next) }
+
+// NextStatus is NodeService.WatchStatus for this process. It returns the first status that differs from last, or
+// last again after some seconds.
+func (s *Service) NextStatus(ctx context.Context, last *pb.Status) *pb.Status {
+	now := s.monitor.Current(ctx)
+	if now.Status == last {
+		now = s.monitor.Next(ctx, now)
+	}
+	return now.Status
+}
 
 // Addr returns the address of a listener ("public", "private", "post", "tls", JSON, Console); nil
 // if it is off or not open yet.
@@ -210,6 +225,20 @@ func (s *Service) guard(o *serve.Options) (err error) {
 	return err
 }
 
+// openSocket adds the socket to open. A node runs without it, since a path may be too long for a socket, or its file
+// system may have none.
+func (s *Service) openSocket(ctx context.Context, open map[string]runner, calls *budget.Budget) {
+	server, err := serve.ListenSocket(ctx, serve.Options{
+		Name: serve.Socket, Address: s.cfg.Socket, Limits: s.cfg.limits(serve.Private),
+		Log: s.deps.Log, Metrics: s.metrics, Budget: calls,
+	}, s.selected[serve.Socket])
+	if err != nil {
+		s.deps.Log.Warn("API socket not opened; commands need --api", telemetry.KeyErr, err)
+		return
+	}
+	open[serve.Socket] = server
+}
+
 // open opens all listeners. After an error it returns those that it opened before.
 func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	open := make(map[string]runner)
@@ -233,6 +262,9 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 			return open, err
 		}
 		open[l.name] = server
+	}
+	if s.cfg.Socket != "" {
+		s.openSocket(ctx, open, budget.New(trusted, s.metrics.CountRejection))
 	}
 	if s.cfg.Console.Listener != "" {
 		pages, err := console.Listen(ctx, console.Options{

@@ -35,6 +35,7 @@ type gateway struct {
 	*seedtest.World
 	service *apigateway.Service
 	conn    *grpc.ClientConn
+	audit   auditLog
 }
 
 func start(t testing.TB, change ...func(*apigateway.Config)) *gateway {

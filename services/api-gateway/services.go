@@ -1,6 +1,7 @@
 package apigateway
 
 import (
+	"context"
 	"slices"
 
 	"google.golang.org/grpc"
@@ -13,14 +14,17 @@ import (
 	v2 "github.com/smeshery/smeshery/services/api-gateway/internal/v2"
 )
 
-// ownAPI is the name of smeshery.v1 in lists of services.
-const ownAPI = "smeshery"
+// Names in lists of services: smeshery.v1, and only its stream of the status.
+const (
+	ownAPI    = "smeshery"
+	StatusAPI = "smeshery_status"
+)
 
 // services returns all services that this process can serve, by their names in
 // configurations.
 func (s *Service) services() (serve.Catalogue, error) {
 	requests := v1.Requests{Node: s.node, Setup: s.cfg.Data}
-	b := backends{smeshing: requests, network: requests, post: s.cfg.Network.Post}
+	b := backends{smeshing: requests, network: requests, post: s.cfg.Network.Post, audit: s.actions.Audit}
 	if s.deps.backends != nil {
 		b = *s.deps.backends
 	}
@@ -30,11 +34,14 @@ func (s *Service) services() (serve.Catalogue, error) {
 			SendSize: s.cfg.SendSize, CheckpointDir: s.cfg.CheckpointDir,
 		}, v1.Deps{
 			Node: s.node, Live: s.hub, Smeshing: b.smeshing, Network: b.network, Logs: s.deps.Levels, Stop: s.deps.Stop,
+			Audit: b.audit,
 		}),
 		v2.Services(s.node, s.hub),
 		[]serve.Service{{Name: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
 			pb.RegisterNodeServiceServer(r, monitor.Server{Monitor: s.monitor})
 			pb.RegisterActionServiceServer(r, s.actions)
+		}}, {Name: StatusAPI, PartOf: ownAPI, GRPC: func(r grpc.ServiceRegistrar) {
+			pb.RegisterNodeServiceServer(r, monitor.StatusServer{Monitor: s.monitor})
 		}}},
 	), nil
 }
@@ -44,4 +51,5 @@ type backends struct {
 	smeshing v1.Smeshing
 	network  v1.Network
 	post     network.PostParams
+	audit    func(context.Context, string, func(context.Context) error) error
 }

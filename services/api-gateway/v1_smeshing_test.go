@@ -25,6 +25,7 @@ import (
 func startWithRequests(t testing.TB, change ...func(*apigateway.Deps)) *gateway {
 	t.Helper()
 	g := &gateway{World: seedtest.Start(t)}
+	g.serveAudit(t)
 	cfg := apigateway.DefaultConfig()
 	cfg.Network = g.Seed.Network()
 	cfg.PublicServices = append(append(cfg.PublicServices, cfg.PrivateServices...), "postInfo")

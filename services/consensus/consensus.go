@@ -169,32 +169,6 @@ func (s *Service) Degraded() error {
 	return nil
 }
 
-// stallLayers is how many layers without a block, or of a ballot without its epoch's
-// beacon, are reported as a stall. Alerts have the same threshold.
-const stallLayers = 8
-
-// Stalled returns what the network has been lacking for several layers: blocks, or the
-// beacon of ballots. It is nil before the first block, and in a process that does not
-// lead.
-func (s *Service) Stalled() error {
-	e := s.engine.Load()
-	if s.candidate == nil || e == nil {
-		return nil
-	}
-	st, leader := e.Status(), s.candidate.leadership.Load()
-	switch {
-	case st.Waiting > stallLayers:
-		return errors.New("ballots wait for the beacon of their epoch; until then this node has no votes")
-	case st.LastBlock == 0 || st.LastBlock+stallLayers >= st.Current:
-		return nil
-	case leader != nil && !leader.synced.Load():
-		return fmt.Errorf("syncing: layer %d of %d is applied", st.InState, st.Current)
-	case st.InState+stallLayers < st.Current:
-		return fmt.Errorf("no block was applied since layer %d: the layers after it wait for votes", st.LastBlock)
-	}
-	return fmt.Errorf("no block since layer %d", st.LastBlock)
-}
-
 // Run recovers from Postgres and serves until ctx ends; a live service does so whenever
 // this process holds the lease. It returns when everything that it started has ended.
 func (s *Service) Run(ctx context.Context) error {

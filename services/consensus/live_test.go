@@ -242,7 +242,6 @@ func TestRestart_AfterEveryLayer(t *testing.T) {
 		p = n.run("a")
 		n.awaitLeader(p)
 		n.await("the clock's layer", func() bool { return p.Degraded() == nil })
-		require.NoError(t, p.Stalled())
 	}
 	restart(0)
 	first := n.genesis + 1
@@ -306,12 +305,9 @@ func TestDegraded_BehindTheClock(t *testing.T) {
 		return n.query("SELECT FROM consensus.layers WHERE layer = $1 AND processed", int64(first))
 	})
 	require.NoError(t, leader.Degraded())
-	require.NoError(t, leader.Stalled())
 	n.clock.Hang(20 * n.params.LayerDuration)
 	require.ErrorContains(t, leader.Degraded(), "behind the clock: layer 20 of 40 is processed")
-	require.ErrorContains(t, leader.Stalled(), "no block was applied since layer 20")
 	require.NoError(t, standby.Degraded())
-	require.NoError(t, standby.Stalled())
 	n.end(standby)
 	n.end(leader)
 }

@@ -191,7 +191,9 @@ type AddIdentitiesRequest struct {
 	// The size of the PoST data that post-workers make; 0 leaves it to the node's settings.
 	Units uint32 `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
 	// Empty is the node's.
-	Coinbase      string `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Coinbase string `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	// Names of key files, such as a.key, instead of count and prefix.
+	Names         []string `protobuf:"bytes,5,rep,name=names,proto3" json:"names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -252,6 +254,13 @@ func (x *AddIdentitiesRequest) GetCoinbase() string {
 		return x.Coinbase
 	}
 	return ""
+}
+
+func (x *AddIdentitiesRequest) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
 }
 
 type SetCoinbaseRequest struct {
@@ -735,6 +744,96 @@ func (x *RetireIdentityResponse) GetSince() *timestamppb.Timestamp {
 	return nil
 }
 
+type ExportIdentityRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A name or an id.
+	Identity      string `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportIdentityRequest) Reset() {
+	*x = ExportIdentityRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportIdentityRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportIdentityRequest) ProtoMessage() {}
+
+func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
+func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ExportIdentityRequest) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
+}
+
+type ExportIdentityResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A JSON document for "smeshery identity import".
+	Records       []byte `protobuf:"bytes,1,opt,name=records,proto3" json:"records,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ExportIdentityResponse) Reset() {
+	*x = ExportIdentityResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ExportIdentityResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ExportIdentityResponse) ProtoMessage() {}
+
+func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
+func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *ExportIdentityResponse) GetRecords() []byte {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
 type SetLogLevelRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A service, a module of go-spacemesh, or "*" for all.
@@ -747,7 +846,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -759,7 +858,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -772,7 +871,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -799,7 +898,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -811,7 +910,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -824,7 +923,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -844,7 +943,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -856,7 +955,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -869,7 +968,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -892,12 +991,13 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
-	"\x13StopSmeshingRequest\"v\n" +
+	"\x13StopSmeshingRequest\"\x8c\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
-	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\"L\n" +
+	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x14\n" +
+	"\x05names\x18\x05 \x03(\tR\x05names\"L\n" +
 	"\x12SetCoinbaseRequest\x12\x1a\n" +
 	"\bcoinbase\x18\x01 \x01(\tR\bcoinbase\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\"I\n" +
@@ -928,14 +1028,18 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"d\n" +
 	"\x16RetireIdentityResponse\x12\x18\n" +
 	"\arecords\x18\x01 \x01(\fR\arecords\x120\n" +
-	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"B\n" +
+	"\x05since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"3\n" +
+	"\x15ExportIdentityRequest\x12\x1a\n" +
+	"\bidentity\x18\x01 \x01(\tR\bidentity\"2\n" +
+	"\x16ExportIdentityResponse\x12\x18\n" +
+	"\arecords\x18\x01 \x01(\fR\arecords\"B\n" +
 	"\x12SetLogLevelRequest\x12\x16\n" +
 	"\x06module\x18\x01 \x01(\tR\x06module\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\",\n" +
 	"\x12ListActionsRequest\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x03R\x06before\"D\n" +
 	"\x13ListActionsResponse\x12-\n" +
-	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xf7\x05\n" +
+	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xd2\x06\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -944,7 +1048,8 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
 	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
-	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12C\n" +
+	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
+	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12C\n" +
 	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
@@ -960,7 +1065,7 @@ func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 	return file_api_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*Action)(nil),                 // 0: smeshery.v1.Action
 	(*StartSmeshingRequest)(nil),   // 1: smeshery.v1.StartSmeshingRequest
@@ -974,15 +1079,17 @@ var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*ImportKeyResponse)(nil),      // 9: smeshery.v1.ImportKeyResponse
 	(*RetireIdentityRequest)(nil),  // 10: smeshery.v1.RetireIdentityRequest
 	(*RetireIdentityResponse)(nil), // 11: smeshery.v1.RetireIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 12: smeshery.v1.SetLogLevelRequest
-	(*ListActionsRequest)(nil),     // 13: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 14: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 15: google.protobuf.Timestamp
+	(*ExportIdentityRequest)(nil),  // 12: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 13: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 14: smeshery.v1.SetLogLevelRequest
+	(*ListActionsRequest)(nil),     // 15: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 16: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 17: google.protobuf.Timestamp
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
-	15, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	17, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	8,  // 1: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	15, // 2: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	17, // 2: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
 	0,  // 3: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
 	1,  // 4: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
 	2,  // 5: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
@@ -992,20 +1099,22 @@ var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
 	6,  // 9: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
 	7,  // 10: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
 	10, // 11: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	12, // 12: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	13, // 13: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	0,  // 14: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	0,  // 15: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	0,  // 16: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	0,  // 17: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	0,  // 18: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	0,  // 19: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	9,  // 20: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	11, // 21: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	0,  // 22: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	14, // 23: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	14, // [14:24] is the sub-list for method output_type
-	4,  // [4:14] is the sub-list for method input_type
+	12, // 12: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	14, // 13: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	15, // 14: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	0,  // 15: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	0,  // 16: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	0,  // 17: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	0,  // 18: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	0,  // 19: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	0,  // 20: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	9,  // 21: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	11, // 22: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	13, // 23: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	0,  // 24: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	16, // 25: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	15, // [15:26] is the sub-list for method output_type
+	4,  // [4:15] is the sub-list for method input_type
 	4,  // [4:4] is the sub-list for extension type_name
 	4,  // [4:4] is the sub-list for extension extendee
 	0,  // [0:4] is the sub-list for field type_name
@@ -1022,7 +1131,7 @@ func file_api_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   15,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

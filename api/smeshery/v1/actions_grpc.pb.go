@@ -27,6 +27,7 @@ const (
 	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
+	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
 	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
 	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
 )
@@ -60,6 +61,9 @@ type ActionServiceClient interface {
 	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
 	// NOT_FOUND: the node has no such key of that name.
 	RetireIdentity(ctx context.Context, in *RetireIdentityRequest, opts ...grpc.CallOption) (*RetireIdentityResponse, error)
+	// ExportIdentity retires an identity and returns the records of what it signed, without its key. Only an import
+	// into the stopped node ends the retirement.
+	ExportIdentity(ctx context.Context, in *ExportIdentityRequest, opts ...grpc.CallOption) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
 	// ListActions reads the audit, the newest action first.
@@ -154,6 +158,16 @@ func (c *actionServiceClient) RetireIdentity(ctx context.Context, in *RetireIden
 	return out, nil
 }
 
+func (c *actionServiceClient) ExportIdentity(ctx context.Context, in *ExportIdentityRequest, opts ...grpc.CallOption) (*ExportIdentityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ExportIdentityResponse)
+	err := c.cc.Invoke(ctx, ActionService_ExportIdentity_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
@@ -203,6 +217,9 @@ type ActionServiceServer interface {
 	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
 	// NOT_FOUND: the node has no such key of that name.
 	RetireIdentity(context.Context, *RetireIdentityRequest) (*RetireIdentityResponse, error)
+	// ExportIdentity retires an identity and returns the records of what it signed, without its key. Only an import
+	// into the stopped node ends the retirement.
+	ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
 	// ListActions reads the audit, the newest action first.
@@ -240,6 +257,9 @@ func (UnimplementedActionServiceServer) ImportKey(context.Context, *ImportKeyReq
 }
 func (UnimplementedActionServiceServer) RetireIdentity(context.Context, *RetireIdentityRequest) (*RetireIdentityResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method RetireIdentity not implemented")
+}
+func (UnimplementedActionServiceServer) ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ExportIdentity not implemented")
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
@@ -412,6 +432,24 @@ func _ActionService_RetireIdentity_Handler(srv interface{}, ctx context.Context,
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_ExportIdentity_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ExportIdentityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).ExportIdentity(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_ExportIdentity_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).ExportIdentity(ctx, req.(*ExportIdentityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(SetLogLevelRequest)
 	if err := dec(in); err != nil {
@@ -486,6 +524,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "RetireIdentity",
 			Handler:    _ActionService_RetireIdentity_Handler,
+		},
+		{
+			MethodName: "ExportIdentity",
+			Handler:    _ActionService_ExportIdentity_Handler,
 		},
 		{
 			MethodName: "SetLogLevel",

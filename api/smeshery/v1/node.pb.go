@@ -78,7 +78,7 @@ func (x Retirement_Cause) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Retirement_Cause.Descriptor instead.
 func (Retirement_Cause) EnumDescriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17, 0}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20, 0}
 }
 
 type GetStatusRequest struct {
@@ -173,6 +173,15 @@ type Status struct {
 	Totals   *Totals    `protobuf:"bytes,14,opt,name=totals,proto3" json:"totals,omitempty"`
 	// Of the last 24 epochs, ascending.
 	Rewards []*EpochRewards `protobuf:"bytes,15,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	Clock   *Clock          `protobuf:"bytes,16,opt,name=clock,proto3" json:"clock,omitempty"`
+	// After applied_layer; empty before the first layer with a state.
+	StateRoot string `protobuf:"bytes,17,opt,name=state_root,json=stateRoot,proto3" json:"state_root,omitempty"`
+	// Those of the last nine layers that have an output of hare or are applied, ascending.
+	Layers []*Layer `protobuf:"bytes,18,rep,name=layers,proto3" json:"layers,omitempty"`
+	// Of the coinbase.
+	Balance uint64 `protobuf:"varint,19,opt,name=balance,proto3" json:"balance,omitempty"`
+	// All identities, if the node has at most 32. Otherwise there are only totals.
+	Identities []*IdentityStep `protobuf:"bytes,20,rep,name=identities,proto3" json:"identities,omitempty"`
 	// The size of a unit of PoST data.
 	UnitBytes     uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -314,9 +323,294 @@ func (x *Status) GetRewards() []*EpochRewards {
 	return nil
 }
 
+func (x *Status) GetClock() *Clock {
+	if x != nil {
+		return x.Clock
+	}
+	return nil
+}
+
+func (x *Status) GetStateRoot() string {
+	if x != nil {
+		return x.StateRoot
+	}
+	return ""
+}
+
+func (x *Status) GetLayers() []*Layer {
+	if x != nil {
+		return x.Layers
+	}
+	return nil
+}
+
+func (x *Status) GetBalance() uint64 {
+	if x != nil {
+		return x.Balance
+	}
+	return 0
+}
+
+func (x *Status) GetIdentities() []*IdentityStep {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
 func (x *Status) GetUnitBytes() uint64 {
 	if x != nil {
 		return x.UnitBytes
+	}
+	return 0
+}
+
+type Clock struct {
+	state          protoimpl.MessageState `protogen:"open.v1"`
+	Genesis        *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=genesis,proto3" json:"genesis,omitempty"`
+	LayerDuration  *durationpb.Duration   `protobuf:"bytes,2,opt,name=layer_duration,json=layerDuration,proto3" json:"layer_duration,omitempty"`
+	LayersPerEpoch uint32                 `protobuf:"varint,3,opt,name=layers_per_epoch,json=layersPerEpoch,proto3" json:"layers_per_epoch,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
+}
+
+func (x *Clock) Reset() {
+	*x = Clock{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Clock) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Clock) ProtoMessage() {}
+
+func (x *Clock) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Clock.ProtoReflect.Descriptor instead.
+func (*Clock) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Clock) GetGenesis() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Genesis
+	}
+	return nil
+}
+
+func (x *Clock) GetLayerDuration() *durationpb.Duration {
+	if x != nil {
+		return x.LayerDuration
+	}
+	return nil
+}
+
+func (x *Clock) GetLayersPerEpoch() uint32 {
+	if x != nil {
+		return x.LayersPerEpoch
+	}
+	return 0
+}
+
+type Layer struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Number    uint32                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Proposals uint32                 `protobuf:"varint,2,opt,name=proposals,proto3" json:"proposals,omitempty"`
+	// Hare has ended. Its output is a block, or empty.
+	Decided   bool   `protobuf:"varint,3,opt,name=decided,proto3" json:"decided,omitempty"`
+	Output    string `protobuf:"bytes,4,opt,name=output,proto3" json:"output,omitempty"`
+	Certified bool   `protobuf:"varint,5,opt,name=certified,proto3" json:"certified,omitempty"`
+	// Empty until the layer is applied.
+	StateRoot string `protobuf:"bytes,6,opt,name=state_root,json=stateRoot,proto3" json:"state_root,omitempty"`
+	// The applied block; empty if there is none.
+	Block         string `protobuf:"bytes,7,opt,name=block,proto3" json:"block,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Layer) Reset() {
+	*x = Layer{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Layer) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Layer) ProtoMessage() {}
+
+func (x *Layer) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Layer.ProtoReflect.Descriptor instead.
+func (*Layer) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Layer) GetNumber() uint32 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Layer) GetProposals() uint32 {
+	if x != nil {
+		return x.Proposals
+	}
+	return 0
+}
+
+func (x *Layer) GetDecided() bool {
+	if x != nil {
+		return x.Decided
+	}
+	return false
+}
+
+func (x *Layer) GetOutput() string {
+	if x != nil {
+		return x.Output
+	}
+	return ""
+}
+
+func (x *Layer) GetCertified() bool {
+	if x != nil {
+		return x.Certified
+	}
+	return false
+}
+
+func (x *Layer) GetStateRoot() string {
+	if x != nil {
+		return x.StateRoot
+	}
+	return ""
+}
+
+func (x *Layer) GetBlock() string {
+	if x != nil {
+		return x.Block
+	}
+	return ""
+}
+
+// IdentityStep is what an identity does now. The first four fields are those of Identity.
+type IdentityStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Name  string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	State string                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
+	Note  string                 `protobuf:"bytes,4,opt,name=note,proto3" json:"note,omitempty"`
+	// Of the ATX that it works on or has just published; 0 if there is none.
+	PublishEpoch uint32 `protobuf:"varint,5,opt,name=publish_epoch,json=publishEpoch,proto3" json:"publish_epoch,omitempty"`
+	// The expected end of the step, and its completed part from 0 to 1. Not all steps have an estimate.
+	Until         *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=until,proto3" json:"until,omitempty"`
+	StepDone      *float64               `protobuf:"fixed64,7,opt,name=step_done,json=stepDone,proto3,oneof" json:"step_done,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IdentityStep) Reset() {
+	*x = IdentityStep{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IdentityStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IdentityStep) ProtoMessage() {}
+
+func (x *IdentityStep) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
+func (*IdentityStep) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *IdentityStep) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *IdentityStep) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *IdentityStep) GetState() string {
+	if x != nil {
+		return x.State
+	}
+	return ""
+}
+
+func (x *IdentityStep) GetNote() string {
+	if x != nil {
+		return x.Note
+	}
+	return ""
+}
+
+func (x *IdentityStep) GetPublishEpoch() uint32 {
+	if x != nil {
+		return x.PublishEpoch
+	}
+	return 0
+}
+
+func (x *IdentityStep) GetUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Until
+	}
+	return nil
+}
+
+func (x *IdentityStep) GetStepDone() float64 {
+	if x != nil && x.StepDone != nil {
+		return *x.StepDone
 	}
 	return 0
 }
@@ -331,7 +625,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -343,7 +637,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -356,7 +650,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Deadline) GetName() string {
@@ -393,7 +687,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -405,7 +699,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -418,7 +712,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Problem) GetAlert() string {
@@ -486,7 +780,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -498,7 +792,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -511,7 +805,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Service) GetName() string {
@@ -551,13 +845,15 @@ type Totals struct {
 	Units         uint64         `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
 	Bytes         uint64         `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	Eligibilities *Eligibilities `protobuf:"bytes,5,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// 0 if there was no reward.
+	LastRewardLayer uint32 `protobuf:"varint,6,opt,name=last_reward_layer,json=lastRewardLayer,proto3" json:"last_reward_layer,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -569,7 +865,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -582,7 +878,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -620,17 +916,29 @@ func (x *Totals) GetEligibilities() *Eligibilities {
 	return nil
 }
 
+func (x *Totals) GetLastRewardLayer() uint32 {
+	if x != nil {
+		return x.LastRewardLayer
+	}
+	return 0
+}
+
 type StateCount struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	State         string                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
-	Identities    uint32                 `protobuf:"varint,2,opt,name=identities,proto3" json:"identities,omitempty"`
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	State      string                 `protobuf:"bytes,1,opt,name=state,proto3" json:"state,omitempty"`
+	Identities uint32                 `protobuf:"varint,2,opt,name=identities,proto3" json:"identities,omitempty"`
+	// The highest publish_epoch, the latest until, the mean step_done and one note of these identities.
+	PublishEpoch  uint32                 `protobuf:"varint,3,opt,name=publish_epoch,json=publishEpoch,proto3" json:"publish_epoch,omitempty"`
+	Until         *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=until,proto3" json:"until,omitempty"`
+	StepDone      *float64               `protobuf:"fixed64,5,opt,name=step_done,json=stepDone,proto3,oneof" json:"step_done,omitempty"`
+	Note          string                 `protobuf:"bytes,6,opt,name=note,proto3" json:"note,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -642,7 +950,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -655,7 +963,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *StateCount) GetState() string {
@@ -672,6 +980,34 @@ func (x *StateCount) GetIdentities() uint32 {
 	return 0
 }
 
+func (x *StateCount) GetPublishEpoch() uint32 {
+	if x != nil {
+		return x.PublishEpoch
+	}
+	return 0
+}
+
+func (x *StateCount) GetUntil() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Until
+	}
+	return nil
+}
+
+func (x *StateCount) GetStepDone() float64 {
+	if x != nil && x.StepDone != nil {
+		return *x.StepDone
+	}
+	return 0
+}
+
+func (x *StateCount) GetNote() string {
+	if x != nil {
+		return x.Note
+	}
+	return ""
+}
+
 // Eligibilities are the slots for proposals in an epoch.
 type Eligibilities struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -686,7 +1022,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -698,7 +1034,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -711,7 +1047,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -745,7 +1081,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -757,7 +1093,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -770,7 +1106,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -799,7 +1135,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -811,7 +1147,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -824,7 +1160,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -865,7 +1201,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -877,7 +1213,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -890,7 +1226,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -932,14 +1268,16 @@ type ListIdentitiesResponse struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Identities []*Identity            `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// How many match.
-	Total         uint32 `protobuf:"varint,2,opt,name=total,proto3" json:"total,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Total uint32 `protobuf:"varint,2,opt,name=total,proto3" json:"total,omitempty"`
+	// Ids whose post-services were refused just now, because the node does not have their keys. At most 1,000.
+	RefusedPostServices []string `protobuf:"bytes,3,rep,name=refused_post_services,json=refusedPostServices,proto3" json:"refused_post_services,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -951,7 +1289,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -964,7 +1302,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -981,6 +1319,13 @@ func (x *ListIdentitiesResponse) GetTotal() uint32 {
 	return 0
 }
 
+func (x *ListIdentitiesResponse) GetRefusedPostServices() []string {
+	if x != nil {
+		return x.RefusedPostServices
+	}
+	return nil
+}
+
 type WatchIdentitiesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -989,7 +1334,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1001,7 +1346,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1014,7 +1359,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -1033,7 +1378,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1045,7 +1390,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1058,7 +1403,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1119,7 +1464,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1131,7 +1476,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1144,7 +1489,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Identity) GetId() string {
@@ -1294,7 +1639,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1306,7 +1651,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1319,7 +1664,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1354,7 +1699,7 @@ type Retirement struct {
 
 func (x *Retirement) Reset() {
 	*x = Retirement{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1366,7 +1711,7 @@ func (x *Retirement) String() string {
 func (*Retirement) ProtoMessage() {}
 
 func (x *Retirement) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1379,7 +1724,7 @@ func (x *Retirement) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
 func (*Retirement) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Retirement) GetCause() Retirement_Cause {
@@ -1407,7 +1752,7 @@ type Quarantine struct {
 
 func (x *Quarantine) Reset() {
 	*x = Quarantine{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1419,7 +1764,7 @@ func (x *Quarantine) String() string {
 func (*Quarantine) ProtoMessage() {}
 
 func (x *Quarantine) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1432,7 +1777,7 @@ func (x *Quarantine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quarantine.ProtoReflect.Descriptor instead.
 func (*Quarantine) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Quarantine) GetLastEpoch() uint32 {
@@ -1467,7 +1812,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1479,7 +1824,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1492,7 +1837,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -1543,7 +1888,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1555,7 +1900,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1568,7 +1913,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -1602,7 +1947,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1614,7 +1959,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1627,7 +1972,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -1655,7 +2000,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1667,7 +2012,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1680,7 +2025,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -1711,7 +2056,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1723,7 +2068,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +2081,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -1779,7 +2124,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +2136,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +2149,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -1841,7 +2186,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +2198,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +2211,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -1949,7 +2294,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1961,7 +2306,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1974,7 +2319,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2031,7 +2376,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2043,7 +2388,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2056,7 +2401,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Step) GetName() string {
@@ -2098,7 +2443,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2110,7 +2455,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2123,7 +2468,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2178,7 +2523,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2190,7 +2535,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2203,7 +2548,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2231,7 +2576,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2243,7 +2588,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2256,7 +2601,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2339,7 +2684,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2351,7 +2696,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2364,7 +2709,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Task) GetId() int64 {
@@ -2463,7 +2808,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2475,7 +2820,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2488,7 +2833,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Worker) GetName() string {
@@ -2567,7 +2912,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2579,7 +2924,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2592,7 +2937,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Disk) GetPlace() string {
@@ -2660,7 +3005,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2672,7 +3017,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2685,7 +3030,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -2706,7 +3051,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2718,7 +3063,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2731,7 +3076,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -2761,7 +3106,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2773,7 +3118,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2786,7 +3131,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -2823,7 +3168,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xd3\x04\n" +
+	"\x12WatchStatusRequest\"\x9d\x06\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -2840,9 +3185,40 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x120\n" +
 	"\bservices\x18\r \x03(\v2\x14.smeshery.v1.ServiceR\bservices\x12+\n" +
 	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x123\n" +
-	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12\x1d\n" +
+	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12(\n" +
+	"\x05clock\x18\x10 \x01(\v2\x12.smeshery.v1.ClockR\x05clock\x12\x1d\n" +
 	"\n" +
-	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\"N\n" +
+	"state_root\x18\x11 \x01(\tR\tstateRoot\x12*\n" +
+	"\x06layers\x18\x12 \x03(\v2\x12.smeshery.v1.LayerR\x06layers\x12\x18\n" +
+	"\abalance\x18\x13 \x01(\x04R\abalance\x129\n" +
+	"\n" +
+	"identities\x18\x14 \x03(\v2\x19.smeshery.v1.IdentityStepR\n" +
+	"identities\x12\x1d\n" +
+	"\n" +
+	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\"\xa9\x01\n" +
+	"\x05Clock\x124\n" +
+	"\agenesis\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\agenesis\x12@\n" +
+	"\x0elayer_duration\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rlayerDuration\x12(\n" +
+	"\x10layers_per_epoch\x18\x03 \x01(\rR\x0elayersPerEpoch\"\xc2\x01\n" +
+	"\x05Layer\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\rR\x06number\x12\x1c\n" +
+	"\tproposals\x18\x02 \x01(\rR\tproposals\x12\x18\n" +
+	"\adecided\x18\x03 \x01(\bR\adecided\x12\x16\n" +
+	"\x06output\x18\x04 \x01(\tR\x06output\x12\x1c\n" +
+	"\tcertified\x18\x05 \x01(\bR\tcertified\x12\x1d\n" +
+	"\n" +
+	"state_root\x18\x06 \x01(\tR\tstateRoot\x12\x14\n" +
+	"\x05block\x18\a \x01(\tR\x05block\"\xe3\x01\n" +
+	"\fIdentityStep\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
+	"\x05state\x18\x03 \x01(\tR\x05state\x12\x12\n" +
+	"\x04note\x18\x04 \x01(\tR\x04note\x12#\n" +
+	"\rpublish_epoch\x18\x05 \x01(\rR\fpublishEpoch\x120\n" +
+	"\x05until\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x12 \n" +
+	"\tstep_done\x18\a \x01(\x01H\x00R\bstepDone\x88\x01\x01B\f\n" +
+	"\n" +
+	"_step_done\"N\n" +
 	"\bDeadline\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12.\n" +
 	"\x04time\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xbb\x01\n" +
@@ -2860,7 +3236,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12G\n" +
 	"\x11unavailable_since\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x10unavailableSince\x12\x16\n" +
 	"\x06impact\x18\x03 \x01(\tR\x06impact\x12\x14\n" +
-	"\x05error\x18\x14 \x01(\tR\x05error\"\xc7\x01\n" +
+	"\x05error\x18\x14 \x01(\tR\x05error\"\xf3\x01\n" +
 	"\x06Totals\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x01 \x01(\rR\n" +
@@ -2868,13 +3244,20 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06states\x18\x02 \x03(\v2\x17.smeshery.v1.StateCountR\x06states\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\x04R\x05units\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12@\n" +
-	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\"B\n" +
+	"\religibilities\x18\x05 \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x12*\n" +
+	"\x11last_reward_layer\x18\x06 \x01(\rR\x0flastRewardLayer\"\xdd\x01\n" +
 	"\n" +
 	"StateCount\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\tR\x05state\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x02 \x01(\rR\n" +
-	"identities\"Q\n" +
+	"identities\x12#\n" +
+	"\rpublish_epoch\x18\x03 \x01(\rR\fpublishEpoch\x120\n" +
+	"\x05until\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x05until\x12 \n" +
+	"\tstep_done\x18\x05 \x01(\x01H\x00R\bstepDone\x88\x01\x01\x12\x12\n" +
+	"\x04note\x18\x06 \x01(\tR\x04noteB\f\n" +
+	"\n" +
+	"_step_done\"Q\n" +
 	"\rEligibilities\x12\x14\n" +
 	"\x05total\x18\x01 \x01(\rR\x05total\x12\x12\n" +
 	"\x04used\x18\x02 \x01(\rR\x04used\x12\x16\n" +
@@ -2891,12 +3274,13 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x12\n" +
 	"\x04sort\x18\x03 \x01(\tR\x04sort\x12\x16\n" +
 	"\x06offset\x18\x04 \x01(\rR\x06offset\x12\x14\n" +
-	"\x05limit\x18\x05 \x01(\rR\x05limit\"e\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\"\x99\x01\n" +
 	"\x16ListIdentitiesResponse\x125\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x14\n" +
-	"\x05total\x18\x02 \x01(\rR\x05total\"\x18\n" +
+	"\x05total\x18\x02 \x01(\rR\x05total\x122\n" +
+	"\x15refused_post_services\x18\x03 \x03(\tR\x13refusedPostServices\"\x18\n" +
 	"\x16WatchIdentitiesRequest\"v\n" +
 	"\x0fIdentityChanges\x125\n" +
 	"\n" +
@@ -3084,123 +3468,133 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 38)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(Retirement_Cause)(0),          // 0: smeshery.v1.Retirement.Cause
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 3: smeshery.v1.Status
-	(*Deadline)(nil),               // 4: smeshery.v1.Deadline
-	(*Problem)(nil),                // 5: smeshery.v1.Problem
-	(*Service)(nil),                // 6: smeshery.v1.Service
-	(*Totals)(nil),                 // 7: smeshery.v1.Totals
-	(*StateCount)(nil),             // 8: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 9: smeshery.v1.Eligibilities
-	(*EpochRewards)(nil),           // 10: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 11: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 12: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 13: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 14: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 15: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 16: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 17: smeshery.v1.IdentityOptions
-	(*Retirement)(nil),             // 18: smeshery.v1.Retirement
-	(*Quarantine)(nil),             // 19: smeshery.v1.Quarantine
-	(*Storage)(nil),                // 20: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 21: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 22: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 23: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 24: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 25: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 26: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 27: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 28: smeshery.v1.Step
-	(*Signature)(nil),              // 29: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 30: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 31: smeshery.v1.Work
-	(*Task)(nil),                   // 32: smeshery.v1.Task
-	(*Worker)(nil),                 // 33: smeshery.v1.Worker
-	(*Disk)(nil),                   // 34: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 35: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 36: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 37: smeshery.v1.Coinbase
-	nil,                            // 38: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 39: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 40: google.protobuf.Duration
+	(*Clock)(nil),                  // 4: smeshery.v1.Clock
+	(*Layer)(nil),                  // 5: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 6: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 7: smeshery.v1.Deadline
+	(*Problem)(nil),                // 8: smeshery.v1.Problem
+	(*Service)(nil),                // 9: smeshery.v1.Service
+	(*Totals)(nil),                 // 10: smeshery.v1.Totals
+	(*StateCount)(nil),             // 11: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 12: smeshery.v1.Eligibilities
+	(*EpochRewards)(nil),           // 13: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 14: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 15: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 16: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 17: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 18: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 19: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 20: smeshery.v1.IdentityOptions
+	(*Retirement)(nil),             // 21: smeshery.v1.Retirement
+	(*Quarantine)(nil),             // 22: smeshery.v1.Quarantine
+	(*Storage)(nil),                // 23: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 24: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 25: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 26: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 27: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 28: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 29: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 30: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 31: smeshery.v1.Step
+	(*Signature)(nil),              // 32: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 33: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 34: smeshery.v1.Work
+	(*Task)(nil),                   // 35: smeshery.v1.Task
+	(*Worker)(nil),                 // 36: smeshery.v1.Worker
+	(*Disk)(nil),                   // 37: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 38: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 39: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 40: smeshery.v1.Coinbase
+	nil,                            // 41: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 42: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 43: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	39, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	4,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	5,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	6,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	7,  // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	10, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	39, // 6: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	39, // 7: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	8,  // 8: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	9,  // 9: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	39, // 10: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	16, // 11: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	16, // 12: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	39, // 13: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	24, // 14: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	9,  // 15: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	11, // 16: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	4,  // 17: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	17, // 18: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	18, // 19: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
-	19, // 20: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
-	20, // 21: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	22, // 22: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	23, // 23: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 24: smeshery.v1.Retirement.cause:type_name -> smeshery.v1.Retirement.Cause
-	39, // 25: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
-	21, // 26: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	40, // 27: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	39, // 28: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	39, // 29: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	39, // 30: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	16, // 31: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	28, // 32: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	27, // 33: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	32, // 34: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	29, // 35: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	11, // 36: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	28, // 37: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	9,  // 38: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	39, // 39: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	39, // 40: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	32, // 41: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	32, // 42: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	33, // 43: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	34, // 44: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	40, // 45: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	24, // 46: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	39, // 47: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	39, // 48: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	39, // 49: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	38, // 50: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	40, // 51: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	37, // 52: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 53: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 54: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	12, // 55: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	14, // 56: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	25, // 57: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	30, // 58: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	35, // 59: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 60: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 61: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	13, // 62: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	15, // 63: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	26, // 64: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	31, // 65: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	36, // 66: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	60, // [60:67] is the sub-list for method output_type
-	53, // [53:60] is the sub-list for method input_type
-	53, // [53:53] is the sub-list for extension type_name
-	53, // [53:53] is the sub-list for extension extendee
-	0,  // [0:53] is the sub-list for field type_name
+	42, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	7,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	8,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	9,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	10, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	13, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	4,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	5,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	6,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	42, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	43, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	42, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	42, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	42, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	11, // 14: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	12, // 15: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	42, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	42, // 17: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	19, // 18: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	19, // 19: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	42, // 20: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	27, // 21: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	12, // 22: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	14, // 23: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	7,  // 24: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	20, // 25: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	21, // 26: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
+	22, // 27: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
+	23, // 28: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	25, // 29: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	26, // 30: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 31: smeshery.v1.Retirement.cause:type_name -> smeshery.v1.Retirement.Cause
+	42, // 32: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
+	24, // 33: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	43, // 34: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	42, // 35: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	42, // 36: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	42, // 37: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	19, // 38: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	31, // 39: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	30, // 40: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	35, // 41: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	32, // 42: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	14, // 43: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	31, // 44: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	12, // 45: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	42, // 46: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	42, // 47: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	35, // 48: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	35, // 49: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	36, // 50: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	37, // 51: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	43, // 52: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	27, // 53: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	42, // 54: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	42, // 55: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	42, // 56: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	41, // 57: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	43, // 58: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	40, // 59: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 60: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 61: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	15, // 62: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	17, // 63: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	28, // 64: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	33, // 65: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	38, // 66: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 67: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 68: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	16, // 69: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	18, // 70: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	29, // 71: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	34, // 72: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	39, // 73: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	67, // [67:74] is the sub-list for method output_type
+	60, // [60:67] is the sub-list for method input_type
+	60, // [60:60] is the sub-list for extension type_name
+	60, // [60:60] is the sub-list for extension extendee
+	0,  // [0:60] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3208,13 +3602,15 @@ func file_api_smeshery_v1_node_proto_init() {
 	if File_api_smeshery_v1_node_proto != nil {
 		return
 	}
+	file_api_smeshery_v1_node_proto_msgTypes[5].OneofWrappers = []any{}
+	file_api_smeshery_v1_node_proto_msgTypes[10].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   38,
+			NumMessages:   41,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

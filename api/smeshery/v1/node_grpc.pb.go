@@ -40,7 +40,9 @@ type NodeServiceClient interface {
 	// GetStatus returns whether all is well, and what to do if not. It also replies while services or
 	// Postgres are unavailable, with the last known values.
 	GetStatus(ctx context.Context, in *GetStatusRequest, opts ...grpc.CallOption) (*Status, error)
-	// WatchStatus sends the status each time that the node has read it, about once a second.
+	// WatchStatus sends the status at once, and again whenever the node has read it: about every second. A slow
+	// client skips to the newest status. If a reading takes longer than three seconds, the last status is sent
+	// again, so silence means that the connection is lost.
 	WatchStatus(ctx context.Context, in *WatchStatusRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Status], error)
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(ctx context.Context, in *ListIdentitiesRequest, opts ...grpc.CallOption) (*ListIdentitiesResponse, error)
@@ -160,7 +162,9 @@ type NodeServiceServer interface {
 	// GetStatus returns whether all is well, and what to do if not. It also replies while services or
 	// Postgres are unavailable, with the last known values.
 	GetStatus(context.Context, *GetStatusRequest) (*Status, error)
-	// WatchStatus sends the status each time that the node has read it, about once a second.
+	// WatchStatus sends the status at once, and again whenever the node has read it: about every second. A slow
+	// client skips to the newest status. If a reading takes longer than three seconds, the last status is sent
+	// again, so silence means that the connection is lost.
 	WatchStatus(*WatchStatusRequest, grpc.ServerStreamingServer[Status]) error
 	// ListIdentities filters and sorts the node's identities.
 	ListIdentities(context.Context, *ListIdentitiesRequest) (*ListIdentitiesResponse, error)

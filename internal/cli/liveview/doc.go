@@ -1,7 +1,6 @@
-// Package liveview shows the state of a running network: a view that is redrawn on a terminal,
+// Package liveview shows the status of a running node: a view that is redrawn on a terminal,
 // plain lines elsewhere.
 //
-// A Watcher reads a State from the services' tables, whenever the stream of events reports a
-// change. Render and Lines are pure functions of states: the view of one, and the changes
-// between two.
+// It computes nothing about the node. Render and Lines are pure functions of the messages of
+// smeshery.v1: the view of one status, and the changes between two.
 package liveview

@@ -1,31 +1,36 @@
 package liveview
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/types/known/durationpb"
+	"google.golang.org/protobuf/types/known/timestamppb"
 	"pgregory.net/rapid"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/layerclock"
-	"github.com/smeshery/smeshery/pkg/wire"
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-var genesis = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+func second(n int) *timestamppb.Timestamp {
+	return timestamppb.New(time.Unix(1_900_000_000+int64(n), 0))
+}
 
-func at(seconds float64) *State {
-	return &State{
-		Now:            genesis.Add(time.Duration(seconds * float64(time.Second))),
-		Clock:          layerclock.Clock{Genesis: genesis, LayerDuration: 6 * time.Second},
-		LayersPerEpoch: 10, Coinbase: "standalone1me",
+// at returns a status some seconds after genesis.
+func at(seconds int, identities ...*pb.IdentityStep) *pb.Status {
+	layer := uint32(max(seconds, 0) / 6)
+	return &pb.Status{
+		Time: second(seconds), Layer: layer, Epoch: layer / 10, Coinbase: "standalone1me",
+		Clock:      &pb.Clock{Genesis: second(0), LayerDuration: durationpb.New(6 * time.Second), LayersPerEpoch: 10},
+		Identities: identities, Totals: &pb.Totals{Identities: uint32(len(identities))},
 	}
 }
 
-func identity(i byte, step activation.Step) Identity {
-	return Identity{IdentityStep: activation.IdentityStep{Node: wire.NodeID{i}, Name: string('a'+rune(i)) + ".key", Step: step}}
+func identity(i int, state string) *pb.IdentityStep {
+	return &pb.IdentityStep{Id: fmt.Sprintf("%02x%062d", i, 0), Name: string('a'+rune(i)) + ".key", State: state}
 }
 
 func TestRender_BeforeGenesis(t *testing.T) {
@@ -36,98 +41,79 @@ func TestRender_BeforeGenesis(t *testing.T) {
 }
 
 func TestRender_FewIdentities(t *testing.T) {
-	s := at(139)
+	waiting, stuck := identity(1, "waiting_for_poet"), identity(2, "registering")
+	waiting.StepDone, waiting.Until = new(0.5), second(169)
+	stuck.Note = "no PoET\x1bavailable"
+	s := at(139, waiting, stuck)
 	s.Balance = 1_500_000_000
-	making := identity(0, activation.StepInit)
-	making.Labels, making.Total, making.Rate = 32, 128, 16
-	waiting := identity(1, activation.StepWaitPoet)
-	waiting.Since, waiting.Until = s.Now.Add(-30*time.Second), s.Now.Add(30*time.Second)
-	stuck := identity(2, activation.StepRegister)
-	stuck.Message = "no PoET available"
-	s.Identities = []Identity{making, waiting, stuck}
-	s.Layers = []Layer{{ID: 22, Ballots: 3, Decided: true, Output: wire.BlockID{0xab}, Certified: true, Applied: true, Block: wire.BlockID{0xab}, StateRoot: wire.Hash32{0xcd}}}
-	text := strings.Join(Render(s, 100, 30), "\n")
-	for _, want := range []string{
+	s.Layers = []*pb.Layer{
+		{Number: 22, Proposals: 3, Decided: true, Output: "ab", Certified: true, Block: "ab", StateRoot: "cd"},
+	}
+	s.Problems = []*pb.Problem{{Summary: "Not synced", Detail: "0 peers"}}
+	require.Equal(t, []string{
 		"epoch 2    [██████··············] next in 41s",
 		"layer 23   [███·················] next in 5s",
-		"a 00000000  [█████···············] initializing, 6s left",
+		"",
 		"b 01000000  [██████████··········] waiting for the PoET's proof, 30s left",
 		"c 02000000  registering with the PoET (no PoET available)",
-		"last layer 22: 3 proposals", "hare       output ab00000000", "cert.      certified", "block      applied ab00000000",
-		"state root cd000000", "coinbase   standalone1me", "balance    1.5 SMH",
-	} {
-		require.Contains(t, text, want)
-	}
+		"",
+		"last layer 22: 3 proposals", "hare       output ab", "cert.      certified", "block      applied ab",
+		"state root cd", "coinbase   standalone1me", "balance    1.5 SMH", "!          Not synced (0 peers)",
+	}, Render(s, 100, 30))
 }
 
-func TestRender_SummarisesManyIdentities(t *testing.T) {
+func TestRender_SummarizesManyIdentities(t *testing.T) {
 	s := at(10)
-	for i := range byte(100) {
-		id := identity(i, activation.StepPublished)
-		id.Publish = 3
-		if i < 40 {
-			id = identity(i, activation.StepInit)
-			id.Labels, id.Total = uint64(i), 40
-		}
-		s.Identities = append(s.Identities, id)
+	s.Totals = &pb.Totals{Identities: 100, States: []*pb.StateCount{
+		{State: "initializing", Identities: 40, StepDone: new(0.5), Until: second(70)},
+		{State: "published", Identities: 60, PublishEpoch: 3},
+	}}
+	lines := []string{
+		"40 [██████████··········] initializing, 1m0s left for the slowest", "60 ATX of epoch 3 published",
 	}
-	text := strings.Join(Render(s, 100, 24), "\n")
-	require.Contains(t, text, "100 identities")
-	require.Contains(t, text, "40 [██████████··········] initializing")
-	require.Contains(t, text, "60 ATX of epoch 3 published")
-	require.NotContains(t, text, "01000000")
+	require.Subset(t, Render(s, 100, 24), []string{"100 identities", "      " + lines[0], "      " + lines[1]})
+	require.Equal(t, []string{"epoch 0", "identities: " + lines[0], "identities: " + lines[1]}, Lines(at(-1), s))
+	require.Empty(t, Lines(s, s))
 }
 
 func TestRender_FitsTerminal(t *testing.T) {
-	steps := stepsInOrder()
 	rapid.Check(t, func(t *rapid.T) {
-		s := at(rapid.Float64Range(-100, 1e6).Draw(t, "now"))
-		for i := range rapid.IntRange(0, 60).Draw(t, "identities") {
-			id := identity(byte(i), rapid.SampledFrom(steps).Draw(t, "step"))
-			id.Message = rapid.StringN(0, 50, 50).Draw(t, "note")
-			s.Identities = append(s.Identities, id)
+		identities := make([]*pb.IdentityStep, rapid.IntRange(0, 32).Draw(t, "identities"))
+		for i := range identities {
+			identities[i] = identity(i, "proving")
+			identities[i].Note = rapid.StringN(0, 50, 50).Draw(t, "note")
 		}
 		width, height := rapid.IntRange(1, 200).Draw(t, "width"), rapid.IntRange(1, 60).Draw(t, "height")
-		lines := Render(s, width, height)
+		lines := Render(at(rapid.IntRange(-100, 1e6).Draw(t, "now"), identities...), width, height)
 		require.LessOrEqual(t, len(lines), height)
 		for _, l := range lines {
 			require.LessOrEqual(t, utf8.RuneCountInString(l), width)
+			require.NotContains(t, l, "\n")
 		}
 	})
 }
 
 func TestLines_ReportChanges(t *testing.T) {
-	before := at(119)
-	before.Identities = []Identity{identity(0, activation.StepProve)}
-	now := at(121)
-	now.Identities = []Identity{identity(0, activation.StepPublished)}
-	now.Identities[0].Publish = 1
-	now.Layers = []Layer{{ID: 20, Decided: true, Ballots: 2}}
+	before, published := at(119, identity(0, "proving")), identity(0, "published")
+	require.Equal(t, []string{"epoch 1", "identity a 00000000: proving"}, Lines(nil, before))
+
+	published.PublishEpoch = 1
+	now := at(121, published)
+	now.Layers = []*pb.Layer{{Number: 20, Decided: true, Proposals: 2}}
 	require.Equal(t, []string{"epoch 2", "identity a 00000000: ATX of epoch 1 published"}, Lines(before, now))
 
-	later := at(127)
-	later.Identities = now.Identities
-	later.Layers = []Layer{{ID: 20, Decided: true, Ballots: 2, Applied: true}, {ID: 21}}
-	later.Balance = 5
-	require.Equal(t, []string{"layer 20: 2 proposals, hare empty output, applied empty, state 0000000000, coinbase 0.000000005 SMH"}, Lines(now, later))
+	later := at(127, published)
+	later.Layers, later.Balance = []*pb.Layer{{Number: 20, Decided: true, Proposals: 2, StateRoot: "00"}, {Number: 21}}, 5
+	require.Equal(t, []string{
+		"layer 20: 2 proposals, hare empty output, applied empty, state 00, coinbase 0.000000005 SMH",
+	}, Lines(now, later))
 	require.Empty(t, Lines(later, later))
-
-	stalled := at(200)
-	stalled.Identities, stalled.Layers, stalled.Stalled = later.Identities, later.Layers, "no block since layer 20"
-	require.Equal(t, []string{"epoch 3", "no block since layer 20"}, Lines(later, stalled))
-	require.Empty(t, Lines(stalled, stalled))
-	require.Contains(t, strings.Join(Render(stalled, 100, 30), "\n"), "!          no block since layer 20")
-
-	unavailable := at(128)
-	unavailable.Problem = "gone"
-	unavailable.Identities, unavailable.Layers = later.Identities, later.Layers
-	require.Equal(t, []string{"gone"}, Lines(later, unavailable))
 }
 
-func TestLines_SummariseManyIdentities(t *testing.T) {
-	now := at(1)
-	for i := range byte(20) {
-		now.Identities = append(now.Identities, identity(i, activation.StepRegister))
-	}
-	require.Equal(t, []string{"epoch 0", "identities: 20 registering with the PoET"}, Lines(at(-1), now))
+func TestLines_ReportAProblemOnce(t *testing.T) {
+	first, second := at(2), at(3)
+	first.Problems = []*pb.Problem{{Alert: "NoBlocks", Summary: "No block for 9 layers"}}
+	second.Problems = []*pb.Problem{{Alert: "NoBlocks", Summary: "No block for 10 layers"}}
+	require.Equal(t, []string{"No block for 9 layers"}, Lines(at(1), first))
+	require.Empty(t, Lines(first, second))
 }

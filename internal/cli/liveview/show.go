@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/term"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
 // Screen is the output of the view.
@@ -28,17 +29,11 @@ func (s *Screen) size() (width, height int) {
 	return width, height
 }
 
-// How often the state is read, and the delay after an event, to batch following ones.
-const (
-	pollInterval = time.Second
-	eventDelay   = 150 * time.Millisecond
-)
-
 // Repaint shows a text that changes, every interval until ctx ends: in place on a terminal, and
 // one below the other elsewhere.
 func Repaint(ctx context.Context, s Screen, interval time.Duration, text func(context.Context) string) error {
-	v := &view{screen: s}
-	defer v.end()
+	v := New(s)
+	defer v.Close()
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
 	for {
@@ -57,7 +52,7 @@ func Repaint(ctx context.Context, s Screen, interval time.Duration, text func(co
 	}
 }
 
-func (v *view) paint(text string) error {
+func (v *View) paint(text string) error {
 	if v.screen.Terminal < 0 {
 		_, err := io.WriteString(v.screen.Out, text+"\n")
 		return err
@@ -70,72 +65,35 @@ func (v *view) paint(text string) error {
 	return v.replace(lines[:min(len(lines), height-1)], height)
 }
 
-// Show shows the network until ctx ends.
-func Show(ctx context.Context, w *Watcher, s Screen) error {
-	following, stop := context.WithCancel(ctx)
-	var follower sync.WaitGroup
-	// Without events the state is still polled.
-	follower.Go(func() { _ = w.Follow(following) })
-	defer follower.Wait()
-	defer stop()
-	v := &view{screen: s}
-	defer v.end()
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	for {
-		state := w.Read(ctx)
-		if ctx.Err() != nil {
-			return nil
-		}
-		if err := v.show(state); err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-tick.C:
-		case <-w.Changed():
-			select {
-			case <-ctx.Done():
-				return nil
-			case <-time.After(eventDelay):
-			}
-		}
-	}
-}
-
-// view is the current content of the screen.
-type view struct {
+// View is the current content of a screen.
+type View struct {
 	screen Screen
-	before *State
+	before *pb.Status
 	// lines is the number of lines that the view has on the terminal.
 	lines int
 }
 
-func (v *view) show(now *State) error {
-	before := v.before
-	if before == nil {
-		before = &State{Clock: now.Clock, LayersPerEpoch: now.LayersPerEpoch}
+// New returns an empty view. Close it after the last Show.
+func New(s Screen) *View { return &View{screen: s} }
+
+// Show shows a status.
+func (v *View) Show(now *pb.Status) error {
+	if v.screen.Terminal >= 0 {
+		width, height := v.screen.size()
+		return v.replace(Render(now, width, height-1), height)
 	}
-	// While the database is unavailable, show the last known values.
-	if now.Problem != "" {
-		now.Identities, now.Layers, now.Balance = before.Identities, before.Layers, before.Balance
-	}
+	lines := Lines(v.before, now)
 	v.before = now
-	if v.screen.Terminal < 0 {
-		for _, line := range Lines(before, now) {
-			if _, err := fmt.Fprintf(v.screen.Out, "%s %s\n", now.Now.Local().Format("15:04:05"), line); err != nil {
-				return err
-			}
+	for _, line := range lines {
+		if _, err := fmt.Fprintf(v.screen.Out, "%s %s\n", timeOfDay(now.Time), line); err != nil {
+			return err
 		}
-		return nil
 	}
-	width, height := v.screen.size()
-	return v.replace(Render(now, width, height-1), height)
+	return nil
 }
 
 // replace writes lines in the place of those before.
-func (v *view) replace(lines []string, height int) error {
+func (v *View) replace(lines []string, height int) error {
 	var b strings.Builder
 	b.WriteString(up(min(v.lines, height-1)))
 	for _, line := range lines {
@@ -155,8 +113,8 @@ func up(n int) string {
 	return fmt.Sprintf("\x1b[?25l\x1b[%dF", n)
 }
 
-// end shows the cursor again.
-func (v *view) end() {
+// Close shows the cursor again.
+func (v *View) Close() {
 	if v.screen.Terminal >= 0 {
 		_, _ = io.WriteString(v.screen.Out, "\x1b[?25h")
 	}

@@ -229,7 +229,7 @@ func Check(ctx context.Context, db *DB, s Schema) error {
 }
 
 // Newer checks schemas, and returns the names of those that a newer release has migrated.
-func Newer(ctx context.Context, db *DB, schemas ...Schema) (names []string, err error) {
+func Newer(ctx context.Context, db Querier, schemas ...Schema) (names []string, err error) {
 	for _, s := range schemas {
 		newer, err := s.check(ctx, db)
 		if err != nil {

@@ -84,6 +84,7 @@ func (p *Plan) values(i int) section {
 	config := clusterSettings()
 	config["genesis"], config["p2p"] = p.genesis(), peers
 	config["main"]["poet-servers"] = []section{{"address": "http://" + p.PoET}}
+	config["api"] = section{"publicservices": publicServices()}
 	config["bootstrap"] = section{"bootstrap-url": "http://" + p.Bootstrap}
 	return section{
 		"network": p.Preset, "coinbase": p.coinbase(i), "config": config,
@@ -106,9 +107,9 @@ func Attach(dir, plan string) (*Network, error) {
 	if len(n.Plan.Nodes) == 0 || len(n.Plan.Accounts) == 0 {
 		return nil, fmt.Errorf("%s: expected a plan with nodes and accounts", plan)
 	}
-	for i, node := range n.Plan.Nodes {
+	for _, node := range n.Plan.Nodes {
 		// It counts as running, without a process here.
-		n.nodes = append(n.nodes, &member{Node: node, coinbase: n.Plan.coinbase(i), process: new(process.Process), cancel: func() {}})
+		n.nodes = append(n.nodes, &member{Node: node, process: new(process.Process), cancel: func() {}})
 	}
 	n.documents, err = n.newDocuments()
 	return n, err

@@ -21,7 +21,7 @@ func TestCluster_OneNetwork(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, n.members(), 3)
 
-	for _, m := range n.members() {
+	for i, m := range n.members() {
 		raw, err := os.ReadFile(filepath.Join(dir, m.Name, "values.json"))
 		require.NoError(t, err)
 		var values struct {
@@ -34,7 +34,8 @@ func TestCluster_OneNetwork(t *testing.T) {
 		params, err := cfg.Params()
 		require.NoError(t, err)
 		require.Equal(t, n.documents.params, params)
-		require.Equal(t, m.coinbase, values.Coinbase)
+		require.Equal(t, n.Plan.coinbase(i), values.Coinbase)
+		require.Contains(t, cfg.API.PublicServices, "smeshery_status")
 	}
 
 	reply := httptest.NewRecorder()

@@ -33,10 +33,9 @@ type Network struct {
 // member is a node, which runs unless it was stopped.
 type member struct {
 	Node
-	coinbase string
-	process  *process.Process
-	notify   func(format string, args ...any)
-	polled   polled
+	process *process.Process
+	notify  func(format string, args ...any)
+	polled  polled
 	// separated is set while the node does not connect to some others.
 	separated atomic.Bool
 
@@ -83,7 +82,7 @@ func (n *Network) prepare(i int) (*member, error) {
 	if err := atomicfile.Replace(file, settings, 0o600); err != nil {
 		return nil, err
 	}
-	return &member{Node: node, coinbase: n.Plan.coinbase(i), notify: n.notify, process: &process.Process{
+	return &member{Node: node, notify: n.notify, process: &process.Process{
 		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home}, Log: filepath.Join(home, "output.log"),
 	}}, nil
 }

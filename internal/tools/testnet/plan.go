@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wallet"
 	"github.com/smeshery/smeshery/pkg/wire"
+	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -250,6 +252,11 @@ func (p *Plan) genesis() section {
 	return section{"genesis-time": p.Genesis.Format(time.RFC3339), "accounts": balances}
 }
 
+// publicServices add the node's status to the default ones, so that the table needs no credentials, also in Kubernetes.
+func publicServices() []string {
+	return slices.Concat(apigateway.DefaultConfig().PublicServices, []string{apigateway.StatusAPI})
+}
+
 // settings returns the configuration file of a node.
 func (p *Plan) settings(i int) ([]byte, error) {
 	n := &p.Nodes[i]
@@ -270,7 +277,7 @@ func (p *Plan) settings(i int) ([]byte, error) {
 		"p2p":     peers,
 		"api": {
 			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private, "grpc-post-listener": n.Post,
-			"grpc-json-listener": n.JSON, "grpc-tls-listener": "",
+			"grpc-json-listener": n.JSON, "grpc-tls-listener": "", "publicservices": publicServices(),
 		},
 		"bootstrap": {"bootstrap-url": "http://" + p.Bootstrap},
 		"smeshing":  {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.coinbase(i)},

@@ -3,7 +3,6 @@ package testnet
 import (
 	"bytes"
 	"context"
-	"encoding/hex"
 	"fmt"
 	"os"
 	"strconv"
@@ -12,16 +11,16 @@ import (
 	"text/tabwriter"
 	"time"
 
-	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
-	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Status is what a node reports.
+// Status is a row of the table: figures of a node's smeshery.v1.Status, and of its process.
 type Status struct {
 	Name string `json:"name"`
 	// State is "running", "starting" or "stopped".
@@ -35,8 +34,10 @@ type Status struct {
 	Root    string `json:"root"`
 	// Balance of the account that receives the node's rewards, in smidge.
 	Balance uint64 `json:"balance"`
-	// Rewarded is the layer of its last reward; 0 if there is none.
+	// Rewarded is the layer of the last reward of its identities; 0 if there is none.
 	Rewarded uint32 `json:"rewarded"`
+	// Problems is how many the node reports.
+	Problems int `json:"problems"`
 	// Separated: the node was separated from others by a partition.
 	Separated bool `json:"separated"`
 	// Differs: another node has another root after the same layer.
@@ -104,32 +105,27 @@ func (m *member) status(ctx context.Context) Status {
 	if err != nil {
 		return s
 	}
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-	defer cancel()
-	reply, err := pb.NewNodeServiceClient(conn).Status(ctx, &pb.StatusRequest{})
+	now, err := firstStatus(ctx, conn)
 	m.polled.record(err)
 	if err != nil {
 		return s
 	}
-	s.State = "running"
-	now := reply.GetStatus()
-	s.Peers, s.Synced, s.Layer = now.GetConnectedPeers(), now.GetIsSynced(), now.GetTopLayer().GetNumber()
-	state := pb.NewGlobalStateServiceClient(conn)
-	root, err := state.GlobalStateHash(ctx, &pb.GlobalStateHashRequest{})
-	if err == nil {
-		s.Applied, s.Root = root.GetResponse().GetLayer().GetNumber(), hex.EncodeToString(root.GetResponse().GetRootHash())
-	}
-	account, err := state.Account(ctx, &pb.AccountRequest{AccountId: &pb.AccountId{Address: m.coinbase}})
-	if err == nil {
-		s.Balance = account.GetAccountWrapper().GetStateCurrent().GetBalance().GetValue()
-	}
-	rewards, err := v2.NewRewardServiceClient(conn).List(ctx, &v2.RewardRequest{
-		FilterBy: &v2.RewardRequest_Coinbase{Coinbase: m.coinbase}, Limit: 1, SortOrder: v2.SortOrder_DESC,
-	})
-	if err == nil && len(rewards.GetRewards()) > 0 {
-		s.Rewarded = rewards.GetRewards()[0].GetLayer()
-	}
+	s.State, s.Peers, s.Synced = "running", uint64(now.Peers), now.Synced
+	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
+	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
+	s.Identities = int(now.Totals.GetIdentities())
 	return s
+}
+
+// firstStatus returns the status that a node has read last. Unlike GetStatus, that costs the node no query.
+func firstStatus(ctx context.Context, conn *grpc.ClientConn) (*pb.Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	defer cancel()
+	stream, err := pb.NewNodeServiceClient(conn).WatchStatus(ctx, new(pb.WatchStatusRequest))
+	if err != nil {
+		return nil, err
+	}
+	return stream.Recv()
 }
 
 // compare marks nodes that disagree about the state after a layer.
@@ -166,7 +162,7 @@ func usage(pid int) (memory int64, cpu float64) {
 func Table(all []Status) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast reward\tmemory\tCPU")
+	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast reward\tproblems\tmemory\tCPU")
 	for _, s := range all {
 		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
 		if strings.Trim(root, "0") == "" { // before the first layer with a state
@@ -190,8 +186,9 @@ func Table(all []Status) string {
 		if s.Memory > 0 {
 			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\t%s\n",
-			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities, float64(s.Balance)/coin, rewarded, used)
+		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%d\t%t\t%d\t%.1f SMH\t%s\t%d\t%s\n",
+			s.Name, state, s.Layer, applied, root, s.Peers, s.Synced, s.Identities,
+			float64(s.Balance)/coin, rewarded, s.Problems, used)
 	}
 	_ = w.Flush()
 	return b.String()

@@ -188,26 +188,6 @@ func urlOf(socket, database string) string {
 	return "postgres:///" + url.PathEscape(database) + "?" + q.Encode()
 }
 
-// RunningURL returns the connection string of a server that another process runs in cfg.Dir, for
-// tools that connect to a running node.
-func RunningURL(cfg Config) (string, error) {
-	cfg, err := cfg.withDefaults()
-	if err != nil {
-		return "", err
-	}
-	s := &Server{cfg: cfg, layout: layoutOf(cfg.Dir)}
-	dirs := []string{s.layout.run}
-	if dir, ok := s.storedSocketDir(); ok {
-		dirs = append(dirs, dir)
-	}
-	for _, dir := range dirs {
-		if _, err = os.Stat(filepath.Join(dir, socketName)); err == nil {
-			return urlOf(dir, cfg.Database), nil
-		}
-	}
-	return "", fmt.Errorf("socket of the running server: %w", err)
-}
-
 // Database returns the name of the database.
 func (s *Server) Database() string { return s.cfg.Database }
 

@@ -113,13 +113,11 @@ func TestStart_NoPortAndDurable(t *testing.T) {
 
 func TestStart_InUse(t *testing.T) {
 	dir := t.TempDir()
-	cmd, _ := child(t, dir)
+	cmd, url := child(t, dir)
 	_, err := postgres.Start(t.Context(), postgres.Config{Dir: dir, Settings: fast})
 	require.ErrorIs(t, err, postgres.ErrInUse)
 	require.ErrorContains(t, err, dir)
 	require.ErrorContains(t, err, fmt.Sprint(cmd.Process.Pid))
-	url, err := postgres.RunningURL(postgres.Config{Dir: dir})
-	require.NoError(t, err)
 	require.Equal(t, 1, query[int](t, url, "", "SELECT 1"))
 }
 
@@ -176,13 +174,8 @@ func TestStart_LongPath(t *testing.T) {
 	u, err := url.Parse(s.URL("x"))
 	require.NoError(t, err)
 	require.Equal(t, s.SocketDir(), u.Query().Get("host"))
-	visit, err := postgres.RunningURL(postgres.Config{Dir: dir})
-	require.NoError(t, err)
-	require.Equal(t, s.URL(s.Database()), visit)
 	s.Stop(t.Context())
 	require.NoDirExists(t, s.SocketDir())
-	_, err = postgres.RunningURL(postgres.Config{Dir: dir})
-	require.ErrorIs(t, err, os.ErrNotExist)
 }
 
 func TestStart_PrivateParentDirectory(t *testing.T) {

@@ -58,6 +58,9 @@ func actorOf(ctx context.Context) string {
 	if !ok {
 		return "unknown"
 	}
+	if client.Addr.Network() == "unix" {
+		return "operator (API, socket)"
+	}
 	name := "operator"
 	if info, ok := client.AuthInfo.(credentials.TLSInfo); ok && len(info.State.PeerCertificates) > 0 {
 		name = info.State.PeerCertificates[0].Subject.String()
@@ -92,6 +95,12 @@ func (s *Server) record(ctx context.Context, description string, do func(context
 		s.Log.Error("result of action not stored in the audit", "action", description, telemetry.KeyErr, err)
 	}
 	return action, failure.Err()
+}
+
+// Audit does a change that was requested over another API as an action. The errors of do must have codes.
+func (s *Server) Audit(ctx context.Context, description string, do func(context.Context) error) error {
+	_, err := s.audited(ctx, description, do)
+	return err
 }
 
 func request[Req, Rep any](ctx context.Context, n *node.Node, e contract.Endpoint[Req, Rep], r Req) (Rep, error) {

@@ -29,22 +29,18 @@ var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 
 // AddIdentities implements ActionService.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
-	if r.Count < 1 || r.Count > maxAdded {
-		return nil, invalid("count is %d, expected 1 to %d", r.Count, maxAdded)
-	}
-	if !validPrefix.MatchString(r.Prefix) {
-		return nil, invalid("prefix is %.60q, expected up to 40 letters, digits, - and _", r.Prefix)
-	}
 	coinbase, err := s.coinbase(r.Coinbase)
 	if err = cmp.Or(err, s.checkUnits(r.Units)); err != nil {
 		return nil, err
 	}
-	steps, err := activation.Steps(ctx, s.Node.DB)
+	names, err := s.namesOf(ctx, r)
 	if err != nil {
-		return nil, node.Failed(err)
+		return nil, err
 	}
-	names := nextNames(steps, r.Prefix, r.Count)
 	description := "Add identities " + strings.Join(slices.Compact([]string{names[0], names[len(names)-1]}), " to ")
+	if len(r.Names) > 0 {
+		description = "Add identities " + strings.Join(names, ", ")
+	}
 	if r.Units > 0 {
 		description += fmt.Sprintf(", units: %d", r.Units)
 	}
@@ -59,6 +55,25 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 		}
 		return nil
 	})
+}
+
+// namesOf returns the names of the key files that a request adds.
+func (s *Server) namesOf(ctx context.Context, r *pb.AddIdentitiesRequest) ([]string, error) {
+	for _, name := range r.Names {
+		if stem, ok := strings.CutSuffix(name, ".key"); !ok || !validPrefix.MatchString(stem) {
+			return nil, invalid("name is %.60q, expected up to 40 letters, digits, - and _, and then .key", name)
+		}
+	}
+	switch count := cmp.Or(len(r.Names), int(r.Count)); {
+	case count < 1 || count > maxAdded:
+		return nil, invalid("count is %d, expected 1 to %d", count, maxAdded)
+	case len(r.Names) > 0:
+		return r.Names, nil
+	case !validPrefix.MatchString(r.Prefix):
+		return nil, invalid("prefix is %.60q, expected up to 40 letters, digits, - and _", r.Prefix)
+	}
+	steps, err := activation.Steps(ctx, s.Node.DB)
+	return nextNames(steps, r.Prefix, r.Count), node.Failed(err)
 }
 
 // nextNames returns names of key files after the highest number with the prefix.

@@ -1,5 +1,6 @@
 // Package monitor answers "is all well, and what do I do?" from the rows and replies of the
-// services. It implements smeshery.v1.NodeService; the console renders the same messages.
+// services. It implements smeshery.v1.NodeService; the console, the live view, the
+// commands and testnet render the same messages (ADR 0029).
 //
 // All pages share one immutable Snapshot, so the cost of reading does not grow with their number.
 // It has three parts, which are read at intervals that grow with their cost:
@@ -8,8 +9,8 @@
 //	inventory  steps, tasks, workers, incidents       1 s, and 1 s more for 1,000 identities
 //	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
 //
-// Without an open page the intervals are five times as long. Calls over gRPC and actions read all
-// parts at once.
+// Without an open page or a stream the intervals are five times as long. Unary calls over gRPC and
+// actions read all parts at once.
 //
 // A part that cannot be read retains its last values, and the status names the service that is
 // unavailable. The status has the problems that the monitor finds in these parts, and those that

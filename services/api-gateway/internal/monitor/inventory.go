@@ -17,7 +17,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -46,10 +45,11 @@ type facts struct {
 	tasks     []activation.Task
 	workers   []activation.Worker
 	incidents []activation.Incident
+	refused   []activation.UnknownPostService
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [6]error
+	var errs [7]error
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
@@ -58,6 +58,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.details, errs[5] = activation.AllLocalDetails(ctx, q)
 	f.keys = f.copies.Any()
 	f.addStepless()
+	f.refused, errs[6] = activation.UnknownPostServices(ctx, q)
 	return cmp.Or(errs[:]...)
 }
 
@@ -71,6 +72,8 @@ type Inventory struct {
 	index      map[wire.NodeID]int
 	sorted     sync.Map // []*pb.Identity by order
 	totals     *pb.Totals
+	// steps are those of all identities, if they are few.
+	steps []*pb.IdentityStep
 	// work has no Queue; its pages are from queue.
 	work     *pb.Work
 	queue    []*pb.Task
@@ -98,25 +101,6 @@ func newInventory(f *facts) *Inventory {
 	v.findProblems()
 	v.sum()
 	return v
-}
-
-func (v *Inventory) sum() {
-	t := &pb.Totals{Identities: uint32(len(v.identities)), Eligibilities: new(pb.Eligibilities)}
-	counts := make(map[string]uint32)
-	for _, i := range v.identities {
-		counts[i.State]++
-		t.Units += uint64(i.Units)
-		t.Bytes += i.Data.Done * post.LabelSize
-		t.Eligibilities.Total += i.Eligibilities.GetTotal()
-		t.Eligibilities.Used += i.Eligibilities.GetUsed()
-		t.Eligibilities.Missed += i.Eligibilities.GetMissed()
-	}
-	for _, s := range states {
-		if n := counts[string(s)]; n > 0 {
-			t.States = append(t.States, &pb.StateCount{State: string(s), Identities: n})
-		}
-	}
-	v.totals = t
 }
 
 // Identity returns a local identity; nil for others.

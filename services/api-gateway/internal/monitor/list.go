@@ -49,7 +49,13 @@ func (v *Inventory) List(r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesRespons
 		return nil, status.Errorf(codes.InvalidArgument, "limit is %d, expected at most %d", r.Limit, maxIdentities)
 	}
 	all, err := v.Matching(r)
-	return &pb.ListIdentitiesResponse{Total: uint32(len(all)), Identities: Window(all, r.Offset, cmp.Or(r.Limit, maxIdentities))}, err
+	out := &pb.ListIdentitiesResponse{
+		Total: uint32(len(all)), Identities: Window(all, r.Offset, cmp.Or(r.Limit, maxIdentities)),
+	}
+	for _, refused := range Window(v.facts.refused, 0, maxIdentities) {
+		out.RefusedPostServices = append(out.RefusedPostServices, refused.Node.String())
+	}
+	return out, err
 }
 
 // Matching is List without offset and limit.

@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -26,12 +25,16 @@ const (
 	earningsPause  = 6 * time.Millisecond
 	// readTimeout bounds the reading of these parts.
 	readTimeout = time.Minute
+	// heartbeat is how long Next waits at most.
+	heartbeat = 3 * time.Second
 )
 
 // Snapshot is the state of the node at one time. Neither it nor its messages may be changed.
 type Snapshot struct {
 	Status *pb.Status
 	*Inventory
+	// replaced is closed when there is a newer snapshot.
+	replaced chan struct{}
 }
 
 // Monitor reads snapshots. It is safe for concurrent use.
@@ -92,16 +95,16 @@ func (m *Monitor) Current(ctx context.Context) *Snapshot {
 	return m.refresh(context.WithoutCancel(ctx), 1)
 }
 
-// Next waits for a snapshot that is newer than last.
-func (m *Monitor) Next(ctx context.Context, last *Snapshot) (*Snapshot, error) {
-	for {
-		if s := m.Current(ctx); s != last {
-			return s, nil
-		}
-		if err := actor.Sleep(ctx, interval/4); err != nil {
-			return nil, err
-		}
+// Next waits for a newer snapshot than last, and returns the newest. It returns last again after
+// heartbeat, or when ctx ends.
+func (m *Monitor) Next(ctx context.Context, last *Snapshot) *Snapshot {
+	wait, cancel := context.WithTimeout(ctx, heartbeat)
+	defer cancel()
+	select {
+	case <-last.replaced:
+	case <-wait.Done():
 	}
+	return m.Current(ctx)
 }
 
 // Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.
@@ -117,8 +120,10 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	if m.vitals.database == nil {
 		m.vitals.database = m.readParts(ctx, factor)
 	}
-	s := &Snapshot{Status: m.status(m.node.Now()), Inventory: m.inventory}
-	m.current.Store(s)
+	s := &Snapshot{Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{})}
+	if last := m.current.Swap(s); last != nil {
+		close(last.replaced)
+	}
 	return s
 }
 

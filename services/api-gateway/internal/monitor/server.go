@@ -43,17 +43,15 @@ func (s Server) GetStatus(ctx context.Context, _ *pb.GetStatusRequest) (*pb.Stat
 	return s.Monitor.Fresh(ctx).Status, nil
 }
 
-// WatchStatus implements NodeService. A slow client skips snapshots.
+// WatchStatus implements NodeService.
 func (s Server) WatchStatus(_ *pb.WatchStatusRequest, stream grpc.ServerStreamingServer[pb.Status]) error {
-	for now := s.Monitor.Fresh(stream.Context()); ; {
-		err := stream.Send(now.Status)
-		if err == nil {
-			now, err = s.Monitor.Next(stream.Context(), now)
-		}
-		if err != nil {
+	ctx := stream.Context()
+	for now := s.Monitor.Current(ctx); ctx.Err() == nil; now = s.Monitor.Next(ctx, now) {
+		if err := stream.Send(now.Status); err != nil {
 			return err
 		}
 	}
+	return node.Failed(ctx.Err())
 }
 
 // ListIdentities implements NodeService.
@@ -78,4 +76,16 @@ func (s Server) ListCoinbases(ctx context.Context, r *pb.ListCoinbasesRequest) (
 	return withSnapshot(ctx, s.Monitor, func(ctx context.Context, now *Snapshot) (*pb.ListCoinbasesResponse, error) {
 		return s.Monitor.Coinbases(ctx, now, r.Offset)
 	})
+}
+
+// StatusServer implements only WatchStatus of NodeService. Its clients share the snapshots and cause no queries,
+// so it can be served to anyone who may see the status.
+type StatusServer struct {
+	pb.UnimplementedNodeServiceServer
+	Monitor *Monitor
+}
+
+// WatchStatus implements NodeService.
+func (s StatusServer) WatchStatus(r *pb.WatchStatusRequest, stream grpc.ServerStreamingServer[pb.Status]) error {
+	return Server{Monitor: s.Monitor}.WatchStatus(r, stream)
 }

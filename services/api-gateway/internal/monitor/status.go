@@ -41,6 +41,7 @@ type vitals struct {
 	signs     health.Signs
 	layers    node.Status
 	lastBlock wire.LayerID
+	tip       tip
 	replicas  []string
 	peers     contract.GossipReply
 	settings  *contract.SmeshingReply
@@ -81,10 +82,12 @@ func (v *vitals) readRows(ctx context.Context, n *node.Node) error {
 	layers, e1 := n.Progress(ctx)
 	lastBlock, e2 := state.LastAppliedBlock(ctx, n.DB)
 	replicas, e3 := activation.Replicas(ctx, n.DB)
-	if err := cmp.Or(e1, e2, e3); err != nil {
+	tip, e4 := v.readTip(ctx, n.DB, layers)
+	if err := cmp.Or(e1, e2, e3, e4); err != nil {
 		return err
 	}
 	v.signs, v.layers, v.lastBlock, v.replicas = signs, layers, lastBlock, replicas
+	v.tip = tip
 	return nil
 }
 
@@ -95,6 +98,8 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		Epoch: uint32(m.calendar.EpochAt(now)), Layer: uint32(m.calendar.Clock.LayerAt(now)),
 		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied), Synced: v.peers.Synced, Peers: v.peers.Peers,
 		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now), Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
+		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
+		Identities: m.inventory.steps,
 	}
 	s.UnitBytes = m.node.Network.Post.LabelsPerUnit * post.LabelSize
 	if v.settings != nil {

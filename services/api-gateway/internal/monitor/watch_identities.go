@@ -27,8 +27,8 @@ func (s Server) WatchIdentities(
 				return err
 			}
 		}
-		for last := now.Inventory; now.Inventory == last; {
-			if now, err = s.Monitor.Next(ctx, now); err != nil {
+		for last := now.Inventory; now.Inventory == last; now = s.Monitor.Next(ctx, now) {
+			if err := ctx.Err(); err != nil {
 				return err
 			}
 		}

@@ -30,6 +30,7 @@ const (
 	Private = "private"
 	Post    = "post"
 	TLS     = "tls"
+	Socket  = "socket"
 )
 
 // Limits of a server that operators may change.
@@ -72,13 +73,16 @@ func Listen(ctx context.Context, o Options, services []Service) (*Server, error)
 		return nil, fmt.Errorf("%s grpc listener: %w", o.Name, err)
 	}
 	warnIfExposed(o.Log, o.Name, lis.Addr())
-	s := &Server{name: o.Name, lis: lis, log: o.Log, health: health.NewServer()}
 	var accept []tap.ServerInHandle
 	if o.Token != nil {
 		accept = append(accept, requireToken(o))
 	}
-	options := slices.Concat(parameters(o), lis.GRPC(accept...), observe(o))
-	s.grpc = grpc.NewServer(options...)
+	return newServer(lis, o, services, lis.GRPC(accept...)), nil
+}
+
+func newServer(lis net.Listener, o Options, services []Service, options []grpc.ServerOption) *Server {
+	s := &Server{name: o.Name, lis: lis, log: o.Log, health: health.NewServer()}
+	s.grpc = grpc.NewServer(slices.Concat(parameters(o), options, observe(o))...)
 	for _, service := range services {
 		service.GRPC(s.grpc)
 	}
@@ -87,7 +91,7 @@ func Listen(ctx context.Context, o Options, services []Service) (*Server, error)
 	}
 	healthpb.RegisterHealthServer(s.grpc, s.health)
 	reflection.Register(s.grpc)
-	return s, nil
+	return s
 }
 
 // parameters are spec 09 §2.2, but for pings of the private listener: every minute, so

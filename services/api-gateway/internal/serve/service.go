@@ -3,6 +3,7 @@ package serve
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/grpc-ecosystem/grpc-gateway/v2/runtime"
 	"google.golang.org/grpc"
@@ -12,6 +13,8 @@ import (
 type Service struct {
 	// Name is such as "account_v2alpha1" (spec 09 §2.1).
 	Name string
+	// PartOf names a service that includes this one, and replaces it on a listener that has both.
+	PartOf string
 	// GRPC registers it on a server. The same Service may be registered on several.
 	GRPC func(grpc.ServiceRegistrar)
 	// JSON registers it on the JSON gateway, in process; nil if it has no JSON form.
@@ -35,7 +38,9 @@ func (c Catalogue) Choose(listener string, names []string) ([]Service, error) {
 		if !ok {
 			return nil, fmt.Errorf("unknown service %s", name)
 		}
-		out = append(out, s)
+		if s.PartOf == "" || !slices.Contains(names, s.PartOf) {
+			out = append(out, s)
+		}
 	}
 	return out, nil
 }

@@ -63,12 +63,14 @@ const recoverDelay = time.Second
 
 // Recover ends the process; the next start recovers as configured. The fields of the
 // request are ignored.
-func (s *adminService) Recover(context.Context, *pb.RecoverRequest) (*emptypb.Empty, error) {
+func (s *adminService) Recover(ctx context.Context, _ *pb.RecoverRequest) (*emptypb.Empty, error) {
 	if s.Stop == nil {
 		return nil, status.Error(codes.FailedPrecondition, "this process does not stop by request: start the node again with the recovery configured")
 	}
-	time.AfterFunc(recoverDelay, s.Stop)
-	return &emptypb.Empty{}, nil
+	return &emptypb.Empty{}, s.change(ctx, "Stop the process for a recovery", func(context.Context) error {
+		time.AfterFunc(recoverDelay, s.Stop)
+		return nil
+	})
 }
 
 // PeerInfoStream lists the connected peers.

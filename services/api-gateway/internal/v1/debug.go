@@ -8,6 +8,7 @@ import (
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
@@ -121,9 +122,9 @@ func (s *debugService) proposal(e live.Proposal) *pb.Proposal {
 }
 
 // ChangeLogLevel changes the log level of a module. Its errors have no gRPC code.
-func (s *debugService) ChangeLogLevel(_ context.Context, in *pb.ChangeLogLevelRequest) (*emptypb.Empty, error) {
-	if err := s.Logs.Set(in.GetModule(), in.GetLevel()); err != nil {
-		return nil, err
-	}
-	return &emptypb.Empty{}, nil
+func (s *debugService) ChangeLogLevel(ctx context.Context, in *pb.ChangeLogLevelRequest) (*emptypb.Empty, error) {
+	description := fmt.Sprintf("Set the log level of %.40q to %.40q in the gateway's process", in.Module, in.Level)
+	return &emptypb.Empty{}, s.change(ctx, description, func(context.Context) error {
+		return status.Convert(s.Logs.Set(in.GetModule(), in.GetLevel())).Err()
+	})
 }

@@ -39,6 +39,8 @@ type Deps struct {
 	Live     *live.Hub
 	Smeshing Smeshing
 	Network  Network
+	// Audit does a change between its two entries in the audit. Every method that changes the node uses it.
+	Audit func(ctx context.Context, description string, do func(context.Context) error) error
 	// Logs changes log levels; nil has no modules.
 	Logs *telemetry.Levels
 	// Stop ends the process, for AdminService.Recover; if nil, Recover fails.
@@ -78,6 +80,15 @@ func service[S any](
 		GRPC: func(r grpc.ServiceRegistrar) { r.RegisterService(&desc, server) },
 		JSON: func(ctx context.Context, mux *runtime.ServeMux) error { return json(ctx, mux, server) },
 	}
+}
+
+// change is Audit with the timeout of a unary call.
+func (a *api) change(ctx context.Context, description string, do func(context.Context) error) error {
+	return a.Audit(ctx, description, func(ctx context.Context) error {
+		ctx, cancel := a.Node.Bound(ctx)
+		defer cancel()
+		return do(ctx)
+	})
 }
 
 func invalid(text string) error { return status.Error(codes.InvalidArgument, text) }

@@ -3,6 +3,7 @@ package v1
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v1"
@@ -81,10 +82,16 @@ func (s *smesherService) StartSmeshing(ctx context.Context, in *pb.StartSmeshing
 	if now.Smeshing {
 		return nil, internal("failed to start smeshing: already started")
 	}
-	if err := s.Smeshing.Start(ctx, coinbase, options(in.GetOpts())); err != nil {
-		return nil, internal("failed to start smeshing: " + err.Error())
+	o, description := options(in.GetOpts()), "Start smeshing, coinbase: "+s.Node.Text(coinbase)
+	if o.Units > 0 {
+		description += fmt.Sprintf(", units: %d, directory: %.200q", o.Units, o.Dir)
 	}
-	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, nil
+	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
+		if err := s.Smeshing.Start(ctx, coinbase, o); err != nil {
+			return internal("failed to start smeshing: " + err.Error())
+		}
+		return nil
+	})
 }
 
 func options(o *pb.PostSetupOpts) contract.DataOptions {
@@ -98,18 +105,21 @@ func options(o *pb.PostSetupOpts) contract.DataOptions {
 
 // StopSmeshing stops smeshing, and deletes the data if requested.
 func (s *smesherService) StopSmeshing(ctx context.Context, in *pb.StopSmeshingRequest) (*pb.StopSmeshingResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
-	if err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); err != nil {
-		if errors.Is(err, node.ErrNoActivation) {
-			return nil, errNotSupervised
-		}
-		if errors.Is(err, errFilesRetained) {
-			return nil, status.Error(codes.FailedPrecondition, err.Error())
-		}
-		return nil, internal("failed to stop smeshing: " + err.Error())
+	description := "Stop smeshing"
+	if in.GetDeleteFiles() {
+		description += ", and delete the PoST data"
 	}
-	return &pb.StopSmeshingResponse{Status: &rpc.Status{}}, nil
+	return &pb.StopSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
+		switch err := s.Smeshing.Stop(ctx, in.GetDeleteFiles()); {
+		case errors.Is(err, node.ErrNoActivation):
+			return errNotSupervised
+		case errors.Is(err, errFilesRetained):
+			return status.Error(codes.FailedPrecondition, err.Error())
+		case err != nil:
+			return internal("failed to stop smeshing: " + err.Error())
+		}
+		return nil
+	})
 }
 
 // SmesherIDs returns all identities whose keys this node has.
@@ -140,8 +150,6 @@ func (s *smesherService) Coinbase(ctx context.Context, _ *emptypb.Empty) (*pb.Co
 
 // SetCoinbase changes the account that receives rewards, from the next ATX on.
 func (s *smesherService) SetCoinbase(ctx context.Context, in *pb.SetCoinbaseRequest) (*pb.SetCoinbaseResponse, error) {
-	ctx, cancel := s.Node.Bound(ctx)
-	defer cancel()
 	if in.GetId() == nil {
 		return nil, invalid("`Id` must be provided")
 	}
@@ -149,10 +157,10 @@ func (s *smesherService) SetCoinbase(ctx context.Context, in *pb.SetCoinbaseRequ
 	if err != nil {
 		return nil, err
 	}
-	if err := s.Smeshing.SetCoinbase(ctx, coinbase); err != nil {
-		return nil, unserved(err)
-	}
-	return &pb.SetCoinbaseResponse{Status: &rpc.Status{}}, nil
+	description := "Set the node's coinbase to " + s.Node.Text(coinbase)
+	return &pb.SetCoinbaseResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
+		return unserved(s.Smeshing.SetCoinbase(ctx, coinbase))
+	})
 }
 
 // PostSetupStatus returns the progress of the PoST data.

@@ -20,7 +20,7 @@ const hadData = `SELECT coalesce(s.trouble, ''),
 FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1`
 
 const noDataHere = "it had PoST data, but no disk of this node has it: bring the data here, connect its post-service, " +
-	`or run "smeshery identity reinitialize"`
+	`or run "smeshery identity initialize"`
 
 // neverHadData reports whether data may be initialized for the identity: it never had any, or an
 // operator requested it. Otherwise it returns false once the data is available again. An identity

@@ -20,7 +20,7 @@ import (
 const (
 	causeDisk    = "its PoST data is on a disk that is not mounted where it was"
 	causeMissing = "its PoST data is missing on its disk"
-	remedy       = ": mount or restore it, or run \"smeshery identity reinitialize\""
+	remedy       = ": mount or restore it, or run \"smeshery identity initialize\""
 )
 
 // trouble is a change of whether PoST data can be used.

@@ -56,7 +56,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.Empty(t, announce(here).Elsewhere)
 			require.Equal(t, c.lost, announce(c.then).Lost)
 			require.Contains(t, q.trouble(t, 1), c.says)
-			require.Contains(t, q.trouble(t, 1), "smeshery identity reinitialize")
+			require.Contains(t, q.trouble(t, 1), "smeshery identity initialize")
 			require.NoError(t, q.count(t.Context()))
 			reported := q.events(t)
 			require.NotZero(t, reported)

@@ -1,0 +1,127 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/pkg/signing"
+)
+
+// maxCreated is the most key files that one command writes.
+const maxCreated = 100_000
+
+func identityCreate(e *env) *cobra.Command {
+	f := newIdentityFlags("create [NAME.key …] [flags]", "create identities",
+		`Creates key files in go-spacemesh's format, with the given names or the next unused ones.
+A running node creates up to 100 at a time, and uses them at once. Otherwise the files are
+written to the data directory for the next start.`)
+	n, r := newNodeClient(e, f.set, f.dir), new(pb.AddIdentitiesRequest)
+	f.set.Uint32Var(&r.Count, "count", 1, "`number` of identities to create if no name is given")
+	f.set.StringVar(&r.Prefix, "prefix", "", "running node: name them `PREFIX`-0001.key and so on; default identity")
+	f.set.Uint32Var(&r.Units, "units", 0, "running node: `number` of units for each; default as the node's settings say")
+	f.set.StringVar(&r.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
+	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		if err := f.parse(args, 0, -1); err != nil {
+			return exitError, err
+		}
+		needsNode := n.api != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != ""
+		if *total && needsNode {
+			return exitError, usagef("--total prepares a data directory, and has no flags for a running node")
+		}
+		if !*total {
+			r.Names, r.Prefix = args, cmp.Or(r.Prefix, "identity")
+			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, errNoNode) {
+				return exitOK, err
+			}
+		}
+		return exitOK, f.createKeyFiles(e, int(r.Count), *total)
+	})
+}
+
+// addIdentities has a running node create identities. It prints the ids of named ones, which post-services need.
+func addIdentities(ctx context.Context, n *nodeClient, r *pb.AddIdentitiesRequest) error {
+	return n.call(ctx, func(ctx context.Context, conn *grpc.ClientConn) error {
+		done, err := pb.NewActionServiceClient(conn).AddIdentities(ctx, r)
+		if err != nil {
+			return err
+		}
+		showDone(n.stdout, done)
+		for _, name := range r.Names {
+			h, err := pb.NewNodeServiceClient(conn).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: name})
+			if err != nil {
+				fmt.Fprintf(n.stdout, "%s is not listed yet; see smeshery identity info %[1]s\n", name)
+				continue
+			}
+			fmt.Fprintf(n.stdout, "%s %s\n", name, h.Identity.Id)
+		}
+		return nil
+	})
+}
+
+// newNames returns the names of the key files to create.
+func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
+	found, err := loadKeys(*f.dir)
+	switch {
+	case err != nil && !errors.Is(err, keyfile.ErrNoKeys):
+		return nil, err
+	case len(f.rest) == 0 && count > maxCreated:
+		return nil, usagef("--count %d, expected at most %d", count, maxCreated)
+	case len(f.rest) == 0:
+		return datadir.NewNames(found, count-bit(total)*len(found)), nil
+	}
+	exists := make(map[string]bool)
+	for _, k := range found {
+		exists[k.Name] = true
+	}
+	for _, name := range f.rest {
+		switch {
+		case filepath.Base(name) != name || !strings.HasSuffix(name, ".key") || name == ".key":
+			return nil, usagef("%q, expected a name such as a.key", name)
+		case exists[name]:
+			return nil, fmt.Errorf("%s already exists; keys are never overwritten", name)
+		}
+	}
+	return f.rest, nil
+}
+
+func (f *identityFlags) createKeyFiles(e *env, count int, total bool) error {
+	if err := datadir.CheckOwner(*f.dir); err != nil {
+		return err
+	}
+	names, err := f.newNames(count, total)
+	if err != nil {
+		return err
+	}
+	// Also without keys: replicas must agree on the directory's id before the operator asks for it.
+	if err := os.MkdirAll(f.keys(), 0o700); err != nil {
+		return err
+	}
+	for _, name := range names {
+		var seed [32]byte
+		if _, err := rand.Read(seed[:]); err != nil {
+			return err
+		}
+		k := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+		switch err := keyfile.Store(f.keys(), k); {
+		case total && errors.Is(err, os.ErrExist):
+			continue // created by another replica at the same time
+		case err != nil:
+			return err
+		}
+		fmt.Fprintf(e.stdout, "%s %s\n", name, k.Key.NodeID())
+	}
+	return nil
+}

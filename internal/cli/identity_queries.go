@@ -1,0 +1,121 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/pkg/rewards"
+)
+
+func identityList(e *env) *cobra.Command {
+	filter := new(pb.ListIdentitiesRequest)
+	c := nodeCallOr(e, "list [NAME]", "list identities; of a stopped node, its key files",
+		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.ListIdentitiesResponse, error) {
+			filter.Query = args[0]
+			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
+		}, showIdentities, func(n *nodeClient, args []string) error {
+			if filter.State != "" {
+				return fmt.Errorf("%w in %s, so identities have no --state", errNoNode, *n.dir)
+			}
+			return listKeyFiles(n, args[0])
+		})
+	c.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
+	c.Flags().StringVar(&filter.Sort, "sort", "name",
+		"`order`: name, state, units, data, weight, eligibilities, reward or deadline; - before it reverses it")
+	return c
+}
+
+// allIdentities joins the pages of a list.
+func allIdentities(
+	ctx context.Context, client pb.NodeServiceClient, r *pb.ListIdentitiesRequest,
+) (*pb.ListIdentitiesResponse, error) {
+	var all []*pb.Identity
+	for {
+		page, err := client.ListIdentities(ctx, r)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, page.Identities...)
+		if r.Offset = uint32(len(all)); r.Offset >= page.Total || len(page.Identities) == 0 {
+			page.Identities = all
+			return page, nil
+		}
+	}
+}
+
+func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
+	printRow(w, "name", "id", "state", "units", "data", "weight", "eligibilities", "used", "last reward", "next deadline",
+		"note")
+	for _, i := range r.Identities {
+		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Units, progressText(i.Data), i.Weight,
+			i.Eligibilities.GetTotal(), i.Eligibilities.GetUsed(), rewards.Coins(i.LastReward.GetAmount()),
+			localTime(i.NextDeadline.GetTime()), i.Note)
+	}
+	fmt.Fprintf(w, "identities: %d\n", r.Total)
+	for _, id := range r.RefusedPostServices {
+		fmt.Fprintf(w, "the post-service of %s is refused: its key file is missing here\n", id)
+	}
+}
+
+func listKeyFiles(n *nodeClient, query string) error {
+	found, err := loadKeys(*n.dir)
+	if err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+		return err
+	}
+	out := new(pb.ListIdentitiesResponse)
+	for _, k := range found {
+		if id := k.Key.NodeID().String(); strings.Contains(k.Name, query) || strings.HasPrefix(id, query) {
+			out.Identities, out.Total = append(out.Identities, &pb.Identity{Name: k.Name, Id: id}), out.Total+1
+		}
+	}
+	fmt.Fprintf(n.stderr, "%v in %s; these are its key files\n", errNoNode, *n.dir)
+	_, err = n.print(out, func(w io.Writer) {
+		for _, i := range out.Identities {
+			printRow(w, i.Name, i.Id)
+		}
+	})
+	return err
+}
+
+func identityInfo(e *env) *cobra.Command {
+	return nodeCallOr(e, "info IDENTITY", "show an identity with its history; of a stopped node, its key file",
+		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
+			return pb.NewNodeServiceClient(conn).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
+		}, showHistory, showKeyFile)
+}
+
+func showKeyFile(n *nodeClient, args []string) error {
+	k, err := findKey(*n.dir, args[0])
+	if err != nil {
+		return err
+	}
+	i := &pb.Identity{Name: k.Name, Id: k.Key.NodeID().String()}
+	_, err = n.print(&pb.IdentityHistory{Identity: i}, func(w io.Writer) {
+		fmt.Fprintf(w, "file\t%s\nid\t%s\n", filepath.Join(*n.dir, keyfile.Dir, k.Name), i.Id)
+	})
+	return err
+}
+
+func showHistory(w io.Writer, h *pb.IdentityHistory) {
+	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase, h.DataLocation)
+	steps := func(title string, all []*pb.Step) {
+		fmt.Fprintf(w, "\n%s\n", title)
+		for _, s := range all {
+			printRow(w, "", localTime(s.Began), s.Name, s.Failure)
+		}
+	}
+	steps("setup", h.Setup)
+	for _, e := range h.Epochs {
+		steps(fmt.Sprintf("epoch %d: weight %d, rewards %s", e.Epoch, e.Weight, rewards.Coins(e.Rewards)), e.Steps)
+	}
+	showTasks(w, h.Tasks)
+}

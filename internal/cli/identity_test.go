@@ -1,0 +1,81 @@
+package cli
+
+import (
+	"context"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+// commandsOf returns a function that runs a command with some flags, and requires its exit code.
+func commandsOf(t *testing.T, flags ...string) func(code int, args ...string) string {
+	return func(code int, args ...string) string {
+		t.Helper()
+		out := new(output)
+		got := run(t.Context(), &env{stdout: out, stderr: out}, append(args, flags...))
+		require.Equal(t, code, got, "%v: %s", args, out)
+		return out.String()
+	}
+}
+
+// The commands work without a private listener, and every change is in the audit.
+func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
+	dir, file := place(t), filepath.Join(t.TempDir(), "records.json")
+	command := commandsOf(t, "--data-dir", dir)
+	standalone := func() (stop func() int) {
+		out, stop := start(t, "standalone", "--data-dir", dir, "--grpc-public-listener", "127.0.0.1:0",
+			"--grpc-private-listener", "", "--poet-listener", "127.0.0.1:18237", "--metrics-listener", "127.0.0.1:0")
+		await(t, out, `identity local [0-9a-f]{8}: `)
+		return stop
+	}
+	stop := standalone()
+	require.Regexp(t, `new.key [0-9a-f]{64}`, command(exitOK, "identity", "create", "new.key"))
+	require.Contains(t, command(exitOK, "identity", "create", "--prefix", "rack"), "rack-0001.key")
+	require.Contains(t, command(exitOK, "identity", "export", "new", file), "new is retired")
+	require.Regexp(t, `new.key +[0-9a-f]{10} +retired`, command(exitOK, "identity", "list"))
+	require.Regexp(t, `state +retired`, command(exitOK, "identity", "info", "new"))
+	for _, args := range [][]string{{"identity", "import", file}, {"identity", "quarantine", "--moved"}, {"migrate"}} {
+		require.Contains(t, command(exitError, args...), "stop the node first")
+	}
+	require.Zero(t, stop())
+
+	require.Regexp(t, `(?m)^new.key +[0-9a-f]{64}$`, command(exitOK, "identity", "list"))
+	require.Contains(t, command(exitError, "identity", "initialize", "new"), "no node is running")
+	require.Contains(t, command(exitOK, "identity", "import", file), "imported the records")
+
+	stop = standalone()
+	audit := command(exitOK, "node", "audit")
+	require.Zero(t, stop())
+	require.Regexp(t, `socket\) +Add identities new.key +done`, audit)
+	require.Regexp(t, `socket\) +Retire and export new.key \S+ +done`, audit)
+	require.Regexp(t, `node stopped\) +Import the records of \S+ +done`, audit)
+}
+
+func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
+	dir, url := place(t), storetest.URL(t, node.Schemas()...)
+	prepared(t, dir)
+	owner, err := store.Connect(t.Context(), url)
+	require.NoError(t, err)
+	defer func() { _ = owner.Close(context.Background()) }()
+	command, file := commandsOf(t, "--data-dir", dir, "--database", url), filepath.Join(t.TempDir(), "records.json")
+	command(exitOK, "identity", "export", "local", file)
+	refused := func(sql, reason string) {
+		_, err := owner.Exec(t.Context(), sql)
+		require.NoError(t, err)
+		for _, args := range [][]string{
+			{"export", "local", file + "2"}, {"import", file}, {"quarantine"}, {"quarantine", "--moved"},
+		} {
+			require.Contains(t, command(exitError, append([]string{"identity"}, args...)...), reason)
+		}
+	}
+	refused(`INSERT INTO activation.members (instance, identities, expires_at)
+		VALUES ('one', '', now() + interval '1 hour')`, "activation runs on this database (one)")
+	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery migrate")
+	command(exitOK, "migrate")
+	command(exitOK, "identity", "quarantine")
+}

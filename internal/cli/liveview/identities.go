@@ -1,0 +1,82 @@
+package liveview
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+// stateTexts describe the states of identities whose names do not.
+var stateTexts = map[string]string{
+	"stopped":            "stopped by its operator",
+	"waiting_for_data":   "waiting for its PoST data",
+	"initial_proof":      "creating the initial PoST",
+	"waiting_for_sync":   "waiting for sync",
+	"waiting_for_window": "waiting for the PoET's registration window",
+	"registering":        "registering with the PoET",
+	"waiting_for_poet":   "waiting for the PoET's proof",
+	"waiting_to_publish": "waiting to publish",
+	"publishing":         "publishing its ATX",
+	"no_key":             "without its key",
+}
+
+func stateText(state string, publish uint32) string {
+	if state == "published" {
+		return fmt.Sprintf("ATX of epoch %d published", publish)
+	}
+	return cmp.Or(stateTexts[state], state)
+}
+
+func label(i *pb.IdentityStep) string {
+	return strings.TrimSpace(fmt.Sprintf("%s %.8s", strings.TrimSuffix(i.Name, ".key"), i.Id))
+}
+
+func noted(line, note string) string {
+	if note == "" {
+		return line
+	}
+	return line + " (" + note + ")"
+}
+
+// stepLine describes the step of an identity, or of all identities in a state.
+func stepLine(now time.Time, c *pb.StateCount) string {
+	line := stateText(c.State, c.PublishEpoch)
+	if c.StepDone != nil {
+		line = bar(*c.StepDone) + " " + line
+	}
+	if left := c.Until.AsTime().Sub(now); left > 0 {
+		line += ", " + remaining(left) + " left"
+		if c.Identities > 1 {
+			line += " for the slowest"
+		}
+	}
+	return noted(line, c.Note)
+}
+
+// identityLines has a line for each identity if the status lists them and they fit, otherwise one for each state.
+func identityLines(s *pb.Status, room int) (out []string) {
+	total, now := int(s.Totals.GetIdentities()), s.Time.AsTime()
+	if total == 0 {
+		return []string{"identities starting"}
+	}
+	if total > min(room, len(s.Identities)) {
+		out = append(out, fmt.Sprintf("%d identities", total))
+		for _, c := range s.Totals.States {
+			out = append(out, fmt.Sprintf("%8d %s", c.Identities, stepLine(now, c)))
+		}
+		return out
+	}
+	wide := 0
+	for _, i := range s.Identities {
+		wide = max(wide, len(label(i)))
+	}
+	for _, i := range s.Identities {
+		out = append(out, fmt.Sprintf("%-*s  %s", wide, label(i), stepLine(now, &pb.StateCount{
+			State: i.State, PublishEpoch: i.PublishEpoch, Until: i.Until, StepDone: i.StepDone, Note: i.Note,
+		})))
+	}
+	return out
+}

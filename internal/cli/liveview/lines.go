@@ -1,0 +1,86 @@
+package liveview
+
+import (
+	"fmt"
+	"slices"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/pkg/rewards"
+)
+
+// maxChanges is the most identities whose changes are listed individually.
+const maxChanges = 8
+
+// Lines describes the changes between two statuses, one per line. before is nil for the first status.
+func Lines(before, now *pb.Status) (out []string) {
+	if started(now) && (!started(before) || before.Epoch != now.Epoch) {
+		out = append(out, fmt.Sprintf("epoch %d", now.Epoch))
+	}
+	steps := changedIdentities(before, now)
+	if len(steps) > maxChanges || len(now.Identities) == 0 {
+		steps = changedStates(before, now)
+	}
+	out = slices.Concat(out, steps, settledLayers(before, now))
+	for _, p := range now.Problems {
+		// The texts of a problem have durations and counts, which change while it lasts.
+		same := func(old *pb.Problem) bool { return old.Alert == p.Alert && old.Meaning == p.Meaning }
+		if !slices.ContainsFunc(before.GetProblems(), same) {
+			out = append(out, problemText(p))
+		}
+	}
+	for i := range out {
+		out[i] = printable(out[i])
+	}
+	return out
+}
+
+func changedIdentities(before, now *pb.Status) (out []string) {
+	for _, i := range now.Identities {
+		if slices.ContainsFunc(before.GetIdentities(), func(old *pb.IdentityStep) bool {
+			return old.Id == i.Id && old.State == i.State && old.PublishEpoch == i.PublishEpoch && old.Note == i.Note
+		}) {
+			continue
+		}
+		line := "identity " + label(i) + ": " + stateText(i.State, i.PublishEpoch)
+		if i.Until.AsTime().After(now.Time.AsTime()) {
+			line += ", until " + timeOfDay(i.Until)
+		}
+		out = append(out, noted(line, i.Note))
+	}
+	return out
+}
+
+func changedStates(before, now *pb.Status) (out []string) {
+	for _, c := range now.Totals.GetStates() {
+		if !slices.ContainsFunc(before.GetTotals().GetStates(), func(old *pb.StateCount) bool {
+			return old.State == c.State && old.Identities == c.Identities && old.Note == c.Note
+		}) {
+			out = append(out, fmt.Sprintf("identities: %d %s", c.Identities, stepLine(now.Time.AsTime(), c)))
+		}
+	}
+	return out
+}
+
+// settled reports whether no further changes of a layer are expected.
+func settled(s *pb.Status, l *pb.Layer) bool {
+	return l.StateRoot != "" && (l.Certified || s.Layer > l.Number)
+}
+
+// settledLayers describes each layer once, when it is settled.
+func settledLayers(before, now *pb.Status) (out []string) {
+	for _, l := range now.Layers {
+		reported := func(old *pb.Layer) bool { return old.Number == l.Number && settled(before, old) }
+		if !settled(now, l) || slices.ContainsFunc(before.GetLayers(), reported) {
+			continue
+		}
+		line := fmt.Sprintf("layer %d: %d proposals, hare %s", l.Number, l.Proposals, hareText(l))
+		if l.Certified {
+			line += ", certified"
+		}
+		out = append(out, fmt.Sprintf("%s, %s, state %.10s", line, appliedText(l), l.StateRoot))
+	}
+	if len(out) > 0 {
+		out[len(out)-1] += ", coinbase " + rewards.Coins(now.Balance)
+	}
+	return out
+}

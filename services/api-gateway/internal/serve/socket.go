@@ -1,0 +1,27 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"net"
+	"os"
+	"path/filepath"
+)
+
+// ListenSocket is Listen for the Unix socket at o.Address. The permissions of its directory, which it makes private,
+// replace credentials and connection limits. Of gateways that share the directory, the last one has the socket.
+func ListenSocket(ctx context.Context, o Options, services []Service) (*Server, error) {
+	dir := filepath.Dir(o.Address)
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.Chmod(dir, 0o700)); err != nil {
+		return nil, err
+	}
+	if err := os.Remove(o.Address); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	lis, err := new(net.ListenConfig).Listen(ctx, "unix", o.Address)
+	if err != nil {
+		return nil, err
+	}
+	return newServer(lis, o, services, nil), nil
+}
