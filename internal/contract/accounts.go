@@ -80,7 +80,7 @@ func contracts() map[string]contract {
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),
-				AddIdentity("*"), ListIdentities("*"), ExportIdentity("*"), ImportIdentity("*"), Identities("*"), Smeshing("*"),
+				AddIdentity("*"), Smeshing("*"),
 				ConfigureIdentity("*"),
 			}),
 			subscribes: []subject{LayerTick()},

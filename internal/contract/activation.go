@@ -32,14 +32,6 @@ func ProveVRF(replica string) Endpoint[VRFRequest, VRFReply] {
 	}
 }
 
-// Identities returns the identities that an activation holds.
-func Identities(replica string) Endpoint[None, IdentitiesReply] {
-	return Endpoint[None, IdentitiesReply]{
-		subject: "activation.identities." + replica, owner: ActivationService,
-		Request: message[None](), Reply: message[IdentitiesReply](),
-	}
-}
-
 // Work notifies workers of tasks of a kind, best-effort: workers poll as well.
 func Work(kind string) Topic[None] {
 	return Topic[None]{subject: "work." + kind, owner: ActivationService, Form: message[None]()}

@@ -117,13 +117,3 @@ type VRFReply struct {
 func (m *VRFReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "results", MaxCount: 32768}, &m.Results, protobuf.Nested)
 }
-
-// IdentitiesReply lists the identities that an activation holds now.
-type IdentitiesReply struct {
-	NodeIDs []wire.NodeID `json:"node_ids,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *IdentitiesReply) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node_ids", MaxCount: 1048576}, &m.NodeIDs, protobuf.IDs)
-}

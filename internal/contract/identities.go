@@ -8,29 +8,12 @@ func AddIdentity(replica string) Endpoint[AddIdentityRequest, IdentityReply] {
 	}
 }
 
-// ListIdentities returns the identities whose keys an activation has.
-func ListIdentities(replica string) Endpoint[None, IdentityListReply] {
-	return Endpoint[None, IdentityListReply]{
-		subject: "activation.identity.list." + replica, owner: ActivationService,
-		Request: message[None](), Reply: message[IdentityListReply](),
-	}
-}
-
 // ExportIdentity retires an identity permanently and returns its guard records. A repeat returns
 // the same records.
 func ExportIdentity(replica string) Endpoint[ExportIdentityRequest, IdentityDocument] {
 	return Endpoint[ExportIdentityRequest, IdentityDocument]{
 		subject: "activation.identity.export." + replica, owner: ActivationService,
 		Request: message[ExportIdentityRequest](), Reply: message[IdentityDocument](),
-	}
-}
-
-// ImportIdentity adds guard records of an identity, and ends its retirement. A repeat changes
-// nothing.
-func ImportIdentity(replica string) Endpoint[IdentityDocument, IdentityReply] {
-	return Endpoint[IdentityDocument, IdentityReply]{
-		subject: "activation.identity.import." + replica, owner: ActivationService,
-		Request: message[IdentityDocument](), Reply: message[IdentityReply](),
 	}
 }
 

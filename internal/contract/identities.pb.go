@@ -34,52 +34,6 @@ func (m *IdentityReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
 }
 
-// IdentityInfo describes an identity whose key an activation has.
-type IdentityInfo struct {
-	Node wire.NodeID `json:"node,omitzero"`
-	// Name is that of the key file.
-	Name string `json:"name,omitzero"`
-	// Held: this activation signs for it now.
-	Held bool `json:"held,omitzero"`
-	// Retired: it was exported and is not signed for here.
-	Retired bool `json:"retired,omitzero"`
-	// Step is the identity's step towards its next ATX, Until when that probably ends, Note why it
-	// does not advance.
-	Step    string       `json:"step,omitzero"`
-	Publish wire.EpochID `json:"publish,omitzero"`
-	Until   time.Time    `json:"until,omitzero"`
-	Note    string       `json:"note,omitzero"`
-	// Data describes where its PoST data is.
-	Data string `json:"data,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *IdentityInfo) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "name"}, &m.Name, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "held"}, &m.Held, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "retired"}, &m.Retired, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "step"}, &m.Step, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 6, Name: "publish"}, &m.Publish, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 7, Name: "until"}, &m.Until, protobuf.Time)
-	protobuf.Single(c, protobuf.Field{Number: 8, Name: "note"}, &m.Note, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 9, Name: "data"}, &m.Data, protobuf.String)
-}
-
-// IdentityListReply lists identities in the order of their names.
-type IdentityListReply struct {
-	Identities []IdentityInfo `json:"identities,omitzero"`
-	// Unknown are identities whose post-services are connected, though no running activation has
-	// their keys.
-	Unknown []wire.NodeID `json:"unknown,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *IdentityListReply) Fields(c *protobuf.Coder) {
-	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "identities", MaxCount: 131072}, &m.Identities, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "unknown", MaxCount: 131072}, &m.Unknown, protobuf.IDs)
-}
-
 // ExportIdentityRequest names an identity that moves to another node.
 type ExportIdentityRequest struct {
 	Node wire.NodeID `json:"node,omitzero"`

@@ -48,7 +48,7 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 		require.Equal(t, validation.Accept, r.Action)
 	}
 	require.Equal(t, codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: *proof}), <-published)
-	require.Eventually(t, func() bool { return held(t, w) == 1 }, time.Minute, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return len(w.keyring.Terms()) == 1 }, time.Minute, 10*time.Millisecond)
 	steps, err := read.Steps(t.Context(), w.db)
 	require.NoError(t, err)
 	require.Equal(t, keys[0].NodeID(), steps[0].Node)
@@ -82,7 +82,7 @@ func TestCopiedKey_IsRetired(t *testing.T) {
 			var own []byte
 			require.NoError(t, f.db.QueryRow(t.Context(), "SELECT blob FROM atxs").Scan(&own))
 			f.offer(t, contract.TopicATX, "peer", own)
-			require.Equal(t, 1, held(t, f.world))
+			require.Equal(t, 1, len(f.keyring.Terms()))
 
 			f.offer(t, contract.TopicATX, "peer", otherATX(t, own, &n, keys[0]))
 			steps, err := read.Steps(t.Context(), f.db)

@@ -74,8 +74,7 @@ func newFuzzed(f *testing.F, name string, atxs []recordedATX, poets []recordedPo
 		make([]byte, 32), z.culprit[:], make([]byte, 24))
 	require.NoError(f, err)
 	require.Eventually(f, func() bool {
-		r, err := bus.Request(f.Context(), w.supervisor, contract.Identities(w.cfg.Replica), contract.None{})
-		return err == nil && len(r.NodeIDs) == len(keys)
+		return len(w.keyring.Terms()) == len(keys)
 	}, 20*time.Second, time.Millisecond)
 	return z
 }

@@ -2,6 +2,7 @@ package activation
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -60,19 +61,6 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 		h := w.heldBy(t)
 		return h[own] > 0 && h["other"] > 0 && h[own]+h["other"] == 20
 	}, 20*time.Second, 10*time.Millisecond)
-	require.Eventually(t, func() bool {
-		list, err := bus.Request(t.Context(), w.supervisor, contract.ListIdentities("other"), contract.None{})
-		require.NoError(t, err)
-		require.Len(t, list.Identities, 20)
-		held := 0
-		for _, i := range list.Identities {
-			if i.Held {
-				held++
-				require.Contains(t, []string{"", string(read.StepWaitData)}, i.Step)
-			}
-		}
-		return held == w.heldBy(t)["other"]
-	}, 20*time.Second, 10*time.Millisecond)
 	// A process that ends without resigning is followed within two TTLs.
 	stop()
 	_, err := w.db.Exec(t.Context(), "INSERT INTO members SELECT 'gone', (SELECT identities FROM members LIMIT 1), clock_timestamp() + interval '1 s'")
@@ -118,21 +106,19 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	}
 	require.Equal(t, contract.Signed, ballot(5, 1).Outcome)
 
-	doc, err := bus.Request(t.Context(), w.supervisor, contract.ExportIdentity(holder), contract.ExportIdentityRequest(made))
+	gateway, genesis := connect(t, w.server, contract.APIService), w.cfg.Network.Genesis.ID()
+	doc, err := bus.Request(t.Context(), gateway, contract.ExportIdentity(holder), contract.ExportIdentityRequest(made))
 	require.NoError(t, err)
 	require.NotEqual(t, contract.Signed, ballot(5, 1).Outcome, "it was exported")
 	require.NotEqual(t, contract.Signed, ballot(6, 1).Outcome)
 	require.Empty(t, w.heldBy(t))
-	list, err := bus.Request(t.Context(), w.supervisor, contract.ListIdentities(holder), contract.None{})
-	require.NoError(t, err)
-	require.True(t, list.Identities[0].Retired)
 	steps, err := read.Steps(t.Context(), w.db)
 	require.NoError(t, err)
 	require.Equal(t, read.StepRetired, steps[0].Step)
 
 	for _, bad := range []string{"", "{}", `{"version":1,"network":"00"}`} {
-		_, err = bus.Request(t.Context(), w.supervisor, contract.ImportIdentity(holder), contract.IdentityDocument{Document: []byte(bad)})
-		require.ErrorIs(t, err, bus.BadRequest)
+		_, err = ImportRecords(t.Context(), w.db, genesis, []byte(bad))
+		require.True(t, errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork), "%v", err)
 	}
 	// On the other node it signed in another layer.
 	var grown records.Document
@@ -143,10 +129,10 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	grown.Quarantine = append(grown.Quarantine, records.Quarantined{Kind: "ballot", Through: 4, Reason: "restored"})
 	raw, err := json.Marshal(&grown)
 	require.NoError(t, err)
-	back, err := bus.Request(t.Context(), w.supervisor, contract.ImportIdentity(holder), contract.IdentityDocument{Document: raw})
+	back, err := ImportRecords(t.Context(), w.db, genesis, raw)
 	require.NoError(t, err)
-	require.Equal(t, made, back)
-	require.Equal(t, map[string]int{holder: 1}, w.heldBy(t))
+	require.Equal(t, made.Node, back)
+	holds(t, w, 1)
 	require.Equal(t, contract.Signed, ballot(5, 1).Outcome, "the same bytes")
 	require.Equal(t, contract.SignRefused, ballot(5, 2).Outcome)
 	require.Equal(t, contract.SignRefused, ballot(6, 1).Outcome)

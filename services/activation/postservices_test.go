@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -63,10 +64,8 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	connectPostService(t, address, stranger)
 	require.Equal(t, &events.PostServiceUnknown{Node: stranger, Units: 4}, <-published)
 	require.Eventually(t, func() bool {
-		list, err := bus.Request(t.Context(), w.supervisor, contract.ListIdentities(w.cfg.Replica), contract.None{})
-		require.NoError(t, err)
-		require.Len(t, list.Identities, 1)
-		return len(list.Unknown) == 1 && list.Unknown[0] == stranger
+		unknown, err := read.UnknownPostServices(t.Context(), w.db)
+		return err == nil && len(unknown) == 1 && unknown[0].Node == stranger
 	}, 10*time.Second, 10*time.Millisecond)
 	require.Eventually(t, func() bool {
 		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric), "smeshery_activation_unknown_post_services") == nil

@@ -183,8 +183,7 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 	params := network.Fastnet()
 	w := start(t, params, func(s *setup) { s.config.Identities = dir })
 	require.Eventually(t, func() bool {
-		r, err := bus.Request(t.Context(), w.supervisor, contract.Identities(contract.ActivationService), contract.None{})
-		return err == nil && len(r.NodeIDs) == len(keys)
+		return len(w.keyring.Terms()) == len(keys)
 	}, 20*time.Second, time.Millisecond)
 
 	held, err := read.HeldIdentities(t.Context(), w.db)

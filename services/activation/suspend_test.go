@@ -50,21 +50,10 @@ func copiedDatabase(t *testing.T, url string) string {
 
 const marker = "installation.json"
 
-func held(t *testing.T, w *world) (n int) {
-	list, err := bus.Request(t.Context(), w.supervisor, contract.ListIdentities(w.cfg.Replica), contract.None{})
-	require.NoError(t, err)
-	for _, i := range list.Identities {
-		if i.Held {
-			n++
-		}
-	}
-	return n
-}
-
 // holds waits until a process holds as many identities: on a busy machine leases may lapse.
 func holds(t *testing.T, w *world, n int) {
 	t.Helper()
-	require.Eventually(t, func() bool { return held(t, w) == n }, time.Minute, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return len(w.keyring.Terms()) == n }, time.Minute, 10*time.Millisecond)
 }
 
 // A node that was copied, moved or restored holds no identity, however often it starts,
@@ -128,7 +117,7 @@ func TestSuspended(t *testing.T) {
 			accident.change(t, &h)
 			h.start(t).stop()
 			w := h.start(t)
-			require.Zero(t, held(t, w))
+			require.Zero(t, len(w.keyring.Terms()))
 			require.ErrorContains(t, w.Degraded(), accident.reason)
 			require.ErrorContains(t, w.Stalled(), "smeshery identity quarantine --data-dir "+filepath.Dir(h.keys))
 			require.NoError(t, ConfirmMoved(t.Context(), w.db))
@@ -147,7 +136,7 @@ func TestSuspended_ACopyWithTheSameDatabase(t *testing.T) {
 	original.start(t).stop()
 	replica := home{keys: copied(t, keys), url: original.url}
 	w := replica.start(t)
-	require.Zero(t, held(t, w))
+	require.Zero(t, len(w.keyring.Terms()))
 	require.NoError(t, ConfirmMoved(t.Context(), w.db))
 	holds(t, w, 3)
 	w.stop()
@@ -168,7 +157,7 @@ func TestSuspended_WhileAnotherNodeHasTheKeys(t *testing.T) {
 		t.Helper()
 		_, err := bus.Request(t.Context(), second.supervisor, contract.AddIdentity(second.cfg.Replica), contract.AddIdentityRequest{Name: "a.key"})
 		require.NoError(t, err, "it has the service check once more")
-		require.Zero(t, held(t, second))
+		require.Zero(t, len(second.keyring.Terms()))
 		require.ErrorContains(t, second.Stalled(), reason)
 	}
 	require.NoError(t, ConfirmMoved(t.Context(), second.db))

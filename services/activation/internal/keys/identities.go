@@ -12,20 +12,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	"github.com/smeshery/smeshery/internal/platform/store"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 func (h *Holder) serveIdentities(ctx context.Context) error {
 	queue := bus.Queue{Length: 64, Full: actor.Reject}
 	_, e1 := bus.Serve(ctx, h.deps.Bus, contract.AddIdentity(h.cfg.Replica), queue, h.addIdentity)
-	_, e2 := bus.Serve(ctx, h.deps.Bus, contract.ListIdentities(h.cfg.Replica), queue, h.listIdentities)
-	_, e3 := bus.Serve(ctx, h.deps.Bus, contract.ExportIdentity(h.cfg.Replica), queue, h.exportIdentity)
-	_, e4 := bus.Serve(ctx, h.deps.Bus, contract.ImportIdentity(h.cfg.Replica), queue, h.importIdentity)
-	return errors.Join(e1, e2, e3, e4)
+	_, e2 := bus.Serve(ctx, h.deps.Bus, contract.ExportIdentity(h.cfg.Replica), queue, h.exportIdentity)
+	return errors.Join(e1, e2)
 }
 
 // addIdentity loads a key file, and creates it before if requested.
@@ -78,35 +73,6 @@ func (h *Holder) createKey(dir, name string) error {
 	return keyfile.Store(dir, keyfile.Identity{Name: name, Key: signing.NewKey(seed)})
 }
 
-func (h *Holder) listIdentities(ctx context.Context, _ contract.None) (contract.IdentityListReply, error) {
-	var reply contract.IdentityListReply
-	steps, err := read.Steps(ctx, h.deps.DB)
-	if err != nil {
-		return reply, err
-	}
-	retired, err := read.Retired(ctx, h.deps.DB)
-	if err != nil {
-		return reply, err
-	}
-	unknown, err := read.UnknownPostServices(ctx, h.deps.DB)
-	if err != nil {
-		return reply, err
-	}
-	reply.Unknown = store.Column(unknown, func(u *read.UnknownPostService) wire.NodeID { return u.Node })
-	held := h.guard.Terms()
-	for _, id := range h.All() {
-		info := contract.IdentityInfo{Node: id, Name: h.Name(id), Retired: slices.Contains(retired, id)}
-		_, info.Held = held[id]
-		if i := slices.IndexFunc(steps, func(s read.IdentityStep) bool { return s.Node == id }); i >= 0 {
-			s := &steps[i]
-			info.Step, info.Publish, info.Until, info.Note, info.Data = string(s.Step), s.Publish, s.Until, s.Message, s.Data()
-		}
-		reply.Identities = append(reply.Identities, info)
-	}
-	slices.SortFunc(reply.Identities, func(a, b contract.IdentityInfo) int { return cmp.Compare(a.Name, b.Name) })
-	return reply, nil
-}
-
 // exportIdentity retires the identity before it reads the records. A repeat returns the same.
 func (h *Holder) exportIdentity(ctx context.Context, r contract.ExportIdentityRequest) (contract.IdentityDocument, error) {
 	id := h.cfg.Network.Genesis.ID()
@@ -115,20 +81,4 @@ func (h *Holder) exportIdentity(ctx context.Context, r contract.ExportIdentityRe
 		return contract.IdentityDocument{}, err
 	}
 	return contract.IdentityDocument{Document: doc}, h.rebalance(ctx)
-}
-
-// importIdentity adds records. A repeat changes nothing.
-func (h *Holder) importIdentity(ctx context.Context, d contract.IdentityDocument) (contract.IdentityReply, error) {
-	genesis := h.cfg.Network.Genesis.ID()
-	doc, err := records.Parse(d.Document, genesis[:])
-	if err == nil {
-		err = records.Import(ctx, h.deps.DB, doc)
-	}
-	if errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork) {
-		return contract.IdentityReply{}, bus.Errorf(bus.BadRequest, "%v", err)
-	}
-	if err != nil {
-		return contract.IdentityReply{}, err
-	}
-	return contract.IdentityReply{Node: doc.Identity}, h.rebalance(ctx)
 }

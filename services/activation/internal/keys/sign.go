@@ -10,7 +10,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/parallel"
 )
@@ -22,11 +21,9 @@ func (h *Holder) serveSigning(ctx context.Context) error {
 	// A round of hare must not wait for the transaction of proposals or certificates.
 	signatures := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 4}
 	proving := bus.Queue{Length: 4096, Full: actor.Reject, Bytes: queueBytes, Batch: 64, Workers: 2}
-	listing := bus.Queue{Length: 64, Full: actor.Reject}
 	_, e1 := bus.ServeBatch(ctx, h.deps.Bus, contract.Sign(h.cfg.Replica), signatures, h.sign)
 	_, e2 := bus.ServeBatch(ctx, h.deps.Bus, contract.ProveVRF(h.cfg.Replica), proving, h.prove)
-	_, e3 := bus.Serve(ctx, h.deps.Bus, contract.Identities(h.cfg.Replica), listing, h.identities)
-	return errors.Join(e1, e2, e3)
+	return errors.Join(e1, e2)
 }
 
 // sign handles requests for signatures, all of a batch in one transaction of the guard. A repeat is
@@ -128,9 +125,4 @@ func (h *Holder) prove(ctx context.Context, calls []*bus.Call[contract.VRFReques
 		h.deps.Metrics.Signing.WithLabelValues("vrf", guard.Signed.String()).Add(float64(len(items)))
 		call.Reply(reply)
 	}
-}
-
-// identities lists the identities that this process holds now.
-func (h *Holder) identities(context.Context, contract.None) (contract.IdentitiesReply, error) {
-	return contract.IdentitiesReply{NodeIDs: append([]wire.NodeID{}, h.guard.Held()...)}, nil
 }
