@@ -191,7 +191,7 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 		state  v1.PostSetupStatus_State
 		labels uint64
 	}{
-		{"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, node_id, '', commitment || '\\x04000000', 'w', now(), 2, 1, 77 FROM initializations", v1.PostSetupStatus_STATE_IN_PROGRESS, 77},
+		{"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 2, 1, 77 FROM initializations", v1.PostSetupStatus_STATE_IN_PROGRESS, 77},
 		{"UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, ended_at = now(), error = 'cancelled'", v1.PostSetupStatus_STATE_PAUSED, 77},
 		{"UPDATE tasks SET error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
 		{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
