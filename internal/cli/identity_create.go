@@ -9,12 +9,16 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
@@ -60,15 +64,26 @@ func addIdentities(ctx context.Context, n *nodeClient, r *pb.AddIdentitiesReques
 		}
 		showDone(n.stdout, done)
 		for _, name := range r.Names {
-			h, err := pb.NewNodeServiceClient(conn).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: name})
+			id, err := awaitListed(ctx, pb.NewNodeServiceClient(conn), name)
 			if err != nil {
-				fmt.Fprintf(n.stdout, "%s is not listed yet; see smeshery identity info %[1]s\n", name)
-				continue
+				return fmt.Errorf("%s was added, but is not listed yet: %s", name, status.Convert(err).Message())
 			}
-			fmt.Fprintf(n.stdout, "%s %s\n", name, h.Identity.Id)
+			fmt.Fprintf(n.stdout, "%s %s\n", name, id)
 		}
 		return nil
 	})
+}
+
+// awaitListed returns the id of a new identity. A node lists an identity once its worker has stored a step.
+func awaitListed(ctx context.Context, client pb.NodeServiceClient, name string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for {
+		h, err := client.GetIdentity(ctx, &pb.GetIdentityRequest{Identity: name})
+		if status.Code(err) != codes.NotFound || actor.Sleep(ctx, 500*time.Millisecond) != nil {
+			return h.GetIdentity().GetId(), err
+		}
+	}
 }
 
 // newNames returns the names of the key files to create.

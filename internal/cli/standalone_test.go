@@ -125,6 +125,7 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	code, text = quarantine("--moved")
 	require.Zero(t, code, text)
 	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
+	await(t, out, `identity b [0-9a-f]{8}: `)
 	accepted := func() bool { return strings.Contains(logged(t, log), "key directory accepted") }
 	require.Eventually(t, accepted, time.Minute, 10*time.Millisecond)
 	require.Zero(t, stop(), out)
