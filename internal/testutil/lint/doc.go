@@ -1,3 +1,3 @@
-// Package lint tests the rules of the architecture: imports of pure packages, independence of services,
-// package comments, and that subjects and writes to tables are only where they belong.
+// Package lint tests the rules of the architecture: the layout of the tree and the direction of imports, the purity of
+// pkg, the places of SQL and of subjects, the one way to start goroutines and to pause, and the length of lines.
 package lint

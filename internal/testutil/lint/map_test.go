@@ -11,17 +11,17 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 )
 
-// docs/map.md has every package below pkg/ and every vector file.
+// docs/map.md has every package below pkg/ and internal/engine, and every vector file.
 func TestMap_Complete(t *testing.T) {
 	raw, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "map.md"))
 	require.NoError(t, err)
 	text := string(raw)
 	for _, f := range sources(t) {
 		dir := f.dir()
-		if !strings.HasPrefix(dir, "pkg/") || f.isTest() {
+		if !under(dir, []string{"pkg", "internal/engine"}) || f.isTest() {
 			continue
 		}
-		if strings.Contains(dir, "/internal") || strings.HasPrefix(dir, "internal/platform/store/read/") || dir == "internal/engine/cpu" {
+		if strings.Contains(dir, "/internal") {
 			continue // part of the package above
 		}
 		require.True(t, strings.Contains(text, "`"+dir+"`"), "%s is not in docs/map.md", dir)

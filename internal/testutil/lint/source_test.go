@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,10 +21,17 @@ const module = "github.com/smeshery/smeshery"
 type goFile struct {
 	path string // slash-separated, relative to the root of the repository
 	ast  *ast.File
+	text string
 }
 
 func (f goFile) dir() string  { return pathDir(f.path) }
 func (f goFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
+
+// isProgram reports whether the file is part of a program, and not of a test or of what only tests use.
+func (f goFile) isProgram() bool {
+	forTests := under(f.dir(), []string{"internal/testutil", "test", "deploy"}) || strings.HasSuffix(f.dir(), "test")
+	return !f.isTest() && !forTests
+}
 
 // imports returns the import paths of the file.
 func (f goFile) imports() []string {
@@ -55,6 +63,13 @@ func pathDir(p string) string { return filepath.ToSlash(filepath.Dir(p)) }
 // sources parses all Go files of the repository.
 func sources(t *testing.T) []goFile {
 	t.Helper()
+	files, err := parse()
+	require.NoError(t, err)
+	require.Greater(t, len(files), 20, "no source files found")
+	return files
+}
+
+var parse = sync.OnceValues(func() ([]goFile, error) {
 	root := filepath.Join("..", "..", "..")
 	var files []goFile
 	set := token.NewFileSet()
@@ -69,25 +84,27 @@ func sources(t *testing.T) []goFile {
 		if d.IsDir() || filepath.Ext(name) != ".go" {
 			return nil
 		}
-		parsed, err := parser.ParseFile(set, path, nil, parser.ParseComments)
+		raw, err := os.ReadFile(path)
+		if err != nil {
+			return err
+		}
+		parsed, err := parser.ParseFile(set, path, raw, parser.ParseComments)
 		if err != nil {
 			return err
 		}
 		rel, err := filepath.Rel(root, path)
-		files = append(files, goFile{path: filepath.ToSlash(rel), ast: parsed})
+		files = append(files, goFile{path: filepath.ToSlash(rel), ast: parsed, text: string(raw)})
 		return err
 	})
-	require.NoError(t, err)
-	require.Greater(t, len(files), 20, "no source files found")
-	return files
-}
+	return files, err
+})
 
-// sqlFiles reads all .sql files below services and pkg.
+// sqlFiles reads all .sql files below services, internal and pkg.
 func sqlFiles(t *testing.T) map[string]string {
 	t.Helper()
 	root := filepath.Join("..", "..", "..")
 	out := make(map[string]string)
-	for _, top := range []string{"services", "pkg"} {
+	for _, top := range []string{"services", "internal", "pkg"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(path string, d fs.DirEntry, err error) error {
 			if err != nil || d.IsDir() || filepath.Ext(path) != ".sql" {
 				return err

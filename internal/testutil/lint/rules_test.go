@@ -10,12 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// shell has the packages below pkg/ with I/O, clocks or goroutines. All others there are pure.
-var shell = []string{
-	"internal/platform/actor", "internal/platform/connlimit", "internal/platform/bus", "internal/platform/clock", "internal/contract", "internal/contract/events", "internal/platform/store", "internal/platform/lease", "internal/platform/telemetry", "internal/platform/keyfile", "internal/platform/atomicfile", "internal/platform/dialer",
-	"internal/platform/mtls", "internal/platform/hostos", "internal/engine/randomx", "internal/engine/postdata", "internal/engine/powserver", "internal/engine/roundstore", "internal/engine/poetclient",
-}
-
 // impure has the packages that pure packages must not import.
 var impure = []string{
 	"net", "os", "context", "database/sql", "log", "io/ioutil", "sync", "math/rand", "math/rand/v2", "crypto/rand",
@@ -26,7 +20,7 @@ func under(dir string, tops []string) bool {
 	return slices.ContainsFunc(tops, func(top string) bool { return dir == top || strings.HasPrefix(dir, top+"/") })
 }
 
-func isPure(dir string) bool { return strings.HasPrefix(dir, "pkg/") && !under(dir, shell) }
+func isPure(dir string) bool { return strings.HasPrefix(dir, "pkg/") }
 
 func TestPurePackages_NoIO(t *testing.T) {
 	for _, f := range sources(t) {
@@ -41,9 +35,6 @@ func TestPurePackages_NoIO(t *testing.T) {
 				continue // values only
 			}
 			require.False(t, under(path, impure), "%s is pure and imports %s", f.path, path)
-			if inner, ok := strings.CutPrefix(path, module+"/"); ok {
-				require.False(t, under(inner, shell), "%s is pure and imports the shell's %s", f.path, inner)
-			}
 		}
 	}
 }
@@ -65,25 +56,6 @@ func TestPurePackages_NoClockOrGoroutine(t *testing.T) {
 			}
 			return true
 		})
-	}
-}
-
-func TestImports_Layers(t *testing.T) {
-	for _, f := range sources(t) {
-		dir := f.dir()
-		for _, path := range f.imports() {
-			inner, ok := strings.CutPrefix(path, module+"/")
-			if !ok {
-				continue
-			}
-			if strings.HasPrefix(dir, "pkg/") {
-				require.False(t, under(inner, []string{"services", "cmd"}), "%s imports %s", f.path, inner)
-			}
-			if own, found := serviceOf(dir); found {
-				other, isService := serviceOf(inner)
-				require.False(t, isService && other != own, "service %s imports service %s in %s", own, other, f.path)
-			}
-		}
 	}
 }
 
