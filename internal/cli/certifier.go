@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/certifier"
@@ -92,7 +92,7 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 	if err != nil {
 		return err
 	}
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	if s.Metrics != "" {
 		metrics, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Metrics)
 		if err != nil {
@@ -101,17 +101,6 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 		group.Go(func() error { return telemetry.Admin{Metrics: registry}.Serve(ctx, metrics) })
 	}
 	fmt.Fprintf(e.stdout, "certifier on http://%s\n", l.Addr())
-	group.Go(func() error {
-		if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-			return err
-		}
-		return nil
-	})
-	group.Go(func() error {
-		<-ctx.Done()
-		grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
-		defer cancel()
-		return server.Shutdown(grace)
-	})
+	group.Go(func() error { return actor.ServeHTTP(ctx, server, l, 10*time.Second) })
 	return group.Wait()
 }

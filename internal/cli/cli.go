@@ -39,10 +39,7 @@ type env struct {
 func Main(args []string, stdout, stderr *os.File) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	go func() {
-		<-ctx.Done()
-		stop() // a second signal kills the process
-	}()
+	context.AfterFunc(ctx, stop) // a second signal kills the process
 	return run(ctx, &env{stdout: stdout, stderr: stderr, terminal: isTerminal(stderr)}, args)
 }
 

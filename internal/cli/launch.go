@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // stopTimeout is how long a graceful stop may take.
@@ -78,23 +79,25 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 func runNode(ctx context.Context, n *node.Node, show func(ctx context.Context) error) error {
 	running, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	shown, failed := make(chan struct{}), error(nil)
-	go func() {
-		defer close(shown)
-		failed = show(running)
+	defer func() {
+		stopping, done := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
+		defer done()
+		n.Stop(stopping)
 	}()
-	var err error
+	var view actor.Group
+	view.Go(func() error {
+		defer cancel(nil)
+		return show(running)
+	})
 	select {
-	case <-ctx.Done():
+	case <-running.Done():
 	case <-n.Failed():
-		err = n.Err()
-	case <-shown:
-		err = failed
+		cancel(n.Err())
+		view.Join()
+		return n.Err()
 	}
-	cancel(err)
-	<-shown
-	stopping, done := context.WithTimeout(context.WithoutCancel(ctx), stopTimeout)
-	defer done()
-	n.Stop(stopping)
-	return err
+	if err := view.Wait(); ctx.Err() == nil {
+		return err
+	}
+	return nil
 }

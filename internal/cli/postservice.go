@@ -18,6 +18,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/powserver"
 	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/internal/platform/version"
@@ -121,25 +122,26 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	defer node.PauseBySignals(f.cfg.Prove.Scheduler, log)()
+	background, ctx := actor.NewGroup(ctx)
+	defer background.Stop()
 	if f.operator != "" {
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", f.operator)
 		if err != nil {
 			return fmt.Errorf("--operator-address: %w", err)
 		}
 		server := &http.Server{Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
-		defer func() { _ = server.Close() }()
-		go func() { _ = server.Serve(l) }() // proofs do not depend on it
+		background.Spawn(func() { _ = actor.ServeHTTP(ctx, server, l, 0) }) // proofs do not depend on it
 		log.Info("operator API opened", "address", l.Addr().String())
 	}
-	ctx, stop := context.WithCancel(ctx)
+	serving, stop := context.WithCancel(ctx)
 	defer stop()
 	if f.watch > 0 {
-		go func() {
+		background.Spawn(func() {
 			awaitExit(ctx, f.watch)
 			stop()
-		}()
+		})
 	}
-	return service.Run(ctx)
+	return service.Run(serving)
 }
 
 // awaitExit returns when a process is gone or a zombie, or ctx ends.
@@ -150,9 +152,7 @@ func awaitExit(ctx context.Context, pid int) {
 				return
 			}
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if actor.Sleep(ctx, time.Second) != nil {
 			return
 		}
 	}

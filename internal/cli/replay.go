@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/tools/replay"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -158,15 +159,16 @@ func replaySource(ctx context.Context, e *env, f *replayFlags, src source.Source
 		p.Notice("stopping the node")
 		n.Stop(stopping)
 	}()
-	running, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	go func() {
+	watch, running := actor.NewGroup(ctx)
+	defer watch.Stop()
+	watch.Go(func() error {
 		select {
 		case <-n.Failed():
-			cancel(n.Err())
+			return n.Err()
 		case <-running.Done():
+			return nil
 		}
-	}()
+	})
 	report, err := replay.Run(running, replay.Config{
 		Source: src, Target: n, Clock: clock, Arrivals: arrivals,
 		FromLayer: wire.LayerID(f.fromLayer), StopAt: wire.LayerID(f.stopAt), Progress: p,

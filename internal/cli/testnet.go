@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/cli/liveview"
 	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/tools/testnet"
 )
 
@@ -97,14 +98,17 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 	}
 	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n", dir, len(plan.Accounts), funds)
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
-	served := make(chan error, 1)
+	var server actor.Group
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	go func() { served <- n.Serve(ctx); end() }()
+	server.Go(func() error {
+		defer end()
+		return n.Serve(ctx)
+	})
 	screen := e.screen()
 	err = liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string { return testnet.Table(n.Status(ctx)) })
 	n.Stop()
-	if serving := <-served; err == nil {
+	if serving := server.Wait(); err == nil {
 		err = serving
 	}
 	return exitError * bit(err != nil), err

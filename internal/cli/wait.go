@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
@@ -75,10 +76,8 @@ func waitFor(ctx context.Context, out io.Writer, u *url.URL, deadline time.Time)
 			last = err.Error()
 			fmt.Fprintf(out, "waiting for %s: %s\n", name, last)
 		}
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, probeInterval) != nil {
 			return ctx.Err()
-		case <-time.After(probeInterval):
 		}
 	}
 }

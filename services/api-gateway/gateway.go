@@ -9,8 +9,6 @@ import (
 	"net"
 	"sync/atomic"
 
-	"golang.org/x/sync/errgroup"
-
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
@@ -188,7 +186,7 @@ func (s *Service) Run(ctx context.Context) error {
 		return fmt.Errorf("api-gateway: %w", err)
 	}
 	addresses := make(map[string]net.Addr, len(open))
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	for name, r := range open {
 		addresses[name] = r.Addr()
 		group.Go(func() error { return r.Run(ctx) })

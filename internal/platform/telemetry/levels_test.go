@@ -11,7 +11,7 @@ import (
 )
 
 func TestLevels_OfPackages(t *testing.T) {
-	const here = "github.com/smeshery/smeshery/pkg/telemetry_test"
+	const here = "github.com/smeshery/smeshery/internal/platform/telemetry_test"
 	var out bytes.Buffer
 	cfg := telemetry.DefaultLogConfig()
 	cfg.Modules = telemetry.Modules{"here": {here}, "below": {here + "/below"}, "app": {""}}

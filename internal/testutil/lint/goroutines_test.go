@@ -22,6 +22,8 @@ func shellFiles(t *testing.T) (files []goFile) {
 func TestGoroutines_StartInAGroup(t *testing.T) {
 	for _, f := range shellFiles(t) {
 		_, inService := serviceOf(f.dir())
+		// The receiver of a gRPC stream ends only after the handler that started it.
+		inService = inService && f.path != "services/activation/internal/scheduler/postservice/server.go"
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.GoStmt:

@@ -12,6 +12,8 @@ import (
 	"sync"
 
 	pb "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Comparison is what the running nodes have in common.
@@ -50,14 +52,14 @@ type history struct {
 // state roots of all layers, and the ATXs of all epochs.
 func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 	found := make(map[string]*history)
-	var all sync.WaitGroup
+	var all actor.Group
 	var lock sync.Mutex
 	var failures []error
 	for _, m := range n.members() {
 		if !m.running() {
 			continue
 		}
-		all.Go(func() {
+		all.Spawn(func() {
 			h, err := m.history(ctx, n.documents.params.LayersPerEpoch)
 			lock.Lock()
 			defer lock.Unlock()
@@ -68,7 +70,7 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 			found[m.Name] = h
 		})
 	}
-	all.Wait()
+	all.Join()
 	if len(found) < 2 && failures == nil {
 		failures = append(failures, errors.New("fewer than two nodes run"))
 	}

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sync/errgroup"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 const socketFile = "control.sock"
@@ -26,7 +26,7 @@ const socketFile = "control.sock"
 func (n *Network) Serve(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return n.serveControl(ctx, end) })
 	if n.Plan.Bootstrap != "" {
 		group.Go(func() error { return n.documents.serve(ctx, n.Plan.Bootstrap) })

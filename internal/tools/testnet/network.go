@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/tools/process"
@@ -39,9 +40,9 @@ type member struct {
 	// separated is set while the node does not connect to some others.
 	separated atomic.Bool
 
-	mu     sync.Mutex
-	cancel context.CancelFunc // nil while stopped
-	done   chan struct{}
+	mu         sync.Mutex
+	cancel     context.CancelFunc // nil while stopped
+	supervisor actor.Group
 }
 
 // Start starts all nodes of a plan. program is the path of the smeshery binary.
@@ -142,11 +143,11 @@ func (m *member) block(dir string, peers []string) error {
 
 // Stop stops all nodes and waits for them.
 func (n *Network) Stop() {
-	var all sync.WaitGroup
+	var all actor.Group
 	for _, m := range n.members() {
-		all.Go(func() { m.stop(syscall.SIGTERM) })
+		all.Spawn(func() { m.stop(syscall.SIGTERM) })
 	}
-	all.Wait()
+	all.Join()
 }
 
 func (n *Network) members() []*member {
@@ -173,11 +174,7 @@ func (m *member) start(ctx context.Context) {
 		return
 	}
 	ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	m.done = make(chan struct{})
-	go func() {
-		defer close(m.done)
-		m.process.Supervise(ctx, m.notify)
-	}()
+	m.supervisor.Spawn(func() { m.process.Supervise(ctx, m.notify) })
 }
 
 // stop sends a signal and waits until the node has exited. It is not restarted.
@@ -191,7 +188,7 @@ func (m *member) stop(signal syscall.Signal) {
 		_ = hostos.Kill(pid, signal)
 	}
 	m.cancel()
-	<-m.done
+	m.supervisor.Join()
 	m.cancel = nil
 }
 

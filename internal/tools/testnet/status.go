@@ -18,6 +18,8 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Status is a row of the table: figures of a node's smeshery.v1.Status, and of its process.
@@ -85,11 +87,11 @@ const pollTimeout = 2 * time.Second
 func (n *Network) Status(ctx context.Context) []Status {
 	nodes := n.members()
 	out := make([]Status, len(nodes))
-	var all sync.WaitGroup
+	var all actor.Group
 	for i, m := range nodes {
-		all.Go(func() { out[i] = m.status(ctx) })
+		all.Spawn(func() { out[i] = m.status(ctx) })
 	}
-	all.Wait()
+	all.Join()
 	compare(out)
 	return out
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net/http"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 const (
@@ -45,10 +47,8 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 		if _, err := w.Write(events); err != nil || http.NewResponseController(w).Flush() != nil {
 			return
 		}
-		select {
-		case <-r.Context().Done():
+		if actor.Sleep(r.Context(), max(leastPause, time.Duration(c.streams.Load())*pausePerStream)) != nil {
 			return
-		case <-time.After(max(leastPause, time.Duration(c.streams.Load())*pausePerStream)):
 		}
 		r.now = c.Monitor.Current(r.Context())
 	}

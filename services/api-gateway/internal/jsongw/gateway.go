@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/serve"
@@ -125,20 +126,8 @@ func (g *Gateway) Addr() net.Addr { return g.lis.Addr() }
 
 // Run serves requests until ctx ends, and returns when all of them have ended.
 func (g *Gateway) Run(ctx context.Context) error {
-	done := make(chan error, 1)
-	go func() { done <- g.server.Serve(g.lis) }()
 	g.log.Info("listening", "listener", "json", "address", g.lis.Addr().String())
-	select {
-	case err := <-done:
-		return fmt.Errorf("json listener: %w", err)
-	case <-ctx.Done():
-	}
-	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
-	defer cancel()
-	if err := g.server.Shutdown(shutdownCtx); err != nil {
-		_ = g.server.Close()
-	}
-	if err := <-done; !errors.Is(err, http.ErrServerClosed) {
+	if err := actor.ServeHTTP(ctx, g.server, g.lis, stopLimit); err != nil {
 		return fmt.Errorf("json listener: %w", err)
 	}
 	return nil

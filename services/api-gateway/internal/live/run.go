@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -23,7 +21,7 @@ const retryDelay = time.Second
 
 // Run follows the events until ctx ends.
 func (h *Hub) Run(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
+	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return h.follow(ctx) })
 	group.Go(func() error { return h.listen(ctx) })
 	<-ctx.Done()
@@ -72,10 +70,8 @@ func (h *Hub) retry(ctx context.Context, message string, f func() error) bool {
 		if ctx.Err() == nil {
 			h.log.Warn(message, "err", err)
 		}
-		select {
-		case <-ctx.Done():
+		if actor.Sleep(ctx, retryDelay) != nil {
 			return false
-		case <-time.After(retryDelay):
 		}
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/health"
@@ -58,10 +58,10 @@ func (v *vitals) read(ctx context.Context, n *node.Node) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
 	defer cancel()
-	var requests sync.WaitGroup
-	requests.Go(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
-	requests.Go(func() { v.replication = n.Bus.Replicated(ctx) })
-	defer requests.Wait()
+	var requests actor.Group
+	requests.Spawn(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
+	requests.Spawn(func() { v.replication = n.Bus.Replicated(ctx) })
+	defer requests.Join()
 	for _, replica := range v.replicas {
 		// Its row decides whether activation is available.
 		if reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), contract.SmeshingRequest{}); err == nil {

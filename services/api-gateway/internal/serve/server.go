@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/reflection"
 	"google.golang.org/grpc/tap"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 
 	"github.com/smeshery/smeshery/services/api-gateway/internal/budget"
@@ -126,19 +127,13 @@ const stopLimit = time.Second
 
 // Run serves requests until ctx ends, and returns when all calls have ended.
 func (s *Server) Run(ctx context.Context) error {
-	done := make(chan error, 1)
-	go func() { done <- s.grpc.Serve(s.lis) }()
 	s.log.Info("listening", "listener", s.name, "address", s.lis.Addr().String())
-	select {
-	case err := <-done:
-		return fmt.Errorf("%s grpc listener: %w", s.name, err)
-	case <-ctx.Done():
-	}
-	s.health.Shutdown()
-	hard := time.AfterFunc(stopLimit, s.grpc.Stop)
-	defer hard.Stop()
-	s.grpc.GracefulStop()
-	if err := <-done; err != nil && !errors.Is(err, grpc.ErrServerStopped) {
+	err := actor.Serve(ctx, func() error { return s.grpc.Serve(s.lis) }, func() {
+		s.health.Shutdown()
+		defer time.AfterFunc(stopLimit, s.grpc.Stop).Stop()
+		s.grpc.GracefulStop()
+	})
+	if err != nil {
 		return fmt.Errorf("%s grpc listener: %w", s.name, err)
 	}
 	return nil

@@ -1,11 +1,13 @@
 package cluster
 
-import "golang.org/x/sync/errgroup"
+import (
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
 
 // Batch sends the writes of one reconciliation concurrently. It drops those above a limit, so that
 // the next one decides on fresh data.
 type Batch struct {
-	group  errgroup.Group
+	group  actor.Group
 	writes int
 }
 
