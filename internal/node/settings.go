@@ -112,7 +112,7 @@ func (c *Config) poet() poet.Config {
 	return poet.Config{
 		Network: c.Network, Listen: own.PoetListener, ListenRPC: own.PoetRPCListener,
 		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10,
-		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, Admission: c.connectionLimits(),
+		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, ConnLimits: c.connectionLimits(),
 		Replica: c.replica(contract.PoetService), ExclusiveID: c.exclusiveID(), LeaseTTL: own.LeaseTTL,
 	}
 }

@@ -21,7 +21,7 @@ func (c *Config) api() apigateway.Config {
 		TLSCA: s.API.TLSCACert, TLSCert: s.API.TLSCert, TLSKey: s.API.TLSKey,
 		PrivateAuth: own.PrivateAPIAuth, PrivateCA: own.PrivateAPICACert,
 		ReceiveSize: s.API.RecvMsgSize, SendSize: s.API.SendMsgSize, PublicReceiveSize: own.APIRequestBytes,
-		Admission: c.connectionLimits(),
+		ConnLimits: c.connectionLimits(),
 		Budget: apigateway.Budget{
 			Cores: own.APICores, Requests: int64(own.APIRequestsBytes), Answers: int64(own.APIAnswersBytes),
 			Streams: int64(own.APIStreams), IDs: int64(own.APIStreamIDs),

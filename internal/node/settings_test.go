@@ -220,7 +220,7 @@ func TestSettings_AreThoseThatServicesAreTestedWith(t *testing.T) {
 	api, tested := cfg.api(), apigateway.DefaultConfig()
 	require.Equal(t, tested.PublicServices, api.PublicServices)
 	require.Equal(t, tested.PrivateServices, api.PrivateServices)
-	require.Equal(t, tested.Admission, api.Admission)
+	require.Equal(t, tested.ConnLimits, api.ConnLimits)
 }
 
 // The restored layer is read from the database after the settings. To peers, a network that was

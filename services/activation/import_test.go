@@ -148,9 +148,9 @@ func TestKeyImport_RestoreRequiresKeyTransfer(t *testing.T) {
 	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
 	require.EqualValues(t, 1, o.quarantine().KeyTransfers)
-	retired, err := read.Retired(t.Context(), o.db)
-	require.NoError(t, err)
-	require.Equal(t, []wire.NodeID{o.key.NodeID()}, retired)
+	var retired []byte
+	require.NoError(t, o.db.QueryRow(t.Context(), "SELECT node_id FROM retired").Scan(&retired))
+	require.Equal(t, o.key.NodeID(), wire.NodeID(retired))
 
 	require.True(t, o.imported(o.transfer(nil, false)))
 	require.True(t, o.signs(2))

@@ -69,8 +69,8 @@ type Config struct {
 	ReceiveSize int
 	SendSize    int
 
-	// Admission limits the connections of each listener.
-	Admission connlimit.Limits
+	// ConnLimits limits the connections of each listener.
+	ConnLimits connlimit.Limits
 	// PublicReceiveSize is the limit of the public and JSON listeners, if it is lower
 	// than ReceiveSize.
 	PublicReceiveSize int
@@ -134,7 +134,7 @@ func DefaultConfig() Config {
 		CORSOrigins:           []string{""},
 		ReceiveSize:           limits.Receive,
 		SendSize:              limits.Send,
-		Admission:             connlimit.DefaultLimits(),
+		ConnLimits:            connlimit.DefaultLimits(),
 		PublicReceiveSize:     1 << 20,
 		Budget:                budget.DefaultLimits(),
 		QueryTimeout:          30 * time.Second,
@@ -197,7 +197,7 @@ func (c *Config) Validate() error {
 	if err := errors.Join(c.limits(serve.Public).Validate(), c.Budget.Validate()); err != nil {
 		errs = append(errs, err)
 	}
-	if err := c.Admission.Validate(); err != nil {
+	if err := c.ConnLimits.Validate(); err != nil {
 		errs = append(errs, err)
 	}
 	if c.QueryTimeout <= 0 || c.SmesherStreamInterval <= 0 {

@@ -45,7 +45,7 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 	require.NoError(t, err)
 	server, err := serve.Listen(t.Context(), serve.Options{
 		Name: serve.Public, Address: "127.0.0.1:0", Limits: serve.DefaultLimits(), Log: log, Metrics: metrics,
-		Admission: connlimit.DefaultLimits(), Connections: connections, Budget: calls,
+		ConnLimits: connlimit.DefaultLimits(), Connections: connections, Budget: calls,
 	}, []serve.Service{service})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(context.Background())

@@ -251,7 +251,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 		if l.name != serve.Public {
 			o.Budget = budget.New(trusted, s.metrics.CountRejection)
 		}
-		o.Admission, o.Connections = s.cfg.Admission, s.connections
+		o.ConnLimits, o.Connections = s.cfg.ConnLimits, s.connections
 		if err := s.guard(&o); err != nil {
 			return open, err
 		}
@@ -267,7 +267,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	if s.cfg.Console.Listener != "" {
 		pages, err := console.Listen(ctx, console.Options{
 			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Actions: s.actions, Log: s.deps.Log, Registry: s.deps.Registry,
-			Admission: s.cfg.Admission, Connections: s.connections,
+			ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 		})
 		if err != nil {
 			return open, err
@@ -280,7 +280,7 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	gateway, err := jsongw.Listen(ctx, jsongw.Options{
 		Address: s.cfg.JSONListener, Origins: s.cfg.CORSOrigins, MaxBody: int64(s.cfg.limits(serve.Public).Receive),
 		MaxAnswer: s.cfg.SendSize, Budget: public, Log: s.deps.Log, Metrics: s.json, Panics: s.metrics.CountPanic,
-		Admission: s.cfg.Admission, Connections: s.connections,
+		ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 	}, s.selected[JSON])
 	if err != nil {
 		return open, err

@@ -44,7 +44,7 @@ func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Ser
 	if err := r.Refresh(ctx); err != nil {
 		return err
 	}
-	l, err := connlimit.Listen(ctx, s.cfg.Listen, "http", s.cfg.Admission, s.metrics.connections)
+	l, err := connlimit.Listen(ctx, s.cfg.Listen, "http", s.cfg.ConnLimits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("listen for registrations: %w", err)
 	}

@@ -42,8 +42,8 @@ type Config struct {
 	ListenConfig string
 	// Dir has the files of rounds in progress; empty runs no worker.
 	Dir string
-	// Admission limits connections; the zero value selects the defaults.
-	Admission connlimit.Limits
+	// ConnLimits limits connections; the zero value selects the defaults.
+	ConnLimits connlimit.Limits
 	// PowDifficulty is the number of leading zero bits of a registration's proof of work.
 	PowDifficulty uint32
 	// Registrations is how many registrations an IP address may submit per second, with a
@@ -176,8 +176,8 @@ func (c *Config) setDefaults() {
 	if c.MaxMembers == 0 {
 		c.MaxMembers = math.MaxUint32 + 1
 	}
-	if c.Admission == (connlimit.Limits{}) {
-		c.Admission = connlimit.DefaultLimits()
+	if c.ConnLimits == (connlimit.Limits{}) {
+		c.ConnLimits = connlimit.DefaultLimits()
 	}
 	if c.Provers <= 0 {
 		c.Provers = 2

@@ -2,7 +2,7 @@
 // The listener observes the gRPC or HTTP server behind it to find out which connections are in
 // use.
 //
-//	l, err := admission.Listen(ctx, address, "public", limits, metrics)
+//	l, err := connlimit.Listen(ctx, address, "public", limits, metrics)
 //	grpc.NewServer(l.GRPC()...).Serve(l)     or     l.HTTP(httpServer).Serve(l)
 //
 // Invariants:

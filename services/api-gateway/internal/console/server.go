@@ -40,7 +40,7 @@ type Options struct {
 	Actions     *actions.Server
 	Log         *slog.Logger
 	Registry    prometheus.Registerer
-	Admission   connlimit.Limits
+	ConnLimits  connlimit.Limits
 	Connections *connlimit.Metrics
 }
 
@@ -66,7 +66,7 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 		return nil, fmt.Errorf("console: %w", err)
 	}
 	return c, o.Config.Bind(func(address string) (err error) {
-		c.listener, err = connlimit.Listen(ctx, address, Name, o.Admission, o.Connections)
+		c.listener, err = connlimit.Listen(ctx, address, Name, o.ConnLimits, o.Connections)
 		return err
 	})
 }

@@ -44,8 +44,8 @@ type Options struct {
 	Metrics *Metrics
 	// Panics is called after each handler that panicked.
 	Panics func()
-	// Admission limits connections, Connections counts them.
-	Admission   connlimit.Limits
+	// ConnLimits limits connections, Connections counts them.
+	ConnLimits  connlimit.Limits
 	Connections *connlimit.Metrics
 }
 
@@ -62,7 +62,7 @@ func Listen(ctx context.Context, o Options, services []serve.Service) (*Gateway,
 	if err != nil {
 		return nil, err
 	}
-	lis, err := connlimit.Listen(ctx, o.Address, "json", o.Admission, o.Connections)
+	lis, err := connlimit.Listen(ctx, o.Address, "json", o.ConnLimits, o.Connections)
 	if err != nil {
 		return nil, fmt.Errorf("json listener: %w", err)
 	}

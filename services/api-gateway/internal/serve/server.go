@@ -60,8 +60,8 @@ type Options struct {
 	Token   *Token
 	Log     *slog.Logger
 	Metrics *Metrics
-	// Admission limits connections, Connections counts them.
-	Admission   connlimit.Limits
+	// ConnLimits limits connections, Connections counts them.
+	ConnLimits  connlimit.Limits
 	Connections *connlimit.Metrics
 	// Budget limits the cost of calls; listeners may share it.
 	Budget *budget.Budget
@@ -69,7 +69,7 @@ type Options struct {
 
 // Listen opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options, services []Service) (*Server, error) {
-	lis, err := connlimit.Listen(ctx, o.Address, o.Name, o.Admission, o.Connections)
+	lis, err := connlimit.Listen(ctx, o.Address, o.Name, o.ConnLimits, o.Connections)
 	if err != nil {
 		return nil, fmt.Errorf("%s grpc listener: %w", o.Name, err)
 	}

@@ -48,11 +48,6 @@ SELECT node_id
 FROM unnest($1::bytea[]) AS n (node_id)
 WHERE NOT EXISTS (SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(n.node_id IN m.identities) > 0)
 
--- name: retired
-SELECT node_id
-FROM activation.retired
-ORDER BY node_id
-
 -- name: unknown
 -- Connected post-services of identities whose key no running activation has.
 SELECT p.node_id, p.units
