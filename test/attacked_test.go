@@ -91,7 +91,9 @@ func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
 	before, failed, first := s.memory(t), s.failedLayers(t), s.status()
 	// Attackers would be on other machines, so they have the lowest priority here.
 	clients := exec.CommandContext(t.Context(), "nice", "-n", "19", os.Args[0]) //nolint:gosec // itself
-	clients.Env = append(os.Environ(), "ATTACK="+strings.Join([]string{a.name, (length + attackLimit).String(), publicAPI(s), s.api, s.poet(), post, poet}, ","))
+	clients.Env = append(os.Environ(), "ATTACK="+strings.Join([]string{
+		a.name, (length + attackLimit).String(), publicAPI(s), s.api, s.poet(), post, poet,
+	}, ","))
 	clients.Stderr = os.Stderr
 	require.NoError(t, clients.Start())
 	ended := make(chan error, 1)
@@ -116,7 +118,8 @@ func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
 	nearlyAll, slowest := waits[len(waits)*9/10], waits[len(waits)-1]
 	failed = s.failedLayers(t) - failed
 	t.Logf("%v, layers %d to %d: %d failed, memory %+d MB from %d MB, %d new clients wait %v, nine in ten %v",
-		length, first.Current, s.status().Current, failed, (most-before)>>20, before>>20, len(waits), slowest.Round(time.Millisecond), nearlyAll.Round(time.Millisecond))
+		length, first.Current, s.status().Current, failed, (most-before)>>20, before>>20, len(waits),
+		slowest.Round(time.Millisecond), nearlyAll.Round(time.Millisecond))
 	require.Zero(t, failed, "layers in which hare failed")
 	require.Less(t, (most-before)>>20, int64(200), "MB")
 	require.Less(t, nearlyAll, time.Second) // the machine may have other work, too
@@ -140,7 +143,9 @@ func attackFrom(order string) error {
 	for i := range attackers {
 		x := newTarget(parts[1], parts[2], parts[3], net.IPv4(127, 0, 1, byte(i+1)))
 		x.grpc = [][2]string{
-			{parts[1], v1.NodeService_Status_FullMethodName}, {parts[4], v1.PostService_Register_FullMethodName}, {parts[5], "/rpc.api.v1.PoetService/Submit"},
+			{parts[1], v1.NodeService_Status_FullMethodName}, {parts[4], v1.PostService_Register_FullMethodName}, {
+				parts[5], "/rpc.api.v1.PoetService/Submit",
+			},
 		}
 		clients.Go(func() {
 			for ctx.Err() == nil {
@@ -158,7 +163,9 @@ func newTarget(public, json, poet string, from net.IP) *target {
 
 func (x *target) connect() *grpc.ClientConn {
 	conn, err := grpc.NewClient("passthrough:///"+x.public, grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithContextDialer(func(ctx context.Context, a string) (net.Conn, error) { return x.dialer.DialContext(ctx, "tcp", a) }),
+		grpc.WithContextDialer(func(ctx context.Context, a string) (net.Conn, error) {
+			return x.dialer.DialContext(ctx, "tcp", a)
+		}),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(1<<30)))
 	if err != nil {
 		panic(err)
@@ -215,7 +222,8 @@ func watchIDs(ctx context.Context, x *target) {
 	conn := x.connect()
 	defer func() { _ = conn.Close() }()
 	for ids := manyIDs(); len(ids) > 1; ids = ids[:len(ids)/2] { // as many as it is allowed
-		stream, err := v1.NewTransactionServiceClient(conn).TransactionsStateStream(ctx, &v1.TransactionsStateStreamRequest{TransactionId: ids})
+		stream, err := v1.NewTransactionServiceClient(conn).TransactionsStateStream(ctx,
+			&v1.TransactionsStateStreamRequest{TransactionId: ids})
 		for err == nil {
 			_, err = stream.Recv()
 		}
@@ -238,7 +246,9 @@ func layersOverGRPC(ctx context.Context, x *target) {
 	for last := range uint32(8) {
 		calls.Go(func() {
 			for to := uint32(1_000_000); ctx.Err() == nil && to > 0; to /= 10 {
-				_, _ = v1.NewMeshServiceClient(conn).LayersQuery(ctx, &v1.LayersQueryRequest{EndLayer: &v1.LayerNumber{Number: to - 1 - last}})
+				_, _ = v1.NewMeshServiceClient(conn).LayersQuery(ctx, &v1.LayersQueryRequest{
+					EndLayer: &v1.LayerNumber{Number: to - 1 - last},
+				})
 			}
 		})
 	}
@@ -251,7 +261,8 @@ func layersOverJSON(ctx context.Context, x *target) {
 	defer client.CloseIdleConnections()
 	for last := 1_000_000; last > 0; last /= 10 {
 		body := fmt.Sprintf(`{"startLayer":{"number":0},"endLayer":{"number":%d}}`, last-1)
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+x.json+"/v1/mesh/layersquery", strings.NewReader(body))
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+x.json+"/v1/mesh/layersquery",
+			strings.NewReader(body))
 		if err != nil {
 			return
 		}
@@ -267,7 +278,8 @@ func unreadStreams(ctx context.Context, x *target) {
 	conn := x.connect()
 	defer func() { _ = conn.Close() }()
 	for range 500 {
-		_, _ = v1.NewGlobalStateServiceClient(conn).GlobalStateStream(ctx, &v1.GlobalStateStreamRequest{GlobalStateDataFlags: 15})
+		_, _ = v1.NewGlobalStateServiceClient(conn).GlobalStateStream(ctx,
+			&v1.GlobalStateStreamRequest{GlobalStateDataFlags: 15})
 		_, _ = v1.NewMeshServiceClient(conn).MalfeasanceStream(ctx, &v1.MalfeasanceStreamRequest{IncludeProof: true})
 	}
 	<-ctx.Done()

@@ -73,7 +73,8 @@ func (o *operated) submit(action string, fields ...string) {
 	o.b.inspect("")
 	o.b.follow("#confirm")
 	// The heartbeats of activations expire on a busy machine.
-	for end := time.Now().Add(patience); time.Now().Before(end) && o.b.eval(`/no activation/i.test(window.failure?.innerText)`) == true; {
+	for end := time.Now().Add(patience); time.Now().Before(end) &&
+		o.b.eval(`/no activation/i.test(window.failure?.innerText)`) == true; {
 		o.b.follow("#confirm")
 	}
 }
@@ -111,7 +112,8 @@ func (o *operated) addIdentities() {
 }
 
 func (o *operated) changeCoinbases() {
-	all, own := address.Text("standalone", wire.Address{4: 0x5e, 12: 0xa7, 23: 1}), address.Text("standalone", wire.Address{4: 0x91, 14: 0x3c, 23: 2})
+	all, own := address.Text("standalone", wire.Address{4: 0x5e, 12: 0xa7, 23: 1}),
+		address.Text("standalone", wire.Address{4: 0x91, 14: 0x3c, 23: 2})
 	o.submit("coinbase", "coinbase", all)
 	o.b.shows("#done", all)
 	o.prints("done: ", "coinbase", own, "rack-0001")
@@ -124,7 +126,8 @@ func (o *operated) changeCoinbases() {
 func (o *operated) repairData() {
 	o.b.open("/identities/rack-0001")
 	o.b.until(`/Proof\s+rack-0001.key\s+done/.test(tasks.innerText)`)
-	file := filepath.Join(o.b.eval(`document.querySelector("#data .id").innerText.split(":").pop()`).(string), "postdata_0.bin")
+	file := filepath.Join(o.b.eval(`document.querySelector("#data .id").innerText.split(":").pop()`).(string),
+		"postdata_0.bin")
 	o.submit("initialize", "identity", "rack-0001")
 	o.b.shows("#failure", "it is complete")
 	o.prints("it is complete", "audit")

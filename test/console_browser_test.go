@@ -20,7 +20,8 @@ import (
 
 var (
 	screenshots = flag.String("console-screenshots", "", "directory for screenshots of the console's pages")
-	axeScript   = flag.String("console-axe", "", "axe.min.js of npm's axe-core, to audit the accessibility of each page")
+	axeScript   = flag.String("console-axe", "",
+		"axe.min.js of npm's axe-core, to audit the accessibility of each page")
 )
 
 // patience is for anything that should take a moment.
@@ -38,8 +39,10 @@ func newBrowser(t testing.TB, base string) *browser {
 	path, err := exec.LookPath("chromium")
 	require.NoError(t, err, "make test installs it")
 	// Root and containers have no sandbox; it shows only the console.
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.DisableGPU, chromedp.StartTimeout(patience),
-		chromedp.Flag("disable-lcd-text", true), chromedp.Flag("font-render-hinting", "none"), chromedp.Flag("lang", "en-US"))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox,
+		chromedp.DisableGPU, chromedp.StartTimeout(patience),
+		chromedp.Flag("disable-lcd-text", true), chromedp.Flag("font-render-hinting", "none"),
+		chromedp.Flag("lang", "en-US"))
 	program, exit := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, closeTab := chromedp.NewContext(program)
 	messages := chromedp.Console(ctx)
@@ -47,7 +50,8 @@ func newBrowser(t testing.TB, base string) *browser {
 	reading.Go(func() {
 		for m, err := range messages {
 			// Error pages and closed streams are logged, too.
-			if err == nil && (m.IsException() || m.Source == "security" || m.Source == "network" && strings.Contains(m.URL, "/static/")) {
+			if err == nil && (m.IsException() || m.Source == "security" || m.Source == "network" &&
+				strings.Contains(m.URL, "/static/")) {
 				t.Errorf("browser: %s", m)
 			}
 		}
@@ -102,7 +106,8 @@ func (b *browser) shows(selector, text string) {
 // press focuses an element, and types keys instead of its text.
 func (b *browser) press(selector, keys string) {
 	b.tb.Helper()
-	b.until(fmt.Sprintf(`(e => (e.focus(), e.select?.(), document.activeElement === e))(document.querySelector(%q))`, selector))
+	b.until(fmt.Sprintf(`(e => (e.focus(), e.select?.(), document.activeElement === e))(document.querySelector(%q))`,
+		selector))
 	b.do(chromedp.KeyEvent(keys))
 }
 
@@ -119,14 +124,16 @@ func (b *browser) inspect(name string) {
 	b.tb.Helper()
 	require.Empty(b.tb, b.eval(`[
 		...performance.getEntriesByType("resource").map(r => r.name).filter(url => !url.startsWith(location.origin)),
-		...[...document.querySelectorAll("input:not([type=hidden]), select")].filter(e => !e.labels.length && !e.ariaLabel).map(e => e.outerHTML),
+		...[...document.querySelectorAll("input:not([type=hidden]), select")]
+			.filter(e => !e.labels.length && !e.ariaLabel).map(e => e.outerHTML),
 		...document.querySelectorAll("h1").length === 1 ? [] : ["not one h1"],
 		...document.documentElement.scrollWidth > innerWidth ? ["wider than the screen"] : [],
 	]`), name)
 	if *axeScript != "" {
 		script, err := os.ReadFile(*axeScript)
 		require.NoError(b.tb, err)
-		assert.Empty(b.tb, b.eval(string(script)+`;axe.run({preload: false}).then(r => r.violations.map(v => v.id + v.nodes[0].html + v.nodes[0].failureSummary))`), name)
+		assert.Empty(b.tb, b.eval(string(script)+`;axe.run({preload: false}).then(r => r.violations.map(v => v.id + `+
+			`v.nodes[0].html + v.nodes[0].failureSummary))`), name)
 	}
 	if *screenshots != "" && name != "" {
 		width, height := b.eval(`innerWidth`).(float64), b.eval(`innerHeight`).(float64)

@@ -51,14 +51,17 @@ func newFarm(t testing.TB, database string, epochs, rewardsEach int) *farm {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = conn.Close(context.Background()) })
 	f := &farm{tb: t, db: conn}
-	f.load("farm.sql", "{layer}", fmt.Sprint(farmLayer), "{epochs}", fmt.Sprint(epochs), "{rewards}", fmt.Sprint(rewardsEach))
+	f.load("farm.sql", "{layer}", fmt.Sprint(farmLayer), "{epochs}", fmt.Sprint(epochs),
+		"{rewards}", fmt.Sprint(rewardsEach))
 	f.exec("VACUUM ANALYZE")
 
 	cfg := apigateway.DefaultConfig()
 	cfg.Network = network.Mainnet()
 	cfg.Network.Genesis.Time = time.Now().Add(-farmLayer * cfg.Network.LayerDuration)
 	cfg.PublicListener, cfg.PrivateListener, cfg.PrivateAuth = "", "127.0.0.1:0", apigateway.AuthNone
-	cfg.Console = apigateway.ConsoleConfig{Listener: "127.0.0.1:0", Auth: "local", OperatorTokenFile: filepath.Join(t.TempDir(), "private-api.token")}
+	cfg.Console = apigateway.ConsoleConfig{
+		Listener: "127.0.0.1:0", Auth: "local", OperatorTokenFile: filepath.Join(t.TempDir(), "private-api.token"),
+	}
 	require.NoError(t, os.WriteFile(cfg.Console.OperatorTokenFile, []byte(farmToken), 0o600))
 	coinbase := wire.Address(f.bytes("SELECT coinbase FROM farm WHERE n = 0"))
 	f.gateway, err = apigateway.New(cfg, apigateway.Deps{DB: seedtest.Reader(t, database), Bus: farmBus(t, coinbase)})
@@ -83,18 +86,24 @@ func farmBus(t testing.TB, coinbase wire.Address) *bus.Conn {
 	host := contract.HostReply{ID: "12D3KooWFarm", Reachability: contract.Public}
 	for i := range uint64(24) {
 		host.Peers = append(host.Peers, contract.HostPeer{
-			ID: fmt.Sprintf("12D3KooW%.20x", sha256.Sum256([]byte{byte(i)})), Traffic: contract.Traffic{Sent: (i + 1) << 22, Received: (i + 3) << 23},
-			Connections: []contract.HostConnection{{Address: fmt.Sprintf("/ip4/192.0.2.%d/tcp/7513", i+1), Outbound: i%3 > 0}},
+			ID: fmt.Sprintf("12D3KooW%.20x", sha256.Sum256([]byte{byte(i)})), Traffic: contract.Traffic{
+				Sent: (i + 1) << 22, Received: (i + 3) << 23,
+			},
+			Connections: []contract.HostConnection{
+				{Address: fmt.Sprintf("/ip4/192.0.2.%d/tcp/7513", i+1), Outbound: i%3 > 0},
+			},
 		})
 	}
 	constant(t, connect(contract.GossipService), contract.Host(), host)
 	constant(t, connect(contract.GossipService), contract.GossipStatus(), contract.GossipReply{Peers: 24, Synced: true})
-	constant(t, connect(contract.ActivationService), contract.Smeshing("activation"), contract.SmeshingReply{Smeshing: true, Coinbase: coinbase})
+	constant(t, connect(contract.ActivationService), contract.Smeshing("activation"),
+		contract.SmeshingReply{Smeshing: true, Coinbase: coinbase})
 	return connect(contract.APIService)
 }
 
 func constant[Req, Rep any](t testing.TB, c *bus.Conn, e contract.Endpoint[Req, Rep], reply Rep) {
-	_, err := bus.Serve(t.Context(), c, e, bus.Queue{Length: 64, Full: actor.Reject}, func(context.Context, Req) (Rep, error) { return reply, nil })
+	_, err := bus.Serve(t.Context(), c, e, bus.Queue{Length: 64, Full: actor.Reject},
+		func(context.Context, Req) (Rep, error) { return reply, nil })
 	require.NoError(t, err)
 }
 
@@ -116,7 +125,8 @@ func (f *farm) bytes(sql string) (value []byte) {
 
 // refresh has the gateway read all rows now, as each call of its API does.
 func (f *farm) refresh() {
-	conn, err := grpc.NewClient(f.gateway.Addr("private").String(), grpc.WithTransportCredentials(insecure.NewCredentials()))
+	conn, err := grpc.NewClient(f.gateway.Addr("private").String(),
+		grpc.WithTransportCredentials(insecure.NewCredentials()))
 	require.NoError(f.tb, err)
 	defer conn.Close()
 	require.EventuallyWithT(f.tb, func(t *assert.CollectT) {
@@ -131,7 +141,8 @@ type consolePage struct{ name, path, text string }
 
 func (f *farm) pages() []consolePage {
 	id := func(sql string) string { return hex.EncodeToString(f.bytes(sql)) }
-	sender := wire.Address(f.bytes("SELECT principal FROM state.transactions JOIN state.results USING (id) GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT 1"))
+	sender := wire.Address(f.bytes("SELECT principal FROM state.transactions JOIN state.results USING (id) GROUP BY " +
+		"1 ORDER BY count(*) DESC, 1 LIMIT 1"))
 	return []consolePage{
 		{"overview", "/", "Rewards per epoch"},
 		{"identities", "/identities", "labels/s, done in"},

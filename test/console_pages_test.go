@@ -37,7 +37,8 @@ func TestConsole_Pages(t *testing.T) {
 
 // checkOverview has things go wrong while the page is open.
 func (b *browser) checkOverview(f *farm) {
-	_, err := chromedp.Call(b.ctx, emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"})
+	_, err := chromedp.Call(b.ctx, emulation.SetTimezoneOverride,
+		emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Kolkata"})
 	require.NoError(b.tb, err)
 	b.open("/")
 	b.shows("h1", "All is well")
@@ -105,7 +106,8 @@ func (b *browser) checkList() {
 func (b *browser) checkMarkup(f *farm) {
 	const markup = `"><img id=injected src=x onerror=alert(1)>`
 	b.open("/identities?q=injected")
-	f.exec("UPDATE activation.steps SET name = $1, message = $1 WHERE name = 'rack1-0001.key'", markup+"\r\revent: view\rdata: forged\r\r")
+	f.exec("UPDATE activation.steps SET name = $1, message = $1 WHERE name = 'rack1-0001.key'",
+		markup+"\r\revent: view\rdata: forged\r\r")
 	f.exec("UPDATE activation.workers SET report = jsonb_set(report, '{devices, 0}', to_jsonb($1::text))", markup)
 	f.refresh()
 	b.shows("#rows", markup+" event: view data: forged")

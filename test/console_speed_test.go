@@ -32,7 +32,8 @@ func BenchmarkConsole(b *testing.B) {
 	for _, p := range f.pages() {
 		paths = append(paths, p.path)
 	}
-	paths = append(paths, "/identities?sort=-weight&offset=5000", "/identities?q=rack7&state=proving", "/accounts/"+f.coinbase, "/actions")
+	paths = append(paths, "/identities?sort=-weight&offset=5000", "/identities?q=rack7&state=proving",
+		"/accounts/"+f.coinbase, "/actions")
 	b.Run("Server", func(b *testing.B) { measurePages(b, f, paths) })
 	b.Run("FirstPaint", func(b *testing.B) { measurePaint(b, f, paths) })
 	b.Run("OpenPages", func(b *testing.B) { measureOpen(b, f, paths) })
@@ -84,7 +85,8 @@ func measurePaint(b *testing.B, f *farm, paths []string) {
 		took := tab.eval(paint).(float64)
 		b.Logf("%-40.40s %.0f ms", path, took)
 		worst = max(worst, took)
-		tab.eval(`new Promise(read => setTimeout(read, 500, true))`) // its first update must not count for the next page
+		// its first update must not count for the next page
+		tab.eval(`new Promise(read => setTimeout(read, 500, true))`)
 	}
 	b.ReportMetric(worst, "ms")
 }

@@ -22,7 +22,8 @@ func TestSlowDisk(t *testing.T) {
 	back := s.status()
 	s.reach(back.Current + 4)
 	s.healthy(4)
-	t.Logf("the disk is fast again in layer %d, with layer %d applied; healthy in layer %d", back.Current, back.Applied, s.status().Current)
+	t.Logf("the disk is fast again in layer %d, with layer %d applied; healthy in layer %d",
+		back.Current, back.Applied, s.status().Current)
 	require.Equal(t, before, s.states()[:len(before)])
 	require.Zero(t, s.malicious())
 }

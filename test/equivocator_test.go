@@ -123,12 +123,17 @@ func (e *equivocator) sign(key signing.Key, r signing.Request) wire.EdSignature 
 func (e *equivocator) twoBallots(key signing.Key) {
 	e.equivocate(contract.TopicProposal, func(body []byte) []byte {
 		p := new(wire.Proposal)
-		if codec.Decode(body, p) != nil || p.SmesherID != key.NodeID() || p.EpochData != nil || e.first[p.SmesherID] == nil {
+		if codec.Decode(body, p) != nil || p.SmesherID != key.NodeID() || p.EpochData != nil ||
+			e.first[p.SmesherID] == nil {
 			return nil
 		}
 		p.RefBallot, p.EpochData = wire.BallotID{}, e.first[p.SmesherID]
-		p.Ballot.Signature = e.sign(key, signing.SignBallot{Meta: wire.BallotMetadata{Layer: p.Layer, MsgHash: p.Hash()}})
-		p.Signature = e.sign(key, signing.SignProposal{Meta: wire.BallotMetadata{Layer: p.Layer, MsgHash: p.InnerHash()}})
+		p.Ballot.Signature = e.sign(key, signing.SignBallot{
+			Meta: wire.BallotMetadata{Layer: p.Layer, MsgHash: p.Hash()},
+		})
+		p.Signature = e.sign(key, signing.SignProposal{
+			Meta: wire.BallotMetadata{Layer: p.Layer, MsgHash: p.InnerHash()},
+		})
 		return codec.MustEncode(p)
 	})
 }

@@ -114,9 +114,10 @@ func (r *rounds) serve(b *testing.B, identities int, first wire.LayerID) *promet
 	g, err := gossip.New(gossip.Config{Standalone: true}, gossip.Deps{Bus: conn, Log: log, Network: r})
 	require.NoError(b, err)
 	running(b, g)
-	act, err := activation.New(activation.Config{Network: r.params, Seed: []byte("seed"), Identities: dir}, activation.Deps{
-		DB: storetest.Open(b, url, "activation"), Bus: connect(contract.ActivationService), Log: log, Now: time.Now,
-	})
+	act, err := activation.New(activation.Config{Network: r.params, Seed: []byte("seed"), Identities: dir},
+		activation.Deps{
+			DB: storetest.Open(b, url, "activation"), Bus: connect(contract.ActivationService), Log: log, Now: time.Now,
+		})
 	require.NoError(b, err)
 	running(b, act)
 	st, err := state.New(state.Config{Network: r.params}, state.Deps{
@@ -125,7 +126,8 @@ func (r *rounds) serve(b *testing.B, identities int, first wire.LayerID) *promet
 	require.NoError(b, err)
 	running(b, st)
 	c, err := consensus.New(consensus.Config{Network: r.params, Live: true, Standalone: true}, consensus.Deps{
-		DB: storetest.Open(b, url, "consensus"), Bus: connect(contract.ConsensusService), Log: log, Registry: registry, Now: time.Now,
+		DB: storetest.Open(b, url, "consensus"), Bus: connect(contract.ConsensusService), Log: log,
+		Registry: registry, Now: time.Now,
 	})
 	require.NoError(b, err)
 	running(b, c)
@@ -137,8 +139,10 @@ func (r *rounds) activate(b *testing.B, admin *store.DB, seq int64, id wire.Node
 	epoch := r.params.Epoch(first)
 	atx := wire.Sum(id[:])
 	received := r.params.Genesis.Time.Add(time.Duration(r.params.FirstLayer(epoch-1)) * r.params.LayerDuration)
-	_, err := admin.Exec(b.Context(), `INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height,
-		tick_count, sequence, vrf_nonce, effective_units, received, validity, version) VALUES ($1, $2, $3, $4, $5, 100, 0, 10, 0, 3, 1, $6, 1, 1)`,
+	_, err := admin.Exec(b.Context(),
+		`INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height,
+		tick_count, sequence, vrf_nonce, effective_units, received, validity, version)
+		VALUES ($1, $2, $3, $4, $5, 100, 0, 10, 0, 3, 1, $6, 1, 1)`,
 		seq, atx[:], int64(epoch-1), id[:], make([]byte, 24), received.UnixNano())
 	require.NoError(b, err)
 }

@@ -59,7 +59,8 @@ func (h *history) activate(publish wire.EpochID) {
 	members := make([]poet.Node, len(atxs))
 	for i, s := range h.smeshers {
 		a := &wire.ActivationTxV1{SmesherID: s.key.NodeID()}
-		a.PublishEpoch, a.Sequence, a.PrevATXID, a.PositioningATXID = publish, uint64(publish-1), s.atx, h.smeshers[0].atx
+		a.PublishEpoch, a.Sequence, a.PrevATXID, a.PositioningATXID = publish, uint64(publish-1), s.atx,
+			h.smeshers[0].atx
 		a.Coinbase, a.NumUnits = s.coinbase, 1
 		if publish == 1 {
 			golden := h.params.Genesis.GoldenATX()

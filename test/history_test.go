@@ -44,13 +44,16 @@ type history struct {
 func newHistory(t *testing.T, epochs, identities int) *history {
 	t.Helper()
 	h := &history{
-		t: t, params: network.Fastnet(), objects: make(map[wire.Hash32][]byte), atxs: make(map[wire.EpochID][]wire.ATXID),
-		owners: make(map[wire.ATXID]*smesher), ballots: make(map[wire.LayerID][]wire.BallotID), roots: make(map[wire.LayerID]wire.Hash32),
+		t: t, params: network.Fastnet(),
+		objects: make(map[wire.Hash32][]byte), atxs: make(map[wire.EpochID][]wire.ATXID),
+		owners:  make(map[wire.ATXID]*smesher),
+		ballots: make(map[wire.LayerID][]wire.BallotID), roots: make(map[wire.LayerID]wire.Hash32),
 		accounts: make(map[wire.Address]wire.Account), wallet: signing.NewWalletKey([32]byte{1}),
 	}
 	end := wire.EpochID(2 + epochs)
 	h.last = h.params.FirstLayer(end) - 1
-	h.params.Genesis.Time = time.Now().Add(-time.Duration(h.last+1) * h.params.LayerDuration).UTC().Truncate(time.Second)
+	h.params.Genesis.Time = time.Now().Add(-time.Duration(h.last+1) * h.params.LayerDuration).UTC().
+		Truncate(time.Second)
 	h.prefix = h.params.Genesis.ID()
 	h.tortoise = tortoise.New(tortoise.ParamsOf(&h.params, h.params.EffectiveGenesis()), h)
 	h.executor = executor.New(vm.New(vm.ParamsOf(&h.params), signing.NewVerifier(h.prefix[:])), h.params.LayersPerEpoch)
@@ -79,7 +82,9 @@ func (h *history) beginEpoch(epoch wire.EpochID) *wire.EpochData {
 	set := slices.SortedFunc(slices.Values(h.atxs[epoch-1]), wire.Compare[wire.ATXID])
 	slots, err := proposal.Slots(1, 0, uint64(len(set)), h.params.LayerAverageSize, h.params.LayersPerEpoch)
 	require.NoError(h.t, err)
-	data := &wire.EpochData{ActiveSetHash: wire.HashATXList(set), Beacon: wire.Beacon{1, byte(epoch)}, EligibilityCount: slots}
+	data := &wire.EpochData{
+		ActiveSetHash: wire.HashATXList(set), Beacon: wire.Beacon{1, byte(epoch)}, EligibilityCount: slots,
+	}
 	h.objects[data.ActiveSetHash] = codec.MustEncode(&wire.EpochActiveSet{Epoch: epoch, Set: set})
 	h.tortoise.OnBeacon(epoch, data.Beacon)
 	for _, s := range h.smeshers {
@@ -113,7 +118,9 @@ func (h *history) vote(layer wire.LayerID, data *wire.EpochData) (rewards []wire
 		require.NoError(h.t, h.tortoise.OnBallot(new(tortoise.BallotOf(b))))
 		h.objects[wire.Pad32(b.ID())] = codec.MustEncode(b)
 		h.ballots[layer] = append(h.ballots[layer], b.ID())
-		rewards = append(rewards, wire.AnyReward{AtxID: s.atx, Weight: wire.RatNum{Num: uint64(len(b.EligibilityProofs)), Denom: 1}})
+		rewards = append(rewards, wire.AnyReward{
+			AtxID: s.atx, Weight: wire.RatNum{Num: uint64(len(b.EligibilityProofs)), Denom: 1},
+		})
 	}
 	slices.SortFunc(rewards, func(a, b wire.AnyReward) int { return wire.Compare(a.AtxID, b.AtxID) })
 	return rewards
@@ -122,7 +129,8 @@ func (h *history) vote(layer wire.LayerID, data *wire.EpochData) (rewards []wire
 // addBlock adds and executes the block of a layer.
 func (h *history) addBlock(layer wire.LayerID, rewards []wire.AnyReward) {
 	b := &wire.Block{InnerBlock: wire.InnerBlock{
-		LayerIndex: layer, TickHeight: historyHeight(h.params.Epoch(layer) - 1), Rewards: rewards, TxIDs: []wire.TransactionID{h.pay()},
+		LayerIndex: layer, TickHeight: historyHeight(h.params.Epoch(layer) - 1),
+		Rewards: rewards, TxIDs: []wire.TransactionID{h.pay()},
 	}}
 	h.objects[wire.Pad32(b.ID())] = codec.MustEncode(b)
 	h.tortoise.OnBlock(wire.Vote{ID: b.ID(), LayerID: layer, Height: b.TickHeight})
@@ -184,7 +192,9 @@ func (h *history) Transactions(ids []wire.TransactionID) (out []executor.StoredT
 // Beneficiaries implements executor.Reader.
 func (h *history) Beneficiaries(_ wire.EpochID, ids []wire.ATXID) (out []executor.Beneficiary, _ error) {
 	for _, id := range ids {
-		out = append(out, executor.Beneficiary{Known: true, Smesher: h.owners[id].key.NodeID(), Coinbase: h.owners[id].coinbase})
+		out = append(out, executor.Beneficiary{
+			Known: true, Smesher: h.owners[id].key.NodeID(), Coinbase: h.owners[id].coinbase,
+		})
 	}
 	return out, nil
 }

@@ -23,10 +23,17 @@ import (
 
 // quick are the parameters of a network with epochs of 24 seconds.
 var quick = map[string]any{
-	"main":   map[string]any{"layer-duration": "3s", "layers-per-epoch": 8, "atx-grade-delay": "3s"},
-	"poet":   map[string]any{"phase-shift": "12s", "cycle-gap": "9s", "grace-period": "8s", "positioning-atx-selection-timeout": "2s", "poet-request-timeout": "6s"},
-	"hare3":  map[string]any{"preround-delay": "700ms", "round-duration": "150ms"},
-	"beacon": map[string]any{"beacon-grace-period-duration": "2s", "beacon-proposal-duration": "1s", "beacon-first-voting-round-duration": "2s", "beacon-voting-round-duration": "1s", "beacon-weak-coin-round-duration": "1s"},
+	"main": map[string]any{"layer-duration": "3s", "layers-per-epoch": 8, "atx-grade-delay": "3s"},
+	"poet": map[string]any{
+		"phase-shift": "12s", "cycle-gap": "9s", "grace-period": "8s",
+		"positioning-atx-selection-timeout": "2s", "poet-request-timeout": "6s",
+	},
+	"hare3": map[string]any{"preround-delay": "700ms", "round-duration": "150ms"},
+	"beacon": map[string]any{
+		"beacon-grace-period-duration": "2s", "beacon-proposal-duration": "1s",
+		"beacon-first-voting-round-duration": "2s",
+		"beacon-voting-round-duration":       "1s", "beacon-weak-coin-round-duration": "1s",
+	},
 }
 
 const (
@@ -70,7 +77,8 @@ func newStandalone(t *testing.T, args ...string) *standalone {
 	s := &standalone{t: t, dir: filepath.Join(dir, "net")}
 	s.args = append([]string{
 		"standalone", "--data-dir", s.dir, "--config", configFile(t, quick), "--poet-listener", port(t),
-		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0", "--grpc-json-listener", "127.0.0.1:0",
+		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+		"--grpc-json-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
 	}, args...)
 	t.Cleanup(s.end)
@@ -231,7 +239,9 @@ func (s *standalone) rewards(from, to uint32) (all []reward) {
 	s.t.Helper()
 	for {
 		var page struct{ Rewards []reward }
-		s.ask("RewardService/List", map[string]any{"startLayer": from, "endLayer": to, "limit": 100, "offset": fmt.Sprint(len(all))}, &page)
+		s.ask("RewardService/List", map[string]any{
+			"startLayer": from, "endLayer": to, "limit": 100, "offset": fmt.Sprint(len(all)),
+		}, &page)
 		all = append(all, page.Rewards...)
 		if len(page.Rewards) < 100 {
 			return all
@@ -249,7 +259,9 @@ func (s *standalone) smeshersIn(epoch uint32) map[string]int {
 				SmesherID []byte `json:"smesherId"`
 			}
 		}
-		s.ask("ActivationService/List", map[string]any{"startEpoch": epoch, "endEpoch": epoch, "limit": 100, "offset": fmt.Sprint(seen)}, &page)
+		s.ask("ActivationService/List", map[string]any{
+			"startEpoch": epoch, "endEpoch": epoch, "limit": 100, "offset": fmt.Sprint(seen),
+		}, &page)
 		for _, a := range page.Activations {
 			out[string(a.SmesherID)]++
 		}

@@ -51,7 +51,9 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 		var group sync.WaitGroup
 		for i := range 100 {
 			group.Go(func() {
-				r := contract.SubmitRequest{Kind: kind, Node: wire.NodeID{byte(i), 1}, Input: protobuf.MustMarshal(input), Timeout: 600_000}
+				r := contract.SubmitRequest{
+					Kind: kind, Node: wire.NodeID{byte(i), 1}, Input: protobuf.MustMarshal(input), Timeout: 600_000,
+				}
 				for {
 					reply, err := bus.Request(b.Context(), client, contract.SubmitTask(), r)
 					if err == nil && reply.State == contract.TaskCompleted {

@@ -22,7 +22,8 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 	file := func(name string) string { return filepath.Join(files, name) }
 	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "127.0.0.1"))
 	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "--client", "rack"))
-	s := newStandalone(t, "--identities", "3", "--post-init-keys", "own.key", "--remote-k2pow", "cluster", "--grpc-tls-listener", address,
+	s := newStandalone(t, "--identities", "3", "--post-init-keys", "own.key", "--remote-k2pow", "cluster",
+		"--grpc-tls-listener", address,
 		"--gprc-tls-ca-cert", file("ca.crt"), "--grpc-tls-cert", file("node.crt"), "--grpc-tls-key", file("node.key"))
 	own, steady, killed := s.createKey("own.key"), s.createKey("steady.key"), s.createKey("killed.key")
 	s.start()
@@ -30,7 +31,8 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 	flags := strings.Fields(outputOf(t, smeshery(t, "post", "flags", "--data-dir", s.dir)))
 	serve := func(id string) *exec.Cmd {
 		cmd := smeshery(t, append([]string{
-			"post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16", "--randomx-mode", "light",
+			"post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16",
+			"--randomx-mode", "light",
 			"--ca-cert", file("ca.crt"), "--cert", file("rack.crt"), "--key", file("rack.key"),
 		}, flags...)...)
 		cmd.Stderr = t.Output()
@@ -39,7 +41,8 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 		return cmd
 	}
 	for _, id := range []string{steady, killed} {
-		outputOf(t, smeshery(t, "post", "init", "--preset", "standalone", "--dir", file(id), "--id", id, "--commitment", s.highestATX(), "--num-units", "1"))
+		outputOf(t, smeshery(t, "post", "init", "--preset", "standalone", "--dir", file(id), "--id", id,
+			"--commitment", s.highestATX(), "--num-units", "1"))
 	}
 	serve(steady)
 	victim := serve(killed)
@@ -61,7 +64,8 @@ func outputOf(t *testing.T, cmd *exec.Cmd) string {
 
 // createKey returns the new identity in hex.
 func (s *standalone) createKey(name string) string {
-	return regexp.MustCompile(`[0-9a-f]{64}`).FindString(outputOf(s.t, smeshery(s.t, "identity", "create", name, "--data-dir", s.dir)))
+	return regexp.MustCompile(`[0-9a-f]{64}`).
+		FindString(outputOf(s.t, smeshery(s.t, "identity", "create", name, "--data-dir", s.dir)))
 }
 
 // highestATX returns its id in base64.

@@ -152,20 +152,26 @@ func TestPostWorkerKilled(t *testing.T) {
 
 	challenge := wire.Hash32{7}
 	var proof contract.PostProveResult
-	require.NoError(t, protobuf.Unmarshal(done(contract.PostProve, &contract.PostProveInput{Challenge: challenge}), &proof))
+	require.NoError(t,
+		protobuf.Unmarshal(done(contract.PostProve, &contract.PostProveInput{Challenge: challenge}), &proof))
 	pow := randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: 1}, time.Minute)
 	defer pow.Close()
 	verifier, err := post.NewVerifier(post.Params{
-		MinNumUnits: params.Post.MinNumUnits, MaxNumUnits: params.Post.MaxNumUnits, LabelsPerUnit: params.Post.LabelsPerUnit,
-		K1: params.Post.K1, K2: params.Post.K2, K3: params.Post.K3, PowDifficulty: params.Post.PowDifficulty, Scrypt: check.Scrypt,
+		MinNumUnits: params.Post.MinNumUnits,
+		MaxNumUnits: params.Post.MaxNumUnits, LabelsPerUnit: params.Post.LabelsPerUnit,
+		K1: params.Post.K1, K2: params.Post.K2, K3: params.Post.K3,
+		PowDifficulty: params.Post.PowDifficulty, Scrypt: check.Scrypt,
 	}, pow, 1)
 	require.NoError(t, err)
 	require.NoError(t, verifier.Verify(&post.Task{
 		Proof:  post.Proof{Nonce: proof.Post.Nonce, Indices: proof.Post.Indices, Pow: proof.Post.Pow},
-		Select: post.All(), Statement: post.Statement{NodeID: id, CommitmentATX: data.Commitment, Challenge: challenge, NumUnits: units},
+		Select: post.All(), Statement: post.Statement{
+			NodeID: id, CommitmentATX: data.Commitment, Challenge: challenge, NumUnits: units,
+		},
 	}))
 	require.NoError(t, verifier.VerifyNonce(&post.NonceClaim{
-		NodeID: id, CommitmentATX: data.Commitment, NumUnits: units, LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
+		NodeID: id, CommitmentATX: data.Commitment, NumUnits: units,
+		LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
 	}))
 	result := new(contract.PostVerifyResult)
 	in := &contract.PostVerifyInput{Post: proof.Post, Commitment: data.Commitment, Challenge: challenge, Units: units}
@@ -177,7 +183,8 @@ func TestPostWorkerKilled(t *testing.T) {
 	puzzle := &contract.K2PowInput{Group: 3, Challenge: [8]byte{1}, Difficulty: params.Post.PowDifficulty}
 	solved := new(contract.K2PowResult)
 	require.NoError(t, protobuf.Unmarshal(done(contract.K2Pow, puzzle), solved))
-	ok, err := (&post.PowTask{Group: 3, Challenge: puzzle.Challenge, NodeID: id, Difficulty: puzzle.Difficulty}).Check(pow, solved.Pow)
+	ok, err := (&post.PowTask{Group: 3, Challenge: puzzle.Challenge, NodeID: id, Difficulty: puzzle.Difficulty}).Check(
+		pow, solved.Pow)
 	require.NoError(t, err)
 	require.True(t, ok)
 }

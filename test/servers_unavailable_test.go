@@ -227,7 +227,8 @@ func TestServersUnavailable_AtStart(t *testing.T) {
 	require.NoError(t, err)
 	defer log.Close()
 	cmd := smeshery(t, append([]string{
-		"run", "--target", "activation", "--preset", "fastnet", "--genesis-time", time.Now().UTC().Format(time.RFC3339), "--data-dir", s.dir,
+		"run", "--target", "activation", "--preset", "fastnet", "--genesis-time", time.Now().UTC().Format(time.RFC3339),
+		"--data-dir", s.dir,
 		"--database", storetest.Services(t, url), "--metrics-listener", "127.0.0.1:0", "--smeshing-start=false",
 	}, nats.flags()...)...)
 	cmd.Stderr = log
@@ -243,12 +244,14 @@ func TestServersUnavailable_StreamsAtStart(t *testing.T) {
 	gossip := newOuterNATS(t, nil).as(contract.GossipService)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
-	require.NoError(t, bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "test"}, nil))
+	require.NoError(t,
+		bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "test"}, nil))
 }
 
 func (n *outerNATS) flags() []string {
 	return []string{
 		"--nats", n.client.URL, "--nats-credentials", n.client.Credentials,
-		"--nats-tls-ca-cert", n.client.RootCAs, "--nats-tls-cert", n.client.CertFile, "--nats-tls-key", n.client.KeyFile,
+		"--nats-tls-ca-cert", n.client.RootCAs, "--nats-tls-cert", n.client.CertFile,
+		"--nats-tls-key", n.client.KeyFile,
 	}
 }

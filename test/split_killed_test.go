@@ -19,7 +19,8 @@ func TestSplit_RecoversAfterKillOfEachProcess(t *testing.T) {
 	for _, name := range append(slices.Clone(processes), "nats-server", "postgres") {
 		pid := s.process(name)
 		require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
-		require.Eventually(t, func() bool { now := s.find(name); return now != 0 && now != pid }, 30*time.Second, 20*time.Millisecond, name)
+		require.Eventually(t, func() bool { now := s.find(name); return now != 0 && now != pid }, 30*time.Second,
+			20*time.Millisecond, name)
 	}
 	s.answering()
 	killed := s.status()
@@ -40,7 +41,8 @@ func (s *standalone) answering() {
 			s.t.Fatalf("it ended:\n%s", s.out.String())
 		default:
 		}
-		resp, err := http.Post("http://"+s.api+"/spacemesh.v2alpha1.NodeService/Status", "application/json", strings.NewReader("{}"))
+		resp, err := http.Post("http://"+s.api+"/spacemesh.v2alpha1.NodeService/Status",
+			"application/json", strings.NewReader("{}"))
 		if err != nil {
 			return false
 		}

@@ -35,7 +35,8 @@ func TestStandalone_RecoversAfterTwentyKills(t *testing.T) {
 	require.Zero(t, s.malicious())
 	// Only epochs whose deadlines passed during a kill may be missed.
 	require.Len(t, s.smeshersIn(1), 3)
-	require.Eventually(t, func() bool { return len(s.smeshersIn(s.status().Current/quickPerEpoch)) == 3 }, 2*time.Minute, 500*time.Millisecond)
+	require.Eventually(t, func() bool { return len(s.smeshersIn(s.status().Current/quickPerEpoch)) == 3 },
+		2*time.Minute, 500*time.Millisecond)
 	s.interrupt()
 }
 

@@ -26,7 +26,8 @@ const quickNetwork = `{
 	"poet": {"phase-shift": "8s", "cycle-gap": "6s", "grace-period": "2s", "positioning-atx-selection-timeout": "1s"},
 	"hare3": {"preround-delay": "300ms", "round-duration": "100ms"},
 	"beacon": {
-		"beacon-grace-period-duration": "1s", "beacon-proposal-duration": "500ms", "beacon-first-voting-round-duration": "1s",
+		"beacon-grace-period-duration": "1s", "beacon-proposal-duration": "500ms",
+		"beacon-first-voting-round-duration": "1s",
 		"beacon-voting-round-duration": "500ms", "beacon-weak-coin-round-duration": "500ms"
 	}
 }`
@@ -61,8 +62,9 @@ func TestStandaloneMonitored(t *testing.T) {
 // second epoch with weight, and checks dashboards and alerts.
 func monitored(t *testing.T, prometheus string) {
 	began := time.Now()
-	waitForSeries(t, prometheus, "max(smeshery_state_applied_layer) > max(smeshery_consensus_effective_genesis_layer) + 10"+
-		" and sum(smeshery_consensus_hare_outputs_total) > 8 and sum(smeshery_poet_rounds_proved_total) > 1")
+	waitForSeries(t, prometheus,
+		"max(smeshery_state_applied_layer) > max(smeshery_consensus_effective_genesis_layer) + 10"+
+			" and sum(smeshery_consensus_hare_outputs_total) > 8 and sum(smeshery_poet_rounds_proved_total) > 1")
 	problems, err := check.Panels(t.Context(), prometheus, began)
 	require.NoError(t, err)
 	for _, p := range problems {

@@ -127,7 +127,8 @@ func operatorAt(t *testing.T, address, dir string) *grpc.ClientConn {
 	t.Helper()
 	token, err := os.ReadFile(filepath.Join(dir, "private-api.token"))
 	require.NoError(t, err)
-	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithPerRPCCredentials(bearer(token)))
+	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithPerRPCCredentials(bearer(token)))
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = conn.Close() })
 	return conn
@@ -168,7 +169,9 @@ func withoutOne(t *testing.T, file []byte, epoch int) []byte {
 	require.NoError(t, numbers.Decode(&all))
 	data := all["data"].(map[string]any)
 	atxs := data["atxs"].([]any)
-	i := slices.IndexFunc(atxs, func(a any) bool { return a.(map[string]any)["epoch"] == json.Number(strconv.Itoa(epoch)) })
+	i := slices.IndexFunc(atxs, func(a any) bool {
+		return a.(map[string]any)["epoch"] == json.Number(strconv.Itoa(epoch))
+	})
 	require.GreaterOrEqual(t, i, 0)
 	data["atxs"] = slices.Delete(atxs, i, i+1)
 	out, err := json.Marshal(all)

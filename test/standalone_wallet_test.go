@@ -28,9 +28,11 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 	names := s.checkIdentities()
 
 	s.reach(quickFirst + 1)
-	require.Eventually(t, func() bool { return len(s.rewards(quickFirst, quickFirst+50)) > 0 }, time.Minute, 100*time.Millisecond)
+	require.Eventually(t, func() bool { return len(s.rewards(quickFirst, quickFirst+50)) > 0 }, time.Minute,
+		100*time.Millisecond)
 	payer := strings.TrimSpace(s.cli("wallet", "address", "--data-dir", s.dir))
-	payee := strings.TrimSpace(s.cli("wallet", "address", "--file", w.file, "--password-file", w.password, "--account", "1", "--hrp", "standalone"))
+	payee := strings.TrimSpace(s.cli("wallet", "address", "--file", w.file, "--password-file", w.password,
+		"--account", "1", "--hrp", "standalone"))
 	require.NotEqual(t, payer, payee)
 	w.refuse([]string{"wallet", "send", payee, "1", "--data-dir", s.dir, "--api", w.api}, "spawn the account first")
 
@@ -48,7 +50,8 @@ func TestWallet_SpawnAndSend(t *testing.T) {
 
 	s.checkBalance(payer, &spawned, &sent, amount)
 	require.Equal(t, number(amount), s.account(payee).Current.Balance)
-	require.Regexp(t, payee+` +1\.234567891 SMH +1\.234567891 SMH +no`, s.cli("wallet", "balance", payee, "--api", w.api))
+	require.Regexp(t, payee+` +1\.234567891 SMH +1\.234567891 SMH +no`,
+		s.cli("wallet", "balance", payee, "--api", w.api))
 	require.Regexp(t, payer+` .* yes`, s.cli("wallet", "balance", "--data-dir", s.dir, "--api", w.api))
 	w.refuse([]string{"wallet", "spawn", "--data-dir", s.dir, "--api", w.api}, "already spawned")
 	w.refuse([]string{"wallet", "send", payee, "1000000000SMH", "--data-dir", s.dir, "--api", w.api}, "the account has")
@@ -79,13 +82,16 @@ func (s *standalone) checkExport(name string) {
 	}, 2*time.Minute, 200*time.Millisecond)
 	s.cli(export("second.json")...)
 	require.Equal(s.t, before.Signed, readRecords(s.t, filepath.Join(dir, "second.json")).Signed)
-	s.refuse([]string{"identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir}, "stop the node first")
+	s.refuse([]string{"identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir},
+		"stop the node first")
 	require.Less(s.t, s.interrupt(), 5*time.Second)
 	for range 2 {
-		require.Contains(s.t, s.cli("identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir), before.Identity)
+		require.Contains(s.t, s.cli("identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir),
+			before.Identity)
 	}
 	s.cli(export("third.json")...)
-	require.Subset(s.t, readRecords(s.t, filepath.Join(dir, "third.json")).Signed, before.Signed, "an import adds, it replaces nothing")
+	require.Subset(s.t, readRecords(s.t, filepath.Join(dir, "third.json")).Signed, before.Signed,
+		"an import adds, it replaces nothing")
 }
 
 // records is a file of identity export.
@@ -192,7 +198,8 @@ var transacted = regexp.MustCompile(`^transaction ([0-9a-f]{64})\nexecuted in la
 // transact sends a transaction of the coinbase's account and waits until it is executed.
 func (w *wallets) transact(args ...string) []byte {
 	w.t.Helper()
-	args = append(append([]string{"wallet"}, args...), "--wait", "--timeout", "1m", "--data-dir", w.data, "--api", w.api)
+	args = append(append([]string{"wallet"}, args...), "--wait", "--timeout", "1m", "--data-dir", w.data,
+		"--api", w.api)
 	out, err := smeshery(w.t, args...).CombinedOutput()
 	require.NoError(w.t, err, "%v: %s", args, out)
 	m := transacted.FindSubmatch(out)
@@ -231,7 +238,9 @@ type transaction struct {
 func (s *standalone) transaction(id []byte) transaction {
 	s.t.Helper()
 	var list struct{ Transactions []transaction }
-	s.ask("TransactionService/List", map[string]any{"txid": [][]byte{id}, "includeState": true, "includeResult": true, "limit": 1}, &list)
+	s.ask("TransactionService/List", map[string]any{
+		"txid": [][]byte{id}, "includeState": true, "includeResult": true, "limit": 1,
+	}, &list)
 	require.Len(s.t, list.Transactions, 1)
 	require.Equal(s.t, id, list.Transactions[0].Tx.ID)
 	return list.Transactions[0]
@@ -253,7 +262,9 @@ func (x *transaction) check(t *testing.T, s *standalone, principal string, price
 	require.True(t, in[0].hasBlock())
 	require.Equal(t, in[0].Block.ID, x.Result.Block)
 	var list struct{ Transactions []transaction }
-	s.ask("TransactionService/List", map[string]any{"startLayer": x.Result.Layer, "endLayer": x.Result.Layer, "includeResult": true, "limit": 100}, &list)
+	s.ask("TransactionService/List", map[string]any{
+		"startLayer": x.Result.Layer, "endLayer": x.Result.Layer, "includeResult": true, "limit": 100,
+	}, &list)
 	require.Len(t, list.Transactions, 1)
 	require.Equal(t, x.Tx.ID, list.Transactions[0].Tx.ID)
 	// The fee is part of the layer's rewards, except for rounding.

@@ -21,8 +21,9 @@ import (
 )
 
 var (
-	syncEpochs     = flag.Int("sync-epochs", 40, "`number` of epochs that TestSync_FromOnePeer syncs")
-	syncIdle       = flag.Duration("sync-idle", 0, "`time` after which TestSync_FromOnePeer prints the memory of an idle node")
+	syncEpochs = flag.Int("sync-epochs", 40, "`number` of epochs that TestSync_FromOnePeer syncs")
+	syncIdle   = flag.Duration("sync-idle", 0,
+		"`time` after which TestSync_FromOnePeer prints the memory of an idle node")
 	syncPost       = flag.Bool("sync-post", true, "whether the nodes of TestSync_FromOnePeer verify PoST proofs")
 	syncIdentities = flag.Int("sync-identities", 6, "`number` of identities in the network of TestSync_FromOnePeer")
 )
@@ -61,15 +62,23 @@ func (h *history) join(peer string) *newcomer {
 	s.args = []string{"run", "--data-dir", s.dir, "--config", configFile(t, section{
 		"preset": "fastnet",
 		"genesis": section{
-			"genesis-time": h.params.Genesis.Time.Format(time.RFC3339), "accounts": section{address.Text(h.params.HRP, h.payer()): historyFunds},
+			"genesis-time": h.params.Genesis.Time.Format(time.RFC3339), "accounts": section{
+				address.Text(h.params.HRP, h.payer()): historyFunds,
+			},
 		},
-		"post":      section{"post-min-numunits": 1},
-		"p2p":       section{"listen": []string{listen}, "bootnodes": []string{peer}, "min-peers": 1, "p2p-private-network": true, "disable-natport": true},
+		"post": section{"post-min-numunits": 1},
+		"p2p": section{
+			"listen": []string{listen}, "bootnodes": []string{peer}, "min-peers": 1,
+			"p2p-private-network": true, "disable-natport": true,
+		},
 		"bootstrap": section{"bootstrap-url": ""},
-		"smeshing":  section{"smeshing-start": false, "smeshing-verifying-opts": section{"smeshing-opts-verifying-disable": !*syncPost}},
-		"smeshery":  section{"metrics-listener": metrics},
+		"smeshing": section{
+			"smeshing-start": false, "smeshing-verifying-opts": section{"smeshing-opts-verifying-disable": !*syncPost},
+		},
+		"smeshery": section{"metrics-listener": metrics},
 		"api": section{
-			"grpc-public-listener": "127.0.0.1:0", "grpc-private-listener": "127.0.0.1:0", "grpc-post-listener": "127.0.0.1:0",
+			"grpc-public-listener":  "127.0.0.1:0",
+			"grpc-private-listener": "127.0.0.1:0", "grpc-post-listener": "127.0.0.1:0",
 			"grpc-json-listener": api, "grpc-tls-listener": "",
 		},
 	})}
@@ -90,7 +99,8 @@ func (n *newcomer) sync(source string) {
 	n.reach(last)
 	layers := time.Since(started) - atxs
 	t.Logf("%s: %d ATXs in %.1f s (%.0f/s), %d layers in %.2f s (%.0f/s), %.1f MB received", source,
-		len(h.owners), atxs.Seconds(), float64(len(h.owners))/atxs.Seconds(), last-genesis, layers.Seconds(), float64(last-genesis)/layers.Seconds(),
+		len(h.owners), atxs.Seconds(), float64(len(h.owners))/atxs.Seconds(), last-genesis, layers.Seconds(),
+		float64(last-genesis)/layers.Seconds(),
 		n.metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6)
 
 	for next := genesis + 1; next <= last; {

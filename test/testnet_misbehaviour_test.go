@@ -22,8 +22,11 @@ import (
 // crowded are the parameters of a network whose nodes share the cores of a machine: as quick, with
 // epochs of 32 seconds and more time for each step.
 var crowded = map[string]any{
-	"main":   map[string]any{"layer-duration": "4s", "layers-per-epoch": quickPerEpoch, "atx-grade-delay": "3s"},
-	"poet":   map[string]any{"phase-shift": "20s", "cycle-gap": "15s", "grace-period": "12s", "positioning-atx-selection-timeout": "2s", "poet-request-timeout": "6s"},
+	"main": map[string]any{"layer-duration": "4s", "layers-per-epoch": quickPerEpoch, "atx-grade-delay": "3s"},
+	"poet": map[string]any{
+		"phase-shift": "20s", "cycle-gap": "15s", "grace-period": "12s",
+		"positioning-atx-selection-timeout": "2s", "poet-request-timeout": "6s",
+	},
 	"hare3":  map[string]any{"preround-delay": "1200ms", "round-duration": "200ms"},
 	"beacon": quick["beacon"],
 }
@@ -48,7 +51,9 @@ func TestTestnet_Equivocation(t *testing.T) {
 	}
 	// With the bootstrap document, the first epoch with ballots has blocks.
 	require.Eventually(t, func() bool {
-		return slices.ContainsFunc(apis[0].layers(quickFirst, quickFirst+quickPerEpoch-1), func(l layer) bool { return l.hasBlock() })
+		return slices.ContainsFunc(apis[0].layers(quickFirst, quickFirst+quickPerEpoch-1), func(l layer) bool {
+			return l.hasBlock()
+		})
 	}, 3*time.Minute, 100*time.Millisecond)
 
 	require.NoError(t, c.call(http.MethodPost, "kill?node=node-2", nil))
@@ -76,14 +81,18 @@ func TestTestnet_Equivocation(t *testing.T) {
 func (c *control) continueFromCheckpoint(apis []*standalone, nodes []string) {
 	c.t.Helper()
 	// ATXs of the epoch are published, and the rounds for the next one have begun.
-	require.Eventually(c.t, func() bool { return apis[0].status().Current%quickPerEpoch == 5 }, time.Minute, 20*time.Millisecond)
+	require.Eventually(c.t, func() bool { return apis[0].status().Current%quickPerEpoch == 5 }, time.Minute,
+		20*time.Millisecond)
 	at := apis[0].status()
 	epoch := at.Current / quickPerEpoch
 	smeshers := apis[0].smeshersIn(epoch)
 	node := c.plan().Nodes[0]
-	file, err := snapshot(c.t, v1.NewAdminServiceClient(operatorAt(c.t, node.Private, filepath.Join(c.dir, node.Name))), at.Applied)
+	file, err := snapshot(c.t, v1.NewAdminServiceClient(operatorAt(c.t, node.Private, filepath.Join(c.dir, node.Name))),
+		at.Applied)
 	require.NoError(c.t, err)
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) { _, _ = out.Write(file) }))
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		_, _ = out.Write(file)
+	}))
 	defer server.Close()
 	restored := (epoch+1)*quickPerEpoch + 3
 	settings := maps.Clone(crowded)
@@ -94,7 +103,8 @@ func (c *control) continueFromCheckpoint(apis []*standalone, nodes []string) {
 	c.agree(restored, nodes...)
 	// Identities that miss an epoch because the machine is slow have blocks three epochs later.
 	const last = 1 << 20
-	require.Eventually(c.t, func() bool { return len(apis[0].rewards(restored, last)) > 0 }, 3*time.Minute, 100*time.Millisecond)
+	require.Eventually(c.t, func() bool { return len(apis[0].rewards(restored, last)) > 0 }, 3*time.Minute,
+		100*time.Millisecond)
 	c.agree(apis[0].status().Applied, nodes...)
 	for smesher := range apis[1].smeshersIn(epoch) {
 		require.Contains(c.t, smeshers, smesher)
@@ -103,7 +113,8 @@ func (c *control) continueFromCheckpoint(apis []*standalone, nodes []string) {
 	require.NoError(c.t, err)
 	for i := range snapshot.Accounts {
 		a := &snapshot.Accounts[i]
-		require.GreaterOrEqual(c.t, uint64(apis[2].account(address.Text("stest", a.Address)).Current.Balance), a.Balance)
+		require.GreaterOrEqual(c.t, uint64(apis[2].account(address.Text("stest", a.Address)).Current.Balance),
+			a.Balance)
 	}
 }
 

@@ -85,7 +85,8 @@ func startTestnet(t *testing.T, nodes string, settings map[string]any, args ...s
 // start runs the network with settings for all nodes.
 func (c *control) start(settings map[string]any, args ...string) {
 	c.t.Helper()
-	c.cmd = smeshery(c.t, append([]string{"testnet", "--config", configFile(c.t, settings), "--data-dir", c.dir}, args...)...)
+	c.cmd = smeshery(c.t, append([]string{"testnet", "--config", configFile(c.t, settings), "--data-dir", c.dir},
+		args...)...)
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	require.NoError(c.t, c.cmd.Start())
 }

@@ -26,7 +26,9 @@ func directory(name *C.char) (postdata.Dir, bool) {
 }
 
 //export verify_pos
-func verify_pos(name *C.char, from, to *C.uint32_t, fraction C.double, scrypt C.ScryptParams) (result C.VerifyPosResult) {
+func verify_pos(
+	name *C.char, from, to *C.uint32_t, fraction C.double, scrypt C.ScryptParams,
+) (result C.VerifyPosResult) {
 	failed := C.VerifyPosResult{tag: C.VerifyPosResult_Failed}
 	defer recovered("verify_pos", &result, failed)
 	dir, ok := directory(name)
@@ -34,7 +36,8 @@ func verify_pos(name *C.char, from, to *C.uint32_t, fraction C.double, scrypt C.
 		return C.VerifyPosResult{tag: C.VerifyPosResult_InvalidArgument}
 	}
 	err := postdata.Check(context.Background(), dir, postdata.CheckConfig{
-		Scrypt: cost(scrypt), From: file(from), To: file(to), Percent: float64(fraction), Threads: runtime.GOMAXPROCS(0),
+		Scrypt: cost(scrypt), From: file(from), To: file(to),
+		Percent: float64(fraction), Threads: runtime.GOMAXPROCS(0),
 	})
 	if err == nil {
 		return C.VerifyPosResult{tag: C.VerifyPosResult_Ok}
@@ -88,7 +91,9 @@ func generate_proof(
 	return result
 }
 
-func prove(dir postdata.Dir, challenge [32]byte, cfg *C.ProofConfig, nonces uint64, threads int, flags C.RandomXFlag) (*post.Proof, error) {
+func prove(
+	dir postdata.Dir, challenge [32]byte, cfg *C.ProofConfig, nonces uint64, threads int, flags C.RandomXFlag,
+) (*post.Proof, error) {
 	meta, err := postdata.LoadMetadata(dir)
 	if err != nil {
 		return nil, err

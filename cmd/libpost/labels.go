@@ -60,7 +60,9 @@ func new_initializer(provider C.uint32_t, n C.uintptr_t, commitment, difficulty 
 		report(levelError, "new_initializer: %v", err)
 		return nil
 	}
-	i := &initializer{engine: engine, close: closeEngine, job: post.LabelJob{N: uint64(n), Commitment: array32(commitment)}}
+	i := &initializer{
+		engine: engine, close: closeEngine, job: post.LabelJob{N: uint64(n), Commitment: array32(commitment)},
+	}
 	if difficulty != nil {
 		limit := array32(difficulty)
 		i.job.Difficulty = &limit
@@ -71,7 +73,9 @@ func new_initializer(provider C.uint32_t, n C.uintptr_t, commitment, difficulty 
 func array32(from *C.uint8_t) [32]byte { return *(*[32]byte)(unsafe.Pointer(from)) }
 
 //export initialize
-func initialize(address *C.Initializer, start, end C.uint64_t, out *C.uint8_t, nonce *C.uint64_t) (result C.InitializeResult) {
+func initialize(
+	address *C.Initializer, start, end C.uint64_t, out *C.uint8_t, nonce *C.uint64_t,
+) (result C.InitializeResult) {
 	defer recovered("initialize", &result, C.InitializeResult_Error)
 	i, ok := initializers.get(unsafe.Pointer(address))
 	switch {

@@ -43,7 +43,10 @@ func compile(t *testing.T, source string, library ...string) string {
 	t.Helper()
 	require.NotEmpty(t, libraries, "a C compiler (cc) is missing; make setup installs one")
 	program := filepath.Join(t.TempDir(), "program")
-	args := []string{"-std=c11", "-D_DEFAULT_SOURCE", "-Wall", "-Wextra", "-Werror", "-I", libraries, "-o", program, filepath.Join("testdata", source)}
+	args := []string{
+		"-std=c11", "-D_DEFAULT_SOURCE", "-Wall", "-Wextra", "-Werror", "-I", libraries, "-o",
+		program, filepath.Join("testdata", source),
+	}
 	out, err := exec.Command("cc", append(args, library...)...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return program
@@ -62,7 +65,9 @@ func TestLibpost_Functions(t *testing.T) {
 			opts := postdata.Options{
 				Dir: postdata.At(t.TempDir()), NodeID: wire.NodeID{1}, CommitmentATX: wire.ATXID{2}, NumUnits: 2,
 				MaxFileSize: 4096, BatchSize: 100, Engine: cpu.New(1),
-				Params: post.Params{MinNumUnits: 1, MaxNumUnits: 2, LabelsPerUnit: 256, K1: 12, Scrypt: post.Scrypt{N: 2, R: 1, P: 1}},
+				Params: post.Params{
+					MinNumUnits: 1, MaxNumUnits: 2, LabelsPerUnit: 256, K1: 12, Scrypt: post.Scrypt{N: 2, R: 1, P: 1},
+				},
 			}
 			session, err := postdata.Open(opts)
 			require.NoError(t, err)
@@ -136,7 +141,8 @@ func TestLibpost_ProofVectors(t *testing.T) {
 			call(t, calls, &f, &check)
 			result, err := results.ReadString('\n')
 			require.NoError(t, err)
-			require.Equal(t, fmt.Sprintf("%d %d\n", tags[check.Result.ABI], check.Result.IndexID), result, "%s", changes)
+			require.Equal(t, fmt.Sprintf("%d %d\n", tags[check.Result.ABI], check.Result.IndexID), result,
+				"%s", changes)
 		}
 	})
 	require.NoError(t, calls.Close())

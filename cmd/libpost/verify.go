@@ -68,12 +68,17 @@ func free_verifier(address *C.Verifier) {
 }
 
 //export verify_proof
-func verify_proof(address *C.Verifier, proof C.Proof, metadata *C.ProofMetadata, cfg C.ProofConfig, init C.InitConfig) C.VerifyResult {
+func verify_proof(
+	address *C.Verifier, proof C.Proof, metadata *C.ProofMetadata, cfg C.ProofConfig, init C.InitConfig,
+) C.VerifyResult {
 	return verify(address, &proof, metadata, &cfg, &init, post.All)
 }
 
 //export verify_proof_index
-func verify_proof_index(address *C.Verifier, proof C.Proof, metadata *C.ProofMetadata, cfg C.ProofConfig, init C.InitConfig, index C.uintptr_t) C.VerifyResult {
+func verify_proof_index(
+	address *C.Verifier, proof C.Proof, metadata *C.ProofMetadata, cfg C.ProofConfig, init C.InitConfig,
+	index C.uintptr_t,
+) C.VerifyResult {
 	return verify(address, &proof, metadata, &cfg, &init, func() post.Selection {
 		return post.One(int(min(index, math.MaxInt)))
 	})
@@ -91,7 +96,8 @@ func verify_proof_subset(
 
 // verify verifies the indices of a proof that selection returns, which may panic.
 func verify(
-	address *C.Verifier, proof *C.Proof, metadata *C.ProofMetadata, cfg *C.ProofConfig, init *C.InitConfig, selection func() post.Selection,
+	address *C.Verifier, proof *C.Proof, metadata *C.ProofMetadata, cfg *C.ProofConfig, init *C.InitConfig,
+	selection func() post.Selection,
 ) (result C.VerifyResult) {
 	invalid := C.VerifyResult{tag: C.VerifyResult_InvalidArgument}
 	defer recovered("verify_proof", &result, invalid)
@@ -103,7 +109,8 @@ func verify(
 	if err == nil {
 		err = network.Verify(&post.Task{
 			Proof: post.Proof{
-				Nonce: uint32(proof.nonce), Pow: uint64(proof.pow), Indices: unsafe.Slice((*byte)(proof.indices.ptr), proof.indices.len),
+				Nonce: uint32(proof.nonce),
+				Pow:   uint64(proof.pow), Indices: unsafe.Slice((*byte)(proof.indices.ptr), proof.indices.len),
 			},
 			Statement: post.Statement{
 				NodeID: array32(&metadata.node_id[0]), CommitmentATX: array32(&metadata.commitment_atx_id[0]),
@@ -134,8 +141,10 @@ func resultOf(err error) (result C.VerifyResult) {
 
 func params(cfg *C.ProofConfig, init *C.InitConfig) post.Params {
 	return post.Params{
-		MinNumUnits: uint32(init.min_num_units), MaxNumUnits: uint32(init.max_num_units), LabelsPerUnit: uint64(init.labels_per_unit),
-		K1: uint32(cfg.k1), K2: uint32(cfg.k2), PowDifficulty: array32(&cfg.pow_difficulty[0]), Scrypt: cost(init.scrypt),
+		MinNumUnits: uint32(init.min_num_units),
+		MaxNumUnits: uint32(init.max_num_units), LabelsPerUnit: uint64(init.labels_per_unit),
+		K1: uint32(cfg.k1), K2: uint32(cfg.k2),
+		PowDifficulty: array32(&cfg.pow_difficulty[0]), Scrypt: cost(init.scrypt),
 	}
 }
 

@@ -41,7 +41,8 @@ func TestReplay_ExternalDatabaseUnavailable(t *testing.T) {
 	out, err := exec.Command("smeshery", "migrate", "--database", admin).CombinedOutput()
 	require.NoError(t, err, string(out))
 	url := storetest.Services(t, admin)
-	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return layerLine.MatchString(line) }, "--database", url, dir)
+	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return layerLine.MatchString(line) },
+		"--database", url, dir)
 	server.Stop(context.Background())
 	var rest []string
 	waited := false

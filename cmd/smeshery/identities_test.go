@@ -47,7 +47,8 @@ func newFamily(t *testing.T) *family {
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey), VMs: runtime.GOMAXPROCS(0)})
 	require.NoError(t, err)
 	defer pow.Close()
-	f.bride, f.groom, f.culprit = newSmesher(t, params, pow, 1), newSmesher(t, params, pow, 2), newSmesher(t, params, pow, 3)
+	f.bride, f.groom, f.culprit = newSmesher(t, params, pow, 1), newSmesher(t, params, pow, 2),
+		newSmesher(t, params, pow, 3)
 	r := newRound(t, params.Epoch(f.last), f.bride, f.groom, f.culprit)
 	groom, culprit := f.groom.atx(r, nil), f.culprit.atx(r, nil)
 	bride := f.bride.atx(r, map[*smesher]wire.ATXID{f.groom: groom.ID()})

@@ -42,11 +42,17 @@ func TestReplay_ResumesAfterKill(t *testing.T) {
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
 	points := map[string]func(*exec.Cmd, string) bool{
-		"while the database is created": func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "starting the node") },
-		"while proofs are verified":     func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },
-		"between layers":                func(_ *exec.Cmd, line string) bool { return layerLine.MatchString(line) },
+		"while the database is created": func(_ *exec.Cmd, line string) bool {
+			return strings.Contains(line, "starting the node")
+		},
+		"while proofs are verified": func(_ *exec.Cmd, line string) bool {
+			return strings.Contains(line, "poet_proofs")
+		},
+		"between layers": func(_ *exec.Cmd, line string) bool { return layerLine.MatchString(line) },
 	}
-	for _, name := range []string{"while the database is created", "while proofs are verified", "between layers", "between layers"} {
+	for _, name := range []string{
+		"while the database is created", "while proofs are verified", "between layers", "between layers",
+	} {
 		t.Log("kill", name)
 		cmd, _ := follow(t, points[name], "--data-dir", data, dir)
 		require.NoError(t, syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL))
@@ -93,7 +99,8 @@ func killDatabase(t *testing.T, data string) {
 func TestReplay_SecondProcessRefused(t *testing.T) {
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
-	first, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") }, "--data-dir", data, dir)
+	first, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },
+		"--data-dir", data, dir)
 	out, err := exec.Command("smeshery", "replay", "--data-dir", data, dir).CombinedOutput()
 	require.Error(t, err)
 	require.Contains(t, string(out), "in use by another smeshery process")
@@ -106,7 +113,8 @@ func TestReplay_SecondProcessRefused(t *testing.T) {
 func TestReplay_Interrupted(t *testing.T) {
 	dir := recordings(t)[0]
 	data := filepath.Join(t.TempDir(), "data")
-	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") }, "--data-dir", data, dir)
+	cmd, lines := follow(t, func(_ *exec.Cmd, line string) bool { return strings.Contains(line, "poet_proofs") },
+		"--data-dir", data, dir)
 	require.NoError(t, cmd.Process.Signal(os.Interrupt))
 	var rest []string
 	for lines.Scan() {

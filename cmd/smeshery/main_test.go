@@ -108,7 +108,9 @@ func requireSame(t *testing.T, dir string, report *replay.Report, code int) {
 	require.Equal(t, int(last.Layer-report.FirstLayer)+1, report.LayersCompared)
 	require.Equal(t, report.LayersCompared, report.LayersApplied)
 	require.Equal(t, last.Root.String(), report.StateRoot)
-	for _, k := range []source.Kind{source.PoetProofs, source.ATXs, source.Ballots, source.Transactions, source.Accounts, source.Rewards} {
+	for _, k := range []source.Kind{
+		source.PoetProofs, source.ATXs, source.Ballots, source.Transactions, source.Accounts, source.Rewards,
+	} {
 		require.Equal(t, src.Count(k), tally(t, report, k).Compared, k)
 	}
 }

@@ -101,7 +101,8 @@ func (s *smesher) post() post.Params {
 	p := s.params.Post
 	return post.Params{
 		MinNumUnits: p.MinNumUnits, MaxNumUnits: p.MaxNumUnits, LabelsPerUnit: p.LabelsPerUnit,
-		K1: p.K1, K2: p.K2, K3: p.K3, PowDifficulty: p.PowDifficulty, Scrypt: post.Scrypt{N: uint64(p.ScryptN), R: 1, P: 1},
+		K1: p.K1, K2: p.K2, K3: p.K3,
+		PowDifficulty: p.PowDifficulty, Scrypt: post.Scrypt{N: uint64(p.ScryptN), R: 1, P: 1},
 	}
 }
 
@@ -141,7 +142,9 @@ func newRound(t *testing.T, epoch wire.EpochID, smeshers ...*smesher) *round {
 	t.Helper()
 	var registrations []poet.Registration
 	for _, s := range smeshers {
-		registrations = append(registrations, poet.Registration{NodeID: s.id(), Challenge: poet.Node(s.challenge(epoch))})
+		registrations = append(registrations, poet.Registration{
+			NodeID: s.id(), Challenge: poet.Node(s.challenge(epoch)),
+		})
 	}
 	closed := poet.CloseRound(registrations)
 	dir, err := roundstore.Dir(t.TempDir())
@@ -162,7 +165,8 @@ func (r *round) row() row {
 	ref := r.message.Ref()
 	return row{
 		"ref": hex.EncodeToString(ref[:]), "service_id": hex.EncodeToString(r.message.PoetServiceID),
-		"round_id": hex.EncodeToString([]byte(r.message.RoundID)), "blob": hex.EncodeToString(codec.MustEncode(r.message)),
+		"round_id": hex.EncodeToString([]byte(r.message.RoundID)),
+		"blob":     hex.EncodeToString(codec.MustEncode(r.message)),
 	}
 }
 
@@ -174,7 +178,8 @@ func (s *smesher) atx(r *round, spouses map[*smesher]wire.ATXID) *wire.Activatio
 	proof, _ := s.prove(wire.Hash32(r.message.Ref()))
 	a := &wire.ActivationTxV2{
 		PublishEpoch: r.epoch, PositioningATX: s.golden(), Coinbase: wire.Address{23: 1},
-		Initial: &wire.InitialAtxPartsV2{CommitmentATX: s.golden(), Post: s.first}, VRFNonce: s.nonce, SmesherID: s.id(),
+		Initial:  &wire.InitialAtxPartsV2{CommitmentATX: s.golden(), Post: s.first},
+		VRFNonce: s.nonce, SmesherID: s.id(),
 		NiPosts: []wire.NiPostsV2{{
 			Membership: wire.MerkleProofV2{Nodes: member.Nodes}, Challenge: r.message.Ref(),
 			Posts: []wire.SubPostV2{{MembershipLeafIndex: member.LeafIndex, Post: proof, NumUnits: smesherUnits}},

@@ -26,7 +26,9 @@ func nodeDirectory(t *testing.T, recording string) (database string) {
 
 	m, err := source.ReadManifest(filepath.Join(recording, "manifest.json"))
 	require.NoError(t, err)
-	genesis := map[string]any{"GenesisTime": m.GenesisTime, "ExtraData": m.GenesisExtraData, "Accounts": m.GenesisAccounts}
+	genesis := map[string]any{
+		"GenesisTime": m.GenesisTime, "ExtraData": m.GenesisExtraData, "Accounts": m.GenesisAccounts,
+	}
 	config := map[string]any{"preset": m.Preset, "api": map[string]any{"grpc-public-listener": "127.0.0.1:0"}}
 	for section, values := range m.Overrides {
 		config[section] = values
@@ -49,7 +51,8 @@ func TestReplay_DirectoryOfRestartedNode(t *testing.T) {
 	sourcetest.Exec(t, path, fmt.Sprintf(`
 		DELETE FROM activesets WHERE epoch < %[1]d / 4 - 1;
 		UPDATE certificates SET cert = NULL WHERE layer < %[1]d - 4;
-		UPDATE layers SET processed = 0, applied_block = NULL, state_hash = NULL, aggregated_hash = NULL WHERE id > %[1]d;
+		UPDATE layers SET processed = 0, applied_block = NULL, state_hash = NULL, aggregated_hash = NULL
+		WHERE id > %[1]d;
 		UPDATE transactions SET layer = NULL, block = NULL, result = NULL WHERE layer > %[1]d;
 		DELETE FROM blocks WHERE layer > %[1]d;
 		DELETE FROM certificates WHERE layer > %[1]d;

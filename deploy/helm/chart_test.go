@@ -51,7 +51,8 @@ func checkSettings(t *testing.T, m manifests) {
 		}
 		for _, text := range c["data"].(object) {
 			path := filepath.Join(dir, "config.json")
-			require.NoError(t, os.WriteFile(path, []byte(strings.NewReplacer("/secrets", dir, "/data", dir).Replace(text.(string))), 0o600))
+			require.NoError(t, os.WriteFile(path,
+				[]byte(strings.NewReplacer("/secrets", dir, "/data", dir).Replace(text.(string))), 0o600))
 			out, err := exec.Command("../../bin/smeshery", "config", "check", "--config", path).CombinedOutput()
 			require.NoError(t, err, "%s\n%s", text, out)
 		}
@@ -67,7 +68,9 @@ func checkPods(t *testing.T, m manifests) {
 			require.Equal(t, true, c.at("securityContext", "readOnlyRootFilesystem"), name)
 			require.NotNil(t, c.at("resources", "requests", "memory"), name)
 		}
-		hasKeys := slices.ContainsFunc(pod.list("volumes"), func(v object) bool { return v["persistentVolumeClaim"] != nil })
+		hasKeys := slices.ContainsFunc(pod.list("volumes"), func(v object) bool {
+			return v["persistentVolumeClaim"] != nil
+		})
 		require.Equal(t, name == "activation" || name == "toolbox", hasKeys, name)
 	}
 }
@@ -88,7 +91,8 @@ func checkPorts(t *testing.T, m manifests) {
 			public = append(public, ports(rule.list("ports"), "port")...)
 		}
 		for _, p := range s.list("spec", "ports") {
-			require.Contains(t, ports(m.pods()[name].list("containers")[0].list("ports"), "containerPort"), p["port"], name)
+			require.Contains(t, ports(m.pods()[name].list("containers")[0].list("ports"), "containerPort"),
+				p["port"], name)
 			private := slices.Contains([]any{"metrics", "postgres", "nats"}, p["name"])
 			require.Equal(t, private, slices.Contains(internal, p["port"]), p)
 			require.Equal(t, !private, slices.Contains(public, p["port"]), p)
@@ -99,7 +103,8 @@ func checkPorts(t *testing.T, m manifests) {
 func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 	m := render(t, "smeshery", installations["split with options"])
 	secret := m["Secret/n-credentials"]
-	require.NotEqual(t, secret.at("data", "state.nk"), render(t, "smeshery", installations["split"])["Secret/n-credentials"].at("data", "state.nk"))
+	require.NotEqual(t, secret.at("data", "state.nk"),
+		render(t, "smeshery", installations["split"])["Secret/n-credentials"].at("data", "state.nk"))
 	for _, a := range contract.Accounts() {
 		if a.Service == contract.SupervisorAccount {
 			continue
@@ -174,13 +179,15 @@ func TestChart_WorkerPools(t *testing.T) {
 }
 
 func TestChart_HostPort(t *testing.T) {
-	for _, p := range render(t, "smeshery", "--set p2p.hostPort=7000").pods()["node"].list("containers")[0].list("ports") {
+	for _, p := range render(t, "smeshery", "--set p2p.hostPort=7000").pods()["node"].list("containers")[0].list(
+		"ports") {
 		require.Equal(t, p["name"] == "p2p", p["hostPort"] == 7000, p)
 	}
 }
 
 func TestChart_GeneratesCertificates(t *testing.T) {
-	m := render(t, "smeshery", "--set certificateSecret=a,postServices.caSecret=a,postServices.generateFor={node.example,192.0.2.7}")
+	m := render(t, "smeshery",
+		"--set certificateSecret=a,postServices.caSecret=a,postServices.generateFor={node.example,192.0.2.7}")
 	file := func(name string) []byte { return entry(t, m["Secret/a"], name) }
 	roots := x509.NewCertPool()
 	require.True(t, roots.AppendCertsFromPEM(file("ca.crt")))
@@ -206,14 +213,18 @@ func TestChart_UsesCertManager(t *testing.T) {
 	require.Equal(t, []any{"192.0.2.7"}, node.at("spec", "ipAddresses"))
 	for _, c := range []object{node, m["Certificate/n-post-client"]} {
 		issuer := m["Issuer/"+c.at("spec", "issuerRef", "name").(string)]
-		require.Equal(t, m["Certificate/n-post-authority"].at("spec", "secretName").(string), issuer.at("spec", "ca", "secretName"))
+		require.Equal(t, m["Certificate/n-post-authority"].at("spec", "secretName").(string),
+			issuer.at("spec", "ca", "secretName"))
 	}
 }
 
 func TestChart_Egress(t *testing.T) {
-	for name, expected := range map[string][]any{"split": {53, 53}, "external-servers": {53, 53, 4222, 4223, 5432, 6432, 3000}} {
+	for name, expected := range map[string][]any{
+		"split": {53, 53}, "external-servers": {53, 53, 4222, 4223, 5432, 6432, 3000},
+	} {
 		var anywhere []any
-		for _, rule := range render(t, "smeshery", installations[name])["NetworkPolicy/n-egress"].list("spec", "egress") {
+		for _, rule := range render(t, "smeshery", installations[name])["NetworkPolicy/n-egress"].list("spec",
+			"egress") {
 			for _, p := range rule.list("ports") {
 				if rule["to"] == nil {
 					anywhere = append(anywhere, p["port"])
@@ -224,7 +235,8 @@ func TestChart_Egress(t *testing.T) {
 	}
 	objects := render(t, "smeshery", installations["operator"])
 	closed := objects["NetworkPolicy/n-egress"].list("spec", "podSelector", "matchExpressions")[0]["values"]
-	require.Contains(t, closed, objects["PodTemplate/n-post-workers"].at("template", "metadata", "labels", "app.kubernetes.io/component"))
+	require.Contains(t, closed,
+		objects["PodTemplate/n-post-workers"].at("template", "metadata", "labels", "app.kubernetes.io/component"))
 }
 
 func TestChart_RefusesWrongValues(t *testing.T) {
@@ -257,15 +269,20 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 }
 
 func TestChart_RefusesUnitsThatTheNetworkDoes(t *testing.T) {
-	for name, n := range map[string]network.Params{"mainnet": network.Mainnet(), "testnet": network.Testnet(), "fastnet": network.Fastnet(), "standalone": network.Standalone()} {
+	for name, n := range map[string]network.Params{
+		"mainnet": network.Mainnet(), "testnet": network.Testnet(),
+		"fastnet": network.Fastnet(), "standalone": network.Standalone(),
+	} {
 		units := n.Post.MinNumUnits - 1
 		if units == 0 {
 			units = n.Post.MaxNumUnits + 1
 		}
-		values := fmt.Sprintf("--set network=%s,identities.units=%d,config.main.network-hrp=sm,config.genesis.genesis-time=2030-01-02T03:04:05Z", name, units)
+		values := fmt.Sprintf("--set network=%s,identities.units=%d,config.main.network-hrp=sm,"+
+			"config.genesis.genesis-time=2030-01-02T03:04:05Z", name, units)
 		out, err := template("smeshery", values).CombinedOutput()
 		require.Error(t, err, name)
-		require.Contains(t, string(out), fmt.Sprintf("identities.units: %d, expected %d to %d", units, n.Post.MinNumUnits, n.Post.MaxNumUnits))
+		require.Contains(t, string(out), fmt.Sprintf("identities.units: %d, expected %d to %d",
+			units, n.Post.MinNumUnits, n.Post.MaxNumUnits))
 		render(t, "smeshery", values+",config.post.post-min-numunits=1,config.post.post-max-numunits=8")
 	}
 }
@@ -282,7 +299,8 @@ func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
 	raw, err := os.ReadFile("smeshery/values.yaml")
 	require.NoError(t, err)
 	values := regexp.MustCompile(`(?m)^(.*)\n *([\w-]+): `).FindAllStringSubmatch(string(raw), -1)
-	require.Len(t, values, len(regexp.MustCompile(`(?m)^ *[\w-]+: `).FindAll(raw, -1)), "a value follows another without a comment")
+	require.Len(t, values, len(regexp.MustCompile(`(?m)^ *[\w-]+: `).FindAll(raw, -1)),
+		"a value follows another without a comment")
 	for _, v := range values {
 		require.Contains(t, v[1], "# ", "%s has no comment", v[2])
 		require.True(t, regexp.MustCompile(`[."]`+v[2]+`\b`).Match(templates), "%s is not used", v[2])

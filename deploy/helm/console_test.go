@@ -15,7 +15,8 @@ func TestChart_Console(t *testing.T) {
 		checkSettings(t, m)
 		require.Contains(t, m["ConfigMap/n-"+gateway].at("data", "config.json"), `"console-auth":"session"`)
 		require.Equal(t, gateway, m["Service/n-console"].at("spec", "selector", component))
-		require.Equal(t, "n-console", m["Ingress/n-console"].list("spec", "rules")[0].list("http", "paths")[0].at("backend", "service", "name"))
+		require.Equal(t, "n-console",
+			m["Ingress/n-console"].list("spec", "rules")[0].list("http", "paths")[0].at("backend", "service", "name"))
 		for name, pod := range m.pods() {
 			require.Equal(t, name == gateway, secretFiles(pod)["console-operator"] != "", name)
 		}
@@ -26,7 +27,9 @@ func TestChart_Console(t *testing.T) {
 	checkSettings(t, m)
 	require.Contains(t, m["ConfigMap/n-node"].at("data", "config.json"), `"console-auth":"proxy"`)
 	require.Len(t, m["NetworkPolicy/n-console"].list("spec", "ingress")[0].list("from"), 1)
-	for flags, expected := range map[string]string{proxy: "requires console.from", "--set console.host=node.example": "requires either"} {
+	for flags, expected := range map[string]string{
+		proxy: "requires console.from", "--set console.host=node.example": "requires either",
+	} {
 		out, err := template("smeshery", flags).CombinedOutput()
 		require.Error(t, err)
 		require.Contains(t, string(out), expected)

@@ -19,9 +19,10 @@ import (
 // installations are flags of helm, by name. deploy/kind/test has an API server validate the same files.
 var installations = func() map[string]string {
 	out := map[string]string{
-		"standalone":         "-f smeshery/examples/standalone.yaml",
-		"datacenter":         "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
-		"split with options": "-f testdata/options.yaml --set mode=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
+		"standalone": "-f smeshery/examples/standalone.yaml",
+		"datacenter": "-f smeshery/examples/datacenter.yaml --set nats.caSecret=nats-ca,operator.enabled=true",
+		"split with options": "-f testdata/options.yaml --set " +
+			"mode=split,operator.enabled=true,services.activation.accessMode=ReadWriteMany",
 	}
 	files, _ := filepath.Glob("testdata/*.yaml") // the pattern is valid
 	for _, f := range files {

@@ -42,7 +42,10 @@ type Query struct {
 
 // Dashboards returns all dashboards.
 func Dashboards() []Dashboard {
-	return []Dashboard{networkBoard(), consensusBoard(), identitiesBoard(), postBoard(), poetBoard(), busBoard(), databaseBoard(), apiBoard()}
+	return []Dashboard{
+		networkBoard(), consensusBoard(), identitiesBoard(), postBoard(), poetBoard(), busBoard(),
+		databaseBoard(), apiBoard(),
+	}
 }
 
 // Services are the services with a connection to the bus, by their names in metrics.

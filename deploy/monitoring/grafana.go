@@ -44,7 +44,10 @@ func (d Dashboard) JSON() ([]byte, error) {
 			"includeVars": true, "keepTime": true,
 		}},
 		"templating": map[string]any{"list": []any{
-			map[string]any{"name": "datasource", "label": "Data source", "type": "datasource", "query": "prometheus", "current": map[string]any{}},
+			map[string]any{
+				"name": "datasource", "label": "Data source", "type": "datasource",
+				"query": "prometheus", "current": map[string]any{},
+			},
 			map[string]any{
 				"name": "network", "label": "Network", "type": "query", "datasource": source,
 				"query": map[string]any{"query": "label_values(smeshery_build_info, network)", "refId": "networks"},

@@ -130,7 +130,8 @@ func TestChecks_ReadMetricsThatExist(t *testing.T) {
 }
 
 func TestMetrics_HavePrefixOfService(t *testing.T) {
-	pattern := regexp.MustCompile(`^(smeshery_(activation|api_gateway|build|consensus|gossip|poet|post_worker|process|state)_|go_|process_)`)
+	pattern := regexp.MustCompile(
+		`^(smeshery_(activation|api_gateway|build|consensus|gossip|poet|post_worker|process|state)_|go_|process_)`)
 	for name := range everyMetric(t) {
 		require.Regexp(t, pattern, name)
 	}
@@ -210,9 +211,10 @@ func TestDashboards_AreImportable(t *testing.T) {
 
 func TestNarrow(t *testing.T) {
 	for in, want := range map[string]string{
-		`max(smeshery_a_b)`:                  `max(smeshery_a_b{network=~"$network"})`,
-		`rate(smeshery_a_total{x="y"}[5m])`:  `rate(smeshery_a_total{network=~"$network", x="y"}[5m])`,
-		`go_goroutines / process_max_fds`:    `go_goroutines{network=~"$network"} / process_max_fds{network=~"$network"}`,
+		`max(smeshery_a_b)`:                 `max(smeshery_a_b{network=~"$network"})`,
+		`rate(smeshery_a_total{x="y"}[5m])`: `rate(smeshery_a_total{network=~"$network", x="y"}[5m])`,
+		`go_goroutines / process_max_fds`: `go_goroutines{network=~"$network"} / ` +
+			`process_max_fds{network=~"$network"}`,
 		`label_replace(x, "s", "a", "", "")`: `label_replace(x, "s", "a", "", "")`,
 	} {
 		require.Equal(t, want, monitoring.Narrow(in))

@@ -43,7 +43,8 @@ type parts struct {
 
 func (p parts) db(service, schema string) *store.DB {
 	db, err := store.Open(p.t.Context(), store.Config{
-		URL: storetest.Services(p.t, p.url), Schema: schema, ReadOnly: schema == "", Registry: p.registry, Service: service,
+		URL: storetest.Services(p.t, p.url), Schema: schema, ReadOnly: schema == "",
+		Registry: p.registry, Service: service,
 	})
 	require.NoError(p.t, err)
 	p.t.Cleanup(db.Close)
@@ -115,7 +116,8 @@ func (p parts) services(net network.Params) []service {
 	host, err := p2p.Listen(peers, p2p.Deps{Log: log, Registry: p.registry})
 	require.NoError(t, err)
 	g, err := gossip.New(gossip.Config{}, gossip.Deps{
-		DB: p.db(contract.GossipService, ""), Bus: p.bus(contract.GossipService), Log: log, Registry: p.registry, Network: host,
+		DB: p.db(contract.GossipService, ""), Bus: p.bus(contract.GossipService), Log: log,
+		Registry: p.registry, Network: host,
 	})
 	add(g, err)
 	poets, err := poet.New(poet.Config{Network: net, Listen: "127.0.0.1:0", Dir: t.TempDir()},
@@ -124,18 +126,21 @@ func (p parts) services(net network.Params) []service {
 	a, err := activation.New(activation.Config{
 		Network: net, Seed: []byte("seed"), PostServices: activation.PostServices{Plain: "127.0.0.1:0"},
 	}, activation.Deps{
-		DB: p.db(contract.ActivationService, "activation"), Bus: p.bus(contract.ActivationService), Log: log, Registry: p.registry, Now: time.Now,
+		DB: p.db(contract.ActivationService, "activation"), Bus: p.bus(contract.ActivationService), Log: log,
+		Registry: p.registry, Now: time.Now,
 	})
 	add(a, err)
 	w, err := postworker.New(postworker.Config{Network: net, DataDir: t.TempDir()},
 		postworker.Deps{Bus: p.bus(contract.PostWorkerService), Log: log, Registry: p.registry})
 	add(w, err)
 	st, err := state.New(state.Config{Network: net}, state.Deps{
-		DB: p.db(contract.StateService, "state"), Bus: p.bus(contract.StateService), Log: log, Registry: p.registry, Now: time.Now,
+		DB: p.db(contract.StateService, "state"), Bus: p.bus(contract.StateService), Log: log,
+		Registry: p.registry, Now: time.Now,
 	})
 	add(st, err)
 	c, err := consensus.New(consensus.Config{Network: net, Live: true, Standalone: true}, consensus.Deps{
-		DB: p.db(contract.ConsensusService, "consensus"), Bus: p.bus(contract.ConsensusService), Log: log, Registry: p.registry, Now: time.Now,
+		DB: p.db(contract.ConsensusService, "consensus"), Bus: p.bus(contract.ConsensusService), Log: log,
+		Registry: p.registry, Now: time.Now,
 	})
 	add(c, err)
 	api := apigateway.DefaultConfig()
@@ -143,7 +148,8 @@ func (p parts) services(net network.Params) []service {
 	api.PublicListener, api.PrivateListener, api.JSONListener = "127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"
 	api.Token = "secret"
 	gateway, err := apigateway.New(api, apigateway.Deps{
-		DB: p.db(contract.APIService, ""), Bus: p.bus(contract.APIService), Log: log, Registry: p.registry, Now: time.Now,
+		DB: p.db(contract.APIService, ""), Bus: p.bus(contract.APIService), Log: log,
+		Registry: p.registry, Now: time.Now,
 	})
 	add(gateway, err)
 	return all

@@ -52,28 +52,32 @@ func TestStandalone_RefusesInvalidSettings(t *testing.T) {
 		"--layers-per-epoch 0":                      "--layers-per-epoch (main.layers-per-epoch): 0 layers",
 		"--layers-per-epoch -3":                     `"--layers-per-epoch" flag`,
 		"--layers-per-epoch 2":                      "--eligibility-confidence-param",
-		"--layers-per-epoch 4 --cycle-gap 13s":      "--layers-per-epoch (main.layers-per-epoch): the beacon takes 24s, but an epoch of 4 layers of 6s is only 24s",
-		"--identities 0":                            "--identities (smeshery.identities): 0 identities",
-		"--phase-shift 10h":                         "--phase-shift (poet.phase-shift)",
-		"--cycle-gap 1m":                            "--cycle-gap (poet.cycle-gap)",
-		"--cycle-gap 9s":                            "--grace-period (poet.grace-period)",
-		"--grpc-json-listener nonsense":             "--grpc-json-listener (api.grpc-json-listener)",
-		"--metrics-listener 127.0.0.1:99999":        "--metrics-listener (smeshery.metrics-listener): \"127.0.0.1:99999\", expected an address",
-		"--log-level loud":                          "--log-level (smeshery.log-level)",
-		"--log-encoder xml":                         "--log-encoder",
-		"--smeshing-opts-numunits 0":                "--smeshing-opts-numunits",
-		"--coinbase banana":                         "--smeshing-coinbase",
-		"--preset moon":                             "preset moon is not registered",
-		"--genesis-time yesterday":                  `"--genesis-time" flag`,
-		"--genesis-time 2020-01-01T00:00:00Z":       "--genesis-time (genesis.genesis-time): 2020-01-01T00:00:00Z is in the past",
-		"--genesis-time 2999-01-01T00:00:00Z":       "--genesis-time (genesis.genesis-time): 2999-01-01T00:00:00Z is more than 24h0m0s away",
-		"--genesis-extra-data=":                     "--genesis-extra-data",
-		"--smeshing-start=false":                    "--smeshing-start=false",
-		"--database nonsense":                       "--database (smeshery.database)",
-		"--nats nonsense":                           "--nats (smeshery.nats)",
-		"--target gossip":                           "--target",
-		"--config nowhere.json":                     "nowhere.json: no such file",
-		"--colour blue":                             "unknown flag: --colour",
+		"--layers-per-epoch 4 --cycle-gap 13s": "--layers-per-epoch (main.layers-per-epoch): " +
+			"the beacon takes 24s, but an epoch of 4 layers of 6s is only 24s",
+		"--identities 0":                "--identities (smeshery.identities): 0 identities",
+		"--phase-shift 10h":             "--phase-shift (poet.phase-shift)",
+		"--cycle-gap 1m":                "--cycle-gap (poet.cycle-gap)",
+		"--cycle-gap 9s":                "--grace-period (poet.grace-period)",
+		"--grpc-json-listener nonsense": "--grpc-json-listener (api.grpc-json-listener)",
+		"--metrics-listener 127.0.0.1:99999": "--metrics-listener (smeshery.metrics-listener): " +
+			"\"127.0.0.1:99999\", expected an address",
+		"--log-level loud":           "--log-level (smeshery.log-level)",
+		"--log-encoder xml":          "--log-encoder",
+		"--smeshing-opts-numunits 0": "--smeshing-opts-numunits",
+		"--coinbase banana":          "--smeshing-coinbase",
+		"--preset moon":              "preset moon is not registered",
+		"--genesis-time yesterday":   `"--genesis-time" flag`,
+		"--genesis-time 2020-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
+			"2020-01-01T00:00:00Z is in the past",
+		"--genesis-time 2999-01-01T00:00:00Z": "--genesis-time (genesis.genesis-time): " +
+			"2999-01-01T00:00:00Z is more than 24h0m0s away",
+		"--genesis-extra-data=":  "--genesis-extra-data",
+		"--smeshing-start=false": "--smeshing-start=false",
+		"--database nonsense":    "--database (smeshery.database)",
+		"--nats nonsense":        "--nats (smeshery.nats)",
+		"--target gossip":        "--target",
+		"--config nowhere.json":  "nowhere.json: no such file",
+		"--colour blue":          "unknown flag: --colour",
 	} {
 		stderr := refused(t, append([]string{"--data-dir", dir}, strings.Fields(args)...)...)
 		require.Contains(t, stderr, want, args)
@@ -86,7 +90,9 @@ func TestStandalone_RefusesPortsInUse(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	defer func() { _ = l.Close() }()
-	for _, flag := range []string{"grpc-public-listener", "grpc-private-listener", "grpc-json-listener", "poet-listener", "metrics-listener"} {
+	for _, flag := range []string{
+		"grpc-public-listener", "grpc-private-listener", "grpc-json-listener", "poet-listener", "metrics-listener",
+	} {
 		dir := filepath.Join(t.TempDir(), "net")
 		stderr := refused(t, "--data-dir", dir, "--"+flag, l.Addr().String())
 		require.Contains(t, stderr, "--"+flag)
@@ -105,7 +111,8 @@ func TestStandalone_RefusesForeignDirectoryAndExposedKey(t *testing.T) {
 	keys := filepath.Join(dir, "identities")
 	require.NoError(t, os.MkdirAll(keys, 0o700))
 	exposed := filepath.Join(keys, "a.key")
-	require.NoError(t, os.WriteFile(exposed, []byte(strings.Repeat("ab", 64)), 0o644)) //nolint:gosec // the mode under test
+	//nolint:gosec // the mode under test
+	require.NoError(t, os.WriteFile(exposed, []byte(strings.Repeat("ab", 64)), 0o644))
 	stderr := refused(t, "--data-dir", dir)
 	require.Contains(t, stderr, exposed)
 	require.Contains(t, stderr, "chmod 600")
@@ -129,9 +136,11 @@ func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
 	require.Regexp(t, "not enough disk space for (a database|streams) in "+dir, refused(t, "--data-dir", dir))
 
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT|unix.MS_RDONLY, ""))
-	require.Contains(t, refused(t, "--data-dir", dir), "--data-dir: open "+filepath.Join(dir, "LOCK")+": read-only file system")
+	require.Contains(t, refused(t, "--data-dir", dir),
+		"--data-dir: open "+filepath.Join(dir, "LOCK")+": read-only file system")
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=4g"))
-	out, stop := start(t, "standalone", "--data-dir", dir, "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+	out, stop := start(t, "standalone", "--data-dir", dir,
+		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--poet-listener", "127.0.0.1:18232")
 	await(t, out, `identity local [0-9a-f]{8}: `)
 	require.Contains(t, out.String(), "resumed, genesis")

@@ -24,15 +24,18 @@ import (
 func certifierCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid PoST proofs",
-		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\nregister at PoETs that trust this certifier. Settings are in the file, and in variables such as\nCERTIFIER_LISTEN.",
+		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\n" +
+			"register at PoETs that trust this certifier. Settings are in the file, and in variables such as\n" +
+			"CERTIFIER_LISTEN.",
 	}
 	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
-	keys := e.withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"}, func(_ context.Context, args []string) (int, error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
-		return exitOK, generateKeys(e)
-	})
+	keys := e.withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
+		func(_ context.Context, args []string) (int, error) {
+			if err := noArguments(args); err != nil {
+				return exitError, err
+			}
+			return exitOK, generateKeys(e)
+		})
 	c.AddCommand(keys)
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if err := noArguments(args); err != nil {
@@ -75,7 +78,9 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 		return err
 	}
 	mode := map[string]randomx.Mode{"Fast": randomx.Fast, "Light": randomx.Light}[s.RandomX]
-	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey), Mode: mode, VMs: cfg.Limits.Concurrent, InitCores: postThreads()})
+	pow, err := randomx.New(randomx.Config{
+		Key: []byte(post.PowKey), Mode: mode, VMs: cfg.Limits.Concurrent, InitCores: postThreads(),
+	})
 	if err != nil {
 		return err
 	}
@@ -86,7 +91,8 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 	}
 	registry := telemetry.NewRegistry()
 	server := &http.Server{ReadTimeout: 10 * time.Second, Handler: certifier.New(cfg, certifier.Deps{
-		Verify: verifier.Verify, Log: telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()), Registry: registry, Now: time.Now,
+		Verify: verifier.Verify, Log: telemetry.NewLogger(e.stderr, telemetry.DefaultLogConfig()),
+		Registry: registry, Now: time.Now,
 	}).Handler()}
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Listen)
 	if err != nil {

@@ -82,7 +82,9 @@ func isTerminal(f *os.File) bool {
 }
 
 func versionCommand(e *env) *cobra.Command {
-	c := &cobra.Command{Use: "version", Short: "print the version", Long: "Prints the release and the commit that it was built from."}
+	c := &cobra.Command{
+		Use: "version", Short: "print the version", Long: "Prints the release and the commit that it was built from.",
+	}
 	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
 		build := version.Get()
 		if err := noArguments(args); err != nil {

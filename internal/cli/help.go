@@ -50,7 +50,8 @@ func settingsHelp(network string, without ...string) string {
 	for i, g := range helpGroups {
 		set := pflag.NewFlagSet("", pflag.ContinueOnError)
 		if i == 0 {
-			set.VarP(placeholder("FILE"), "config", "c", "settings in the format of go-spacemesh, as JSON, YAML or TOML")
+			set.VarP(placeholder("FILE"),
+				"config", "c", "settings in the format of go-spacemesh, as JSON, YAML or TOML")
 		}
 		rest = slices.DeleteFunc(rest, func(s config.Setting) bool {
 			if hasPrefix(s.Path, g.prefixes) {
@@ -79,7 +80,9 @@ func helpFlag(s config.Setting, f *pflag.Flag, network string) *pflag.Flag {
 	if text := helpDefault(s.Default(network)); text != "" {
 		usage += " (default " + text + ")"
 	}
-	names := map[string]string{"bool": "bool", "duration": "TIME", "string": "TEXT", "text": "TEXT", "stringSlice": "LIST"}
+	names := map[string]string{
+		"bool": "bool", "duration": "TIME", "string": "TEXT", "text": "TEXT", "stringSlice": "LIST",
+	}
 	value := placeholder(cmp.Or(names[f.Value.Type()], "N"))
 	return &pflag.Flag{Name: name, Shorthand: short, Usage: usage, Value: value, NoOptDefVal: f.NoOptDefVal}
 }

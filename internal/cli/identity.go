@@ -36,8 +36,10 @@ func newIdentityFlags(use, summary, text string) *identityFlags {
 }
 
 func (f *identityFlags) withDatabase() *identityFlags {
-	f.database = f.set.String("database", "", "`URL` of the stopped node's Postgres, if it is not in the data directory")
-	f.config = f.set.String("config", "", "configuration `file` of the node's network; default is that of the data directory")
+	f.database = f.set.String("database", "",
+		"`URL` of the stopped node's Postgres, if it is not in the data directory")
+	f.config = f.set.String("config", "",
+		"configuration `file` of the node's network; default is that of the data directory")
 	return f
 }
 

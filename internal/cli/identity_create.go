@@ -34,7 +34,8 @@ written to the data directory for the next start.`)
 	n, r := newNodeClient(e, f.set, f.dir), new(pb.AddIdentitiesRequest)
 	f.set.Uint32Var(&r.Count, "count", 1, "`number` of identities to create if no name is given")
 	f.set.StringVar(&r.Prefix, "prefix", "", "running node: name them `PREFIX`-0001.key and so on; default identity")
-	f.set.Uint32Var(&r.Units, "units", 0, "running node: `number` of units for each; default as the node's settings say")
+	f.set.Uint32Var(&r.Units, "units", 0,
+		"running node: `number` of units for each; default as the node's settings say")
 	f.set.StringVar(&r.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {

@@ -47,14 +47,19 @@ type moveFlags struct {
 func newMoveFlags(f *identityFlags) *moveFlags {
 	m := &moveFlags{identityFlags: f}
 	f.set.BoolVar(&m.dry, "dry-run", false, "show the plan without changing anything")
-	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in DIR, and ~/post/data)", func(dir string) error {
+	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
+		"DIR, and ~/post/data)", func(dir string) error {
 		m.postDirs = append(m.postDirs, dir)
 		return nil
 	})
-	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, move moves it to this node's directory on the same file system, leave leaves it to a post-service")
-	f.set.BoolVar(&m.rename, "rename-keys", false, "rename the keys in DIR to *.key.moved, so that the old node cannot use them")
-	f.set.BoolVar(&m.ignoreRun, "ignore-running", false, "import although a process, which is not the old node, has the databases open")
-	f.set.BoolVar(&m.isOlder, "older-copy", false, "DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
+	f.set.StringVar(&m.post, "post", "link", "complete PoST data: `link` uses it in place, "+
+		"move moves it to this node's directory on the same file system, leave leaves it to a post-service")
+	f.set.BoolVar(&m.rename, "rename-keys", false,
+		"rename the keys in DIR to *.key.moved, so that the old node cannot use them")
+	f.set.BoolVar(&m.ignoreRun, "ignore-running", false,
+		"import although a process, which is not the old node, has the databases open")
+	f.set.BoolVar(&m.isOlder, "older-copy", false,
+		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
 	return m
 }
 
@@ -62,7 +67,8 @@ func newMoveFlags(f *identityFlags) *moveFlags {
 // there is none.
 func (m *moveFlags) directoryFlag() string {
 	for name, set := range map[string]bool{
-		"dry-run": m.dry, "post-dir": m.postDirs != nil, "rename-keys": m.rename, "ignore-running": m.ignoreRun, "older-copy": m.isOlder,
+		"dry-run": m.dry, "post-dir": m.postDirs != nil, "rename-keys": m.rename,
+		"ignore-running": m.ignoreRun, "older-copy": m.isOlder,
 	} {
 		if set {
 			return name
@@ -105,7 +111,8 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	}
 	switch {
 	case len(running) > 0 && !m.ignoreRun:
-		return exitError, errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
+		return exitError,
+			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
 	case m.dry:
 		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
 		return exitOK, nil
@@ -144,7 +151,8 @@ func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network
 		}
 	}
 	return importer.Read(ctx, importer.Options{
-		Dir: m.rest[0], Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(), Older: m.isOlder, PostDirs: dirs,
+		Dir: m.rest[0], Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(),
+		Older: m.isOlder, PostDirs: dirs,
 	})
 }
 
@@ -172,7 +180,8 @@ func (m *moveFlags) apply(
 		return err
 	}
 	if atxs > 0 {
-		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n", atxs)
+		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n",
+			atxs)
 	}
 	waiting, err := activation.ImportIdentities(ctx, db, all...)
 	if err != nil {
@@ -193,7 +202,8 @@ func (m *moveFlags) apply(
 	}
 	fmt.Fprintf(e.stdout, "imported %d identities; this node uses them after its next start\n", len(plan.Identities))
 	if !m.rename {
-		fmt.Fprintf(e.stdout, "never start the old node with them again: run the same command with --rename-keys, or delete %s\n",
+		fmt.Fprintf(e.stdout,
+			"never start the old node with them again: run the same command with --rename-keys, or delete %s\n",
 			filepath.Join(plan.Dir, "identities"))
 		return nil
 	}
@@ -216,7 +226,9 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 		fmt.Fprintf(e.stdout, "  %s\n", n)
 	}
 	if path, runs := importer.OnThisMachine(); runs {
-		fmt.Fprintf(e.stdout, "  a go-spacemesh node is running on this machine (%s is locked); make sure that it is not this one\n", path)
+		fmt.Fprintf(e.stdout,
+			"  a go-spacemesh node is running on this machine (%s is locked); make sure that it is not this one\n",
+			path)
 	}
 	for _, i := range plan.Identities {
 		fmt.Fprintf(e.stdout, "identity %s %s\n", i.Name, i.Key.NodeID())
@@ -230,7 +242,8 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 		if i.Last == nil {
 			line("last ATX", "none")
 		} else {
-			line("last ATX", "%s, published in epoch %d for epoch %d", i.Last.ID, i.Last.PublishEpoch, i.Last.PublishEpoch+1)
+			line("last ATX", "%s, published in epoch %d for epoch %d",
+				i.Last.ID, i.Last.PublishEpoch, i.Last.PublishEpoch+1)
 		}
 		if i.Step != "" {
 			line("next ATX", "for publish epoch %d: %s", i.Publish, i.Step)
@@ -239,7 +252,8 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 			line("coinbase", "%s, from that ATX", address.Text(params.HRP, *i.Coinbase))
 		}
 		line("signed", "%s", signedSummary(i.Records))
-		line("signs again", "in layer %d of %s; votes for beacons from epoch %d on", plan.Layer+1, at(plan.Layer+1), plan.Epoch+1)
+		line("signs again", "in layer %d of %s; votes for beacons from epoch %d on",
+			plan.Layer+1, at(plan.Layer+1), plan.Epoch+1)
 		m.showData(line, i)
 		for _, missing := range i.Missing {
 			line("missing", "%s", missing)
@@ -253,9 +267,12 @@ func (m *moveFlags) showData(line func(name, format string, args ...any), i *imp
 		return
 	}
 	d := i.Data
-	use := map[string]string{"link": "used in place", "move": "moved to this node's directory", "leave": "left to its post-service"}[m.post]
+	use := map[string]string{
+		"link": "used in place", "move": "moved to this node's directory", "leave": "left to its post-service",
+	}[m.post]
 	if !d.Stored.Complete {
-		use = fmt.Sprintf("only %d of %d labels, so it cannot be proved: not imported", d.Stored.Labels, d.Stored.Layout.Labels)
+		use = fmt.Sprintf("only %d of %d labels, so it cannot be proved: not imported",
+			d.Stored.Labels, d.Stored.Layout.Labels)
 	}
 	line("PoST data", "%s: %d units, commitment %s; %s", d.Dir, d.Metadata.NumUnits, d.Metadata.CommitmentATX, use)
 }

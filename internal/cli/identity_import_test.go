@@ -50,14 +50,18 @@ func formerNode(t *testing.T, params *network.Params, name string) (dir string, 
 	id, state := a.ID(), filepath.Join(dir, source.StateFile)
 	sourcetest.Insert(t, state, "atx_blobs", map[string]any{"id": id[:], "atx": codec.MustEncode(a), "version": 1})
 	sourcetest.Insert(t, state, "atxs", map[string]any{
-		"id": id[:], "epoch": 3, "effective_num_units": 1, "nonce": 1, "pubkey": a.SmesherID[:], "received": 1, "base_tick_height": 0,
-		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0, "weight": 1, "commitment_atx": make([]byte, 32),
+		"id": id[:], "epoch": 3, "effective_num_units": 1, "nonce": 1, "pubkey": a.SmesherID[:],
+		"received": 1, "base_tick_height": 0,
+		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0,
+		"weight": 1, "commitment_atx": make([]byte, 32),
 	})
 	require.NoError(t, postdata.SaveMetadata(postdata.At(postDir), &post.Metadata{
-		NodeID: a.SmesherID, CommitmentATX: wire.ATXID{3}, LabelsPerUnit: 64, NumUnits: 1, MaxFileSize: 1 << 20, Nonce: new(uint64),
+		NodeID: a.SmesherID, CommitmentATX: wire.ATXID{3}, LabelsPerUnit: 64, NumUnits: 1,
+		MaxFileSize: 1 << 20, Nonce: new(uint64),
 		NonceValue: make([]byte, post.LabelSize),
 	}))
-	require.NoError(t, os.WriteFile(filepath.Join(postDir, postdata.FileName(0)), make([]byte, 64*post.LabelSize), 0o600))
+	require.NoError(t,
+		os.WriteFile(filepath.Join(postDir, postdata.FileName(0)), make([]byte, 64*post.LabelSize), 0o600))
 	return dir, key, postDir
 }
 
@@ -70,7 +74,8 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	identity := func(want int, args ...string) string {
 		t.Helper()
 		out := new(output)
-		code := run(t.Context(), &env{stdout: out, stderr: out}, append([]string{"identity"}, append(args, "--data-dir", dir)...))
+		code := run(t.Context(), &env{stdout: out, stderr: out},
+			append([]string{"identity"}, append(args, "--data-dir", dir)...))
 		require.Equal(t, want, code, out)
 		return out.String()
 	}
@@ -131,7 +136,9 @@ func TestIdentityImport_PostData(t *testing.T) {
 		commandsOf(t, "--data-dir", dir)(exitOK, "migrate")
 		old, key, postDir := formerNode(t, &params, keyfile.LocalName)
 		out := new(output)
-		code := run(t.Context(), &env{stdout: out, stderr: out}, []string{"identity", "import", old, "--post-dir", postDir, "--post", where, "--data-dir", dir})
+		code := run(t.Context(), &env{stdout: out, stderr: out}, []string{
+			"identity", "import", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
+		})
 		require.Equal(t, exitOK, code, out)
 		moved := filepath.Join(dir, "post", key.NodeID().String(), postdata.FileName(0))
 		if where == "move" {

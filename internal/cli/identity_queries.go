@@ -53,7 +53,8 @@ func allIdentities(
 }
 
 func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
-	printRow(w, "name", "id", "state", "units", "data", "weight", "eligibilities", "used", "last reward", "next deadline",
+	printRow(w, "name", "id", "state", "units", "data", "weight", "eligibilities", "used", "last reward",
+		"next deadline",
 		"note")
 	for _, i := range r.Identities {
 		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Units, progressText(i.Data), i.Weight,
@@ -106,7 +107,8 @@ func showKeyFile(n *nodeClient, args []string) error {
 }
 
 func showHistory(w io.Writer, h *pb.IdentityHistory) {
-	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase, h.DataLocation)
+	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
+		h.DataLocation)
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(w, "\n%s\n", title)
 		for _, s := range all {

@@ -44,7 +44,8 @@ func (f *identityFlags) settings() (*config.Config, error) {
 }
 
 func identityExport(e *env) *cobra.Command {
-	f := newIdentityFlags("export NAME.key FILE [flags]", "retire an identity and export its signing records", `Retires an identity on this node and writes the records of what it signed to FILE, so
+	f := newIdentityFlags("export NAME.key FILE [flags]", "retire an identity and export its signing records",
+		`Retires an identity on this node and writes the records of what it signed to FILE, so
 	that another node can continue with it and never signs twice. FILE does not contain the
 	key: move the key file to the other node, then import FILE there. Only an import ends the
 	retirement.`).withDatabase()
@@ -62,7 +63,8 @@ func identityExport(e *env) *cobra.Command {
 			return exitError, err
 		}
 		if err := atomicfile.Create(file, raw, 0o600); err != nil {
-			return exitError, fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command", name, err)
+			return exitError, fmt.Errorf("%s is retired, but writing its records failed: %w; repeat the command",
+				name, err)
 		}
 		fmt.Fprintf(e.stdout, "%s is retired; move its key file and its records in %s to the other node\n", name, file)
 		return exitOK, nil
@@ -91,10 +93,11 @@ func (f *identityFlags) export(ctx context.Context, n *nodeClient, name string) 
 		return nil, err
 	}
 	id := k.Key.NodeID()
-	err = f.changeStopped(ctx, fmt.Sprintf("Retire and export %s (%x)", k.Name, id[:5]), func(db *store.DB) (err error) {
-		raw, err = activation.ExportRecords(ctx, db, time.Now(), params.Genesis.ID(), id)
-		return err
-	})
+	err = f.changeStopped(ctx, fmt.Sprintf("Retire and export %s (%x)", k.Name, id[:5]),
+		func(db *store.DB) (err error) {
+			raw, err = activation.ExportRecords(ctx, db, time.Now(), params.Genesis.ID(), id)
+			return err
+		})
 	return raw, err
 }
 
@@ -111,7 +114,8 @@ func isNew(path string) error {
 }
 
 func identityImport(e *env) *cobra.Command {
-	f := newIdentityFlags("import FILE|DIR [flags]", "import an identity, or all identities of a go-spacemesh node", importText).withDatabase()
+	f := newIdentityFlags("import FILE|DIR [flags]", "import an identity, or all identities of a go-spacemesh node",
+		importText).withDatabase()
 	m := newMoveFlags(f)
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 1, 1); err != nil {
@@ -125,10 +129,12 @@ func identityImport(e *env) *cobra.Command {
 			return m.run(ctx, e)
 		}
 		if name := m.directoryFlag(); name != "" {
-			return exitError, usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file", name, f.rest[0])
+			return exitError, usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
+				name, f.rest[0])
 		}
 		if st.Size() > maxDocument {
-			return exitError, fmt.Errorf("%s has %d bytes; files of identity export have at most %d", f.rest[0], st.Size(), maxDocument)
+			return exitError, fmt.Errorf("%s has %d bytes; files of identity export have at most %d",
+				f.rest[0], st.Size(), maxDocument)
 		}
 		raw, err := os.ReadFile(f.rest[0])
 		if err != nil {

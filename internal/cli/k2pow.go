@@ -16,7 +16,8 @@ import (
 func k2powCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "k2pow [flags]", Short: "solve proofs of work for provers on other machines",
-		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\nThe RandomX dataset stays in memory between them.",
+		Long: "Solves the proofs of work that proofs of space need, for post-services and for post prove --k2pow.\n" +
+			"The RandomX dataset stays in memory between them.",
 	}
 	address := c.Flags().StringP("bind-address", "b", "0.0.0.0:3000", "`address` of the server")
 	cores := c.Flags().Uint8("cores", 0, "`number` of cores to use; 0 is all")
@@ -40,7 +41,8 @@ func k2powCommand(e *env) *cobra.Command {
 			return exitError, err
 		}
 		solver := randomx.NewLazy(randomx.Config{
-			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads, LargePages: *large, NoDataset: e.noDataset,
+			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
+			LargePages: *large, NoDataset: e.noDataset,
 		}, 0)
 		defer solver.Close()
 		fmt.Fprintf(e.stdout, "proofs of work on http://%s\n", l.Addr())

@@ -64,7 +64,9 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		}
 		l, err := new(net.ListenConfig).Listen(ctx, "tcp", w.address)
 		if err != nil {
-			found = append(found, config.Problem{Path: w.path, Text: fmt.Sprintf("cannot listen: %v; use another address", err)})
+			found = append(found, config.Problem{
+				Path: w.path, Text: fmt.Sprintf("cannot listen: %v; use another address", err),
+			})
 			continue
 		}
 		open = append(open, l)

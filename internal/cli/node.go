@@ -84,7 +84,9 @@ type nodeMethod[T any] func(context.Context, *grpc.ClientConn, []string) (T, err
 
 // nodeCall returns a command that calls a method and shows its reply. Its arguments are the words of
 // use after the first; those in brackets are optional, and empty if they are missing.
-func nodeCall[T proto.Message](e *env, use, summary string, call nodeMethod[T], show func(io.Writer, T)) *cobra.Command {
+func nodeCall[T proto.Message](
+	e *env, use, summary string, call nodeMethod[T], show func(io.Writer, T),
+) *cobra.Command {
 	return nodeCallOr(e, use, summary, call, show, nil)
 }
 
@@ -169,7 +171,8 @@ func (n *nodeClient) print(reply proto.Message, show func(io.Writer)) (code int,
 		code = exitDifferent
 	}
 	if n.asJSON {
-		_, err = fmt.Fprintln(n.stdout, protojson.MarshalOptions{Multiline: true, EmitDefaultValues: true}.Format(reply))
+		_, err = fmt.Fprintln(n.stdout,
+			protojson.MarshalOptions{Multiline: true, EmitDefaultValues: true}.Format(reply))
 		return code, err
 	}
 	table := tabwriter.NewWriter(n.stdout, 0, 0, 2, ' ', 0)
@@ -187,7 +190,8 @@ func (n *nodeClient) dial(ctx context.Context) (context.Context, *grpc.ClientCon
 			return nil, nil, fmt.Errorf("--ca-cert, --cert and --key: %w", err)
 		}
 		transport = credentials.NewTLS(config)
-	} else if to, err := net.ResolveTCPAddr("tcp", n.api); err == nil && to.IP.IsLoopback() { // a token never leaves the machine
+	} else if to, err := net.ResolveTCPAddr("tcp", n.api); err == nil &&
+		to.IP.IsLoopback() { // a token never leaves the machine
 		_ = defaultDataDir(n.dir) // without a home directory there is no token
 		token, err := os.ReadFile(filepath.Join(*n.dir, datadir.TokenFile))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) { // the node may need none

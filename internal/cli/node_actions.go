@@ -16,26 +16,31 @@ import (
 type actionMethod func(context.Context, pb.ActionServiceClient, []string) (*pb.Action, error)
 
 func action(e *env, use, summary string, call actionMethod) *cobra.Command {
-	return nodeCall(e, use, summary, func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.Action, error) {
-		return call(ctx, pb.NewActionServiceClient(conn), args)
-	}, showDone)
+	return nodeCall(e, use, summary,
+		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.Action, error) {
+			return call(ctx, pb.NewActionServiceClient(conn), args)
+		}, showDone)
 }
 
 func showDone(w io.Writer, a *pb.Action) { fmt.Fprintf(w, "done: %s\n", a.Description) }
 
 func nodeActions(e *env) []*cobra.Command {
 	return []*cobra.Command{
-		action(e, "start", "start smeshing", func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
-			return c.StartSmeshing(ctx, new(pb.StartSmeshingRequest))
-		}),
-		action(e, "stop", "stop smeshing; the node keeps running", func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
-			return c.StopSmeshing(ctx, new(pb.StopSmeshingRequest))
-		}),
-		action(e, "coinbase ADDRESS [IDENTITY]", "change the coinbase of the node or of an identity", func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
-			return c.SetCoinbase(ctx, &pb.SetCoinbaseRequest{Coinbase: args[0], Identity: args[1]})
-		}),
-		action(e, "log-level LEVEL [MODULE]", "set a log level in all processes", func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
-			return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})
-		}),
+		action(e, "start", "start smeshing",
+			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
+				return c.StartSmeshing(ctx, new(pb.StartSmeshingRequest))
+			}),
+		action(e, "stop", "stop smeshing; the node keeps running",
+			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
+				return c.StopSmeshing(ctx, new(pb.StopSmeshingRequest))
+			}),
+		action(e, "coinbase ADDRESS [IDENTITY]", "change the coinbase of the node or of an identity",
+			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
+				return c.SetCoinbase(ctx, &pb.SetCoinbaseRequest{Coinbase: args[0], Identity: args[1]})
+			}),
+		action(e, "log-level LEVEL [MODULE]", "set a log level in all processes",
+			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
+				return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})
+			}),
 	}
 }

@@ -21,18 +21,22 @@ import (
 
 func nodeQueries(e *env) []*cobra.Command {
 	queue, wallet, older := new(pb.GetWorkRequest), new(pb.ListCoinbasesRequest), new(pb.ListActionsRequest)
-	overview := nodeCall(e, "status", "show what needs attention; the exit code is 1 if anything does", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
-		return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
-	}, showStatus)
-	work := nodeCall(e, "work", "list PoST tasks and workers", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
-		return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
-	}, showWork)
-	coinbases := nodeCall(e, "coinbases", "list coinbases with balances and rewards", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
-		return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
-	}, showCoinbases)
-	audit := nodeCall(e, "audit", "list the actions of operators", func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
-		return pb.NewActionServiceClient(c).ListActions(ctx, older)
-	}, showActions)
+	overview := nodeCall(e, "status", "show what needs attention; the exit code is 1 if anything does",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Status, error) {
+			return pb.NewNodeServiceClient(c).GetStatus(ctx, new(pb.GetStatusRequest))
+		}, showStatus)
+	work := nodeCall(e, "work", "list PoST tasks and workers",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+			return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
+		}, showWork)
+	coinbases := nodeCall(e, "coinbases", "list coinbases with balances and rewards",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
+			return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
+		}, showCoinbases)
+	audit := nodeCall(e, "audit", "list the actions of operators",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListActionsResponse, error) {
+			return pb.NewActionServiceClient(c).ListActions(ctx, older)
+		}, showActions)
 	audit.Flags().Int64Var(&older.Before, "before", 0, "only actions before this `id`")
 	for c, offset := range map[*cobra.Command]*uint32{work: &queue.Offset, coinbases: &wallet.Offset} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
@@ -59,8 +63,10 @@ func progressText(p *pb.Progress) string {
 }
 
 func showStatus(w io.Writer, s *pb.Status) {
-	fmt.Fprintf(w, "network\t%s, epoch %d, layer %d, applied %d\nsynced\t%t, %d peers\n", s.Network, s.Epoch, s.Layer, s.AppliedLayer, s.Synced, s.Peers)
-	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(), localTime(s.NextDeadline.GetTime()))
+	fmt.Fprintf(w, "network\t%s, epoch %d, layer %d, applied %d\nsynced\t%t, %d peers\n",
+		s.Network, s.Epoch, s.Layer, s.AppliedLayer, s.Synced, s.Peers)
+	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(),
+		localTime(s.NextDeadline.GetTime()))
 	for _, c := range s.Totals.GetStates() {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State)
 	}
@@ -84,7 +90,8 @@ func showTasks(w io.Writer, all []*pb.Task) {
 	fmt.Fprintln(w)
 	printRow(w, "task", "identity", "state", "progress", "ends", "deadline", "late", "error")
 	for _, t := range all {
-		printRow(w, t.Kind, t.IdentityName, t.State, progressText(t.Progress), localTime(cmp.Or(t.Ended, t.Progress.GetEta())), localTime(t.Deadline), t.Late, t.Error)
+		printRow(w, t.Kind, t.IdentityName, t.State, progressText(t.Progress),
+			localTime(cmp.Or(t.Ended, t.Progress.GetEta())), localTime(t.Deadline), t.Late, t.Error)
 	}
 }
 
@@ -108,6 +115,7 @@ func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
 func showActions(w io.Writer, r *pb.ListActionsResponse) {
 	printRow(w, "id", "time", "actor", "action", "result")
 	for _, a := range r.Actions {
-		printRow(w, a.Id, localTime(a.Time), a.Actor, a.Description, cmp.Or(a.Error, [...]string{"unknown", "done"}[bit(a.Ended)]))
+		printRow(w, a.Id, localTime(a.Time), a.Actor, a.Description,
+			cmp.Or(a.Error, [...]string{"unknown", "done"}[bit(a.Ended)]))
 	}
 }

@@ -47,7 +47,8 @@ type postFlags struct {
 // postcliNames accepts the names that flags have in postcli (spec 02 §17.1).
 func postcliNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 	names := map[string]string{
-		"datadir": "dir", "numUnits": "num-units", "commitmentAtxId": "commitment", "labelsPerUnit": "labels-per-unit", "scryptN": "scrypt-n",
+		"datadir": "dir", "numUnits": "num-units", "commitmentAtxId": "commitment",
+		"labelsPerUnit": "labels-per-unit", "scryptN": "scrypt-n",
 		"maxFileSize": "max-file-size", "fromFile": "from-file", "toFile": "to-file", "fraction": "percent",
 	}
 	return pflag.NormalizedName(cmp.Or(names[name], name))
@@ -112,7 +113,8 @@ func (f *postFlags) parse(args []string) (post.Params, error) {
 func (f *postFlags) checkCost(params *post.Params) error {
 	if meta, _ := f.metadata(); meta != nil {
 		if cost, err := postdata.FindCost(postdata.At(*f.dir), meta); err == nil && cost.N != params.Scrypt.N {
-			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n", *f.dir, cost.N, params.Scrypt.N)
+			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n",
+				*f.dir, cost.N, params.Scrypt.N)
 		}
 	}
 	return nil
@@ -180,7 +182,8 @@ func id32(name, text string) (out [32]byte, err error) {
 func postThreads() int { return max(1, runtime.GOMAXPROCS(0)*3/4) }
 
 func postNonce(e *env) *cobra.Command {
-	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce", "Reads all labels to find the VRF nonce, and writes it to the metadata.")
+	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
+		"Reads all labels to find the VRF nonce, and writes it to the metadata.")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if _, err := f.parse(args); err != nil {
 			return exitError, err
@@ -199,7 +202,8 @@ func postNonce(e *env) *cobra.Command {
 }
 
 func postReset(e *env) *cobra.Command {
-	f := newPostFlags("reset --dir DIR --yes", "delete labels and metadata", "Deletes labels and metadata, but no other files.")
+	f := newPostFlags("reset --dir DIR --yes", "delete labels and metadata",
+		"Deletes labels and metadata, but no other files.")
 	yes := f.set.Bool("yes", false, "confirm")
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
 		if _, err := f.parse(args); err != nil {

@@ -26,7 +26,8 @@ type dataInfo struct {
 }
 
 func postInfo(e *env) *cobra.Command {
-	f := newPostFlags("info --dir DIR [--json]", "describe PoST data", "Describes the PoST data in a directory. The exit code is 1 if it is incomplete.")
+	f := newPostFlags("info --dir DIR [--json]", "describe PoST data",
+		"Describes the PoST data in a directory. The exit code is 1 if it is incomplete.")
 	f.jsonFlag()
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
 		if _, err := f.parse(args); err != nil {
@@ -66,8 +67,10 @@ func describe(f *postFlags) (*dataInfo, error) {
 		return nil, err
 	}
 	info := &dataInfo{
-		Identity: m.NodeID.String(), Commitment: m.CommitmentATX.String(), Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
-		Files: stored.Layout.Files, MaxFileSize: m.MaxFileSize, Labels: stored.Layout.Labels, OnDisk: stored.Labels, Nonce: m.Nonce,
+		Identity: m.NodeID.String(), Commitment: m.CommitmentATX.String(),
+		Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
+		Files: stored.Layout.Files, MaxFileSize: m.MaxFileSize, Labels: stored.Layout.Labels,
+		OnDisk: stored.Labels, Nonce: m.Nonce,
 		Complete: stored.Complete,
 	}
 	key, ok, err := f.key()
@@ -95,7 +98,10 @@ func (i *dataInfo) print(e *env) {
 	}
 	for _, line := range [][2]string{
 		{"identity", i.Identity}, {"commitment", i.Commitment},
-		{"size", fmt.Sprintf("%d units of %d labels, %d bytes in %d files", i.Units, i.LabelsPerUnit, i.Labels*post.LabelSize, i.Files)},
+		{
+			"size", fmt.Sprintf("%d units of %d labels, %d bytes in %d files",
+				i.Units, i.LabelsPerUnit, i.Labels*post.LabelSize, i.Files),
+		},
 		{"VRF nonce", nonce}, {"state", state},
 	} {
 		fmt.Fprintf(e.stdout, "%-11s %s\n", line[0], line[1])

@@ -31,7 +31,10 @@ type initFlags struct {
 
 func postInit(e *env) *cobra.Command {
 	f := &initFlags{postFlags: newPostFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
-		"Initializes PoST data on the CPU, or on the devices of --provider. Existing data is resumed, so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\nIf labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n--num-units restore it, after they were verified against the labels.")}
+		"Initializes PoST data on the CPU, or on the devices of --provider. Existing data is resumed, "+
+			"so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\n"+
+			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
+			"--num-units restore it, after they were verified against the labels.")}
 	f.id = f.set.String("id", "", "`identity`, in hex or base64")
 	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
 	f.units = f.set.Uint32("num-units", 0, "`number` of units")
@@ -96,15 +99,18 @@ func (f *initFlags) report(e *env, session *postdata.Session) {
 	if missing, first := postdata.Incomplete(postdata.At(*f.dir), layout); missing > 0 {
 		fmt.Fprintf(e.stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
 			*f.dir, missing, layout.Files, meta.NodeID, first)
-		fmt.Fprintln(e.stdout, "copy them from where they were initialized, or run post init without --from-file and --to-file")
+		fmt.Fprintln(e.stdout,
+			"copy them from where they were initialized, or run post init without --from-file and --to-file")
 		return
 	}
-	fmt.Fprintf(e.stdout, "%s holds %d units of %d labels for %s\n", *f.dir, meta.NumUnits, meta.LabelsPerUnit, meta.NodeID)
+	fmt.Fprintf(e.stdout, "%s holds %d units of %d labels for %s\n",
+		*f.dir, meta.NumUnits, meta.LabelsPerUnit, meta.NodeID)
 	if meta.Nonce != nil {
 		fmt.Fprintf(e.stdout, "VRF nonce %d\n", *meta.Nonce)
 		return
 	}
-	fmt.Fprintln(e.stdout, "VRF nonce not found yet: run post nonce, and if it finds none, post init without --from-file and --to-file")
+	fmt.Fprintln(e.stdout,
+		"VRF nonce not found yet: run post nonce, and if it finds none, post init without --from-file and --to-file")
 }
 
 // prepare sets the identity, and is the first to write to the directory.
@@ -145,7 +151,8 @@ func (f *initFlags) lostMetadata() error {
 		return err
 	}
 	if (*f.id == "" && !key) || *f.commitment == "" || *f.units == 0 {
-		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, --commitment and --num-units to the values that the labels were initialized with",
+		return fmt.Errorf("%s has labels, but %s is missing or damaged: restore it, or set --id, "+
+			"--commitment and --num-units to the values that the labels were initialized with",
 			*f.dir, post.MetadataFile)
 	}
 	if first, err := os.Stat(filepath.Join(*f.dir, postdata.FileName(0))); err == nil && !f.isSet("max-file-size") {
@@ -291,7 +298,8 @@ func (b *bar) show() {
 		line += fmt.Sprintf(", %.2f MiB/s", speed*b.itemSize/(1<<20))
 	}
 	if speed > 0 && b.at < b.total {
-		line += fmt.Sprintf(", %s left", time.Duration(float64(b.total-b.at)/speed*float64(time.Second)).Round(time.Second))
+		line += fmt.Sprintf(", %s left",
+			time.Duration(float64(b.total-b.at)/speed*float64(time.Second)).Round(time.Second))
 	}
 	if b.live {
 		fmt.Fprintf(b.out, "\r\x1b[K%s", line)

@@ -12,7 +12,8 @@ import (
 
 func postMerge(e *env) *cobra.Command {
 	f := newPostFlags("merge --dir DIR OTHER...", "join data that several machines made",
-		"Copies the label files of other directories to --dir, after a check of some labels: parts that several\nmachines made with post init --from-file and --to-file. Run it again after an interruption.")
+		"Copies the label files of other directories to --dir, after a check of some labels: parts that several\n"+
+			"machines made with post init --from-file and --to-file. Run it again after an interruption.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to check")
 	f.jsonFlag()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
@@ -24,7 +25,9 @@ func postMerge(e *env) *cobra.Command {
 			return exitError, usagef("a directory to copy from is missing")
 		}
 		for _, from := range args {
-			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{Scrypt: params.Scrypt, Percent: *percent, Last: true})
+			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{
+				Scrypt: params.Scrypt, Percent: *percent, Last: true,
+			})
 			fmt.Fprintf(f.messages(e), "%s: %d files\n", from, added)
 			if errors.Is(err, postdata.ErrCanceled) {
 				return exitInterrupted, err

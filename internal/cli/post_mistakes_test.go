@@ -18,7 +18,8 @@ import (
 // fourFiles returns a directory with the data of fastnet.
 func fourFiles(t *testing.T) string {
 	dir := filepath.Join(t.TempDir(), "data")
-	code, _, stderr := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment", strings.Repeat("ab", 32), "--max-file-size", "1024")
+	code, _, stderr := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment",
+		strings.Repeat("ab", 32), "--max-file-size", "1024")
 	require.Equal(t, exitOK, code, stderr)
 	return dir
 }
@@ -66,8 +67,11 @@ func TestPostRepair_FindsTheCostWithoutTheFirstFiles(t *testing.T) {
 
 func TestPostInit_RefusalLeavesNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
-	for _, wrong := range []string{"--from-file=9", "--to-file=-5", "--threads=-1", "--num-units=1", "--num-units=4294967298", "--commitment=ab"} {
-		code, _, _ := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment", strings.Repeat("ab", 32), wrong)
+	for _, wrong := range []string{
+		"--from-file=9", "--to-file=-5", "--threads=-1", "--num-units=1", "--num-units=4294967298", "--commitment=ab",
+	} {
+		code, _, _ := postRun(t, "init", "--dir", dir, "--preset", "fastnet", "--num-units", "2", "--commitment",
+			strings.Repeat("ab", 32), wrong)
 		require.Equal(t, exitError, code, wrong)
 		require.NoDirExists(t, dir, wrong)
 	}
@@ -77,11 +81,14 @@ func TestPostVerify_FindsAWrongNonce(t *testing.T) {
 	dir := fourFiles(t)
 	labels, err := os.ReadFile(filepath.Join(dir, postdata.FileName(0)))
 	require.NoError(t, err)
-	large := slices.IndexFunc(slices.Collect(slices.Chunk(labels, post.LabelSize)), func(label []byte) bool { return label[0] > 0x40 })
+	large := slices.IndexFunc(slices.Collect(slices.Chunk(labels, post.LabelSize)), func(label []byte) bool {
+		return label[0] > 0x40
+	})
 	path := filepath.Join(dir, post.MetadataFile)
 	meta, err := os.ReadFile(path)
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(path, regexp.MustCompile(`"Nonce": ?\d+`).ReplaceAll(meta, fmt.Appendf(nil, `"Nonce":%d`, large)), 0o600))
+	require.NoError(t, os.WriteFile(path,
+		regexp.MustCompile(`"Nonce": ?\d+`).ReplaceAll(meta, fmt.Appendf(nil, `"Nonce":%d`, large)), 0o600))
 	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
 	require.Equal(t, exitDifferent, code)
 	require.Contains(t, stdout, "run post nonce")
@@ -118,7 +125,8 @@ func TestPostNonce_IgnoresLostSectors(t *testing.T) {
 	dir := fourFiles(t)
 	before, err := postdata.LoadMetadata(postdata.At(dir))
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName((*before.Nonce/64+1)%4)), make([]byte, 1024), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName((*before.Nonce/64+1)%4)),
+		make([]byte, 1024), 0o600))
 	postRun(t, "nonce", "--dir", dir)
 	after, err := postdata.LoadMetadata(postdata.At(dir))
 	require.NoError(t, err)
@@ -129,8 +137,11 @@ func TestPostVerify_ChecksAPart(t *testing.T) {
 	dir := fourFiles(t)
 	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(0))))
 	require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(3)), 1000))
-	for part, expected := range map[string]int{"": exitDifferent, "--from-file 1 --to-file 2": exitOK, "--from-file 1 --to-file -1": exitDifferent} {
-		code, _, _ := postRun(t, append([]string{"verify", "--dir", dir, "--preset", "fastnet"}, strings.Fields(part)...)...)
+	for part, expected := range map[string]int{
+		"": exitDifferent, "--from-file 1 --to-file 2": exitOK, "--from-file 1 --to-file -1": exitDifferent,
+	} {
+		code, _, _ := postRun(t,
+			append([]string{"verify", "--dir", dir, "--preset", "fastnet"}, strings.Fields(part)...)...)
 		require.Equal(t, expected, code, part)
 	}
 }

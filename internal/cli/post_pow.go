@@ -19,12 +19,15 @@ import (
 const pauseText = "\nSIGUSR1 pauses proving, SIGUSR2 resumes it."
 
 func pinnedFlag(set *pflag.FlagSet, cores *cpu.Cores) {
-	set.IntSliceVar((*[]int)(cores), "pinned-cores", nil, "`cores` that get one thread each, such as 0,1,2, in place of --threads")
+	set.IntSliceVar((*[]int)(cores), "pinned-cores", nil,
+		"`cores` that get one thread each, such as 0,1,2, in place of --threads")
 }
 
 // openPow sets the threads of cfg, their scheduler, and a RandomX for them, which the caller must close.
 func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, error) {
-	modes := map[string]randomx.Mode{"fast": randomx.Fast, "light": randomx.Light, "auto": randomx.ModeFor(cfg.Params.PowDifficulty)}
+	modes := map[string]randomx.Mode{
+		"fast": randomx.Fast, "light": randomx.Light, "auto": randomx.ModeFor(cfg.Params.PowDifficulty),
+	}
 	selected, ok := modes[mode]
 	if !ok {
 		return nil, usagef("RandomX mode is %q, expected auto, light or fast", mode)
@@ -52,6 +55,8 @@ func (e *env) remotePow(cfg *postdata.ProveConfig, address string, jobs int, bac
 		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
 	unavailable := func(err error) { fmt.Fprintf(e.stderr, "k2pow server not available; retrying: %v\n", err) }
-	cfg.Solver, cfg.RemotePows = &powserver.Client{URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable}, max(jobs, 1)
+	cfg.Solver, cfg.RemotePows = &powserver.Client{
+		URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable,
+	}, max(jobs, 1)
 	return nil
 }

@@ -31,7 +31,8 @@ func postProve(e *env) *cobra.Command {
 	f := newPostFlags("prove --dir DIR [flags]", "prove PoST data for a challenge",
 		"Proves PoST data for a challenge, verifies the proof, and prints it as JSON."+pauseText)
 	text := f.set.String("challenge", "", "`challenge`, in hex or base64; empty is 32 zero bytes")
-	nonces := f.set.Uint("nonces", 0, "`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
+	nonces := f.set.Uint("nonces", 0,
+		"`number` of nonces per pass over the data, a multiple of 16; 0 is 288, or 16 for small data")
 	cfg := postdata.ProveConfig{
 		Nice:       cpu.ProvingNice,
 		SaveFailed: func(err error) { fmt.Fprintf(e.stderr, "work is lost if this is interrupted: %v\n", err) },
@@ -119,7 +120,8 @@ func (b *provingBar) progress(p postdata.Pass, _ uint64) {
 }
 
 func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
-	params.MinNumUnits, params.MaxNumUnits = min(params.MinNumUnits, f.Metadata.NumUnits), max(params.MaxNumUnits, f.Metadata.NumUnits)
+	params.MinNumUnits, params.MaxNumUnits = min(params.MinNumUnits, f.Metadata.NumUnits),
+		max(params.MaxNumUnits, f.Metadata.NumUnits)
 	v, err := post.NewVerifier(params, pow, 1)
 	if err != nil {
 		return err
@@ -129,7 +131,8 @@ func verifyPost(f *proofFile, params post.Params, pow post.PowHasher) error {
 
 func postVerify(e *env) *cobra.Command {
 	f := newPostFlags("verify --dir DIR [flags]", "verify PoST data or a proof",
-		"Recomputes some labels of each file and the VRF nonce, and checks that identity.key belongs to the data. With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
+		"Recomputes some labels of each file and the VRF nonce, and checks that identity.key belongs to the data. "+
+			"With\n--proof it verifies the output of post prove. The exit code is 1 if something is invalid.")
 	percent := f.set.Float64("percent", 0.2, "`percentage` of the labels of each file to recompute")
 	path := f.set.String("proof", "", "`file` with a proof, - is standard input")
 	part := newFileFlags(f.set, "check")
@@ -156,7 +159,9 @@ func postVerify(e *env) *cobra.Command {
 	})
 }
 
-func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, part fileFlags, percent float64, path string) (int, error) {
+func verifyData(
+	ctx context.Context, e *env, f *postFlags, params post.Params, part fileFlags, percent float64, path string,
+) (int, error) {
 	meta, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {
 		return exitError, err
@@ -170,12 +175,15 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 		return exitError, err
 	}
 	if ok && key != meta.NodeID {
-		return f.verified(e, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, meta.NodeID), "")
+		return f.verified(e, fmt.Errorf("%s is the key of %s, but the data belongs to %s",
+			postKeyFile, key, meta.NodeID), "")
 	}
 	if err := f.checkCost(&params); err != nil {
 		return exitError, err
 	}
-	err = checkFiles(ctx, postdata.At(*f.dir), meta, part, postdata.CheckConfig{Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads()})
+	err = checkFiles(ctx, postdata.At(*f.dir), meta, part, postdata.CheckConfig{
+		Scrypt: params.Scrypt, Percent: percent, Last: true, Threads: postThreads(),
+	})
 	if altered, bad := errors.AsType[*postdata.AlteredError](err); bad {
 		return f.verified(e, altered, "")
 	}
@@ -185,11 +193,14 @@ func verifyData(ctx context.Context, e *env, f *postFlags, params post.Params, p
 	if !part.all() {
 		return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
 	}
-	return f.verified(e, verifyNonce(meta, params.Scrypt), fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
+	return f.verified(e, verifyNonce(meta, params.Scrypt),
+		fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
 }
 
 // checkFiles checks the sizes and labels of a part. Files outside it may be on other machines.
-func checkFiles(ctx context.Context, dir postdata.Dir, meta *post.Metadata, part fileFlags, cfg postdata.CheckConfig) error {
+func checkFiles(
+	ctx context.Context, dir postdata.Dir, meta *post.Metadata, part fileFlags, cfg postdata.CheckConfig,
+) error {
 	files, err := part.bounds()
 	if err != nil {
 		return err
@@ -218,7 +229,10 @@ func verifyNonce(m *post.Metadata, cost post.Scrypt) error {
 	if err != nil || m.Nonce == nil {
 		return err
 	}
-	claim := post.NonceClaim{NodeID: m.NodeID, CommitmentATX: m.CommitmentATX, NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: *m.Nonce}
+	claim := post.NonceClaim{
+		NodeID: m.NodeID, CommitmentATX: m.CommitmentATX, NumUnits: m.NumUnits,
+		LabelsPerUnit: m.LabelsPerUnit, Nonce: *m.Nonce,
+	}
 	if err := labeler.CheckNonce(&claim); err != nil {
 		return fmt.Errorf("%s: %w; run post nonce", post.MetadataFile, err)
 	}
@@ -236,7 +250,8 @@ func verifyProof(e *env, f *postFlags, path string, params post.Params, data *po
 		return exitError, fmt.Errorf("proof: %w", err)
 	}
 	if data != nil && data.NodeID != in.Metadata.NodeID {
-		return f.verified(e, fmt.Errorf("the proof is of %s, but the data belongs to %s", in.Metadata.NodeID, data.NodeID), "")
+		return f.verified(e, fmt.Errorf("the proof is of %s, but the data belongs to %s",
+			in.Metadata.NodeID, data.NodeID), "")
 	}
 	pow, err := randomx.New(randomx.Config{Key: []byte(post.PowKey)})
 	if err != nil {

@@ -13,7 +13,8 @@ func TestProvingBar_ShowsProofsOfWorkThenBytes(t *testing.T) {
 	var out bytes.Buffer
 	b := &provingBar{bar: newBar(&env{stderr: &out, terminal: true}, "", 0), size: 64}
 	for _, p := range []postdata.Pass{
-		{End: 32}, {End: 32, Solved: 1}, {End: 32, Solved: 2}, {End: 32, Solved: 2, Scanned: 16}, {End: 32, Solved: 2, Scanned: 64},
+		{End: 32}, {End: 32, Solved: 1}, {End: 32, Solved: 2},
+		{End: 32, Solved: 2, Scanned: 16}, {End: 32, Solved: 2, Scanned: 64},
 		{Start: 32, End: 64}, {Start: 32, End: 64, Solved: 2, Scanned: 32},
 	} {
 		b.progress(p, 0)

@@ -17,7 +17,8 @@ import (
 
 // providerFlag selects what computes labels.
 func providerFlag(set *pflag.FlagSet) *[]uint {
-	return set.UintSlice("provider", []uint{uint(provider.CPU)}, "`ids` of the devices that compute labels, as in post providers")
+	return set.UintSlice("provider", []uint{uint(provider.CPU)},
+		"`ids` of the devices that compute labels, as in post providers")
 }
 
 // openProviders opens what --provider selects, and reports devices that fail.
@@ -52,7 +53,9 @@ func providerNames(ids []uint) string {
 func postProviders(e *env) *cobra.Command {
 	c := &cobra.Command{
 		Use: "providers [--json]", Short: "list the devices that can compute labels",
-		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as with postcli; ids change with the\ndrivers. POST_OCL_PLATFORMS_BLACKLIST and POST_OCL_DEVICES_BLACKLIST, regular expressions, leave\nplatforms and devices out.",
+		Long: "Lists the CPU and all OpenCL devices. GPUs have the same ids as with postcli; ids change with the\n" +
+			"drivers. POST_OCL_PLATFORMS_BLACKLIST and POST_OCL_DEVICES_BLACKLIST, regular expressions, leave\n" +
+			"platforms and devices out.",
 	}
 	asJSON := c.Flags().Bool("json", false, "print JSON")
 	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
@@ -66,7 +69,8 @@ func postProviders(e *env) *cobra.Command {
 		w := tabwriter.NewWriter(e.stdout, 0, 0, 2, ' ', 0)
 		fmt.Fprintln(w, "id\tname\tcompute units\tmemory\tlargest allocation")
 		for _, p := range all {
-			fmt.Fprintf(w, "%d\t%s\t%d\t%s\t%s\n", p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory), mebibytes(p.MaxAlloc))
+			fmt.Fprintf(w, "%d\t%s\t%d\t%s\t%s\n", p.ID, p.Name, p.ComputeUnits, mebibytes(p.Memory),
+				mebibytes(p.MaxAlloc))
 		}
 		if err := w.Flush(); err != nil {
 			return exitError, err

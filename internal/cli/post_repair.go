@@ -13,7 +13,8 @@ import (
 
 func postRepair(e *env) *cobra.Command {
 	f := newPostFlags("repair --dir DIR [flags]", "find wrong labels and rewrite them",
-		"Recomputes one label of each 4 KiB, which is what disks lose at once, and rewrites the labels around\nwrong ones. It takes 1/256 of the time that the data took. Nothing else may use the data meanwhile.")
+		"Recomputes one label of each 4 KiB, which is what disks lose at once, and rewrites the labels around\n"+
+			"wrong ones. It takes 1/256 of the time that the data took. Nothing else may use the data meanwhile.")
 	all := f.set.Bool("all", false, "recompute all labels, which takes as long as new data")
 	part := newFileFlags(f.set, "check")
 	threads := f.set.Int("threads", postThreads(), "`cores` to use, one for each file")

@@ -32,7 +32,8 @@ func TestPost_WholeCycle(t *testing.T) {
 	code, _, stderr := postRun(t, with("init", "--num-units", "2")...)
 	require.Equal(t, exitError, code)
 	require.Contains(t, stderr, "--commitment is missing")
-	code, stdout, stderr := postRun(t, with("init", "--num-units", "2", "--commitment", commitment, "--max-file-size", "2048")...)
+	code, stdout, stderr := postRun(t,
+		with("init", "--num-units", "2", "--commitment", commitment, "--max-file-size", "2048")...)
 	require.Equal(t, exitOK, code, stderr)
 	require.Contains(t, stdout, "2 units of 128 labels")
 	code, _, stderr = postRun(t, with("init")...) // all is known, and done
@@ -116,7 +117,9 @@ func TestPost_ReportsUsageErrors(t *testing.T) {
 		"unknown":                   {"init", "--dir", "x", "--preset", "unknown"},
 		"metadata file is missing":  {"prove", "--dir", "nowhere"},
 		"--num-units is missing":    {"init", "--dir", "nowhere"},
-		"not 32 bytes":              {"init", "--dir", "nowhere", "--num-units", "4", "--id", "zz", "--commitment", strings.Repeat("ab", 32)},
+		"not 32 bytes": {
+			"init", "--dir", "nowhere", "--num-units", "4", "--id", "zz", "--commitment", strings.Repeat("ab", 32),
+		},
 	} {
 		code, _, stderr := postRun(t, args...)
 		require.Equal(t, exitError, code, message)

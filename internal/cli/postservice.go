@@ -39,8 +39,11 @@ type serviceFlags struct {
 
 func postServiceCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
-		Use: PostServiceName + " --dir DIR --address URL [flags]", Short: "prove PoST data for a node on another machine",
-		Long:    "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing post-service.\nRepeat --dir for more identities. Defaults are mainnet's; post flags prints those of other networks." + pauseText,
+		Use:   PostServiceName + " --dir DIR --address URL [flags]",
+		Short: "prove PoST data for a node on another machine",
+		Long: "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing " +
+			"post-service.\nRepeat --dir for more identities. Defaults are mainnet's; " +
+			"post flags prints those of other networks." + pauseText,
 		Version: version.Get().Version,
 	}
 	f := new(serviceFlags)
@@ -78,7 +81,8 @@ func (f *serviceFlags) networkFlags(set *pflag.FlagSet) {
 	set.Uint32Var(&p.MaxNumUnits, "max-num-units", math.MaxUint32, "largest `number` of units")
 	set.Uint32Var(&p.K1, "k1", mainnet.K1, "expected `number` of good labels of a nonce")
 	set.Uint32Var(&p.K2, "k2", mainnet.K2, "`number` of labels in a proof")
-	set.StringVar(&f.difficulty, "pow-difficulty", fmt.Sprintf("%x", mainnet.PowDifficulty), "`difficulty` of proofs of work")
+	set.StringVar(&f.difficulty, "pow-difficulty", fmt.Sprintf("%x", mainnet.PowDifficulty),
+		"`difficulty` of proofs of work")
 	set.Uint64VarP(&p.Scrypt.N, "scrypt-n", "n", uint64(mainnet.ScryptN), "scrypt `N` of a label")
 	set.Uint64VarP(&p.Scrypt.R, "scrypt-r", "r", 1, "scrypt `r`")
 	set.Uint64VarP(&p.Scrypt.P, "scrypt-p", "p", 1, "scrypt `p`")
@@ -88,8 +92,10 @@ func (f *serviceFlags) provingFlags(set *pflag.FlagSet) {
 	set.IntVar(&f.cfg.Prove.Threads, "threads", 1, "`cores` for all proofs together; 0 is all")
 	pinnedFlag(set, &f.cfg.Prove.Cores)
 	set.Uint32Var(&f.cfg.Prove.Nonces, "nonces", 128, "`number` of nonces per pass over the data, a multiple of 16")
-	set.StringVar(&f.mode, "randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB more, auto depends on the difficulty")
-	set.StringVar(&f.remote, "remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
+	set.StringVar(&f.mode,
+		"randomx-mode", "fast", "`mode`: light needs 256 MiB, fast 2080 MiB more, auto depends on the difficulty")
+	set.StringVar(&f.remote,
+		"remote-k2pow", "", "`URL` of a server that solves the proofs of work, such as smeshery k2pow")
 	set.Uint32Var(&f.parallelism, "remote-k2pow-parallelism", powserver.Parallelism, "`number` of its jobs at a time")
 	set.Uint32Var(&f.backoff, "remote-k2pow-backoff", 5, "`seconds` between requests for a job")
 }
@@ -129,7 +135,9 @@ func (f *serviceFlags) serve(ctx context.Context, log *slog.Logger) error {
 		if err != nil {
 			return fmt.Errorf("--operator-address: %w", err)
 		}
-		server := &http.Server{Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second}
+		server := &http.Server{
+			Handler: service.Operator(), ReadTimeout: 10 * time.Second, WriteTimeout: 10 * time.Second,
+		}
 		background.Spawn(func() { _ = actor.ServeHTTP(ctx, server, l, 0) }) // proofs do not depend on it
 		log.Info("operator API opened", "address", l.Addr().String())
 	}

@@ -14,7 +14,8 @@ import (
 // smallData initializes data with the names of postcli's flags.
 func smallData(t *testing.T) (dir string) {
 	dir = t.TempDir()
-	code, stdout, stderr := postRun(t, "init", "--preset", "fastnet", "--datadir", dir, "--numUnits", "2", "--commitmentAtxId", strings.Repeat("ab", 32), "--json")
+	code, stdout, stderr := postRun(t, "init", "--preset", "fastnet", "--datadir", dir,
+		"--numUnits", "2", "--commitmentAtxId", strings.Repeat("ab", 32), "--json")
 	require.Equal(t, exitOK, code, stderr)
 	var info dataInfo
 	require.NoError(t, json.Unmarshal([]byte(stdout), &info))
@@ -37,8 +38,10 @@ func TestPostService_EndsWithWatchedProcess(t *testing.T) {
 	require.NoError(t, zombie.Start())
 	defer func() { require.NoError(t, zombie.Wait()) }()
 	_, network, _ := postRun(t, "flags", "--preset", "fastnet")
-	args := strings.Fields("post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 --randomx-mode fast --max-retries 10 " + network)
+	args := strings.Fields("post-service --address http://127.0.0.1:1 --threads 1 --nonces 16 --randomx-mode fast " +
+		"--max-retries 10 " + network)
 	var stderr strings.Builder
-	code := run(t.Context(), &env{stdout: io.Discard, stderr: &stderr}, append(args, "--dir", smallData(t), "--watch-pid", strconv.Itoa(zombie.Process.Pid)))
+	code := run(t.Context(), &env{stdout: io.Discard, stderr: &stderr},
+		append(args, "--dir", smallData(t), "--watch-pid", strconv.Itoa(zombie.Process.Pid)))
 	require.Equal(t, exitOK, code, stderr.String())
 }

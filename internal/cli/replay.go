@@ -51,8 +51,10 @@ func (f *replayFlags) declare(fs *pflag.FlagSet) {
 	fs.Uint64Var(&f.stopAt, "stop-at", 0, "process no layer after `N`")
 	fs.BoolVar(&f.asJSON, "json", false, "print the report as JSON")
 	fs.BoolVar(&f.verbose, "verbose", false, "print the services' logs")
-	fs.StringVar(&f.preset, "preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
-	fs.StringVar(&f.config, "config", "", "configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
+	fs.StringVar(&f.preset,
+		"preset", "", "`NAME` of the network of a state.sql: mainnet, testnet, fastnet or standalone")
+	fs.StringVar(&f.config, "config", "",
+		"configuration `FILE` of the state.sql's node, or a file in the format of a recording's manifest.json")
 	fs.Func("genesis-time", "genesis `TIME` of the network of a state.sql", func(text string) (err error) {
 		if f.genesisTime, err = time.Parse(time.RFC3339, text); err != nil {
 			return errors.New("expected a time such as 2023-07-14T08:00:00Z")
@@ -83,7 +85,10 @@ func (f *replayFlags) parse(args []string) error {
 
 func replayCommand(e *env) *cobra.Command {
 	f := new(replayFlags)
-	c := &cobra.Command{Use: "replay [flags] DIR|state.sql", Short: "replay a recorded network and compare the results", Long: replayText}
+	c := &cobra.Command{
+		Use: "replay [flags] DIR|state.sql", Short: "replay a recorded network and compare the results",
+		Long: replayText,
+	}
 	f.declare(c.Flags())
 	completePresets(c, "mainnet")
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {

@@ -115,7 +115,8 @@ func configBeside(dir string) (string, error) {
 	}
 	if usual := filepath.Join(dir, "config.json"); len(found) > 1 {
 		if !slices.Contains(found, usual) {
-			return "", usagef("there is more than one configuration beside the database; name one with --config: %s", strings.Join(found, ", "))
+			return "", usagef("there is more than one configuration beside the database; name one with --config: %s",
+				strings.Join(found, ", "))
 		}
 		return usual, nil
 	}

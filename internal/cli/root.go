@@ -27,8 +27,18 @@ func rootCommand(e *env) *cobra.Command {
 		commands []*cobra.Command
 	}{
 		{networks, []*cobra.Command{standaloneCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
-		{accounts, []*cobra.Command{walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e), k2powCommand(e), certifierCommand(e)}},
-		{operation, []*cobra.Command{nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), versionCommand(e)}},
+		{
+			accounts, []*cobra.Command{
+				walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e),
+				k2powCommand(e), certifierCommand(e),
+			},
+		},
+		{
+			operation, []*cobra.Command{
+				nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), natsServerCommand(e),
+				waitCommand(e), versionCommand(e),
+			},
+		},
 	} {
 		root.AddGroup(&cobra.Group{ID: g.title, Title: g.title})
 		for _, c := range g.commands {
@@ -66,7 +76,8 @@ Flags:
 // parent returns a command that only has subcommands.
 func (e *env) parent(name, summary, text string, commands ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{
-		Use: name, Short: summary, Long: text, DisableFlagsInUseLine: true, Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2,
+		Use: name, Short: summary, Long: text, DisableFlagsInUseLine: true,
+		Args: cobra.ArbitraryArgs, SuggestionsMinimumDistance: 2,
 	}
 	c.AddCommand(commands...)
 	c.InitDefaultHelpFlag()

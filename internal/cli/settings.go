@@ -22,7 +22,8 @@ func (e *env) configured(
 	c.Flags().AddFlagSet(config.Flags())
 	completePresets(c)
 	for name, values := range map[string][]string{
-		"target": node.Services(), "log-level": {"debug", "info", "warn", "error"}, "log-encoder": {"console", "json"}, "private-api-auth": {"token", "mtls", "none"},
+		"target": node.Services(), "log-level": {"debug", "info", "warn", "error"},
+		"log-encoder": {"console", "json"}, "private-api-auth": {"token", "mtls", "none"},
 	} {
 		complete(c, name, values)
 	}
@@ -45,7 +46,8 @@ func completePresets(c *cobra.Command, more ...string) {
 
 // complete sets the values that shells complete for a flag.
 func complete(c *cobra.Command, flag string, values []string) {
-	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+	if err := c.RegisterFlagCompletionFunc(flag,
+		cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
 		panic(err) // unknown flag
 	}
 }

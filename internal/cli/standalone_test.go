@@ -58,14 +58,16 @@ func start(t *testing.T, args ...string) (out *output, stop func() int) {
 
 func await(t *testing.T, out *output, pattern string) []string {
 	re := regexp.MustCompile(pattern)
-	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 60*time.Second, 20*time.Millisecond, "%s", out)
+	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 60*time.Second,
+		20*time.Millisecond, "%s", out)
 	return re.FindStringSubmatch(out.String())
 }
 
 func TestStandalone_StartsAndResumes(t *testing.T) {
 	dir := place(t)
 	ports := []string{
-		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0", "--poet-listener", "127.0.0.1:18231",
+		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+		"--poet-listener", "127.0.0.1:18231",
 		"--metrics-listener", "127.0.0.1:0", "--data-dir", dir,
 	}
 	out, stop := start(t, append([]string{"standalone", "--identities", "2"}, ports...)...)
@@ -74,21 +76,27 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	require.Contains(t, out.String(), "new network, genesis")
 
 	reply := new(output)
-	code := run(t.Context(), &env{stdout: reply, stderr: reply}, []string{"wallet", "balance", "--data-dir", dir, "--api", api})
+	code := run(t.Context(), &env{stdout: reply, stderr: reply}, []string{
+		"wallet", "balance", "--data-dir", dir, "--api", api,
+	})
 	require.Zero(t, code, reply)
 	require.Regexp(t, `standalone1\w+ +0 SMH +0 SMH +no`, reply.String())
 	reply = new(output)
-	code = run(t.Context(), &env{stdout: reply, stderr: reply}, []string{"wallet", "spawn", "--data-dir", dir, "--api", api})
+	code = run(t.Context(), &env{stdout: reply, stderr: reply}, []string{
+		"wallet", "spawn", "--data-dir", dir, "--api", api,
+	})
 	require.Equal(t, exitError, code)
 	require.NotEmpty(t, reply.String())
 
 	other := new(output)
-	require.Equal(t, exitError, run(t.Context(), &env{stdout: io.Discard, stderr: other}, append([]string{"standalone"}, ports...)))
+	require.Equal(t, exitError,
+		run(t.Context(), &env{stdout: io.Discard, stderr: other}, append([]string{"standalone"}, ports...)))
 	require.Contains(t, other.String(), "another smeshery uses the data directory")
 
 	quarantine := func(flags ...string) (int, string) {
 		text := new(output)
-		return run(t.Context(), &env{stdout: text, stderr: text}, append([]string{"identity", "quarantine", "--data-dir", dir}, flags...)), text.String()
+		return run(t.Context(), &env{stdout: text, stderr: text},
+			append([]string{"identity", "quarantine", "--data-dir", dir}, flags...)), text.String()
 	}
 	code, text := quarantine()
 	require.Equal(t, exitError, code)
@@ -120,7 +128,8 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
 	await(t, out, `identity b [0-9a-f]{8}: `)
 	log = filepath.Join(copied, "smeshery.log")
-	require.Eventually(t, func() bool { return strings.Contains(logged(t, log), "signing suspended") }, time.Minute, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return strings.Contains(logged(t, log), "signing suspended") }, time.Minute,
+		10*time.Millisecond)
 	require.Zero(t, stop(), out)
 	code, text = quarantine("--moved")
 	require.Zero(t, code, text)
@@ -139,13 +148,17 @@ func logged(t *testing.T, path string) string {
 
 func TestParseAmount(t *testing.T) {
 	for text, want := range map[string]uint64{
-		"0": 0, "7": 7, "18446744073709551615": 1<<64 - 1, "1.5SMH": 1_500_000_000, "0.000000001smh": 1, "2 SMH": 2_000_000_000, "18446744073.709551615SMH": 1<<64 - 1,
+		"0": 0, "7": 7, "18446744073709551615": 1<<64 - 1, "1.5SMH": 1_500_000_000, "0.000000001smh": 1,
+		"2 SMH": 2_000_000_000, "18446744073.709551615SMH": 1<<64 - 1,
 	} {
 		got, err := parseAmount(text)
 		require.NoError(t, err, text)
 		require.Equal(t, want, got, text)
 	}
-	for _, text := range []string{"", "-1", "1.5", "x", "1.5.5SMH", "0.0000000001SMH", "18446744073709551616", "1e5SMH", "1/2SMH", "18446744073.709551616SMH", "SMH"} {
+	for _, text := range []string{
+		"", "-1", "1.5", "x", "1.5.5SMH", "0.0000000001SMH", "18446744073709551616", "1e5SMH", "1/2SMH",
+		"18446744073.709551616SMH", "SMH",
+	} {
 		_, err := parseAmount(text)
 		require.Error(t, err, text)
 	}

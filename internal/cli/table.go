@@ -21,7 +21,8 @@ func printTable(out io.Writer, r *replay.Report) error {
 	for _, k := range source.Kinds() {
 		for _, t := range r.Kinds {
 			if t.Kind == k {
-				fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%.2f\t%s\t\n", k, t.Validated, t.Known, t.Refused, t.Compared, t.Seconds, rate(t))
+				fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%d\t%.2f\t%s\t\n", k, t.Validated, t.Known, t.Refused, t.Compared,
+					t.Seconds, rate(t))
 			}
 		}
 	}

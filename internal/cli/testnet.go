@@ -25,12 +25,15 @@ command again to resume. Ctrl-C stops all nodes.`
 const maxNodes = 50
 
 func testnetCommand(e *env) *cobra.Command {
-	c := &cobra.Command{Use: "testnet [flags]", Short: "run a network of several nodes", Long: testnetText, DisableFlagsInUseLine: true}
+	c := &cobra.Command{
+		Use: "testnet [flags]", Short: "run a network of several nodes", Long: testnetText, DisableFlagsInUseLine: true,
+	}
 	dir := c.PersistentFlags().StringP("data-dir", "d", defaultTestnet(), "`directory` of the network")
 	nodes := c.Flags().Int("nodes", 6, "`number` of nodes of a new network")
 	identities := c.Flags().Int("identities", 1, "`number` of identities of each node of a new network")
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
-	file := c.Flags().StringP("config", "c", "", "`file` with settings for all nodes, instead of those of the last start")
+	file := c.Flags().StringP("config", "c", "",
+		"`file` with settings for all nodes, instead of those of the last start")
 	completePresets(c)
 	c.AddCommand(
 		testnetStatus(e, dir), testnetCompare(e, dir),
@@ -51,7 +54,9 @@ func testnetCommand(e *env) *cobra.Command {
 		case *identities < 1 || *identities > config.MaxIdentities:
 			return exitError, usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
-		return runTestnet(ctx, e, *dir, testnet.Options{Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file})
+		return runTestnet(ctx, e, *dir, testnet.Options{
+			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file,
+		})
 	})
 }
 
@@ -91,12 +96,14 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 		return exitError, err
 	}
 	defer n.Stop()
-	fmt.Fprintf(e.stdout, "network    %s, %d nodes, genesis %s\n", plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
+	fmt.Fprintf(e.stdout, "network    %s, %d nodes, genesis %s\n",
+		plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
 	funds := "are funded"
 	if plan.First > 0 {
 		funds = "receive the rewards; balances are those of the checkpoint"
 	}
-	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n", dir, len(plan.Accounts), funds)
+	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n",
+		dir, len(plan.Accounts), funds)
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	var server actor.Group
 	ctx, end := context.WithCancel(ctx)
@@ -106,7 +113,9 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 		return n.Serve(ctx)
 	})
 	screen := e.screen()
-	err = liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string { return testnet.Table(n.Status(ctx)) })
+	err = liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
+		return testnet.Table(n.Status(ctx))
+	})
 	n.Stop()
 	if serving := server.Wait(); err == nil {
 		err = serving
@@ -142,7 +151,8 @@ func testnetStatus(e *env, dir *string) *cobra.Command {
 }
 
 func testnetCompare(e *env, dir *string) *cobra.Command {
-	c := &cobra.Command{Use: "compare", Short: "compare all layers of the running nodes", Long: `Compares the blocks, mesh hashes and state roots of all layers, and the ATXs of all epochs. Exits
+	c := &cobra.Command{Use: "compare", Short: "compare all layers of the running nodes",
+		Long: `Compares the blocks, mesh hashes and state roots of all layers, and the ATXs of all epochs. Exits
 with 1 if running nodes differ.`}
 	asJSON := c.Flags().Bool("json", false, "print JSON")
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {

@@ -9,7 +9,8 @@ import (
 )
 
 func testnetHelmValues(e *env, dir *string) *cobra.Command {
-	c := &cobra.Command{Use: "helm-values", Short: "plan a network for Kubernetes", Long: `Writes the plan and the wallet of a new network to the data directory, and for each node a
+	c := &cobra.Command{Use: "helm-values", Short: "plan a network for Kubernetes",
+		Long: `Writes the plan and the wallet of a new network to the data directory, and for each node a
 directory with its values for the Helm chart. deploy/kind installs them.`}
 	nodes := c.Flags().Int("nodes", 6, "`number` of nodes")
 	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
@@ -24,7 +25,8 @@ directory with its values for the Helm chart. deploy/kind installs them.`}
 }
 
 func testnetAttach(e *env, dir *string) *cobra.Command {
-	c := &cobra.Command{Use: "attach PLAN", Short: "observe a network in Kubernetes", Long: `Serves bootstrap documents for the network of a plan.json of helm-values, and the commands status
+	c := &cobra.Command{Use: "attach PLAN", Short: "observe a network in Kubernetes",
+		Long: `Serves bootstrap documents for the network of a plan.json of helm-values, and the commands status
 and compare. It starts no nodes.`}
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if len(args) != 1 {

@@ -46,8 +46,10 @@ func newWalletFlags(use, summary, text string) *walletFlags {
 	fs := c.Flags()
 	return &walletFlags{
 		command: c, set: fs, file: fs.String("file", "", "wallet `file`, in smcli's format"),
-		dir:      fs.String("data-dir", "", "data `directory` of a standalone network, to use its wallet; default ~/smeshery/standalone"),
-		password: fs.String("password-file", "", "`file` with the password in its first line; default is to ask on the terminal"),
+		dir: fs.String("data-dir", "",
+			"data `directory` of a standalone network, to use its wallet; default ~/smeshery/standalone"),
+		password: fs.String("password-file", "",
+			"`file` with the password in its first line; default is to ask on the terminal"),
 	}
 }
 
@@ -86,7 +88,8 @@ func (f *walletFlags) open(e *env) (wallet.Secrets, error) {
 	}
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return wallet.Secrets{}, fmt.Errorf("wallet %s not found; select one with --file or --data-dir, or create one with smeshery wallet create", path)
+		return wallet.Secrets{}, fmt.Errorf("wallet %s not found; select one with --file or --data-dir, "+
+			"or create one with smeshery wallet create", path)
 	}
 	if err != nil {
 		return wallet.Secrets{}, err
@@ -136,7 +139,8 @@ func firstLine(path string) (string, error) {
 }
 
 func walletCreate(e *env) *cobra.Command {
-	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts", `Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
+	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
+		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
 	or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
@@ -151,7 +155,8 @@ func walletCreate(e *env) *cobra.Command {
 		var err error
 		if len(f.rest) == 1 {
 			if n, err = strconv.Atoi(f.rest[0]); err != nil || n < 0 || n > wallet.MaxAccounts {
-				return exitError, usagef("%q, expected a number of accounts from 0 to %d", f.rest[0], wallet.MaxAccounts)
+				return exitError, usagef("%q, expected a number of accounts from 0 to %d",
+					f.rest[0], wallet.MaxAccounts)
 			}
 		}
 		path, err := newWalletPath(f)

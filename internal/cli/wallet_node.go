@@ -37,7 +37,8 @@ func (f *walletFlags) withTransaction() *walletFlags {
 }
 
 func walletBalance(e *env) *cobra.Command {
-	f := newWalletFlags("balance [flags]", "show balances", "Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
+	f := newWalletFlags("balance [flags]", "show balances",
+		"Shows the balances of the wallet's accounts, or of other addresses, as reported by a node.").withAPI()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args); err != nil {
 			return exitError, err
@@ -64,7 +65,8 @@ func walletBalance(e *env) *cobra.Command {
 			if account.Spawned {
 				spawned = "yes"
 			}
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance), rewards.Coins(account.Pending), spawned)
+			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", address.Text(node.HRP, a), rewards.Coins(account.Balance),
+				rewards.Coins(account.Pending), spawned)
 		}
 		return exitOK, table.Flush()
 	})
@@ -97,20 +99,23 @@ func (f *walletFlags) addresses(e *env, hrp string) (out []wire.Address, err err
 }
 
 func walletSpawn(e *env) *cobra.Command {
-	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send", `Spawns an account: it publishes the public key, which is required before the account can
+	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
+		`Spawns an account: it publishes the public key, which is required before the account can
 	send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
 			return exitError, err
 		}
-		return f.transact(ctx, e, func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
-			return node.Spawn(ctx, key, *f.gasPrice)
-		})
+		return f.transact(ctx, e,
+			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
+				return node.Spawn(ctx, key, *f.gasPrice)
+			})
 	})
 }
 
 func walletSend(e *env) *cobra.Command {
-	f := newWalletFlags("send TO AMOUNT [flags]", "send coins", `Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
+	f := newWalletFlags("send TO AMOUNT [flags]", "send coins",
+		`Sends coins to an address. AMOUNT is in smidge, or in SMH with that suffix: 1500000
 or 1.5SMH; 1 SMH is 1000000000 smidge.`).withTransaction()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args); err != nil {
@@ -123,19 +128,22 @@ or 1.5SMH; 1 SMH is 1000000000 smidge.`).withTransaction()
 		if err != nil {
 			return exitError, usagef("%w", err)
 		}
-		return f.transact(ctx, e, func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
-			to, err := address.Parse(node.HRP, f.rest[0])
-			if err != nil {
-				return wire.TransactionID{}, fmt.Errorf("%s: %w", f.rest[0], err)
-			}
-			return node.Send(ctx, key, to, amount, *f.gasPrice)
-		})
+		return f.transact(ctx, e,
+			func(ctx context.Context, node *coins.Client, key signing.WalletKey) (wire.TransactionID, error) {
+				to, err := address.Parse(node.HRP, f.rest[0])
+				if err != nil {
+					return wire.TransactionID{}, fmt.Errorf("%s: %w", f.rest[0], err)
+				}
+				return node.Send(ctx, key, to, amount, *f.gasPrice)
+			})
 	})
 }
 
 // transact calls send, and prints the transaction's id and, with --wait, its result.
 func (f *walletFlags) transact(
-	ctx context.Context, e *env, send func(context.Context, *coins.Client, signing.WalletKey) (wire.TransactionID, error),
+	ctx context.Context, e *env, send func(
+		context.Context, *coins.Client, signing.WalletKey,
+	) (wire.TransactionID, error),
 ) (int, error) {
 	pair, err := f.pair(e)
 	if err != nil {

@@ -124,7 +124,8 @@ func (c *checker) epochs() {
 	}
 	if c.HareEligibility.ConfidenceParam >= max(layers, 1) {
 		c.add("hare-eligibility.eligibility-confidence-param",
-			"confidence param should be smaller than layers per epoch: %d, and an epoch has %d layers; set --eligibility-confidence-param lower, or --layers-per-epoch higher",
+			"confidence param should be smaller than layers per epoch: %d, and an epoch has %d layers; "+
+				"set --eligibility-confidence-param lower, or --layers-per-epoch higher",
 			c.HareEligibility.ConfidenceParam, layers)
 	}
 	if c.Main.TickSize == 0 {
@@ -143,18 +144,22 @@ func (c *checker) hare() {
 			continue
 		}
 		if h.RoundDuration <= 0 || h.PreroundDelay < 0 {
-			c.add(name+".round-duration", "rounds of %v after %v; expected a positive duration and no negative delay", h.RoundDuration, h.PreroundDelay)
+			c.add(name+".round-duration", "rounds of %v after %v; expected a positive duration and no negative delay",
+				h.RoundDuration, h.PreroundDelay)
 			continue
 		}
 		if h.DisableLayer <= h.EnableLayer {
-			c.add(name+".disable-layer", "disabled layer (%d) must be larger than enabled (%d)", h.DisableLayer, h.EnableLayer)
+			c.add(name+".disable-layer", "disabled layer (%d) must be larger than enabled (%d)",
+				h.DisableLayer, h.EnableLayer)
 		}
 		p := hare.Params{HareParams: h.params()}
 		end := p.RoundStart(wire.IterRound{Iter: p.IterationsLimit, Round: wire.Hardlock})
 		allowed := time.Duration(c.Tortoise.Zdist) * c.Main.LayerDuration
 		if h == &c.Hare3 && end > allowed {
-			c.add("main.layer-duration", "hare terminates later (%v) than expected (%v): %d iterations of rounds of %v after %v do not fit into %d layers; "+
-				"make layers longer, or set hare3.round-duration, hare3.preround-delay or hare3.iterations-limit lower in a --config file",
+			c.add("main.layer-duration", "hare terminates later (%v) than expected (%v): %d iterations of rounds of "+
+				"%v after %v do not fit into %d layers; "+
+				"make layers longer, or set hare3.round-duration, hare3.preround-delay or hare3.iterations-limit "+
+				"lower in a --config file",
 				end, allowed, p.IterationsLimit, h.RoundDuration, h.PreroundDelay, c.Tortoise.Zdist)
 		}
 		if h.Committee == 0 {
@@ -183,10 +188,12 @@ func (c *checker) beacon() {
 		return // the beacon is switched off
 	}
 	later := min(b.RoundsNumber, 1<<20) - 1
-	takes := b.ProposalDuration + b.FirstVotingRoundDuration + time.Duration(later)*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
+	takes := b.ProposalDuration + b.FirstVotingRoundDuration +
+		time.Duration(later)*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
 	if epoch := layer * time.Duration(layers); takes >= epoch {
-		c.add("main.layers-per-epoch", "the beacon takes %v, but an epoch of %d layers of %v is only %v: use more or longer layers, "+
-			"or set the durations of the section beacon lower in a --config file", takes, layers, layer, epoch)
+		c.add("main.layers-per-epoch",
+			"the beacon takes %v, but an epoch of %d layers of %v is only %v: use more or longer layers, "+
+				"or set the durations of the section beacon lower in a --config file", takes, layers, layer, epoch)
 	}
 }
 
@@ -196,9 +203,12 @@ func (c *checker) servers() {
 		c.add("smeshery.post-init-keys", "%v; expected names of key files such as local.key or rack7-*.key", err)
 	}
 	if !contract.ValidVolume(c.Smeshery.PostVolume) {
-		c.add("smeshery.post-volume", "%q, expected a name of lower-case letters, digits, dots and dashes", c.Smeshery.PostVolume)
+		c.add("smeshery.post-volume", "%q, expected a name of lower-case letters, digits, dots and dashes",
+			c.Smeshery.PostVolume)
 	}
-	for path, text := range map[string]string{"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin} {
+	for path, text := range map[string]string{
+		"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin,
+	} {
 		if text != "" {
 			if _, err := pgconn.ParseConfig(text); err != nil {
 				c.add(path, "%v; expected a URL such as postgres://127.0.0.1/smeshery?passfile=/etc/smeshery/pass", err)
@@ -268,7 +278,8 @@ func (c *checker) post() {
 		c.add("post.post-min-numunits", "%d, expected 1 to post-max-numunits, %d", low, high)
 	}
 	if n := c.Smeshing.Opts.NumUnits; c.Smeshing.Start && (n < low || n > high) {
-		c.add("smeshing.smeshing-opts.smeshing-opts-numunits", "%d units, expected %d to %d on this network", n, low, high)
+		c.add("smeshing.smeshing-opts.smeshing-opts-numunits", "%d units, expected %d to %d on this network",
+			n, low, high)
 	}
 	if c.Post.LabelsPerUnit == 0 {
 		c.add("post.post-labels-per-unit", "0, expected 1 or more")
@@ -332,11 +343,16 @@ func (c *checker) smeshing() {
 
 // services are the API services that a listener may serve.
 var services = []string{
-	"smeshery", "smeshery_status", "global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug", "post", "postInfo",
-	"activation_v2alpha1", "reward_v2alpha1", "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1", "transaction_v2alpha1", "account_v2alpha1",
-	"malfeasance_v2alpha1", "activation_stream_v2alpha1", "reward_stream_v2alpha1", "layer_stream_v2alpha1", "transaction_stream_v2alpha1",
-	"malfeasance_stream_v2alpha1", "activation_v2beta1", "reward_v2beta1", "network_v2beta1", "node_v2beta1", "layer_v2beta1", "transaction_v2beta1",
-	"account_v2beta1", "malfeasance_v2beta1", "activation_stream_v2beta1", "reward_stream_v2beta1", "layer_stream_v2beta1",
+	"smeshery", "smeshery_status", "global", "mesh", "transaction", "node", "activation", "admin", "smesher", "debug",
+	"post", "postInfo",
+	"activation_v2alpha1", "reward_v2alpha1", "network_v2alpha1", "node_v2alpha1", "layer_v2alpha1",
+	"transaction_v2alpha1", "account_v2alpha1",
+	"malfeasance_v2alpha1", "activation_stream_v2alpha1", "reward_stream_v2alpha1",
+	"layer_stream_v2alpha1", "transaction_stream_v2alpha1",
+	"malfeasance_stream_v2alpha1", "activation_v2beta1", "reward_v2beta1", "network_v2beta1", "node_v2beta1",
+	"layer_v2beta1", "transaction_v2beta1",
+	"account_v2beta1", "malfeasance_v2beta1", "activation_stream_v2beta1",
+	"reward_stream_v2beta1", "layer_stream_v2beta1",
 	"transaction_stream_v2beta1", "malfeasance_stream_v2beta1",
 }
 
@@ -346,9 +362,11 @@ const maxPowDifficulty = 32
 func (c *checker) listeners() {
 	s := &c.Smeshery
 	for path, text := range map[string]string{
-		"api.grpc-public-listener": c.API.PublicListener, "api.grpc-private-listener": c.API.PrivateListener, "api.grpc-post-listener": c.API.PostListener,
+		"api.grpc-public-listener":  c.API.PublicListener,
+		"api.grpc-private-listener": c.API.PrivateListener, "api.grpc-post-listener": c.API.PostListener,
 		"api.grpc-tls-listener": c.API.TLSListener, "api.grpc-json-listener": c.API.JSONListener,
-		"smeshery.poet-listener": s.PoetListener, "smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
+		"smeshery.poet-listener":     s.PoetListener,
+		"smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
 		"smeshery.console-listener": s.ConsoleListener,
 	} {
 		if text != "" && !listenable(text) {
@@ -359,11 +377,13 @@ func (c *checker) listeners() {
 		c.add("smeshery.request-timeout", "%s, expected more than 0", d)
 	}
 	if bits := c.Smeshery.PoetPowDifficulty; bits > maxPowDifficulty {
-		c.add("smeshery.poet-pow-difficulty", "%d bits, which cannot be solved in time; expected %d or less", bits, maxPowDifficulty)
+		c.add("smeshery.poet-pow-difficulty", "%d bits, which cannot be solved in time; expected %d or less",
+			bits, maxPowDifficulty)
 	}
 	for name, n := range map[string]int{
 		"connections": s.Connections, "connections-per-address": s.ConnectionsPerAddress,
-		"api-request-bytes": s.APIRequestBytes, "api-requests-bytes": s.APIRequestsBytes, "api-answers-bytes": s.APIAnswersBytes,
+		"api-request-bytes":  s.APIRequestBytes,
+		"api-requests-bytes": s.APIRequestsBytes, "api-answers-bytes": s.APIAnswersBytes,
 		"api-cores": s.APICores, "api-streams": s.APIStreams, "api-stream-ids": s.APIStreamIDs,
 	} {
 		if n <= 0 {
@@ -377,7 +397,9 @@ func (c *checker) listeners() {
 		name, path string
 		services   []string
 	}{
-		{"public", "api.publicservices", c.API.PublicServices}, {"private", "api.privateservices", c.API.PrivateServices},
+		{"public", "api.publicservices", c.API.PublicServices}, {
+			"private", "api.privateservices", c.API.PrivateServices,
+		},
 		{"post", "api.postservices", c.API.PostServices}, {"tls", "api.grpc-tls-services", c.API.TLSServices},
 	} {
 		for i, name := range l.services {

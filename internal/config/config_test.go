@@ -61,49 +61,54 @@ func TestCheck_AcceptsPresets(t *testing.T) {
 func TestCheck_NamesInvalidSettings(t *testing.T) {
 	standalone := func(args ...string) *Config { return resolve(t, `{"preset":"standalone"}`, args...) }
 	for path, c := range map[string]*Config{
-		"poet.cycle-gap":                                standalone("--cycle-gap", "60s"),
-		"main.layer-duration":                           standalone("--layer-duration", "1s", "--layers-per-epoch", "80"),
-		"main.layers-per-epoch":                         resolve(t, `{"preset":"standalone","main":{"layers-per-epoch":-1}}`),
-		"main.poet-servers":                             standalone("--poet-servers", "[]"),
-		"api.publicservices":                            resolve(t, `{"api":{"publicservices":["node","nod"]}}`),
-		"api.privateservices":                           resolve(t, `{"api":{"privateservices":["admin","admin"]}}`),
-		"api.grpc-json-listener":                        standalone("--grpc-json-listener", "9000"),
-		"logging.log-encoder":                           standalone("--log-encoder", "xml"),
-		"logging.hare":                                  resolve(t, `{"logging":{"hare":"loud"}}`),
-		"hare3.disable-layer":                           resolve(t, `{"hare3":{"disable-layer":5}}`),
-		"poet.phase-shift":                              standalone("--phase-shift", "2m"),
-		"main.network-hrp":                              resolve(t, `{"main":{"network-hrp":"SM"}}`),
-		"post.post-min-numunits":                        standalone("--post-min-numunits", "3"),
-		"poet.grace-period":                             standalone("--grace-period", "31s"),
-		"main.tick-size":                                standalone("--tick-size", "0"),
-		"post.post-k2":                                  standalone("--post-k2", "0"),
-		"smeshery.log-level":                            standalone("--log-level", "loud"),
-		"smeshery.poet-registrations":                   standalone("--poet-registrations", "-1"),
-		"smeshery.identities":                           standalone("--identities", "-5"),
-		"smeshery.poet-listener":                        standalone("--poet-listener", "x"),
-		"smeshery.poet-rpc-listener":                    standalone("--poet-rpc-listener", "127.0.0.1"),
-		"smeshery.poet-pow-difficulty":                  standalone("--poet-pow-difficulty", "33"),
-		"smeshery.connections":                          standalone("--connections", "0"),
-		"smeshery.connections-per-address":              standalone("--connections-per-address", "-1"),
-		"smeshery.request-timeout":                      standalone("--request-timeout", "0s"),
-		"smeshery.metrics-listener":                     standalone("--metrics-listener", "127.0.0.1:99999"),
-		"fetch.batchsize":                               resolve(t, `{"fetch":{"batchsize":101}}`),
-		"poet.retry-max":                                resolve(t, `{"poet":{"retry-max":-1}}`),
-		"p2p.p2p-reachability":                          resolve(t, `{"p2p":{"p2p-reachability":"yes"}}`),
-		"smeshery.api-cores":                            standalone("--api-cores", "-1"),
-		"smeshery.api-streams":                          standalone("--api-streams", "0"),
-		"smeshery.lease-ttl":                            standalone("--lease-ttl", "0s"),
-		"smeshery.nats-replicas":                        standalone("--nats-replicas", "0"),
-		"post.post-labels-per-unit":                     standalone("--post-labels-per-unit", "0"),
-		"smeshing.smeshing-coinbase":                    standalone("--coinbase", "sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k"),
+		"poet.cycle-gap": standalone("--cycle-gap", "60s"),
+		"main.layer-duration": standalone("--layer-duration", "1s",
+			"--layers-per-epoch", "80"),
+		"main.layers-per-epoch": resolve(t,
+			`{"preset":"standalone","main":{"layers-per-epoch":-1}}`),
+		"main.poet-servers":                standalone("--poet-servers", "[]"),
+		"api.publicservices":               resolve(t, `{"api":{"publicservices":["node","nod"]}}`),
+		"api.privateservices":              resolve(t, `{"api":{"privateservices":["admin","admin"]}}`),
+		"api.grpc-json-listener":           standalone("--grpc-json-listener", "9000"),
+		"logging.log-encoder":              standalone("--log-encoder", "xml"),
+		"logging.hare":                     resolve(t, `{"logging":{"hare":"loud"}}`),
+		"hare3.disable-layer":              resolve(t, `{"hare3":{"disable-layer":5}}`),
+		"poet.phase-shift":                 standalone("--phase-shift", "2m"),
+		"main.network-hrp":                 resolve(t, `{"main":{"network-hrp":"SM"}}`),
+		"post.post-min-numunits":           standalone("--post-min-numunits", "3"),
+		"poet.grace-period":                standalone("--grace-period", "31s"),
+		"main.tick-size":                   standalone("--tick-size", "0"),
+		"post.post-k2":                     standalone("--post-k2", "0"),
+		"smeshery.log-level":               standalone("--log-level", "loud"),
+		"smeshery.poet-registrations":      standalone("--poet-registrations", "-1"),
+		"smeshery.identities":              standalone("--identities", "-5"),
+		"smeshery.poet-listener":           standalone("--poet-listener", "x"),
+		"smeshery.poet-rpc-listener":       standalone("--poet-rpc-listener", "127.0.0.1"),
+		"smeshery.poet-pow-difficulty":     standalone("--poet-pow-difficulty", "33"),
+		"smeshery.connections":             standalone("--connections", "0"),
+		"smeshery.connections-per-address": standalone("--connections-per-address", "-1"),
+		"smeshery.request-timeout":         standalone("--request-timeout", "0s"),
+		"smeshery.metrics-listener":        standalone("--metrics-listener", "127.0.0.1:99999"),
+		"fetch.batchsize":                  resolve(t, `{"fetch":{"batchsize":101}}`),
+		"poet.retry-max":                   resolve(t, `{"poet":{"retry-max":-1}}`),
+		"p2p.p2p-reachability":             resolve(t, `{"p2p":{"p2p-reachability":"yes"}}`),
+		"smeshery.api-cores":               standalone("--api-cores", "-1"),
+		"smeshery.api-streams":             standalone("--api-streams", "0"),
+		"smeshery.lease-ttl":               standalone("--lease-ttl", "0s"),
+		"smeshery.nats-replicas":           standalone("--nats-replicas", "0"),
+		"post.post-labels-per-unit":        standalone("--post-labels-per-unit", "0"),
+		"smeshing.smeshing-coinbase": standalone("--coinbase",
+			"sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k"),
 		"smeshing.smeshing-opts.smeshing-opts-numunits": standalone("--smeshing-opts-numunits", "3"),
-		"smeshing.smeshing-opts.smeshing-opts-scrypt.n": resolve(t, `{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":3}}}}`),
+		"smeshing.smeshing-opts.smeshing-opts-scrypt.n": resolve(t,
+			`{"smeshing":{"smeshing-opts":{"smeshing-opts-scrypt":{"n":3}}}}`),
 		"hare-eligibility.eligibility-confidence-param": standalone("--eligibility-confidence-param", "10"),
 	} {
 		require.Contains(t, problems(c), path)
 		require.Contains(t, c.Check().Error(), path)
 	}
-	require.Contains(t, standalone("--cycle-gap", "60s").Check().Error(), "--cycle-gap (poet.cycle-gap): 1m0s, but an epoch is only 1m0s")
+	require.Contains(t, standalone("--cycle-gap", "60s").Check().Error(),
+		"--cycle-gap (poet.cycle-gap): 1m0s, but an epoch is only 1m0s")
 	require.Contains(t, problems(resolve(t, `{}`, "--smeshing-start")), "smeshing.smeshing-coinbase")
 }
 
@@ -113,7 +118,8 @@ func TestCheck_ReadsFiles(t *testing.T) {
 	pair(t, at("cert.pem"), at("key.pem"))
 	require.NoError(t, os.WriteFile(at("text"), []byte("no certificate"), 0o600))
 	tls := func(ca, cert, key string) *Config {
-		return resolve(t, `{}`, "--grpc-tls-listener", "127.0.0.1:9094", "--gprc-tls-ca-cert", ca, "--grpc-tls-cert", cert, "--grpc-tls-key", key)
+		return resolve(t, `{}`, "--grpc-tls-listener", "127.0.0.1:9094", "--gprc-tls-ca-cert", ca,
+			"--grpc-tls-cert", cert, "--grpc-tls-key", key)
 	}
 	require.Equal(t, []string{"api.grpc-tls-ca-cert", "api.grpc-tls-cert", "api.grpc-tls-key"},
 		problems(resolve(t, `{}`, "--grpc-tls-listener", "127.0.0.1:9094")))
@@ -140,7 +146,9 @@ func pair(t *testing.T, cert, key string) {
 	t.Helper()
 	public, private, err := ed25519.GenerateKey(rand.Reader)
 	require.NoError(t, err)
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
+	}
 	signed, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	require.NoError(t, err)
 	raw, err := x509.MarshalPKCS8PrivateKey(private)
@@ -162,7 +170,11 @@ func TestPoetURLs_LocalAndExternal(t *testing.T) {
 		{[]string{"--poet-listener", "0.0.0.0:7"}, "0.0.0.0:7", []string{"http://127.0.0.1:7"}},
 		{[]string{"--poet-listener", "10.0.0.1:7"}, "10.0.0.1:7", []string{"http://10.0.0.1:7"}},
 		{[]string{"--poet-servers", others}, "", []string{"http://127.0.0.1:5000", "https://poet.example"}},
-		{[]string{"--poet-servers", others, "--poet-listener", ":7"}, ":7", []string{"http://127.0.0.1:7", "http://127.0.0.1:5000", "https://poet.example"}},
+		{
+			[]string{"--poet-servers", others, "--poet-listener", ":7"}, ":7", []string{
+				"http://127.0.0.1:7", "http://127.0.0.1:5000", "https://poet.example",
+			},
+		},
 	} {
 		first := resolve(t, `{"preset":"standalone"}`, c.args...)
 		require.Empty(t, problems(first))
@@ -173,18 +185,22 @@ func TestPoetURLs_LocalAndExternal(t *testing.T) {
 			require.Equal(t, c.urls, cfg.PoetURLs(), c.args)
 		}
 	}
-	require.Contains(t, problems(resolve(t, `{"preset":"standalone"}`, "--poet-servers", `[{"address":"http://"}]`)), "main.poet-servers")
+	require.Contains(t, problems(resolve(t, `{"preset":"standalone"}`, "--poet-servers", `[{"address":"http://"}]`)),
+		"main.poet-servers")
 }
 
 func TestResolve_NotesChangedNumbers(t *testing.T) {
-	c := resolve(t, `{"main":{"layers-per-epoch":1.5,"tick-size":18446744073709551615,"txs-per-proposal":9223372036854775808,"layer-duration":-1e3}}`)
+	c := resolve(t,
+		`{"main":{"layers-per-epoch":1.5,"tick-size":18446744073709551615,"txs-per-proposal":9223372036854775808,`+
+			`"layer-duration":-1e3}}`)
 	require.EqualValues(t, 1, c.Main.LayersPerEpoch)
 	require.EqualValues(t, uint64(1<<63), c.Main.TickSize)
 	require.EqualValues(t, int64(-1<<63), c.Main.TxsPerProposal)
 	require.Equal(t, -time.Microsecond, c.Main.LayerDuration)
 	require.Len(t, c.Inexact(), 3)
 	require.Contains(t, problems(c), "main.txs-per-proposal")
-	c = resolve(t, `{"main":{"tick-size":"18446744073709551615"},"genesis":{"accounts":{"a":9007199254740993,"b":"9007199254740993"}}}`)
+	c = resolve(t, `{"main":{"tick-size":"18446744073709551615"},"genesis":{"accounts":{"a":9007199254740993,`+
+		`"b":"9007199254740993"}}}`)
 	require.EqualValues(t, uint64(1<<64-1), c.Main.TickSize)
 	require.Equal(t, Accounts{"a": 1 << 53, "b": 1<<53 + 1}, c.Genesis.Accounts)
 	require.Len(t, c.Inexact(), 1)
@@ -214,9 +230,10 @@ func TestResolve_KeysInEverySpelling(t *testing.T) {
 		require.EqualValues(t, want, resolve(t, file).Main.LayersPerEpoch, file)
 	}
 	for file, message := range map[string]string{
-		`{"main.x":1}`:                        "'main' has invalid keys: x",
-		`{"fetch":{"servers":{"a.b":1}}}`:     "'fetch.servers[a]' has invalid keys: b",
-		`{"main":{"layers-per-epoch.x":1e6}}`: "'main.layers-per-epoch' expected type 'uint32', got unconvertible type 'map[string]interface {}', value: 'map[x:1e+06]'",
+		`{"main.x":1}`:                    "'main' has invalid keys: x",
+		`{"fetch":{"servers":{"a.b":1}}}`: "'fetch.servers[a]' has invalid keys: b",
+		`{"main":{"layers-per-epoch.x":1e6}}`: "'main.layers-per-epoch' expected type 'uint32', " +
+			"got unconvertible type 'map[string]interface {}', value: 'map[x:1e+06]'",
 	} {
 		_, _, err := Resolve(Input{File: []byte(file)})
 		require.EqualError(t, err, "unmarshal config: 1 error(s) decoding:\n\n* "+message)
@@ -225,7 +242,9 @@ func TestResolve_KeysInEverySpelling(t *testing.T) {
 
 // A list or map in a file replaces the default; a committee's upgrade is merged with it.
 func TestResolve_ReplacesListsAndMaps(t *testing.T) {
-	c := resolve(t, `{"hare3":{"committeeupgrade":{"layer":5}},"main":{"db-skip-migrations":[null,"3"]},"genesis":{"accounts":{"b":2}}}`)
+	c := resolve(t,
+		`{"hare3":{"committeeupgrade":{"layer":5}},"main":{"db-skip-migrations":[null,"3"]},`+
+			`"genesis":{"accounts":{"b":2}}}`)
 	require.Equal(t, &Upgrade{Layer: 5, Size: 50}, c.Hare3.CommitteeUpgrade)
 	require.Equal(t, []int{0, 3}, c.Main.DBSkipMigrations)
 	require.Equal(t, Accounts{"b": 2}, c.Genesis.Accounts)
@@ -233,7 +252,10 @@ func TestResolve_ReplacesListsAndMaps(t *testing.T) {
 
 func TestResolve_FlagsInEverySpelling(t *testing.T) {
 	c, rest, err := Resolve(Input{
-		Args: []string{"one", "-p=fastnet", "-d/data", "--metrics", "--tick-size=7", "--coinbase", "c", "--smeshing-start=false", "--", "--two"},
+		Args: []string{
+			"one", "-p=fastnet", "-d/data", "--metrics", "--tick-size=7", "--coinbase", "c", "--smeshing-start=false",
+			"--", "--two",
+		},
 		File: []byte(`{}`),
 	})
 	require.NoError(t, err)
@@ -313,11 +335,16 @@ func TestResolve_ValuesOfWrongTypes(t *testing.T) {
 }
 
 func FuzzResolve(f *testing.F) {
-	for _, s := range []string{`{}`, `{"preset":"fastnet","main":{"atx-versions":{"2":2}}}`, `{"hare3":{"committeeupgrade":{"layer":1}}}`, `{"p2p":{"listen":"/ip4/1"}}`} {
+	for _, s := range []string{
+		`{}`, `{"preset":"fastnet","main":{"atx-versions":{"2":2}}}`,
+		`{"hare3":{"committeeupgrade":{"layer":1}}}`, `{"p2p":{"listen":"/ip4/1"}}`,
+	} {
 		f.Add([]byte(s), "--bootnodes x -p fastnet")
 	}
 	f.Fuzz(func(t *testing.T, file []byte, args string) {
-		c, _, err := Resolve(Input{File: append([]byte{}, file...), Args: strings.Fields(strings.ReplaceAll(args, "config", ""))})
+		c, _, err := Resolve(Input{
+			File: append([]byte{}, file...), Args: strings.Fields(strings.ReplaceAll(args, "config", "")),
+		})
 		if err != nil {
 			return
 		}
@@ -332,8 +359,10 @@ func TestEnvironment_OverridesFileButNotFlags(t *testing.T) {
 	c, _, err := Resolve(Input{
 		File: []byte(`{"main":{"layer-duration":"20s","layers-per-epoch":5,"tick-size":6}}`),
 		Environ: []string{
-			"SMESHERY_PRESET=fastnet", "SMESHERY_MAIN_LAYER_DURATION=30s", "SMESHERY_MAIN_TICK_SIZE=7", "SMESHERY_LOG_LEVEL=debug",
-			"SMESHERY_P2P_BOOTNODES=a,b", "SMESHERY_GENESIS_ACCOUNTS=a=1,b=2", `SMESHERY_MAIN_POET_SERVERS=[{"address":"http://a"}]`,
+			"SMESHERY_PRESET=fastnet", "SMESHERY_MAIN_LAYER_DURATION=30s",
+			"SMESHERY_MAIN_TICK_SIZE=7", "SMESHERY_LOG_LEVEL=debug",
+			"SMESHERY_P2P_BOOTNODES=a,b",
+			"SMESHERY_GENESIS_ACCOUNTS=a=1,b=2", `SMESHERY_MAIN_POET_SERVERS=[{"address":"http://a"}]`,
 			"SMESHERY_MAIN_LAYERS_PER_EPOCH=", "SMESHERY_NATS_SERVICE_HOST=10.0.0.1", "HOME=/",
 		},
 		Args: []string{"--tick-size", "8"},
@@ -364,7 +393,8 @@ func TestEnvironment_HasOneVariableForEachSetting(t *testing.T) {
 
 func TestFiles_MayBeYAMLAndTOML(t *testing.T) {
 	for name, text := range map[string]string{
-		"c.yaml": "main:\n  layer-duration: 7s\n  tick-size: 9007199254740993\n", "c.toml": "[main]\nlayer-duration = \"7s\"\ntick-size = 9007199254740993\n",
+		"c.yaml": "main:\n  layer-duration: 7s\n  tick-size: 9007199254740993\n",
+		"c.toml": "[main]\nlayer-duration = \"7s\"\ntick-size = 9007199254740993\n",
 	} {
 		path := filepath.Join(t.TempDir(), name)
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))

@@ -22,7 +22,9 @@ func (c *checker) tls() {
 		return
 	}
 	complete := true
-	for path, text := range map[string]string{"api.grpc-tls-ca-cert": c.API.TLSCACert, "api.grpc-tls-cert": c.API.TLSCert, "api.grpc-tls-key": c.API.TLSKey} {
+	for path, text := range map[string]string{
+		"api.grpc-tls-ca-cert": c.API.TLSCACert, "api.grpc-tls-cert": c.API.TLSCert, "api.grpc-tls-key": c.API.TLSKey,
+	} {
 		if text == "" {
 			complete = false
 			c.add(path, "missing: --grpc-tls-listener requires it")
@@ -65,7 +67,8 @@ func (c *checker) natsFiles() {
 func (c *checker) operators() {
 	const ca = "smeshery.private-api-ca-cert"
 	if c.Smeshery.PrivateAPIAuth == "mtls" && c.Smeshery.PrivateAPICACert == "" && c.API.TLSListener != "" {
-		c.add(ca, "missing: clients of --grpc-tls-listener, such as post-services, could use the private API with their certificates")
+		c.add(ca, "missing: clients of --grpc-tls-listener, such as post-services, could use the private API with "+
+			"their certificates")
 	}
 	if path := c.Smeshery.PrivateAPICACert; path != "" {
 		if _, err := os.Stat(path); err != nil {
@@ -93,10 +96,13 @@ func (c *checker) paths() {
 	}
 	if text := c.Smeshery.RemoteK2Pow; text != "" && text != ClusterPow {
 		if at, err := url.Parse(text); err != nil || at.Host == "" {
-			c.add("smeshery.remote-k2pow", "%q, expected an address such as http://10.0.0.5:3000, or %s", text, ClusterPow)
+			c.add("smeshery.remote-k2pow", "%q, expected an address such as http://10.0.0.5:3000, or %s",
+				text, ClusterPow)
 		}
 	}
-	for path, dir := range map[string]string{"main.data-folder": c.Main.DataFolder, "smeshing.smeshing-opts.smeshing-opts-datadir": c.Smeshing.Opts.DataDir} {
+	for path, dir := range map[string]string{
+		"main.data-folder": c.Main.DataFolder, "smeshing.smeshing-opts.smeshing-opts-datadir": c.Smeshing.Opts.DataDir,
+	} {
 		if !c.set[path] {
 			continue
 		}

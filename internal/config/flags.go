@@ -12,7 +12,9 @@ import (
 var shorts = map[string]string{"preset": "p", "data-folder": "d", "accounts": "a"}
 
 // aliases are further names of go-spacemesh's flags.
-var aliases = map[string]string{"data-dir": "data-folder", "coinbase": "smeshing-coinbase", "post-dir": "smeshing-opts-datadir"}
+var aliases = map[string]string{
+	"data-dir": "data-folder", "coinbase": "smeshing-coinbase", "post-dir": "smeshing-opts-datadir",
+}
 
 // Names returns the names of a setting's flag: the preferred one, its letter and another one.
 // Those that it does not have are empty.

@@ -88,7 +88,9 @@ func (s *Settings) tortoiseParams() network.TortoiseParams {
 		})
 	}
 	for _, w := range s.Tortoise.MinimalActiveSetWeight {
-		p.MinimalActiveSetWeight = append(p.MinimalActiveSetWeight, network.EpochWeight{Epoch: wire.EpochID(w.Epoch), Weight: w.Weight})
+		p.MinimalActiveSetWeight = append(p.MinimalActiveSetWeight, network.EpochWeight{
+			Epoch: wire.EpochID(w.Epoch), Weight: w.Weight,
+		})
 	}
 	return p
 }

@@ -83,7 +83,8 @@ func TestResume_AfterThePresetChanged(t *testing.T) {
 	earlier = resolve(t, `{}`)
 	earlier.Main.BlockGasLimit = 5
 	_, err = resolve(t, `{}`).Resume(save(t, earlier), mainnetEpoch(25))
-	require.ErrorContains(t, err, "the preset has 100107000, but the history in the data directory was validated with 5")
+	require.ErrorContains(t, err,
+		"the preset has 100107000, but the history in the data directory was validated with 5")
 }
 
 func TestResume_PrivateNetworkNeedsNoFlags(t *testing.T) {

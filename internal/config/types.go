@@ -243,7 +243,8 @@ func (a *Addresses) read(raw any) error {
 
 // protocols are the known protocols of multiaddresses.
 var protocols = []string{
-	"ip4", "ip6", "ip6zone", "dns", "dns4", "dns6", "dnsaddr", "tcp", "udp", "quic", "quic-v1", "ws", "wss", "tls", "p2p", "ipfs",
+	"ip4", "ip6", "ip6zone", "dns", "dns4", "dns6", "dnsaddr", "tcp", "udp", "quic", "quic-v1", "ws", "wss", "tls",
+	"p2p", "ipfs",
 	"p2p-circuit", "webtransport", "certhash", "unix", "http", "https", "sni", "noise", "webrtc-direct",
 }
 
@@ -257,7 +258,8 @@ func (a *Addresses) check() error {
 			reason = "must begin with /"
 		}
 		if !ok || !slices.Contains(protocols, name) {
-			return fmt.Errorf("address %s is not a valid multiaddr: failed to parse multiaddr %q: %s", text, text, reason)
+			return fmt.Errorf("address %s is not a valid multiaddr: failed to parse multiaddr %q: %s",
+				text, text, reason)
 		}
 	}
 	return nil

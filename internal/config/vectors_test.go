@@ -63,7 +63,8 @@ func requireFlat(t *testing.T, want map[string]json.RawMessage, s *Settings) {
 		delete(got, path)
 	}
 	for path := range got {
-		absent := strings.HasPrefix(path, "smeshery.") || strings.HasSuffix(path, "-verifying-powflags") || path == "genesis.genesis-time"
+		absent := strings.HasPrefix(path, "smeshery.") || strings.HasSuffix(path, "-verifying-powflags") ||
+			path == "genesis.genesis-time"
 		require.True(t, absent, "%s is not in the vectors", path)
 	}
 }
@@ -142,7 +143,9 @@ func TestParams_MatchNetworkPresets(t *testing.T) {
 		require.NoError(t, err)
 		want, err := network.Preset(name)
 		require.NoError(t, err)
-		slices.SortFunc(want.Genesis.Accounts, func(a, b network.GenesisAccount) int { return strings.Compare(a.Address, b.Address) })
+		slices.SortFunc(want.Genesis.Accounts, func(a, b network.GenesisAccount) int {
+			return strings.Compare(a.Address, b.Address)
+		})
 		if !want.Genesis.Time.IsZero() {
 			require.True(t, want.Genesis.Time.Equal(got.Genesis.Time))
 		}

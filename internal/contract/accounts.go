@@ -44,26 +44,32 @@ func contracts() map[string]contract {
 		ConsensusService: {
 			calls: append(each(Hints(), Fetch),
 				Sign("*"), ProveVRF("*"),
-				Execute(), ExecuteOptimistic(), Revert(), LinkProposal(), Select(), StoreBlock(), ReportMalfeasance(), GossipStatus(), RequestFullList()),
+				Execute(), ExecuteOptimistic(), Revert(), LinkProposal(), Select(), StoreBlock(), ReportMalfeasance(),
+				GossipStatus(), RequestFullList()),
 			publishes:  append(outgoing(ConsensusService), LayerTick(), Events(ConsensusService, "*")),
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*")},
 		},
 		ActivationService: {
-			calls:      []subject{GossipStatus()},
-			publishes:  append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"), Events(ActivationService, "*")),
+			calls: []subject{GossipStatus()},
+			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
+				Events(ActivationService, "*")),
 			subscribes: []subject{NewRows(ActivationService, "*"), Work("*")},
 		},
 		StateService: {
 			publishes: append(outgoing(StateService), NewRows(StateService, "*"), Events(StateService, "*")),
 		},
 		GossipService: {
-			calls:     slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList()}),
+			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
+				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(),
+			}),
 			publishes: []subject{Events(GossipService, "*")},
 			consumes:  each(GossipTopics(), GossipOut),
 			measures:  []subject{AllEvents()},
 		},
 		PostWorkerService: {
-			calls:      []subject{AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), SubmitTask(), ReportWorker()},
+			calls: []subject{
+				AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), SubmitTask(), ReportWorker(),
+			},
 			subscribes: []subject{Work("*")},
 		},
 		APIService: {
@@ -110,7 +116,9 @@ func (a *Account) Subscribes(subject string) error {
 
 func (a *Account) may(what, subject string, allowed []string) error {
 	// Each request comes here, and most subjects are listed without wildcards.
-	if slices.Contains(allowed, subject) || slices.ContainsFunc(allowed, func(pattern string) bool { return matches(pattern, subject) }) {
+	if slices.Contains(allowed, subject) || slices.ContainsFunc(allowed, func(pattern string) bool {
+		return matches(pattern, subject)
+	}) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s may not %s %s", ErrNotInContract, a.Service, what, subject)
@@ -167,7 +175,9 @@ func Accounts() []Account {
 		c := all[service]
 		inbox := InboxOf(service) + ".>"
 		// An empty list would allow all subjects.
-		a := Account{Service: service, Publish: append(callers[service], inbox), Subscribe: append(served[service], inbox)}
+		a := Account{
+			Service: service, Publish: append(callers[service], inbox), Subscribe: append(served[service], inbox),
+		}
 		for _, s := range slices.Concat(c.calls, c.publishes) {
 			a.Publish = append(a.Publish, s.Subject())
 		}

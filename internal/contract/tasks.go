@@ -20,7 +20,10 @@ func (k TaskKind) String() string {
 	if !k.Known() {
 		return "unknown"
 	}
-	return [...]string{PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow", PostVerify: "PostVerify", PostDelete: "PostDelete", PostCheck: "PostCheck"}[k]
+	return [...]string{
+		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow", PostVerify: "PostVerify",
+		PostDelete: "PostDelete", PostCheck: "PostCheck",
+	}[k]
 }
 
 // FeedTasks is the feed of completed tasks.

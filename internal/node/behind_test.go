@@ -35,7 +35,10 @@ func newHistory(t *testing.T) *history {
 	src, err := source.Open(t.Context(), "../../testdata/recordings/fastnet-hare3-atx1", nil)
 	require.NoError(t, err)
 	t.Cleanup(func() { src.Close() })
-	return &history{T: t, source: src, clock: new(replay.Clock), arrivals: new(replay.Arrivals), url: storetest.URL(t, node.Schemas()...)}
+	return &history{
+		T: t, source: src, clock: new(replay.Clock),
+		arrivals: new(replay.Arrivals), url: storetest.URL(t, node.Schemas()...),
+	}
 }
 
 // start runs the named services; without names, all of them.

@@ -69,7 +69,8 @@ func readGenesis(path string) (g genesis, err error) {
 func (g genesis) difference(other genesis) string {
 	switch {
 	case !g.GenesisTime.Equal(other.GenesisTime):
-		return fmt.Sprintf("genesis time %s, not %s", g.GenesisTime.Format(time.RFC3339), other.GenesisTime.Format(time.RFC3339))
+		return fmt.Sprintf("genesis time %s, not %s",
+			g.GenesisTime.Format(time.RFC3339), other.GenesisTime.Format(time.RFC3339))
 	case g.ExtraData != other.ExtraData:
 		return fmt.Sprintf("genesis extra data %q, not %q", g.ExtraData, other.ExtraData)
 	case !maps.Equal(g.Accounts, other.Accounts):
@@ -93,7 +94,8 @@ func checkNetwork(ctx context.Context, db *store.DB, genesis network.Genesis) (w
 		return 0, err
 	}
 	if expected := genesis.ID(); found && have.ID != expected {
-		return 0, fmt.Errorf("%w: expected genesis id %x, got %x; use another database, or create one", ErrOtherDatabase, expected[:], have.ID[:])
+		return 0, fmt.Errorf("%w: expected genesis id %x, got %x; use another database, or create one",
+			ErrOtherDatabase, expected[:], have.ID[:])
 	}
 	return have.Restored, nil
 }

@@ -13,7 +13,8 @@ import (
 // FuzzGenesis reads any file as genesis.json. A genesis that was read survives writing and
 // reading.
 func FuzzGenesis(f *testing.F) {
-	f.Add([]byte(`{"GenesisTime":"2023-07-14T08:00:00Z","ExtraData":"x","Accounts":{"b":2,"a":18446744073709551615}}` + "\n"))
+	f.Add([]byte(`{"GenesisTime":"2023-07-14T08:00:00Z","ExtraData":"x","Accounts":{"b":2,"a":18446744073709551615}}` +
+		"\n"))
 	f.Add([]byte(`{"GenesisTime":"2026-11-22T17:42:39.000Z","ExtraData":"fastnet","Accounts":null}`))
 	f.Add([]byte(`{}`))
 	f.Add([]byte(`{"Accounts":{"a":-1}}`))

@@ -48,24 +48,29 @@ func live() []module {
 		{name: contract.PoetService, schema: poet.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return poet.New(cfg.poet(), poet.Deps{DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now})
 		}},
-		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return activation.New(cfg.activation(), activation.Deps{
-				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Pow: w.pow, Proving: w.proofs.Proving,
-			})
-		}},
+		{name: contract.ActivationService, schema: activation.Schema(),
+			build: func(cfg Config, w wiring) (service, error) {
+				return activation.New(cfg.activation(), activation.Deps{
+					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
+					Pow: w.pow, Proving: w.proofs.Proving,
+				})
+			}},
 		{name: contract.PostWorkerService, noDatabase: true, build: func(cfg Config, w wiring) (service, error) {
 			return postworker.New(cfg.worker(), postworker.Deps{
 				Bus: w.bus, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
 			})
 		}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return state.New(cfg.state(), state.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now})
-		}},
-		{name: contract.ConsensusService, schema: consensus.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return consensus.New(cfg.consensus(), consensus.Deps{
+			return state.New(cfg.state(), state.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 			})
 		}},
+		{name: contract.ConsensusService, schema: consensus.Schema(),
+			build: func(cfg Config, w wiring) (service, error) {
+				return consensus.New(cfg.consensus(), consensus.Deps{
+					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
+				})
+			}},
 		{name: contract.APIService, build: func(cfg Config, w wiring) (service, error) {
 			return apigateway.New(cfg.api(), apigateway.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Levels: w.levels, Stop: cfg.Stop,

@@ -58,13 +58,19 @@ func LogModules() telemetry.Modules {
 		"atxHandler": {activation, validator, intake}, "nipostValidator": {intake}, "malfeasance": {intake},
 		"poetDb": {scheduler + "/poets"}, "postService": {scheduler + "/postservice"},
 		"post":   {"services/post-worker", scheduler + "/tasks"},
-		"beacon": {"services/consensus/internal/beacons"}, "hare": {"services/consensus/internal/hare"}, "hareOracle": {engine},
-		"mesh": {"services/consensus", engine}, "trtl": {engine}, "proposalListener": {engine}, "proposalStore": {engine},
-		"proposalBuilder": {"services/consensus/internal/proposing"}, "blockHandler": {engine}, "blockGenerator": {blocks}, "blockCert": {blocks, engine},
-		"conState": {"services/state"}, "executor": {"services/state"}, "txHandler": {"services/state"}, "vm": {"services/state"},
-		"p2p": {"services/gossip"}, "fetcher": {"services/gossip"}, "sync": {"services/gossip"}, "bootstrap": {"services/gossip"},
+		"beacon": {"services/consensus/internal/beacons"},
+		"hare":   {"services/consensus/internal/hare"}, "hareOracle": {engine},
+		"mesh": {"services/consensus", engine}, "trtl": {engine},
+		"proposalListener": {engine}, "proposalStore": {engine},
+		"proposalBuilder": {"services/consensus/internal/proposing"}, "blockHandler": {engine},
+		"blockGenerator": {blocks}, "blockCert": {blocks, engine},
+		"conState": {"services/state"}, "executor": {"services/state"},
+		"txHandler": {"services/state"}, "vm": {"services/state"},
+		"p2p": {"services/gossip"}, "fetcher": {"services/gossip"},
+		"sync": {"services/gossip"}, "bootstrap": {"services/gossip"},
 		"clock": {"internal/platform/clock"}, "timesync": {"services/gossip"},
-		"stateDb": {"internal/platform/store"}, "cachedDb": {"internal/platform/store"}, "grpc": {"services/api-gateway"},
+		"stateDb":  {"internal/platform/store"},
+		"cachedDb": {"internal/platform/store"}, "grpc": {"services/api-gateway"},
 		contract.PoetService: {"services/poet"},
 	}
 	var all []string
@@ -130,12 +136,13 @@ func (n *Node) api() *apigateway.Service {
 // followLogLevels applies the log levels that operators set at any gateway, until ctx ends.
 func followLogLevels(ctx context.Context, w wiring) error {
 	queue := bus.Queue{Length: 16, Full: actor.DropOldest}
-	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), false, queue, func(_ context.Context, l contract.LogLevel) {
-		if err := w.levels.Set(l.Module, l.Level); err != nil {
-			w.log.Warn("log level ignored", telemetry.KeyErr, err)
-			return
-		}
-		w.log.Info("log level changed", "module", l.Module, "to", l.Level)
-	})
+	_, err := bus.Subscribe(ctx, w.bus, contract.LogLevels(), false, queue,
+		func(_ context.Context, l contract.LogLevel) {
+			if err := w.levels.Set(l.Module, l.Level); err != nil {
+				w.log.Warn("log level ignored", telemetry.KeyErr, err)
+				return
+			}
+			w.log.Info("log level changed", "module", l.Module, "to", l.Level)
+		})
 	return err
 }

@@ -29,9 +29,13 @@ func TestLogModules_AreThoseOfGoSpacemesh(t *testing.T) {
 }
 
 func TestLogging_SetsLevelsOfModules(t *testing.T) {
-	cfg, _, err := config.Resolve(config.Input{File: []byte(`{"logging":{"hare":"debug","mesh":"error","trtl":"warn"}}`)})
+	cfg, _, err := config.Resolve(config.Input{
+		File: []byte(`{"logging":{"hare":"debug","mesh":"error","trtl":"warn"}}`),
+	})
 	require.NoError(t, err)
-	require.Equal(t, []config.LogLevel{{Module: "mesh", Level: "error"}, {Module: "trtl", Level: "warn"}, {Module: "hare", Level: "debug"}}, cfg.LogLevels())
+	require.Equal(t, []config.LogLevel{
+		{Module: "mesh", Level: "error"}, {Module: "trtl", Level: "warn"}, {Module: "hare", Level: "debug"},
+	}, cfg.LogLevels())
 	require.Empty(t, cfg.Ignored())
 
 	_, _, err = config.Resolve(config.Input{File: []byte(`{"logging":{"nonsense":"debug"}}`)})

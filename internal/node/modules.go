@@ -58,21 +58,26 @@ const followerLeaseTTL = 3 * time.Second
 // the order of their start: each depends only on those before it.
 func followers() []module {
 	return []module{
-		{name: contract.ActivationService, schema: activation.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return activation.New(activation.Config{Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: followerLeaseTTL}, activation.Deps{
-				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Received: cfg.Received,
-			})
-		}},
+		{name: contract.ActivationService, schema: activation.Schema(),
+			build: func(cfg Config, w wiring) (service, error) {
+				return activation.New(activation.Config{
+					Network: cfg.Network, Seed: cfg.Seed, LeaseTTL: followerLeaseTTL,
+				},
+					activation.Deps{
+						DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Received: cfg.Received,
+					})
+			}},
 		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
 			return state.New(state.Config{Network: cfg.Network, LeaseTTL: followerLeaseTTL}, state.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 			})
 		}},
-		{name: contract.ConsensusService, schema: consensus.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return consensus.New(consensus.Config{Network: cfg.Network}, consensus.Deps{
-				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
-			})
-		}},
+		{name: contract.ConsensusService, schema: consensus.Schema(),
+			build: func(cfg Config, w wiring) (service, error) {
+				return consensus.New(consensus.Config{Network: cfg.Network}, consensus.Deps{
+					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
+				})
+			}},
 	}
 }
 
@@ -101,7 +106,8 @@ func selectModules(cfg *Config) ([]module, error) {
 	}
 	for _, name := range cfg.Targets {
 		if !slices.ContainsFunc(all, func(m module) bool { return m.name == name }) {
-			return nil, fmt.Errorf("unknown service %q; expected one of %s", name, strings.Join(store.Column(all, func(m *module) string { return m.name }), ", "))
+			return nil, fmt.Errorf("unknown service %q; expected one of %s",
+				name, strings.Join(store.Column(all, func(m *module) string { return m.name }), ", "))
 		}
 	}
 	return out, nil

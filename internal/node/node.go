@@ -115,8 +115,13 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	n := &Node{cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules, running: make(map[string]running), failed: make(chan struct{})}
-	n.supervisor = actor.NewSupervisor(actor.Backoff{Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute}, n.log, nil)
+	n := &Node{
+		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules,
+		running: make(map[string]running), failed: make(chan struct{}),
+	}
+	n.supervisor = actor.NewSupervisor(actor.Backoff{
+		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
+	}, n.log, nil)
 	n.pow, n.proofs = sharedPost(&cfg)
 	starting, done := context.WithTimeout(ctx, startLimit)
 	defer done()
@@ -181,7 +186,9 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 	if err := os.MkdirAll(dir, 0o711); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	if n.database, err = postgres.StartSupervised(ctx, postgres.Config{Dir: filepath.Join(dir, "postgres"), Log: n.log}); err != nil {
+	if n.database, err = postgres.StartSupervised(ctx, postgres.Config{
+		Dir: filepath.Join(dir, "postgres"), Log: n.log,
+	}); err != nil {
 		if Full(err) {
 			err = fmt.Errorf("not enough disk space for a database in %s; at least 1.2 GiB must be free: %w", dir, err)
 		}
@@ -257,7 +264,8 @@ func (n *Node) startServer() (err error) {
 	}
 	n.server, err = bus.StartServer(bus.ServerConfig{Name: "smeshery", StoreDir: streams, Log: n.log})
 	if err != nil && strings.Contains(err.Error(), "insufficient storage") {
-		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w", n.cfg.DataDir, err)
+		err = fmt.Errorf("not enough disk space for streams in %s; at least 1.2 GiB must be free: %w",
+			n.cfg.DataDir, err)
 	}
 	return err
 }

@@ -28,14 +28,16 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 	}
 	reports := make(chan contract.ProblemReport, 8)
 	_, err = bus.Subscribe(t.Context(), connect(contract.APIService), contract.Problems(contract.StateService), false,
-		bus.Queue{Length: 8, Full: actor.DropOldest}, func(_ context.Context, r contract.ProblemReport) { reports <- r })
+		bus.Queue{Length: 8, Full: actor.DropOldest},
+		func(_ context.Context, r contract.ProblemReport) { reports <- r })
 	require.NoError(t, err)
 
 	state := running{bus: connect(contract.StateService), registry: prometheus.NewRegistry()}
 	age := prometheus.NewGauge(prometheus.GaugeOpts{Name: "smeshery_state_outbox_oldest_seconds"})
 	state.registry.MustRegister(age)
 	n := &Node{
-		cfg: *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)), log: slog.New(slog.DiscardHandler),
+		cfg:     *configure(t, file{"smeshery.name": "state-1", "main.data-folder": t.TempDir()}.input(t)),
+		log:     slog.New(slog.DiscardHandler),
 		running: map[string]running{contract.StateService: state},
 	}
 	c, now := newSelfCheck(n), time.Now()

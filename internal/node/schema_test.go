@@ -27,7 +27,8 @@ func TestStart_NewerSchema(t *testing.T) {
 	var log bytes.Buffer
 	start := func() error {
 		n, err := node.Start(t.Context(), node.Config{
-			DatabaseURL: storetest.Services(t, url), Network: network.Fastnet(), Targets: []string{contract.StateService},
+			DatabaseURL: storetest.Services(t, url),
+			Network:     network.Fastnet(), Targets: []string{contract.StateService},
 			Log: slog.New(slog.NewTextHandler(&log, nil)),
 		})
 		if err == nil {

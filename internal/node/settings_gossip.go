@@ -23,7 +23,9 @@ func (c *Config) gossip() gossip.Config {
 	if !s.Main.Standalone {
 		f := &s.Fetch
 		out.Sync, out.Fetch.Collect = c.sync(), f.BatchTimeout
-		out.Fetch.Queue = fetch.QueueParams{Size: f.QueueSize, BatchSize: f.BatchSize, MaxRetries: f.MaxRetriesForRequest}
+		out.Fetch.Queue = fetch.QueueParams{
+			Size: f.QueueSize, BatchSize: f.BatchSize, MaxRetries: f.MaxRetriesForRequest,
+		}
 	}
 	return out
 }

@@ -45,10 +45,16 @@ func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 
 // run runs a service once. isReady is called at most once, before run returns.
 func (n *Node) run(ctx context.Context, m module, isReady func()) error {
-	w := wiring{log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: telemetry.NewRegistry(), pow: n.pow, proofs: n.proofs}
+	w := wiring{
+		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: telemetry.NewRegistry(),
+		pow: n.pow, proofs: n.proofs,
+	}
 	var err error
 	if !m.noDatabase {
-		conns := store.Config{URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16, Registry: w.registry, Service: m.name}
+		conns := store.Config{
+			URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16,
+			Registry: w.registry, Service: m.name,
+		}
 		if n.cfg.Settings != nil {
 			conns.MaxConns = liveConnections
 		}

@@ -103,7 +103,9 @@ func TestPostVerifier_HandlesAllSizes(t *testing.T) {
 	}, nil, 1)
 	require.NoError(t, err)
 	s := PostVerifier{Verifier: verifier, Seed: []byte("peer")}
-	for _, claim := range []post.NonceClaim{{}, {NumUnits: 8, LabelsPerUnit: 1}, {NumUnits: 4, LabelsPerUnit: 1 << 62}} {
+	for _, claim := range []post.NonceClaim{
+		{}, {NumUnits: 8, LabelsPerUnit: 1}, {NumUnits: 4, LabelsPerUnit: 1 << 62},
+	} {
 		valid, err := s.Nonce(claim)
 		require.NoError(t, err)
 		require.False(t, valid)
@@ -111,7 +113,9 @@ func TestPostVerifier_HandlesAllSizes(t *testing.T) {
 	found, err := s.Post(PostCheck{Post: &wire.PostV1{}})
 	require.NoError(t, err)
 	require.Equal(t, PostFinding{}, found)
-	found, err = s.Post(PostCheck{Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true})
+	found, err = s.Post(PostCheck{
+		Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true,
+	})
 	require.NoError(t, err)
 	require.Equal(t, PostFinding{}, found)
 }

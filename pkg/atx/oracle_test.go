@@ -61,7 +61,10 @@ func newOracle(version uint8, weddingEpoch wire.EpochID) *oracle {
 	w.Params.LabelsPerUnit, w.Params.TickSize, w.Params.MinNumUnits, w.Params.MaxNumUnits = oracleLabels, 10, 3, 40
 	a, b := alice.NodeID(), bob.NodeID()
 	w.state.rows = []Row{
-		{ID: first, NodeID: a, PublishEpoch: 2, Commitment: &gold, EffectiveUnits: 10, Sequence: 1, VRFNonce: 77, BaseHeight: 5, Ticks: 6},
+		{
+			ID: first, NodeID: a, PublishEpoch: 2, Commitment: &gold, EffectiveUnits: 10, Sequence: 1, VRFNonce: 77,
+			BaseHeight: 5, Ticks: 6,
+		},
 		{ID: second, NodeID: b, PublishEpoch: 1, Commitment: &first, EffectiveUnits: 20, Ticks: 9},
 		{ID: recent, NodeID: b, PublishEpoch: oracleEpoch},
 		{ID: wedding, NodeID: a, PublishEpoch: weddingEpoch, Sequence: 2, Ticks: 1, EffectiveUnits: 12},
@@ -104,9 +107,12 @@ func (o *oracle) badNonce(id wire.NodeID, commitment wire.ATXID, units uint32, p
 	return !ok
 }
 
-func (o *oracle) badPost(id wire.NodeID, commitment wire.ATXID, challenge wire.Hash32, units uint32, p *wire.PostV1, all bool) bool {
+func (o *oracle) badPost(
+	id wire.NodeID, commitment wire.ATXID, challenge wire.Hash32, units uint32, p *wire.PostV1, all bool,
+) bool {
 	found, _ := o.requests.Post(PostCheck{
-		Statement: post.Statement{NodeID: id, CommitmentATX: commitment, Challenge: challenge, NumUnits: units}, Post: p, All: all,
+		Statement: post.Statement{NodeID: id, CommitmentATX: commitment, Challenge: challenge, NumUnits: units},
+		Post:      p, All: all,
 	})
 	return !found.Valid
 }
@@ -181,7 +187,9 @@ func (o *oracle) v1(a *wire.ActivationTxV1) Rule {
 		{RulePositioningEpoch, func() bool { return o.young(a.PositioningATXID, a.PublishEpoch) }},
 		{RuleNumUnits, func() bool { return a.NumUnits < 3 || a.NumUnits > 40 }},
 		{RuleLabelsPerUnit, func() bool { return perUnit < oracleLabels }},
-		{RulePost, func() bool { return o.badPost(id, commitment, wire.Hash32(ref), a.NumUnits, a.NIPost.Post, false) }},
+		{RulePost, func() bool {
+			return o.badPost(id, commitment, wire.Hash32(ref), a.NumUnits, a.NIPost.Post, false)
+		}},
 		{RuleMembership, func() bool { return proof.Statement != a.NIPostChallengeV1.Hash() }},
 		{RuleWeight, func() bool {
 			units := a.NumUnits
@@ -230,7 +238,8 @@ func anyV1(t *rapid.T) *wire.ActivationTxV1 {
 	}
 	a.Sequence = usually(t, "sequence", a.Sequence, 0, 1, 3)
 	a.PositioningATXID = usually(t, "positioning", second, first, recent, gold, unknown, wire.ATXID{})
-	a.CommitmentATXID = present(t, "commitment", initial, usually(t, "commitment atx", gold, first, recent, unknown, wire.ATXID{}))
+	a.CommitmentATXID = present(t, "commitment", initial,
+		usually(t, "commitment atx", gold, first, recent, unknown, wire.ATXID{}))
 	a.InitialPost = present(t, "initial post", initial, anyPost(t))
 	a.NodeID = present(t, "node id", initial, bob.NodeID())
 	a.VRFNonce = present(t, "vrf nonce", initial, anyNonce(t))
@@ -260,7 +269,8 @@ func (o *oracle) compare(t *rapid.T, m *Message, want Rule) Outcome {
 		require.Equal(t, validation.Accept, out.Action)
 		row := out.Effects.Row
 		require.Equal(t, o.row, Row{
-			EffectiveUnits: row.EffectiveUnits, VRFNonce: row.VRFNonce, BaseHeight: row.BaseHeight, Ticks: row.Ticks, Weight: row.Weight,
+			EffectiveUnits: row.EffectiveUnits, VRFNonce: row.VRFNonce, BaseHeight: row.BaseHeight,
+			Ticks: row.Ticks, Weight: row.Weight,
 		})
 	}
 	return out

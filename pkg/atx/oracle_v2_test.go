@@ -44,7 +44,9 @@ func (o *oracle) v2(a *wire.ActivationTxV2) Rule {
 	return firstOf(slices.Concat([]broke{
 		{RuleEmptyPositioning, func() bool { return a.PositioningATX == wire.ATXID{} }},
 		{RuleNoSelfMarriage, func() bool {
-			return len(a.Marriages) > 0 && !slices.ContainsFunc(a.Marriages, func(c wire.MarriageCertificate) bool { return c.ReferenceAtx == wire.ATXID{} })
+			return len(a.Marriages) > 0 && !slices.ContainsFunc(a.Marriages, func(c wire.MarriageCertificate) bool {
+				return c.ReferenceAtx == wire.ATXID{}
+			})
 		}},
 		{RulePublishEpoch, func() bool { return a.PublishEpoch > oracleEpoch+1 }},
 		{RuleSoloOneNIPost, func() bool { return !merged && len(a.NiPosts) != 1 }},
@@ -67,7 +69,10 @@ func (o *oracle) v2(a *wire.ActivationTxV2) Rule {
 		{RuleSoloOnePrevious, func() bool { return !initial && !merged && len(a.PreviousATXs) != 1 }},
 		{missing, func() bool {
 			return o.absent(append(refs, a.PositioningATX)...) ||
-				slices.ContainsFunc(a.NiPosts, func(n wire.NiPostsV2) bool { _, ok := o.state.poets[n.Challenge]; return !ok })
+				slices.ContainsFunc(a.NiPosts, func(n wire.NiPostsV2) bool {
+					_, ok := o.state.poets[n.Challenge]
+					return !ok
+				})
 		}},
 		{RulePositioningEpoch, func() bool { return o.young(a.PositioningATX, a.PublishEpoch) }},
 	}, o.spousesV2(a), []broke{
@@ -205,14 +210,16 @@ func anyV2(t *rapid.T) *wire.ActivationTxV2 {
 		previous = 0
 	}
 	for i := range usually(t, "previous atxs", previous, 0, 1, 2) {
-		a.PreviousATXs = append(a.PreviousATXs, usually(t, "previous", []wire.ATXID{first, second}[i], first, second, recent, wedding, unknown, gold, wire.ATXID{}))
+		a.PreviousATXs = append(a.PreviousATXs, usually(t, "previous", []wire.ATXID{first, second}[i], first, second,
+			recent, wedding, unknown, gold, wire.ATXID{}))
 	}
 	index := uint32(0)
 	for range usually(t, "niposts", niposts, 0, 1, 2) {
 		n := wire.NiPostsV2{Challenge: usually(t, "poet", aPoet, wire.PoetProofRef{2}, wire.PoetProofRef{3})}
 		for range usually(t, "posts", posts, 0, 1, 2) {
 			n.Posts = append(n.Posts, wire.SubPostV2{
-				MarriageIndex: usually(t, "marriage index", index, 0, 1, 2), PrevATXIndex: usually(t, "previous index", index, 0, 1, 2),
+				MarriageIndex:       usually(t, "marriage index", index, 0, 1, 2),
+				PrevATXIndex:        usually(t, "previous index", index, 0, 1, 2),
 				MembershipLeafIndex: rapid.Uint64Max(1).Draw(t, "leaf"), Post: anyPost(t), NumUnits: anyUnits(t),
 			})
 			index++
@@ -234,7 +241,9 @@ func anyCertificate(t *rapid.T, i int) wire.MarriageCertificate {
 	publisher := usually(t, "publisher", alice, bob).NodeID()
 	sig, err := key.Sign(nil, signing.SignMarriage{Publisher: publisher})
 	require.NoError(t, err)
-	return wire.MarriageCertificate{ReferenceAtx: usually(t, "reference", reference, first, second, unknown, gold, wire.ATXID{}), Signature: sig}
+	return wire.MarriageCertificate{
+		ReferenceAtx: usually(t, "reference", reference, first, second, unknown, gold, wire.ATXID{}), Signature: sig,
+	}
 }
 
 // settle sets a statement for which most membership proofs are valid.

@@ -293,7 +293,9 @@ func TestMarriageCertificates_Vectors(t *testing.T) {
 		check := func(sig vectors.Hex, valid bool) {
 			s := newMemState()
 			s.rows = []Row{{ID: wire.ATXID{1}, NodeID: wire.NodeID(c.Partner)}}
-			publisher.Marriages = []wire.MarriageCertificate{{ReferenceAtx: wire.ATXID{1}, Signature: wire.EdSignature(sig)}}
+			publisher.Marriages = []wire.MarriageCertificate{
+				{ReferenceAtx: wire.ATXID{1}, Signature: wire.EdSignature(sig)},
+			}
 			_, err := r.spouses(publisher, s)
 			require.Equal(t, valid, err == nil)
 			if !valid {

@@ -27,7 +27,9 @@ type vectorIdentity struct {
 
 // populate returns the chain and keys for a vector's identities.
 func populate(genesis []byte, p Params, epoch wire.EpochID, list []vectorIdentity) (*chain, realKeys) {
-	c := &chain{atxs: map[wire.EpochID][]ATX{}, nonces: map[wire.NodeID]uint64{}, stored: map[wire.EpochID]wire.Beacon{}}
+	c := &chain{
+		atxs: map[wire.EpochID][]ATX{}, nonces: map[wire.NodeID]uint64{}, stored: map[wire.EpochID]wire.Beacon{},
+	}
 	k := realKeys{Keys{signing.NewVerifier(genesis)}, genesis, map[wire.NodeID][32]byte{}}
 	for i, v := range list {
 		id := wire.NodeID(v.Node)

@@ -18,12 +18,15 @@ func identity(i int) wire.NodeID { return wire.NodeID{byte(i), byte(i >> 8), 0xa
 
 // crowd returns a chain on which n honest identities have ATXs for the epochs.
 func crowd(p Params, n int, epochs ...wire.EpochID) *chain {
-	c := &chain{atxs: map[wire.EpochID][]ATX{}, nonces: map[wire.NodeID]uint64{}, stored: map[wire.EpochID]wire.Beacon{}}
+	c := &chain{
+		atxs: map[wire.EpochID][]ATX{}, nonces: map[wire.NodeID]uint64{}, stored: map[wire.EpochID]wire.Beacon{},
+	}
 	for i := range n {
 		c.nonces[identity(i)] = uint64(i)
 		for _, e := range epochs {
 			c.atxs[e] = append(c.atxs[e], ATX{
-				ID: wire.ATXID{byte(i), byte(i >> 8)}, Node: identity(i), Weight: uint64(10 + i), Units: uint32(1 + i%4),
+				ID: wire.ATXID{byte(i), byte(i >> 8)}, Node: identity(i),
+				Weight: uint64(10 + i), Units: uint32(1 + i%4),
 				Received: p.epochStart(e).Add(-time.Hour),
 			})
 		}
@@ -94,7 +97,9 @@ func start(t testing.TB, p Params, state *chain, locals ...wire.NodeID) (*Protoc
 
 func proposalOf(p *Protocol, id wire.NodeID, nonce uint64) []byte {
 	m := wire.BeaconProposalMessage{EpochID: p.running.epoch, NodeID: id}
-	copy(m.VRFSignature[:], fakeKeys{}.signatures(nil, Request{Kind: SignProposal, Node: id, Messages: [][]byte{proposalInput(nonce, m.EpochID)}})[0])
+	copy(m.VRFSignature[:], fakeKeys{}.signatures(nil, Request{
+		Kind: SignProposal, Node: id, Messages: [][]byte{proposalInput(nonce, m.EpochID)},
+	})[0])
 	return codec.MustEncode(&m)
 }
 
@@ -120,7 +125,8 @@ func TestProtocol_LimitsVotes(t *testing.T) {
 	require.NoError(t, codec.Decode(effects.Sign[0].Messages[0], &body))
 	require.Len(t, body.ValidProposals, wire.MaxBeaconProposals)
 	require.Len(t, body.PotentiallyValidProposals, wire.MaxBeaconProposals)
-	voted, err := protocol.Signed(at.Add(p.ProposalDuration), effects.Sign[0], fakeKeys{}.signatures(t, effects.Sign[0]))
+	voted, err := protocol.Signed(at.Add(p.ProposalDuration), effects.Sign[0],
+		fakeKeys{}.signatures(t, effects.Sign[0]))
 	require.NoError(t, err)
 	require.Len(t, voted.Publish, 1)
 	require.Len(t, protocol.running.voters[identity(0)].first, p.VotesLimit)

@@ -125,7 +125,8 @@ func TestMessages_Vectors(t *testing.T) {
 		case "first_votes":
 			want := wire.FirstVotingMessage{
 				FirstVotingMessageBody: wire.FirstVotingMessageBody{
-					EpochID: c.Epoch, ValidProposals: proposals(c.Valid), PotentiallyValidProposals: proposals(c.Potential),
+					EpochID:        c.Epoch,
+					ValidProposals: proposals(c.Valid), PotentiallyValidProposals: proposals(c.Potential),
 				},
 				SmesherID: id, Signature: wire.EdSignature(c.Signature),
 			}

@@ -21,7 +21,9 @@ func TestGenerate_RewardIsInLowestTerms(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		weight, slots := rapid.Uint64().Draw(t, "weight"), rapid.Uint32Range(1, 1<<20).Draw(t, "slots")
 		proofs := rapid.IntRange(1, 25_000).Draw(t, "proofs")
-		plan, err := block.Generate(block.Params{Threshold: 90}, 1, []block.Candidate{{Weight: weight, Slots: slots, Proofs: proofs}}, wire.Hash32{}, noTxs)
+		plan, err := block.Generate(block.Params{Threshold: 90}, 1, []block.Candidate{
+			{Weight: weight, Slots: slots, Proofs: proofs},
+		}, wire.Hash32{}, noTxs)
 		require.NoError(t, err)
 		want := new(big.Rat).SetFrac(new(big.Int).SetUint64(weight), big.NewInt(int64(slots)))
 		want.Mul(want, big.NewRat(int64(proofs), 1))
@@ -36,7 +38,11 @@ func TestGenerate_ProposalWithoutSlots(t *testing.T) {
 }
 
 func TestGenerate_ZeroMeshHashNeverWins(t *testing.T) {
-	c := []block.Candidate{{Weight: 1, Slots: 1, Proofs: 99}, {ID: wire.ProposalID{1}, ATX: wire.ATXID{1}, Slots: 1, Proofs: 1, MeshHash: wire.Hash32{1}}}
+	c := []block.Candidate{
+		{Weight: 1, Slots: 1, Proofs: 99}, {
+			ID: wire.ProposalID{1}, ATX: wire.ATXID{1}, Slots: 1, Proofs: 1, MeshHash: wire.Hash32{1},
+		},
+	}
 	plan, err := block.Generate(block.Params{Threshold: 90}, 1, c, wire.Hash32{2}, noTxs)
 	require.NoError(t, err)
 	require.False(t, plan.Optimistic)
@@ -67,7 +73,10 @@ func TestQueue_ReturnsLayersInOrder(t *testing.T) {
 }
 
 func message(node byte, layer wire.LayerID, id wire.BlockID, count uint16) []byte {
-	m := wire.CertifyMessage{CertifyContent: wire.CertifyContent{LayerID: layer, BlockID: id, EligibilityCnt: count}, SmesherID: wire.NodeID{node}}
+	m := wire.CertifyMessage{
+		CertifyContent: wire.CertifyContent{LayerID: layer, BlockID: id, EligibilityCnt: count},
+		SmesherID:      wire.NodeID{node},
+	}
 	return codec.MustEncode(&m)
 }
 
@@ -80,7 +89,9 @@ func (l lenient) Eligible(*wire.CertifyMessage) (bool, error) { return l.eligibl
 func noRows(wire.LayerID) ([]block.Row, error)                { return nil, nil }
 
 func newCertifier(j lenient) *block.Certifier {
-	return block.NewCertifier(block.CertifierParams{EffectiveGenesis: 7, Threshold: 6, LayerBuffer: 2, LayersToKeep: 4}, j)
+	return block.NewCertifier(block.CertifierParams{
+		EffectiveGenesis: 7, Threshold: 6, LayerBuffer: 2, LayersToKeep: 4,
+	}, j)
 }
 
 func TestCertifier_ValidatesMessages(t *testing.T) {
@@ -164,7 +175,8 @@ var errUnreachable = errors.New("database is not available")
 
 // A message is not refused because the node could not look its committee up.
 func TestCertifier_CommitteeUnreadable(t *testing.T) {
-	c := block.NewCertifier(block.CertifierParams{Threshold: 1, LayerBuffer: 2, LayersToKeep: 4}, unreachable{lenient{true, true, true}})
+	c := block.NewCertifier(block.CertifierParams{Threshold: 1, LayerBuffer: 2, LayersToKeep: 4},
+		unreachable{lenient{true, true, true}})
 	action, _, err := c.OnMessage(message(1, 30, wire.BlockID{1}, 6), 30, noRows)
 	require.ErrorIs(t, err, errUnreachable)
 	require.Equal(t, validation.Ignore, action)
@@ -211,7 +223,8 @@ func TestAdopts_OnlyEmptyLayer(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	plan, err := block.Generate(block.Params{Threshold: 90}, 9, []block.Candidate{{Weight: 7, Slots: 3, Proofs: 2}}, wire.Hash32{}, noTxs)
+	plan, err := block.Generate(block.Params{Threshold: 90}, 9, []block.Candidate{{Weight: 7, Slots: 3, Proofs: 2}},
+		wire.Hash32{}, noTxs)
 	require.NoError(f, err)
 	b := plan.Executed([]wire.TransactionID{{1}, {2}})
 	id := b.ID()
@@ -249,7 +262,10 @@ func BenchmarkGenerate(b *testing.B) {
 	var candidates []block.Candidate
 	txs := make(map[wire.TransactionID]mempool.BlockTx)
 	for i := range 50 {
-		c := block.Candidate{ID: wire.ProposalID{byte(i)}, ATX: wire.ATXID{byte(i)}, Weight: 1000, Slots: 7, Proofs: 1, MeshHash: wire.Hash32{byte(i)}}
+		c := block.Candidate{
+			ID: wire.ProposalID{byte(i)}, ATX: wire.ATXID{byte(i)}, Weight: 1000, Slots: 7,
+			Proofs: 1, MeshHash: wire.Hash32{byte(i)},
+		}
 		for j := range 700 {
 			id := wire.TransactionID(wire.Sum([]byte{byte((i*100 + j) >> 8), byte(i*100 + j)}))
 			txs[id] = mempool.BlockTx{Tx: mempool.Tx{ID: id, Header: wire.TxHeader{
@@ -265,7 +281,8 @@ func BenchmarkGenerate(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := block.Generate(block.Params{GasLimit: 100_107_000, Threshold: 90}, 1, candidates, wire.Hash32{}, lookup); err != nil {
+		if _, err := block.Generate(block.Params{GasLimit: 100_107_000, Threshold: 90}, 1, candidates, wire.Hash32{},
+			lookup); err != nil {
 			b.Fatal(err)
 		}
 	}

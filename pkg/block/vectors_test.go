@@ -173,7 +173,9 @@ func TestCertifyMessage_Vectors(t *testing.T) {
 		proof := vrf.Prove(seed, message)
 		require.Equal(t, c.VRFProof, proof.String())
 		require.True(t, vrf.Verify(key.NodeID(), message, proof))
-		content := wire.CertifyContent{LayerID: c.Layer, BlockID: wire.BlockID(c.Block), EligibilityCnt: c.Count, Proof: proof}
+		content := wire.CertifyContent{
+			LayerID: c.Layer, BlockID: wire.BlockID(c.Block), EligibilityCnt: c.Count, Proof: proof,
+		}
 		signature, err := key.Sign(c.GenesisID, signing.SignCertify{Content: content})
 		require.NoError(t, err)
 		require.Equal(t, c.Signature, signature.String())
@@ -236,7 +238,9 @@ func TestCertifier_Vectors(t *testing.T) {
 		for _, node := range c.Ineligible {
 			j.ineligible[wire.NodeID(node)] = true
 		}
-		certifier := block.NewCertifier(block.CertifierParams{Threshold: c.Threshold, LayerBuffer: c.Buffer, LayersToKeep: 2 * c.Buffer}, j)
+		certifier := block.NewCertifier(block.CertifierParams{
+			Threshold: c.Threshold, LayerBuffer: c.Buffer, LayersToKeep: 2 * c.Buffer,
+		}, j)
 		var rows []block.Row
 		read := func(layer wire.LayerID) ([]block.Row, error) {
 			require.Equal(t, c.Layer, layer)
@@ -339,7 +343,8 @@ func TestLocalOutput_Vectors(t *testing.T) {
 		require.Len(t, rows, len(c.Rows))
 		for _, want := range c.Rows {
 			require.True(t, slices.ContainsFunc(rows, func(r block.Row) bool {
-				return r.Block.String() == want.Block && r.Valid == want.Valid && (r.Certificate != nil) == want.Certificate
+				return r.Block.String() == want.Block && r.Valid == want.Valid &&
+					(r.Certificate != nil) == want.Certificate
 			}), "%+v", want)
 		}
 		output, _ := block.Output(rows)

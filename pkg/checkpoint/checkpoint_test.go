@@ -95,7 +95,8 @@ func marriages(in []marriageVector) (out []checkpoint.Marriage) {
 
 func readClass(err error) string {
 	for class, target := range map[string]error{
-		"json": checkpoint.ErrJSON, "schema": checkpoint.ErrSchema, "version": checkpoint.ErrVersion, "store": checkpoint.ErrStore,
+		"json": checkpoint.ErrJSON, "schema": checkpoint.ErrSchema,
+		"version": checkpoint.ErrVersion, "store": checkpoint.ErrStore,
 	} {
 		if errors.Is(err, target) {
 			return class

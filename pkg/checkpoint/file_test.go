@@ -29,7 +29,9 @@ func source() checkpoint.Source {
 	}
 	return checkpoint.Source{
 		ATXs: seq([]checkpoint.ATX{atx}), Malicious: honest,
-		Versions:  seq([]wire.Account{{Address: wire.Address{1}, Layer: 2, Balance: 5}, {Address: wire.Address{1}, Layer: 9}}),
+		Versions: seq([]wire.Account{
+			{Address: wire.Address{1}, Layer: 2, Balance: 5}, {Address: wire.Address{1}, Layer: 9},
+		}),
 		Marriages: []checkpoint.Marriage{{ID: 1, ATX: id(1), Smesher: wire.NodeID{1}, MarriedTo: wire.NodeID{1}}},
 	}
 }
@@ -119,11 +121,15 @@ func TestWrite_RoundTrip(t *testing.T) {
 			number := rapid.Uint64()
 			atxs = append(atxs, checkpoint.ATX{
 				ID: id(i + 1), PublishEpoch: wire.EpochID(rapid.Uint32().Draw(t, "epoch")), Commitment: id(99),
-				VRFNonce: number.Draw(t, "nonce"), BaseTickHeight: number.Draw(t, "base"), TickCount: number.Draw(t, "ticks"),
-				Smesher: smesher, Sequence: number.Draw(t, "sequence"), Coinbase: wire.Address{i}, NumUnits: rapid.Uint32().Draw(t, "units"),
+				VRFNonce:       number.Draw(t, "nonce"),
+				BaseTickHeight: number.Draw(t, "base"), TickCount: number.Draw(t, "ticks"),
+				Smesher: smesher, Sequence: number.Draw(t, "sequence"),
+				Coinbase: wire.Address{i}, NumUnits: rapid.Uint32().Draw(t, "units"),
 				Units: map[wire.NodeID]uint32{smesher: rapid.Uint32().Draw(t, "own")},
 			})
-			account := wire.Account{Address: wire.Address{i}, Balance: number.Draw(t, "balance"), NextNonce: number.Draw(t, "next")}
+			account := wire.Account{
+				Address: wire.Address{i}, Balance: number.Draw(t, "balance"), NextNonce: number.Draw(t, "next"),
+			}
 			if rapid.Bool().Draw(t, "spawned") {
 				account.TemplateAddress = &wire.Address{23: 1}
 				account.State = rapid.SliceOfN(rapid.Byte(), 1, 40).Draw(t, "state")
@@ -184,7 +190,8 @@ func BenchmarkRead(b *testing.B) {
 	accounts := make([]wire.Account, n)
 	for i := range atxs {
 		atxs[i] = checkpoint.ATX{
-			ID: wire.ATXID(wire.Sum([]byte{byte(i), byte(i >> 8)})), Commitment: id(9), Units: map[wire.NodeID]uint32{{1}: 4},
+			ID:         wire.ATXID(wire.Sum([]byte{byte(i), byte(i >> 8)})),
+			Commitment: id(9), Units: map[wire.NodeID]uint32{{1}: 4},
 			Smesher: wire.NodeID{byte(i >> 8), byte(i)},
 		}
 		accounts[i] = wire.Account{Address: wire.Address{byte(i >> 8), byte(i)}, Balance: 1 << 50}

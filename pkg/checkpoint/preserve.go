@@ -52,7 +52,9 @@ type Failure struct {
 // Preserve returns the ATXs in the chains of local identities that are not in the
 // checkpoint (spec 07 §11.7). A failure of one identity does not affect the others.
 // lookup returns an ATX of the old database.
-func Preserve(local []Local, golden wire.ATXID, inCheckpoint func(wire.ATXID) bool, lookup func(wire.ATXID) (Links, error)) Preserved {
+func Preserve(
+	local []Local, golden wire.ATXID, inCheckpoint func(wire.ATXID) bool, lookup func(wire.ATXID) (Links, error),
+) Preserved {
 	var out Preserved
 	all := map[wire.ATXID]Links{}
 	for _, identity := range local {

@@ -31,8 +31,12 @@ var golden = wire.ATXID{0xff}
 func testChain() chain {
 	return chain{
 		id(1): {PublishEpoch: 1, Commitment: golden, Positioning: golden, PoetProofs: []wire.PoetProofRef{{1}}},
-		id(2): {PublishEpoch: 2, Positioning: golden, Previous: []wire.ATXID{id(1)}, PoetProofs: []wire.PoetProofRef{{2}}},
-		id(3): {PublishEpoch: 3, Positioning: id(4), Previous: []wire.ATXID{id(2)}, PoetProofs: []wire.PoetProofRef{{3}}},
+		id(2): {
+			PublishEpoch: 2, Positioning: golden, Previous: []wire.ATXID{id(1)}, PoetProofs: []wire.PoetProofRef{{2}},
+		},
+		id(3): {
+			PublishEpoch: 3, Positioning: id(4), Previous: []wire.ATXID{id(2)}, PoetProofs: []wire.PoetProofRef{{3}},
+		},
 		id(4): {PublishEpoch: 2, Commitment: golden, Positioning: golden, PoetProofs: []wire.PoetProofRef{{2}}},
 		id(5): {PublishEpoch: 1, FromCheckpoint: true},
 		id(6): {PublishEpoch: 4, Previous: []wire.ATXID{id(5)}},
@@ -50,7 +54,9 @@ func TestPreserve(t *testing.T) {
 // The failure of one identity does not affect others.
 func TestPreserve_FailsPerIdentity(t *testing.T) {
 	never := func(wire.ATXID) bool { return false }
-	local := []checkpoint.Local{{Smesher: wire.NodeID{9}, Latest: id(6)}, {Latest: id(1)}, {Smesher: wire.NodeID{8}, Latest: id(77)}}
+	local := []checkpoint.Local{
+		{Smesher: wire.NodeID{9}, Latest: id(6)}, {Latest: id(1)}, {Smesher: wire.NodeID{8}, Latest: id(77)},
+	}
 	got := checkpoint.Preserve(local, golden, never, testChain().lookup)
 	require.Equal(t, []wire.ATXID{id(1)}, got.ATXs)
 	require.Len(t, got.Failed, 2)
@@ -76,8 +82,9 @@ func TestPreserve_IncludesAllReferences(t *testing.T) {
 		draw := rapid.Map(rapid.ByteRange(0, 12), id)
 		for i := range byte(12) {
 			c[id(i+1)] = checkpoint.Links{
-				PublishEpoch: wire.EpochID(rapid.Uint32Range(0, 5).Draw(t, "epoch")), Commitment: draw.Draw(t, "commitment"),
-				Positioning: draw.Draw(t, "positioning"), Previous: rapid.SliceOfN(draw, 0, 3).Draw(t, "previous"),
+				PublishEpoch: wire.EpochID(rapid.Uint32Range(0, 5).Draw(t, "epoch")),
+				Commitment:   draw.Draw(t, "commitment"),
+				Positioning:  draw.Draw(t, "positioning"), Previous: rapid.SliceOfN(draw, 0, 3).Draw(t, "previous"),
 			}
 		}
 		known := func(i wire.ATXID) bool { return i[0]%5 == 0 }

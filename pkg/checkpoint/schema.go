@@ -31,7 +31,9 @@ func checkSchema(raw []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := require(root, "root", map[string]kind{"command": kindString, "version": kindString, "data": kindObject}); err != nil {
+	if err := require(root, "root", map[string]kind{
+		"command": kindString, "version": kindString, "data": kindObject,
+	}); err != nil {
 		return err
 	}
 	data, err := members(root["data"], "data")

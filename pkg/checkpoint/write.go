@@ -42,7 +42,9 @@ func Name(layer wire.LayerID) string { return "snapshot-" + layer.String() }
 // Write streams the checkpoint of a layer with the newest atxs ATXs of each identity.
 // After an error the output must be discarded.
 func Write(w io.Writer, layer wire.LayerID, atxs int, source Source) error {
-	out := &writer{out: bufio.NewWriterSize(w, 1<<16), marriageATXs: map[wire.ATXID]*ATX{}, written: map[wire.ATXID]bool{}}
+	out := &writer{
+		out: bufio.NewWriterSize(w, 1<<16), marriageATXs: map[wire.ATXID]*ATX{}, written: map[wire.ATXID]bool{},
+	}
 	for i := range source.Marriages {
 		out.marriageATXs[source.Marriages[i].ATX] = nil
 	}

@@ -82,7 +82,8 @@ func few[T any](t *rapid.T, draw func(*rapid.T) T) (out []T) {
 func drawEverything(t *rapid.T) *everything {
 	raw := func(t *rapid.T) []byte { return few(t, func(t *rapid.T) byte { return rapid.Byte().Draw(t, "byte") }) }
 	e := &everything{
-		Plain8: uint8(unsigned(t, 8)), Plain16: uint16(unsigned(t, 16)), Plain32: uint32(unsigned(t, 32)), Plain64: unsigned(t, 64),
+		Plain8: uint8(unsigned(t, 8)), Plain16: uint16(unsigned(t, 16)),
+		Plain32: uint32(unsigned(t, 32)), Plain64: unsigned(t, 64),
 		Flag: rapid.Bool().Draw(t, "flag"),
 		C8:   uint8(unsigned(t, 8)), C16: uint16(unsigned(t, 16)), C32: uint32(unsigned(t, 32)), C64: unsigned(t, 64),
 		Bytes: raw(t), Text: string(raw(t)), Structs: few(t, drawHash), Hashes: few(t, drawHash),
@@ -240,8 +241,14 @@ func FuzzEverything(f *testing.F) {
 	n, h := uint64(1<<40), hash32{9}
 	for _, e := range []*everything{
 		{},
-		{Maybe: &n, Optional: &h, Option20: new([20]byte), Bytes: []byte{1}, Text: "text", Structs: []hash32{h}, Hashes: []hash32{h, h}},
-		{Numbers: []uint32{0, 1 << 6, 1 << 14, 1 << 30}, Strings: [][]byte{nil, {1, 2}}, C64: math.MaxUint64, C32: math.MaxUint32},
+		{
+			Maybe: &n, Optional: &h, Option20: new([20]byte), Bytes: []byte{1}, Text: "text",
+			Structs: []hash32{h}, Hashes: []hash32{h, h},
+		},
+		{
+			Numbers: []uint32{0, 1 << 6, 1 << 14, 1 << 30}, Strings: [][]byte{nil, {1, 2}},
+			C64: math.MaxUint64, C32: math.MaxUint32,
+		},
 	} {
 		f.Add(MustEncode(e))
 	}

@@ -72,7 +72,8 @@ func number() *rapid.Generator[fixed.Num] {
 		v := exact(fixed.FromWords(hi&^(1<<63), lo))
 		v.Rsh(v, uint(shift))
 		words := new(big.Int).Rsh(v, 64)
-		return fixed.FromWords(words.Uint64()|sign, new(big.Int).And(v, new(big.Int).SetUint64(math.MaxUint64)).Uint64())
+		return fixed.FromWords(words.Uint64()|sign,
+			new(big.Int).And(v, new(big.Int).SetUint64(math.MaxUint64)).Uint64())
 	})
 }
 

@@ -284,7 +284,8 @@ func (s *session) round() (open bool) {
 	require.Equal(s.t, want.Value == nil, got.Value == nil, "%v", want.At)
 	if want.Value != nil {
 		require.Equal(s.t, want.Value.Reference, got.Value.Reference)
-		require.Equal(s.t, append([]wire.ProposalID{}, want.Value.Proposals...), append([]wire.ProposalID{}, got.Value.Proposals...))
+		require.Equal(s.t, append([]wire.ProposalID{}, want.Value.Proposals...),
+			append([]wire.ProposalID{}, got.Value.Proposals...))
 		s.sent[want.At] = want.Value
 	}
 	want.Value, got.Value = nil, nil
@@ -300,7 +301,8 @@ func TestProtocol_MatchesModel(t *testing.T) {
 		s := &session{
 			t: t, sent: map[wire.IterRound]*wire.HareValue{}, p: hare.NewProtocol(committee, 255),
 			m: &model{
-				threshold: committee/2 + 1, valid: map[wire.Hash32][]wire.ProposalID{}, msgs: map[modelKey]*modelEntry{},
+				threshold: committee/2 + 1,
+				valid:     map[wire.Hash32][]wire.ProposalID{}, msgs: map[modelKey]*modelEntry{},
 			},
 		}
 		s.m.initial = s.list()

@@ -70,7 +70,9 @@ func (p Params) seats(layer wire.LayerID, round wire.HareRound) int {
 }
 
 // Seat returns the oracle's input for an identity in a round of a layer (spec 05 §2.8).
-func (p Params) Seat(layer wire.LayerID, at wire.IterRound, node wire.NodeID, proof wire.VrfSignature) eligibility.Seat {
+func (p Params) Seat(
+	layer wire.LayerID, at wire.IterRound, node wire.NodeID, proof wire.VrfSignature,
+) eligibility.Seat {
 	return eligibility.Seat{
 		Layer: layer, Round: at.Absolute(), Committee: p.seats(layer, at.Round), Node: node, Proof: proof,
 	}

@@ -222,7 +222,9 @@ func TestValidate_ShortChallengeIsEvidence(t *testing.T) {
 		v := &Validator{Reader: r, Posts: r}
 		a := signedATX(t, func(a *wire.ActivationTxV1) {
 			a.CommitmentATXID = &commitment
-			a.NIPost = &wire.NIPostV1{Post: &wire.PostV1{}, PostMetadata: &wire.PostMetadataV1{Challenge: make([]byte, size)}}
+			a.NIPost = &wire.NIPostV1{
+				Post: &wire.PostV1{}, PostMetadata: &wire.PostMetadataV1{Challenge: make([]byte, size)},
+			}
 		})
 		p := &wire.MalfeasanceProof{Type: wire.InvalidPostIndex, Data: &wire.InvalidPostIndexProof{Atx: a}}
 		require.Equal(t, result, v.ValidateSync(codec.MustEncode(p), key.NodeID()).Action, "%d bytes", size)

@@ -19,7 +19,9 @@ func crowd(n, perAccount int) []Tx {
 		var seed [8]byte
 		binary.LittleEndian.PutUint64(seed[:], uint64(i))
 		txs[i] = Tx{ID: wire.TransactionID(wire.Sum(seed[:])), Received: int64(i)}
-		txs[i].Header = wire.TxHeader{Nonce: uint64(i % perAccount), MaxGas: 36090, GasPrice: 1 + uint64(i)%7, MaxSpend: 1}
+		txs[i].Header = wire.TxHeader{
+			Nonce: uint64(i % perAccount), MaxGas: 36090, GasPrice: 1 + uint64(i)%7, MaxSpend: 1,
+		}
 		binary.LittleEndian.PutUint64(txs[i].Header.Principal[4:], uint64(i/perAccount))
 	}
 	return txs

@@ -91,7 +91,8 @@ func (d *database) snapshot(a wire.Address, from uint64, applied wire.LayerID) S
 		out.Pending = append(out.Pending, tx)
 	}
 	slices.SortFunc(out.Pending, func(a, b Tx) int {
-		return cmp.Or(cmp.Compare(a.Header.Nonce, b.Header.Nonce), cmp.Compare(a.Received, b.Received), wire.Compare(a.ID, b.ID))
+		return cmp.Or(cmp.Compare(a.Header.Nonce, b.Header.Nonce), cmp.Compare(a.Received, b.Received),
+			wire.Compare(a.ID, b.ID))
 	})
 	return out
 }

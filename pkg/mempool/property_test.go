@@ -108,7 +108,8 @@ func slowSelect(candidates [][]*Tx, gas uint64) (out []*Tx) {
 	for gas > 0 {
 		best := -1
 		for i, txs := range left {
-			if len(txs) > 0 && (best < 0 || (heads{{txs[0].Header.Fee(), txs}, {left[best][0].Header.Fee(), left[best]}}).before(0, 1)) {
+			if len(txs) > 0 && (best < 0 ||
+				(heads{{txs[0].Header.Fee(), txs}, {left[best][0].Header.Fee(), left[best]}}).before(0, 1)) {
 				best = i
 			}
 		}
@@ -189,7 +190,9 @@ func TestBlockTxs_IsDeterministic(t *testing.T) {
 		require.Equal(t, want, BlockTxs(mixed, seed, 0))
 		last := map[wire.Address]uint64{}
 		for _, id := range want {
-			i, _ := slices.BinarySearchFunc(txs, id, func(tx BlockTx, id wire.TransactionID) int { return wire.Compare(tx.ID, id) })
+			i, _ := slices.BinarySearchFunc(txs, id, func(tx BlockTx, id wire.TransactionID) int {
+				return wire.Compare(tx.ID, id)
+			})
 			h := txs[i].Header
 			before, seen := last[h.Principal]
 			require.True(t, !seen || cmp.Less(before, h.Nonce))

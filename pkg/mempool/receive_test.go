@@ -53,8 +53,12 @@ func TestHandler_Vectors(t *testing.T) {
 	}
 	vectors.Load(t, "txs/handler", &file)
 	machine := vm.New(vm.Params{HRP: "sm"}, signing.NewVerifier(file.GenesisID))
-	sources := map[string]Source{"gossip": Gossip, "gossip_own": LocalGossip, "proposal": ForProposal, "block": ForBlock}
-	actions := map[validation.Action]string{validation.Accept: "accept", validation.Ignore: "ignore", validation.Reject: "reject"}
+	sources := map[string]Source{
+		"gossip": Gossip, "gossip_own": LocalGossip, "proposal": ForProposal, "block": ForBlock,
+	}
+	actions := map[validation.Action]string{
+		validation.Accept: "accept", validation.Ignore: "ignore", validation.Reject: "reject",
+	}
 	forms := map[Stored]string{Absent: "absent", Raw: "raw", WithHeader: "header"}
 	vectors.Run(t, "txs/handler", func(t *testing.T, c handlerCase) {
 		pool, db := NewPool(), newDatabase()

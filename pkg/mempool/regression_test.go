@@ -80,7 +80,9 @@ func TestReload_CorrectsStaleBalance(t *testing.T) {
 // list. The state machine then skips the surplus transactions, in the same way in every
 // node.
 func TestPrune_Wraps(t *testing.T) {
-	txs := []*Tx{{Header: wire.TxHeader{MaxGas: 60}}, {Header: wire.TxHeader{MaxGas: 60}}, {Header: wire.TxHeader{MaxGas: 60}}}
+	txs := []*Tx{
+		{Header: wire.TxHeader{MaxGas: 60}}, {Header: wire.TxHeader{MaxGas: 60}}, {Header: wire.TxHeader{MaxGas: 60}},
+	}
 	require.Len(t, prune(txs, 100), 3, "wrapped")
 	require.Len(t, prune(txs, 120), 2, "used up exactly")
 }

@@ -28,7 +28,9 @@ type Mesh struct {
 
 // Restore returns a mesh with stored markers. In a new node all are the effective genesis.
 func Restore(processed, inState, latest wire.LayerID) *Mesh {
-	return &Mesh{processed: processed, inState: inState, latest: max(latest, processed), waiting: make(map[wire.LayerID]bool)}
+	return &Mesh{
+		processed: processed, inState: inState, latest: max(latest, processed), waiting: make(map[wire.LayerID]bool),
+	}
 }
 
 // Processed returns the layer up to which all layers are processed.
@@ -122,7 +124,8 @@ func (m *Mesh) Process(updates []Update, applied Applied) Plan {
 			next++
 		}
 		p.Steps = append(p.Steps, Step{
-			Layer: u.Layer, Block: target, Execute: execute, Opinion: u.Opinion, Verified: u.Verified, Validity: validity(u),
+			Layer: u.Layer, Block: target, Execute: execute, Opinion: u.Opinion,
+			Verified: u.Verified, Validity: validity(u),
 		})
 	}
 	return p

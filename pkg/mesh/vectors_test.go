@@ -122,7 +122,9 @@ func TestProcessLayer_Vectors(t *testing.T) {
 			for i, u := range s.Updates {
 				updates[i] = Update{Layer: u.Layer, Verified: u.Verified, Opinion: wire.Hash32(u.Opinion)}
 				for _, b := range u.Blocks {
-					updates[i].Blocks = append(updates[i].Blocks, Block{ID: wire.BlockID(b.ID), Flags: flagsOf(b.Flags)})
+					updates[i].Blocks = append(updates[i].Blocks, Block{
+						ID: wire.BlockID(b.ID), Flags: flagsOf(b.Flags),
+					})
 				}
 			}
 			plan := m.Process(updates, w)

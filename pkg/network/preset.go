@@ -184,7 +184,8 @@ func quickNet() Params {
 
 func slowBeacon(rounds uint32) BeaconParams {
 	return BeaconParams{
-		Kappa: 40, Q: Fraction{1, 3}, Theta: Fraction{1, 4}, RoundsNumber: rounds, VotesLimit: 100, SyncWeightUnits: 800,
+		Kappa: 40, Q: Fraction{1, 3}, Theta: Fraction{1, 4}, RoundsNumber: rounds,
+		VotesLimit: 100, SyncWeightUnits: 800,
 		GracePeriod: 10 * time.Minute, ProposalDuration: 4 * time.Minute,
 		FirstVotingRoundDuration: 30 * time.Minute, VotingRoundDuration: 4 * time.Minute,
 		WeakCoinRoundDuration: 4 * time.Minute,

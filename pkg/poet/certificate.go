@@ -53,7 +53,9 @@ func SignCertificate(key ed25519.PrivateKey, c Certificate) (SignedCertificate, 
 
 // VerifyCertificate checks that the certifier has signed a certificate for the identity
 // that is valid at now (spec 03 §8.4). Errors are RuleErrors.
-func VerifyCertificate(signed SignedCertificate, certifier ed25519.PublicKey, nodeID []byte, now time.Time) (Certificate, error) {
+func VerifyCertificate(
+	signed SignedCertificate, certifier ed25519.PublicKey, nodeID []byte, now time.Time,
+) (Certificate, error) {
 	if len(certifier) != ed25519.PublicKeySize || !ed25519.Verify(certifier, signed.Data, signed.Signature) {
 		return Certificate{}, RuleCertificateSignature.Broken()
 	}

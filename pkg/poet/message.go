@@ -27,7 +27,9 @@ func VerifyMessage(msg *wire.PoetProofMessage) error {
 // ValidateFetched validates a proof that a peer sent for a reference (spec 03 §17.1,
 // §17.2). If the proof is already stored, only its reference is checked, isNew is false
 // and nothing must be stored. Errors are RuleErrors.
-func ValidateFetched(ref wire.PoetProofRef, encoded []byte, stored bool) (msg *wire.PoetProofMessage, isNew bool, err error) {
+func ValidateFetched(
+	ref wire.PoetProofRef, encoded []byte, stored bool,
+) (msg *wire.PoetProofMessage, isNew bool, err error) {
 	msg, err = DecodeMessage(ref, encoded)
 	if err != nil || stored {
 		return msg, false, err

@@ -99,7 +99,8 @@ func (o *Opening) AddNodes(nodes []byte) error {
 	size := len(Node{})
 	count := uint64(len(nodes) / size)
 	if len(nodes)%size != 0 || count > o.end.StoredNodes()-o.upper.leaves {
-		return fmt.Errorf("%w: %d bytes after %d nodes of %d", ErrStoredNodes, len(nodes), o.upper.leaves, o.end.StoredNodes())
+		return fmt.Errorf("%w: %d bytes after %d nodes of %d", ErrStoredNodes, len(nodes), o.upper.leaves,
+			o.end.StoredNodes())
 	}
 	for node := range slices.Chunk(nodes, size) {
 		index := o.upper.leaves

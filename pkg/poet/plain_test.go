@@ -93,7 +93,8 @@ func plainRule(statement []byte, proof *wire.PoetProof, count int) Rule {
 		return RuleMerkleRoot
 	}
 	for i, siblings := range snaps {
-		label := sha256.Sum256(slices.Concat(statement, binary.BigEndian.AppendUint64(nil, indices[i]), slices.Concat(siblings...)))
+		label := sha256.Sum256(slices.Concat(statement, binary.BigEndian.AppendUint64(nil, indices[i]),
+			slices.Concat(siblings...)))
 		for range 399 {
 			label = sha256.Sum256(label[:])
 		}

@@ -62,7 +62,9 @@ func TestCertificates_Vectors(t *testing.T) {
 		switch c.Kind {
 		case "encode_sign":
 			key := ed25519.NewKeyFromSeed(c.Seed)
-			signed, err := poet.SignCertificate(key, poet.Certificate{Pubkey: c.NodeID, Expiration: (*uint64)(c.Expiration)})
+			signed, err := poet.SignCertificate(key, poet.Certificate{
+				Pubkey: c.NodeID, Expiration: (*uint64)(c.Expiration),
+			})
 			require.NoError(t, err)
 			require.Equal(t, poet.SignedCertificate{Data: c.Data, Signature: c.Signature}, signed)
 			require.Equal(t, ed25519.PublicKey(c.Pubkey), key.Public())

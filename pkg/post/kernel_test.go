@@ -56,7 +56,9 @@ func TestDeriveKey_OtherCosts(t *testing.T) {
 	var want FullLabel
 	require.NoError(t, DeriveKey(password[:], nil, cost, want[:]))
 	require.Equal(t, want, l.Label(at))
-	for _, bad := range []Scrypt{{}, {N: 1, R: 1, P: 1}, {N: 3, R: 1, P: 1}, {N: 2, R: 0, P: 1}, {N: 1 << 40, R: 1, P: 1}} {
+	for _, bad := range []Scrypt{
+		{}, {N: 1, R: 1, P: 1}, {N: 3, R: 1, P: 1}, {N: 2, R: 0, P: 1}, {N: 1 << 40, R: 1, P: 1},
+	} {
 		_, err := NewLabeler(bad)
 		require.ErrorIs(t, err, ErrScryptParams)
 	}

@@ -126,7 +126,8 @@ func TestVerify_MatchesPlain(t *testing.T) {
 		copy(st.Challenge[:], rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "challenge"))
 		task := proved(t, params, st)
 		task.Select = rapid.SampledFrom([]Selection{
-			All(), One(0), One(int(params.K2)), Subset(params.K2, nil), Subset(1, []byte("seed")), Subset(params.K2+1, []byte("more")),
+			All(), One(0), One(int(params.K2)), Subset(params.K2, nil),
+			Subset(1, []byte("seed")), Subset(params.K2+1, []byte("more")),
 		}).Draw(t, "mode")
 		spoil(t, &params, &task)
 		v, err := NewVerifier(params, hashPow{}, 1)

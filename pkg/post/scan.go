@@ -40,7 +40,9 @@ func NewScanner(challenge wire.Hash32, first uint32, pows []uint64, limit Diffic
 
 // newScanner uses the first of the kernels. Without one, it scans in portable Go, as for
 // data of fewer than 256·K1 labels, for which kernels are not made.
-func newScanner(kernels []scanKernel, challenge wire.Hash32, first uint32, pows []uint64, limit Difficulty) (*Scanner, error) {
+func newScanner(
+	kernels []scanKernel, challenge wire.Hash32, first uint32, pows []uint64, limit Difficulty,
+) (*Scanner, error) {
 	group := NonceGroup(first)
 	if first%NoncesPerGroup != 0 || len(pows) == 0 || uint64(group)+uint64(len(pows)) > MaxNonceGroup+1 {
 		return nil, ErrNonceRange

@@ -81,7 +81,8 @@ func (k *kernelScan) scanStripe(labels []byte, base uint64, hits []Hit) []Hit {
 		n = k.kernel.lazy(&labels[0], &k.lazy[g*NoncesPerGroup*keySize], &k.found[0], n, k.limit)
 		for _, place := range k.found[:n] {
 			hits = append(hits, Hit{
-				Nonce: (k.first+uint32(g))*NoncesPerGroup + uint32(place%NoncesPerGroup), Index: base + uint64(place/LabelSize),
+				Nonce: (k.first+uint32(g))*NoncesPerGroup + uint32(place%NoncesPerGroup),
+				Index: base + uint64(place/LabelSize),
 			})
 		}
 	}

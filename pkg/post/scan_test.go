@@ -47,7 +47,8 @@ func compareWithPlain(t *rapid.T, kernels []scanKernel) {
 	pows := rapid.SliceOfN(rapid.Uint64(), 1, 5).Draw(t, "pows")
 	first := NoncesPerGroup * rapid.Uint32Range(0, 250).Draw(t, "first group")
 	limit := Difficulty(rapid.Uint64Range(0, lsbMask).Draw(t, "difficulty"))
-	data := randomBytes(rapid.Uint64Range(0, 1<<20).Draw(t, "seed"), rapid.IntRange(0, 3*stripeLabels*LabelSize).Draw(t, "bytes"))
+	data := randomBytes(rapid.Uint64Range(0, 1<<20).Draw(t, "seed"),
+		rapid.IntRange(0, 3*stripeLabels*LabelSize).Draw(t, "bytes"))
 	base := rapid.Uint64().Draw(t, "base")
 	plain, err := newScanner(nil, wire.Hash32{9}, first, pows, limit)
 	require.NoError(t, err)
@@ -110,7 +111,8 @@ func benchmarkScan(b *testing.B, k scanKernel, nonces int, data []byte) {
 	if k.zeros == nil {
 		kernels = nil
 	}
-	s, err := newScanner(kernels, wire.Hash32{}, 0, make([]uint64, nonces/NoncesPerGroup), 27917287424) // 4 mainnet units
+	// 4 mainnet units
+	s, err := newScanner(kernels, wire.Hash32{}, 0, make([]uint64, nonces/NoncesPerGroup), 27917287424)
 	require.NoError(b, err)
 	var hits []Hit
 	fastest := time.Hour

@@ -199,7 +199,10 @@ func FuzzVerify(f *testing.F) {
 	f.Add(good.Proof.Nonce, good.Proof.Indices, good.Proof.Pow, uint32(2), byte(0), 0, uint32(1), []byte{})
 	f.Add(uint32(4096), []byte{1}, uint64(math.MaxUint64), uint32(0), byte(1), -1, uint32(9), []byte{1})
 	f.Add(uint32(1), make([]byte, 5), uint64(1), uint32(3), byte(6), 2, uint32(2), []byte("seed"))
-	f.Fuzz(func(t *testing.T, nonce uint32, indices []byte, pow uint64, units uint32, mode byte, one int, k3 uint32, seed []byte) {
+	f.Fuzz(func(
+		t *testing.T, nonce uint32, indices []byte, pow uint64, units uint32, mode byte, one int, k3 uint32,
+		seed []byte,
+	) {
 		task := Task{
 			Proof: Proof{Nonce: nonce, Indices: indices, Pow: pow}, Statement: Statement{NumUnits: units},
 			Select: [3]Selection{All(), One(one), Subset(k3, seed)}[mode%3], PowVerified: mode >= 3,

@@ -51,7 +51,9 @@ func SlotMessage(beacon wire.Beacon, epoch wire.EpochID, nonce uint64, j uint32)
 
 // Schedule returns the eligibility proofs by layer, ascending in J (spec 06 §4.2).
 // proofs[j] proves slot j.
-func Schedule(proofs []wire.VrfSignature, epoch wire.EpochID, layersPerEpoch uint32) map[wire.LayerID][]wire.VotingEligibility {
+func Schedule(
+	proofs []wire.VrfSignature, epoch wire.EpochID, layersPerEpoch uint32,
+) map[wire.LayerID][]wire.VotingEligibility {
 	schedule := make(map[wire.LayerID][]wire.VotingEligibility)
 	for j := range proofs {
 		layer := EligibleLayer(&proofs[j], epoch, layersPerEpoch)

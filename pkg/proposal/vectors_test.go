@@ -132,7 +132,9 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 	vectors.Run(t, "mesh/active_set_generation", func(t *testing.T, c generation) {
 		in := ActiveSetInput{Start: start, Delay: time.Duration(c.Delay) * time.Second, GoodPercent: c.GoodPercent}
 		for _, a := range c.ATXs {
-			candidate := Candidate{ID: wire.ATXID(a.ID), Weight: a.Weight, Received: start - a.Received*int64(time.Second)}
+			candidate := Candidate{
+				ID: wire.ATXID(a.ID), Weight: a.Weight, Received: start - a.Received*int64(time.Second),
+			}
 			if a.Proof != nil {
 				candidate.ProofReceived = start + *a.Proof*int64(time.Second)
 			}
@@ -258,7 +260,8 @@ func TestBuilding_Vectors(t *testing.T) {
 			draft.Reference = wire.BallotID(c.RefBallot)
 		} else {
 			draft.Epoch = &wire.EpochData{
-				ActiveSetHash: wire.HashATXList(ids(c.ActiveSet)), Beacon: wire.Beacon(c.Beacon), EligibilityCount: c.Slots,
+				ActiveSetHash: wire.HashATXList(ids(c.ActiveSet)),
+				Beacon:        wire.Beacon(c.Beacon), EligibilityCount: c.Slots,
 			}
 		}
 		for _, tx := range c.Txs {

@@ -12,7 +12,8 @@ func CheckVotes(layer wire.LayerID, votes *wire.Votes, hdist, maxExceptions uint
 	byLayer := make(map[wire.LayerID]wire.BlockID, len(votes.Support))
 	for i := range votes.Support {
 		v := &votes.Support[i]
-		if other, twice := byLayer[v.LayerID]; twice && other != v.ID && uint64(v.LayerID)+uint64(hdist) > uint64(layer) {
+		if other, twice := byLayer[v.LayerID]; twice && other != v.ID &&
+			uint64(v.LayerID)+uint64(hdist) > uint64(layer) {
 			return broke(RuleDoubleVote, validation.Reject, "supports %s and %s in layer %d", other, v.ID, v.LayerID)
 		}
 		byLayer[v.LayerID] = v.ID

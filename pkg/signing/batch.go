@@ -26,9 +26,10 @@ type Batch struct {
 func (v Verifier) NewBatch(n int) *Batch {
 	return &Batch{
 		verifier: v,
-		entries:  ed25519.NewBatchVerifierWithCapacity(n).ForceNoPublicKeyExpansion(), // it only speeds up invalid batches
-		digest:   blake3.New(),
-		scratch:  make([]byte, 0, inlineBody),
+		// it only speeds up invalid batches
+		entries: ed25519.NewBatchVerifierWithCapacity(n).ForceNoPublicKeyExpansion(),
+		digest:  blake3.New(),
+		scratch: make([]byte, 0, inlineBody),
 	}
 }
 

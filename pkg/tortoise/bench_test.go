@@ -215,7 +215,9 @@ func BenchmarkUnknownBlocks(b *testing.B) {
 		votes := wire.Votes{Base: base.id}
 		for range 1000 {
 			old := s.t.evicted + 1 + wire.LayerID(s.rng.Intn(windowLayers-20))
-			votes.Support = append(votes.Support, wire.Vote{ID: s.id20(), LayerID: old, Height: uint64(s.rng.Intn(200))})
+			votes.Support = append(votes.Support, wire.Vote{
+				ID: s.id20(), LayerID: old, Height: uint64(s.rng.Intn(200)),
+			})
 		}
 		d, err := s.t.decodeVotes(base.opinion, &votes, layer, s.t.evicted+1)
 		if err != nil {

@@ -174,7 +174,9 @@ type builder struct {
 // build returns a chain with base before start and votes from start on. marks has the
 // hashes before the aligned layers in votes, in order, and before is the hash before
 // start.
-func build(base *opinion, start wire.LayerID, votes []*layerVote, before wire.Hash32, hasBefore bool, marks []wire.Hash32) chain {
+func build(
+	base *opinion, start wire.LayerID, votes []*layerVote, before wire.Hash32, hasBefore bool, marks []wire.Hash32,
+) chain {
 	b := builder{base: base, tail: base.tail, next: start}
 	// A trusted hash must be stored at the start of a segment.
 	trusted := base.trusted && start >= base.end

@@ -274,7 +274,8 @@ func (c *chaos) restart() {
 	old := c.m
 	c.pair.t, c.m = New(c.params, c.index), newModel(c.params, c.index)
 	start, last := c.params.EffectiveGenesis+1, old.last
-	if x := old.epochOf(old.verified).FirstLayer(c.params.LayersPerEpoch); x > start && x-1 > old.evicted && !c.one(4, "whole") {
+	if x := old.epochOf(old.verified).FirstLayer(c.params.LayersPerEpoch); x > start && x-1 > old.evicted &&
+		!c.one(4, "whole") {
 		opinion, prev := old.layer(x).opinion, old.layer(x-1).opinion
 		c.m.recoverFrom(x, opinion, prev)
 		c.pair.t.recoverFrom(x, opinion, prev)

@@ -88,7 +88,8 @@ func TestLayer_SortsManyBlocks(t *testing.T) {
 	require.Len(t, results[0].Blocks, 41)
 	for i, b := range results[0].Blocks[1:] {
 		prev := results[0].Blocks[i].Header
-		require.True(t, prev.Height < b.Header.Height || prev.Height == b.Header.Height && wire.Compare20(prev.ID, b.Header.ID) < 0)
+		require.True(t, prev.Height < b.Header.Height || prev.Height == b.Header.Height && wire.Compare20(prev.ID,
+			b.Header.ID) < 0)
 	}
 	require.GreaterOrEqual(t, s.t.verified, layer)
 }
@@ -211,7 +212,10 @@ func FuzzDecode(f *testing.F) {
 		}
 		state, err := fromSnapshot(s.params, s.index, snapshot)
 		require.NoError(t, err)
-		b := Ballot{ID: wire.BallotID{1}, Smesher: s.smeshers[0].node, ATX: s.smeshers[0].atx, Layer: wire.LayerID(layer), Proofs: 1, Votes: votes}
+		b := Ballot{
+			ID: wire.BallotID{1}, Smesher: s.smeshers[0].node, ATX: s.smeshers[0].atx, Layer: wire.LayerID(layer),
+			Proofs: 1, Votes: votes,
+		}
 		copy(b.Opinion[:], opinion)
 		if first {
 			b.EpochData = &EpochData{Beacon: s.beacon, Slots: 1}

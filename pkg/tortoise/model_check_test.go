@@ -27,11 +27,13 @@ func (m *model) dump() []object {
 		blocks := []object{}
 		for _, b := range l.blocks {
 			blocks = append(blocks, object{
-				"id": b.ID.String(), "height": b.Height, "hare": b.hare, "validity": b.validity, "margin": text(b.margin), "data": b.data,
+				"id": b.ID.String(), "height": b.Height, "hare": b.hare, "validity": b.validity,
+				"margin": text(b.margin), "data": b.data,
 			})
 		}
 		out = append(out, object{
-			"layer": l.id, "opinion": l.opinion.String(), "terminated": l.terminated, "coin": l.coin, "ref_height": l.refHeight,
+			"layer": l.id, "opinion": l.opinion.String(), "terminated": l.terminated,
+			"coin": l.coin, "ref_height": l.refHeight,
 			"empty": text(l.emptyMargin), "good_uncounted": text(l.uncounted), "blocks": blocks,
 		})
 	}

@@ -14,7 +14,9 @@ func voteOrder(a, b wire.Vote) int {
 }
 
 // decodeVotes implements §9.4.
-func (m *model) decodeVotes(base *modelBallot, votes *wire.Votes, at wire.LayerID) (tail *modelVote, from wire.LayerID, rule Rule) {
+func (m *model) decodeVotes(
+	base *modelBallot, votes *wire.Votes, at wire.LayerID,
+) (tail *modelVote, from wire.LayerID, rule Rule) {
 	type change struct {
 		vote    wire.Vote
 		support bool

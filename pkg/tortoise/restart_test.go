@@ -104,7 +104,9 @@ func (n *node) process(layer wire.LayerID) {
 		u := mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}
 		for _, b := range r.Blocks {
 			flags := mesh.Data
-			for flag, on := range map[mesh.Flags]bool{mesh.Valid: b.Valid, mesh.Invalid: b.Invalid, mesh.Hare: b.Hare, mesh.Local: b.Local} {
+			for flag, on := range map[mesh.Flags]bool{
+				mesh.Valid: b.Valid, mesh.Invalid: b.Invalid, mesh.Hare: b.Hare, mesh.Local: b.Local,
+			} {
 				if on {
 					flags |= flag
 				}
@@ -260,7 +262,8 @@ func (n *node) mustAgree(t *testing.T, other *node, msg string) {
 
 func restartParams(hdist uint32) Params {
 	return Params{
-		LayersPerEpoch: 4, EffectiveGenesis: 7, Hdist: hdist, Zdist: 2, Window: 1000, MaxExceptions: 100, BadBeaconDelay: 4,
+		LayersPerEpoch: 4, EffectiveGenesis: 7, Hdist: hdist, Zdist: 2, Window: 1000,
+		MaxExceptions: 100, BadBeaconDelay: 4,
 	}
 }
 

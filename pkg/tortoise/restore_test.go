@@ -32,9 +32,11 @@ type disk struct {
 
 func newDisk() *disk {
 	return &disk{
-		valid: make(map[wire.BlockID]bool), atxs: make(map[wire.EpochID][]ATX), beacons: make(map[wire.EpochID]wire.Beacon),
+		valid: make(map[wire.BlockID]bool),
+		atxs:  make(map[wire.EpochID][]ATX), beacons: make(map[wire.EpochID]wire.Beacon),
 		opinions: make(map[wire.LayerID]wire.Hash32), blocks: make(map[wire.LayerID][]wire.Vote),
-		hare: make(map[wire.LayerID]wire.BlockID), ballots: make(map[wire.LayerID][]Ballot), coins: make(map[wire.LayerID]bool),
+		hare:    make(map[wire.LayerID]wire.BlockID),
+		ballots: make(map[wire.LayerID][]Ballot), coins: make(map[wire.LayerID]bool),
 	}
 }
 

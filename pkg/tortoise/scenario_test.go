@@ -274,7 +274,8 @@ func (w *world) state() object {
 	s := w.t.Status()
 	return object{
 		"last": s.Last, "processed": s.Processed, "verified": s.Verified, "evicted": s.Evicted, "pending": s.Pending,
-		"mode": s.Mode.String(), "counted": s.Counted, "local_threshold": text(s.LocalThreshold), "retriable": s.Retriable,
+		"mode": s.Mode.String(), "counted": s.Counted,
+		"local_threshold": text(s.LocalThreshold), "retriable": s.Retriable,
 	}
 }
 
@@ -309,11 +310,13 @@ func (w *world) layers() []object {
 		blocks := []object{}
 		for _, b := range l.blocks {
 			blocks = append(blocks, object{
-				"id": b.id.String(), "height": b.height, "hare": b.hare, "validity": b.validity, "margin": text(b.margin), "data": b.data,
+				"id": b.id.String(), "height": b.height, "hare": b.hare, "validity": b.validity,
+				"margin": text(b.margin), "data": b.data,
 			})
 		}
 		out = append(out, object{
-			"layer": l.id, "opinion": l.opinion.String(), "terminated": l.terminated, "coin": l.coin, "ref_height": l.refHeight,
+			"layer": l.id, "opinion": l.opinion.String(), "terminated": l.terminated,
+			"coin": l.coin, "ref_height": l.refHeight,
 			"empty": text(l.emptyMargin), "good_uncounted": text(l.goodUncounted), "blocks": blocks,
 		})
 	}

@@ -37,7 +37,8 @@ func newSim(p Params, smeshers, perLayer int, seed int64) *sim {
 	}
 	for range smeshers {
 		s.smeshers = append(s.smeshers, smesher{
-			node: wire.NodeID(s.fresh()), weight: uint64(1000 + s.rng.Intn(1000)), height: uint64(100 + s.rng.Intn(100)),
+			node:   wire.NodeID(s.fresh()),
+			weight: uint64(1000 + s.rng.Intn(1000)), height: uint64(100 + s.rng.Intn(100)),
 		})
 	}
 	return s

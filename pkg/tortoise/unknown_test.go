@@ -12,7 +12,8 @@ import (
 func TestUnknown_HasBlocksThatVotesDecide(t *testing.T) {
 	const epoch, first = 2, wire.LayerID(200)
 	p := Params{
-		LayersPerEpoch: 100, EffectiveGenesis: first - 1, Hdist: 3, Zdist: 1, Window: 100, MaxExceptions: 10, BadBeaconDelay: 10,
+		LayersPerEpoch: 100, EffectiveGenesis: first - 1, Hdist: 3, Zdist: 1, Window: 100,
+		MaxExceptions: 10, BadBeaconDelay: 10,
 	}
 	index := NewATXTable()
 	author, node := New(p, index), New(p, index)
@@ -34,7 +35,10 @@ func TestUnknown_HasBlocksThatVotesDecide(t *testing.T) {
 		require.Empty(t, node.Unknown(9), "hare may still decide")
 		opinion, err := author.EncodeVotes(layer)
 		require.NoError(t, err)
-		b := Ballot{ID: wire.BallotID{byte(layer)}, Smesher: wire.NodeID{1}, Layer: layer, ATX: wire.ATXID{1}, Opinion: opinion.Hash, Proofs: 1, Votes: opinion.Votes}
+		b := Ballot{
+			ID: wire.BallotID{byte(layer)}, Smesher: wire.NodeID{1}, Layer: layer, ATX: wire.ATXID{1},
+			Opinion: opinion.Hash, Proofs: 1, Votes: opinion.Votes,
+		}
 		if b.Ref = (wire.BallotID{byte(first + 1)}); b.Ref == b.ID {
 			b.Ref, b.EpochData = wire.BallotID{}, &EpochData{Beacon: wire.Beacon{1}, Slots: 100}
 		}

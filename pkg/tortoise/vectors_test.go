@@ -69,14 +69,16 @@ func TestMeshHashChain_Vectors(t *testing.T) {
 		}
 	}
 	vectors.Run(t, "tortoise/mesh_hash_chain", func(t *testing.T, c chainCase) {
-		s := New(Params{LayersPerEpoch: 4, EffectiveGenesis: c.Layers[0].Layer, Hdist: c.Hdist, Window: 100}, NewATXTable())
+		s := New(Params{LayersPerEpoch: 4, EffectiveGenesis: c.Layers[0].Layer, Hdist: c.Hdist, Window: 100},
+			NewATXTable())
 		s.updateLast(c.Last)
 		for i, want := range c.Layers {
 			l := s.layers.at(want.Layer)
 			l.terminated, l.linked = want.Terminated, i > 0
 			for _, b := range want.Blocks {
 				l.insert(&block{
-					id: wire.BlockID(b.ID), layer: want.Layer, height: b.Height, hare: b.Hare, validity: b.Validity, registered: true,
+					id: wire.BlockID(b.ID), layer: want.Layer, height: b.Height, hare: b.Hare,
+					validity: b.Validity, registered: true,
 				})
 			}
 			l.opinion = s.localOpinion(l)

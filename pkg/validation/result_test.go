@@ -22,10 +22,22 @@ func TestOf(t *testing.T) {
 		missing []validation.Missing
 		want    validation.Result
 	}{
-		"accepted":     {action: validation.Accept, want: validation.Result{Action: validation.Accept}},
-		"broken rule":  {action: validation.Reject, err: late, want: validation.Result{Action: validation.Reject, Rule: "late", Detail: "by 3 layers"}},
-		"other reason": {action: validation.Ignore, err: errors.New("x"), want: validation.Result{Action: validation.Ignore, Detail: "x"}},
-		"dependencies": {missing: []validation.Missing{missing}, want: validation.Result{Action: validation.Ignore, Missing: []validation.Missing{missing}}},
+		"accepted": {action: validation.Accept, want: validation.Result{Action: validation.Accept}},
+		"broken rule": {
+			action: validation.Reject, err: late, want: validation.Result{
+				Action: validation.Reject, Rule: "late", Detail: "by 3 layers",
+			},
+		},
+		"other reason": {
+			action: validation.Ignore, err: errors.New("x"), want: validation.Result{
+				Action: validation.Ignore, Detail: "x",
+			},
+		},
+		"dependencies": {
+			missing: []validation.Missing{missing}, want: validation.Result{
+				Action: validation.Ignore, Missing: []validation.Missing{missing},
+			},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := validation.Of(c.action, c.err, c.missing...)

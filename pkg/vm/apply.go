@@ -64,7 +64,9 @@ func (a *application) transaction(tx *Tx) error {
 	}
 	if rule == "" && a.accounts.accounts[at].NextNonce > a.tx.Header.Nonce {
 		header := a.tx.Header
-		a.effects.Ineffective = append(a.effects.Ineffective, Ineffective{ID: tx.ID, Header: &header, Reason: RuleNonce})
+		a.effects.Ineffective = append(a.effects.Ineffective, Ineffective{
+			ID: tx.ID, Header: &header, Reason: RuleNonce,
+		})
 		return nil
 	}
 	if rule != "" {

@@ -88,7 +88,9 @@ func (h history) revert(to wire.LayerID) {
 
 func (h history) all() []wire.Account {
 	out := []wire.Account{}
-	for _, a := range slices.SortedFunc(maps.Keys(h), func(a, b wire.Address) int { return slices.Compare(a[:], b[:]) }) {
+	for _, a := range slices.SortedFunc(maps.Keys(h), func(a, b wire.Address) int {
+		return slices.Compare(a[:], b[:])
+	}) {
 		account, _ := h.Account(a)
 		out = append(out, account)
 	}
@@ -110,7 +112,8 @@ func (s *applyStep) input() vm.Input {
 	}
 	for _, r := range s.Rewards {
 		in.Rewards = append(in.Rewards, rewards.Share{
-			Smesher: r.Smesher.Array32(), Coinbase: wire.Address(r.Coinbase), Num: uint64(r.Num), Denom: uint64(r.Denom),
+			Smesher: r.Smesher.Array32(), Coinbase: wire.Address(r.Coinbase),
+			Num: uint64(r.Num), Denom: uint64(r.Denom),
 		})
 	}
 	return in

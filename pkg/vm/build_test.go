@@ -68,7 +68,8 @@ func (c *buildCase) spawnArgs(t *testing.T) (vm.Template, codec.Serializer) {
 	template, ok := vm.TemplateAt(wire.Address(c.Input.Template))
 	require.True(t, ok)
 	args := map[vm.Template]codec.Serializer{
-		vm.Wallet: &vm.WalletArgs{}, vm.Multisig: &vm.MultisigArgs{}, vm.Vesting: &vm.MultisigArgs{}, vm.Vault: &vm.VaultArgs{},
+		vm.Wallet: &vm.WalletArgs{}, vm.Multisig: &vm.MultisigArgs{},
+		vm.Vesting: &vm.MultisigArgs{}, vm.Vault: &vm.VaultArgs{},
 	}[template]
 	require.NoError(t, codec.Decode(c.Input.SpawnArgs, args))
 	return template, args

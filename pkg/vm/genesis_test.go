@@ -84,7 +84,8 @@ func checkVault(t *testing.T, c genesisCase) {
 	keys := vm.MultisigArgs{Required: c.Required, Keys: nodeIDs(c.PublicKeys)}
 	vault := vm.MainnetVault(keys, uint64(c.Total))
 	require.Equal(t, vm.VaultArgs{
-		Owner: wire.Address(c.VestingAddress), Total: uint64(c.Balance), Initial: uint64(c.Initial), Start: c.Start, End: c.End,
+		Owner: wire.Address(c.VestingAddress), Total: uint64(c.Balance), Initial: uint64(c.Initial),
+		Start: c.Start, End: c.End,
 	}, vault)
 	require.Equal(t, c.VestingArgs.String(), hex.EncodeToString(codec.MustEncode(&keys)))
 	require.Equal(t, c.VaultArgs.String(), hex.EncodeToString(codec.MustEncode(&vault)))

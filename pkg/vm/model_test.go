@@ -117,7 +117,9 @@ func (m *model) apply(i *intent, size int) {
 		return
 	}
 	principal := m.account(i.from.address)
-	result := wire.TransactionResult{Layer: worldLayer, Gas: gas, Fee: gas * i.payload.GasPrice, Addresses: []wire.Address{principal.Address}}
+	result := wire.TransactionResult{
+		Layer: worldLayer, Gas: gas, Fee: gas * i.payload.GasPrice, Addresses: []wire.Address{principal.Address},
+	}
 	if result.Fee > principal.Balance {
 		result.Fee, result.Message = principal.Balance, "out of gas"
 	}
@@ -245,7 +247,9 @@ func TestApply_MatchesModel(t *testing.T) {
 			m.apply(&i, len(tx.Raw))
 		}
 		if rapid.Bool().Draw(t, "rewarded") {
-			in.Rewards = []rewards.Share{{Coinbase: w.draw(t).address, Num: 1, Denom: 3}, {Coinbase: w.draw(t).address, Num: 3, Denom: 7}}
+			in.Rewards = []rewards.Share{
+				{Coinbase: w.draw(t).address, Num: 1, Denom: 3}, {Coinbase: w.draw(t).address, Num: 3, Denom: 7},
+			}
 			m.reward(in.Rewards)
 		}
 		got, err := w.machine.Apply(in, state)

@@ -32,7 +32,9 @@ type actor struct {
 const worldLayer = 8
 
 func newWorld() *world {
-	w := &world{machine: vm.New(vm.Params{BlockGasLimit: 1_500_000, FirstEffectiveGenesis: 7, EffectiveGenesis: 7, HRP: "sm"},
+	w := &world{machine: vm.New(vm.Params{
+		BlockGasLimit: 1_500_000, FirstEffectiveGenesis: 7, EffectiveGenesis: 7, HRP: "sm",
+	},
 		signing.NewVerifier(nil))}
 	var keys []wire.NodeID
 	for i := range byte(3) {
@@ -84,8 +86,9 @@ type intent struct {
 
 func (w *world) intent(t *rapid.T) intent {
 	i := intent{
-		method: rapid.SampledFrom([]uint8{vm.MethodSpawn, vm.MethodSpend, vm.MethodSpend, vm.MethodDrain}).Draw(t, "method"),
-		from:   w.draw(t), to: w.draw(t), other: w.draw(t),
+		method: rapid.SampledFrom([]uint8{vm.MethodSpawn, vm.MethodSpend, vm.MethodSpend, vm.MethodDrain}).Draw(t,
+			"method"),
+		from: w.draw(t), to: w.draw(t), other: w.draw(t),
 		payload: vm.Payload{
 			Nonce:    rapid.SampledFrom([]uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9}).Draw(t, "nonce"),
 			GasPrice: rapid.SampledFrom([]uint64{1, 1, 1, 1, 2, 0, 1 << 62, 1<<64 - 1}).Draw(t, "price"),

@@ -22,7 +22,9 @@ func lone(balance, nextNonce uint64, args vm.SpendArgs, p vm.Payload) (ledger, v
 	a := vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: public})
 	raw := vm.Spend(a, args, p)
 	raw = append(raw, ed25519.Sign(key, raw)...)
-	account := wire.Account{Address: a, Balance: balance, NextNonce: nextNonce, TemplateAddress: &template, State: public[:]}
+	account := wire.Account{
+		Address: a, Balance: balance, NextNonce: nextNonce, TemplateAddress: &template, State: public[:],
+	}
 	return ledger{a: account}, vm.Tx{ID: wire.NewRawTx(raw).ID, Raw: raw}
 }
 
@@ -87,7 +89,8 @@ func TestVerify_MultisigWithRepeatedKey(t *testing.T) {
 	signature := wire.EdSignature(ed25519.Sign(key, raw))
 	valid := func(first, second uint8) bool {
 		var tx vm.Transaction
-		signed := vm.AppendKeyedSignature(vm.AppendKeyedSignature(raw[:len(raw):len(raw)], first, signature), second, signature)
+		signed := vm.AppendKeyedSignature(vm.AppendKeyedSignature(raw[:len(raw):len(raw)], first, signature),
+			second, signature)
 		require.NoError(t, benchMachine().Parse(&tx, signed, ledger{}))
 		return benchMachine().Verify(&tx)
 	}

@@ -249,13 +249,15 @@ func TestAddress_Vectors(t *testing.T) {
 			return &vm.WalletArgs{PublicKey: c.PublicKey.Array32()}
 		case vm.Vault:
 			return &vm.VaultArgs{
-				Owner: wire.Address(c.Owner), Total: uint64(c.Total), Initial: uint64(c.Initial), Start: c.Start, End: c.End,
+				Owner: wire.Address(c.Owner), Total: uint64(c.Total), Initial: uint64(c.Initial),
+				Start: c.Start, End: c.End,
 			}
 		}
 		return &vm.MultisigArgs{Required: c.Required, Keys: nodeIDs(c.PublicKeys)}
 	}
 	parseErrors := map[string]error{
-		"bech32": address.ErrBech32, "length": address.ErrLength, "network": address.ErrNetwork, "reserved": address.ErrReserved,
+		"bech32": address.ErrBech32, "length": address.ErrLength,
+		"network": address.ErrNetwork, "reserved": address.ErrReserved,
 	}
 	vectors.Run(t, "vm/addresses", func(t *testing.T, c addressCase) {
 		switch c.Kind {

@@ -89,8 +89,11 @@ func TestFile_Vectors(t *testing.T) {
 		// parameters of new files.
 		k := f.Crypto.KDFParams
 		k.Salt = nil
-		if f.Crypto.Cipher == "AES-GCM" && got.Master != nil && reflect.DeepEqual(k, wallet.KDFParams{DKLen: 256, Hash: "SHA-256", Iterations: wallet.Iterations}) {
-			again, err := wallet.Seal(f.Meta, &got, c.Password, [16]byte(f.Crypto.KDFParams.Salt), [12]byte(f.Crypto.CipherParams.IV))
+		if f.Crypto.Cipher == "AES-GCM" && got.Master != nil && reflect.DeepEqual(k, wallet.KDFParams{
+			DKLen: 256, Hash: "SHA-256", Iterations: wallet.Iterations,
+		}) {
+			again, err := wallet.Seal(f.Meta, &got, c.Password, [16]byte(f.Crypto.KDFParams.Salt),
+				[12]byte(f.Crypto.CipherParams.IV))
 			require.NoError(t, err)
 			text, err := wallet.Format(again)
 			require.NoError(t, err)
@@ -147,7 +150,8 @@ func TestKeyPair_InDeviceCannotSign(t *testing.T) {
 }
 
 func FuzzFile(f *testing.F) {
-	f.Add([]byte(`{"meta":{},"crypto":{"cipherText":"00","cipherParams":{"iv":"000000000000000000000000"},"kdfparams":{"salt":"00000000000000000000000000000000","iterations":1}}}`), "")
+	f.Add([]byte(`{"meta":{},"crypto":{"cipherText":"00","cipherParams":{"iv":"000000000000000000000000"},`+
+		`"kdfparams":{"salt":"00000000000000000000000000000000","iterations":1}}}`), "")
 	f.Fuzz(func(t *testing.T, raw []byte, password string) {
 		file, err := wallet.Parse(raw)
 		if err != nil || file.Crypto.KDFParams.Iterations > 100 {

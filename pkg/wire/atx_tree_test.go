@@ -37,7 +37,8 @@ func streamSubPost(s *wire.SubPostV2, previous []wire.ATXID) []byte {
 	if int64(s.PrevATXIndex) >= int64(len(previous)) {
 		return nil
 	}
-	return stream(leaf32(s.MarriageIndex), previous[s.PrevATXIndex][:], wide(s.MembershipLeafIndex), streamPost(&s.Post), leaf32(s.NumUnits))
+	return stream(leaf32(s.MarriageIndex), previous[s.PrevATXIndex][:], wide(s.MembershipLeafIndex),
+		streamPost(&s.Post), leaf32(s.NumUnits))
 }
 
 func streamNiPosts(n *wire.NiPostsV2, previous []wire.ATXID) []byte {
@@ -96,7 +97,8 @@ func post() *rapid.Generator[wire.PostV1] {
 
 // count is a length of a list: often small, sometimes full.
 func count(t *rapid.T, label string, limit int) int {
-	return rapid.OneOf(rapid.IntRange(0, 5), rapid.SampledFrom([]int{0, limit - 1, limit}), rapid.IntRange(0, limit)).Draw(t, label)
+	return rapid.OneOf(rapid.IntRange(0, 5), rapid.SampledFrom([]int{0, limit - 1, limit}), rapid.IntRange(0, limit)).
+		Draw(t, label)
 }
 
 func groups(t *rapid.T, previous int) []wire.NiPostsV2 {
@@ -108,7 +110,9 @@ func groups(t *rapid.T, previous int) []wire.NiPostsV2 {
 		out[i].Challenge = id32().Draw(t, "challenge")
 		common := post().Draw(t, "post")
 		for j := range count(t, "posts", wire.MaxSubPosts) {
-			sub := wire.SubPostV2{MarriageIndex: uint32(j), MembershipLeafIndex: uint64(j) << 20, Post: common, NumUnits: 4}
+			sub := wire.SubPostV2{
+				MarriageIndex: uint32(j), MembershipLeafIndex: uint64(j) << 20, Post: common, NumUnits: 4,
+			}
 			// Half of the indices are past the end of the list, which gives empty leaves.
 			sub.PrevATXIndex = rapid.SampledFrom([]uint32{0, 0, uint32(previous), 1 << 31}).Draw(t, "previous")
 			out[i].Posts = append(out[i].Posts, sub)
@@ -119,10 +123,14 @@ func groups(t *rapid.T, previous int) []wire.NiPostsV2 {
 
 func TestActivationTxV2_IDMatchesStreamedTree(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		a := wire.ActivationTxV2{PublishEpoch: wire.EpochID(rapid.Uint32().Draw(t, "epoch")), VRFNonce: rapid.Uint64().Draw(t, "nonce")}
+		a := wire.ActivationTxV2{
+			PublishEpoch: wire.EpochID(rapid.Uint32().Draw(t, "epoch")), VRFNonce: rapid.Uint64().Draw(t, "nonce"),
+		}
 		a.PositioningATX = id32().Draw(t, "positioning")
 		if rapid.Bool().Draw(t, "initial") {
-			a.Initial = &wire.InitialAtxPartsV2{CommitmentATX: id32().Draw(t, "commitment"), Post: post().Draw(t, "post")}
+			a.Initial = &wire.InitialAtxPartsV2{
+				CommitmentATX: id32().Draw(t, "commitment"), Post: post().Draw(t, "post"),
+			}
 		}
 		if rapid.Bool().Draw(t, "married") {
 			id := wire.ATXID(id32().Draw(t, "marriage"))

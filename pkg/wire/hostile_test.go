@@ -156,7 +156,9 @@ func TestDecode_DeclaredLengthsAllocateNothing(t *testing.T) {
 		{"MerkleProofV1", nil, MaxMembershipNodes},
 	}
 	for _, h := range hostile {
-		for limit, class := range map[uint64]error{h.limit: codec.ErrEOF, h.limit + 1: codec.ErrTooManyElements, 1<<32 - 1: codec.ErrTooManyElements} {
+		for limit, class := range map[uint64]error{
+			h.limit: codec.ErrEOF, h.limit + 1: codec.ErrTooManyElements, 1<<32 - 1: codec.ErrTooManyElements,
+		} {
 			input := codec.AppendCompact(slices.Clone(h.before), limit)
 			var err error
 			message := every[h.name]()

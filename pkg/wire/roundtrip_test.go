@@ -154,7 +154,9 @@ func TestMalfeasanceProof_DecodesEveryType(t *testing.T) {
 func TestPublishEpochOf(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := EpochID(number(32).Draw(t, "epoch"))
-		v1 := codec.MustEncode(&ActivationTxV1{InnerActivationTxV1: InnerActivationTxV1{NIPostChallengeV1: NIPostChallengeV1{PublishEpoch: want}}})
+		v1 := codec.MustEncode(&ActivationTxV1{
+			InnerActivationTxV1: InnerActivationTxV1{NIPostChallengeV1: NIPostChallengeV1{PublishEpoch: want}},
+		})
 		v2 := codec.MustEncode(&ActivationTxV2{PublishEpoch: want})
 		unknown := append(codec.MustEncode(&want), rapid.SliceOf(rapid.Byte()).Draw(t, "rest")...)
 		for _, blob := range [][]byte{v1, v2, unknown} {

@@ -25,7 +25,9 @@ func replacedByCheckpoint(table string) bool {
 // replaced tables are archived in a schema named aside. With preserve, the ATXs that local
 // identities build on are retained; the result names the identities for which that failed. No
 // activation may run.
-func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string, s *checkpoint.Snapshot, preserve bool) (*checkpoint.Preserved, error) {
+func RestoreTx(
+	ctx context.Context, tx pgx.Tx, n *network.Params, aside string, s *checkpoint.Snapshot, preserve bool,
+) (*checkpoint.Preserved, error) {
 	local := new(checkpoint.Preserved)
 	if preserve {
 		var err error
@@ -33,7 +35,9 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string, 
 			return nil, err
 		}
 	}
-	if err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool { return !replacedByCheckpoint(table) }); err != nil {
+	if err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
+		return !replacedByCheckpoint(table)
+	}); err != nil {
 		return nil, err
 	}
 	if err := db.RestoreTx(ctx, tx, s, n.ATXVersionAt); err != nil {
@@ -43,7 +47,9 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string, 
 }
 
 // preserved returns what local identities build on and the checkpoint lacks (spec 07 §11.7).
-func preserved(ctx context.Context, tx pgx.Tx, n *network.Params, s *checkpoint.Snapshot) (*checkpoint.Preserved, error) {
+func preserved(
+	ctx context.Context, tx pgx.Tx, n *network.Params, s *checkpoint.Snapshot,
+) (*checkpoint.Preserved, error) {
 	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+Schema().Name); err != nil {
 		return nil, err
 	}
@@ -56,8 +62,9 @@ func preserved(ctx context.Context, tx pgx.Tx, n *network.Params, s *checkpoint.
 		in[s.ATXs[i].ID] = true
 	}
 	golden := n.Genesis.GoldenATX()
-	out := checkpoint.Preserve(local, golden, func(id wire.ATXID) bool { return in[id] }, func(id wire.ATXID) (checkpoint.Links, error) {
-		return db.LinksTx(ctx, tx, id, golden, n.ATXVersions)
-	})
+	out := checkpoint.Preserve(local, golden, func(id wire.ATXID) bool { return in[id] },
+		func(id wire.ATXID) (checkpoint.Links, error) {
+			return db.LinksTx(ctx, tx, id, golden, n.ATXVersions)
+		})
 	return &out, ctx.Err()
 }

@@ -53,7 +53,8 @@ func restoreRecording(t *testing.T, name string) {
 	newest := slices.MaxFunc(slices.Collect(maps.Values(before)), func(a, b atx.Row) int {
 		return cmp.Or(cmp.Compare(a.PublishEpoch, b.PublishEpoch), wire.Compare(a.ID, b.ID))
 	})
-	_, err := w.db.Exec(t.Context(), `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $1, 4)`, newest.NodeID[:])
+	_, err := w.db.Exec(t.Context(), `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $1, 4)`,
+		newest.NodeID[:])
 	require.NoError(t, err)
 	snapshot := new(checkpoint.Snapshot)
 	for a, err := range read.CheckpointATXs(t.Context(), w.db) {
@@ -92,7 +93,8 @@ func restoreRecording(t *testing.T, name string) {
 		require.NoError(t, err)
 		require.Empty(t, rows)
 		w.stop()
-		_, err = w.db.Exec(t.Context(), `INSERT INTO preserved (id, received, blob) SELECT id, received, blob FROM atxs WHERE blob IS NOT NULL`)
+		_, err = w.db.Exec(t.Context(),
+			`INSERT INTO preserved (id, received, blob) SELECT id, received, blob FROM atxs WHERE blob IS NOT NULL`)
 		require.NoError(t, err)
 	}
 }

@@ -33,7 +33,8 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 	holds(t, w, 2)
 	published := make(chan []byte, 9)
 	go func() {
-		_ = bus.Consume(t.Context(), w.gossip, contract.GossipOut(contract.TopicMalfeasance), bus.ConsumerConfig{Durable: "test"},
+		_ = bus.Consume(t.Context(), w.gossip, contract.GossipOut(contract.TopicMalfeasance),
+			bus.ConsumerConfig{Durable: "test"},
 			func(_ context.Context, d bus.Delivery[[]byte]) error {
 				published <- d.Message
 				return nil
@@ -74,7 +75,9 @@ func TestCopiedKey_IsRetired(t *testing.T) {
 				s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 				s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 			}}
-			f.services = []*postService{newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3)}
+			f.services = []*postService{
+				newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3),
+			}
 			f.restart()
 			f.connect(false)
 			f.reach(read.StepWaitPoet)

@@ -70,7 +70,8 @@ func newFuzzed(f *testing.F, name string, atxs []recordedATX, poets []recordedPo
 			w.sync(f, wire.HintATX, wire.Hash32(a.ID), a.Blob)
 		}
 	}
-	_, err := w.db.Exec(f.Context(), `INSERT INTO atxs VALUES (1000000, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
+	_, err := w.db.Exec(f.Context(),
+		`INSERT INTO atxs VALUES (1000000, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
 		make([]byte, 32), z.culprit[:], make([]byte, 24))
 	require.NoError(f, err)
 	require.Eventually(f, func() bool {
@@ -100,7 +101,8 @@ func FuzzRequests(f *testing.F) {
 		f.Add(uint8(askSign), id[:], append([]byte{byte(signing.Ballot)}, ballot...))
 		ballot[0] ^= 1
 		f.Add(uint8(askSign), id[:], append([]byte{byte(signing.Ballot)}, ballot...))
-		f.Add(uint8(askSign), id[:], append([]byte{byte(signing.Hare)}, codec.MustEncode(&wire.HareMetadata{Layer: 5, Round: 3})...))
+		f.Add(uint8(askSign), id[:],
+			append([]byte{byte(signing.Hare)}, codec.MustEncode(&wire.HareMetadata{Layer: 5, Round: 3})...))
 		f.Add(uint8(askVRF), id[:], []byte("message"))
 	}
 	f.Fuzz(func(t *testing.T, kind uint8, name, body []byte) {
@@ -142,14 +144,17 @@ func FuzzRequests(f *testing.F) {
 
 func (z *fuzzed) gossiped(t *testing.T, topic contract.GossipTopic, body []byte) bool {
 	t.Helper()
-	j, err := bus.Request(t.Context(), z.gossip, contract.GossipIn(topic), contract.PeerMessage{Peer: "peer", Body: body})
+	j, err := bus.Request(t.Context(), z.gossip, contract.GossipIn(topic),
+		contract.PeerMessage{Peer: "peer", Body: body})
 	require.NoError(t, err)
 	return accepted(t, j)
 }
 
 func (z *fuzzed) fetched(t *testing.T, kind wire.Hint, hash wire.Hash32, body []byte) bool {
 	t.Helper()
-	j, err := bus.Request(t.Context(), z.gossip, contract.SyncIn(kind), contract.FetchedObject{Peer: "peer", Hash: hash, Body: body})
+	j, err := bus.Request(t.Context(), z.gossip, contract.SyncIn(kind), contract.FetchedObject{
+		Peer: "peer", Hash: hash, Body: body,
+	})
 	require.NoError(t, err)
 	return accepted(t, j)
 }
@@ -180,7 +185,9 @@ func (z *fuzzed) fuzzSign(t *testing.T, node wire.NodeID, body []byte) {
 		return
 	}
 	domain, body := signing.Domain(body[0]), body[1:]
-	r, err := bus.Request(t.Context(), z.consensus, contract.Sign(z.cfg.Replica), contract.SignRequest{Items: []contract.SignItem{{NodeID: node, Domain: uint8(domain), Body: body}}})
+	r, err := bus.Request(t.Context(), z.consensus, contract.Sign(z.cfg.Replica), contract.SignRequest{
+		Items: []contract.SignItem{{NodeID: node, Domain: uint8(domain), Body: body}},
+	})
 	require.NoError(t, err)
 	require.Len(t, r.Results, 1)
 	result := r.Results[0]
@@ -198,7 +205,9 @@ func (z *fuzzed) fuzzSign(t *testing.T, node wire.NodeID, body []byte) {
 }
 
 func (z *fuzzed) fuzzVRF(t *testing.T, node wire.NodeID, message []byte) {
-	r, err := bus.Request(t.Context(), z.consensus, contract.ProveVRF(z.cfg.Replica), contract.VRFRequest{Items: []contract.VRFItem{{NodeID: node, Message: message}}})
+	r, err := bus.Request(t.Context(), z.consensus, contract.ProveVRF(z.cfg.Replica), contract.VRFRequest{
+		Items: []contract.VRFItem{{NodeID: node, Message: message}},
+	})
 	if len(message) > 1024 && err != nil {
 		return // longer than any message of the protocol
 	}

@@ -46,7 +46,9 @@ type Quarantine struct {
 // rows that a restored database lacks: all slots until now. Signing that was suspended because of a
 // copy or a restore resumes after that; the operator's identities also need a new key transfer. db
 // connects as activation.
-func QuarantineRestored(ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string) (Quarantine, error) {
+func QuarantineRestored(
+	ctx context.Context, db *store.DB, params *network.Params, now time.Time, reason string,
+) (Quarantine, error) {
 	layer := params.Clock().LayerAt(now)
 	through := guard.LostUntil(layer, params.Epoch(layer))
 	q := Quarantine{Layer: wire.LayerID(through[signing.SlotBallot]), Epoch: wire.EpochID(through[signing.SlotATX])}

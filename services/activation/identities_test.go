@@ -63,7 +63,8 @@ func TestReplicas_ShareIdentities(t *testing.T) {
 	}, 20*time.Second, 10*time.Millisecond)
 	// A process that ends without resigning is followed within two TTLs.
 	stop()
-	_, err := w.db.Exec(t.Context(), "INSERT INTO members SELECT 'gone', (SELECT identities FROM members LIMIT 1), clock_timestamp() + interval '1 s'")
+	_, err := w.db.Exec(t.Context(), "INSERT INTO members SELECT 'gone', (SELECT identities FROM members LIMIT 1), "+
+		"clock_timestamp() + interval '1 s'")
 	require.NoError(t, err)
 	require.Eventually(t, func() bool { return w.heldBy(t)[own] < 20 }, 20*time.Second, 10*time.Millisecond)
 	require.Eventually(t, func() bool { return w.heldBy(t)[own] == 20 }, 20*time.Second, 10*time.Millisecond)
@@ -75,7 +76,8 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	w := start(t, params, func(s *setup) { s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys })
 	holder := w.cfg.Replica
 	add := func(name string, create bool) (contract.IdentityReply, error) {
-		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder), contract.AddIdentityRequest{Name: name, Create: create})
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(holder),
+			contract.AddIdentityRequest{Name: name, Create: create})
 	}
 	for _, bad := range []string{"", ".key", "a", "../a.key", "x/y.key"} {
 		_, err := add(bad, true)
@@ -97,9 +99,10 @@ func TestIdentities_AddExportImport(t *testing.T) {
 
 	ballot := func(layer wire.LayerID, what byte) contract.SignResult {
 		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}})
-		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(holder), contract.SignRequest{Items: []contract.SignItem{
-			{NodeID: made.Node, Domain: uint8(signing.Ballot), Body: body},
-		}})
+		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(holder),
+			contract.SignRequest{Items: []contract.SignItem{
+				{NodeID: made.Node, Domain: uint8(signing.Ballot), Body: body},
+			}})
 
 		require.NoError(t, err)
 		return r.Results[0]
@@ -146,9 +149,10 @@ func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
 	w := start(t, params, func(s *setup) { s.config.Identities = dir })
 	ballot := func(id wire.NodeID, layer wire.LayerID) contract.SignOutcome {
 		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer})
-		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(w.cfg.Replica), contract.SignRequest{Items: []contract.SignItem{
-			{NodeID: id, Domain: uint8(signing.Ballot), Body: body},
-		}})
+		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(w.cfg.Replica),
+			contract.SignRequest{Items: []contract.SignItem{
+				{NodeID: id, Domain: uint8(signing.Ballot), Body: body},
+			}})
 
 		require.NoError(t, err)
 		return r.Results[0].Outcome
@@ -173,7 +177,9 @@ func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
 
 func TestSmeshing_StopAndCoinbase(t *testing.T) {
 	dir, _ := identities(t, 1)
-	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys })
+	w := start(t, network.Fastnet(), func(s *setup) {
+		s.config.Identities, s.config.Smeshing.InitKeys = dir, noInitKeys
+	})
 	ask := func(r contract.SmeshingRequest) contract.SmeshingReply {
 		reply, err := bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica), r)
 		require.NoError(t, err)
@@ -193,7 +199,8 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 	one, two, other := wire.Address{1}, wire.Address{2}, wire.Address{7}
 	run := func(coinbase wire.Address) *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.Smeshing.InitKeys = url, dir, coinbase, time.Second, noInitKeys
+			s.url, s.config.Identities, s.config.Coinbase, s.config.LeaseTTL, s.config.Smeshing.InitKeys =
+				url, dir, coinbase, time.Second, noInitKeys
 		})
 	}
 	ask := func(w *world, holder string, r contract.SmeshingRequest) contract.SmeshingReply {
@@ -204,12 +211,16 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 		return reply
 	}
 	w := run(one)
-	require.Equal(t, contract.SmeshingReply{Smeshing: true, Coinbase: one}, ask(w, w.cfg.Replica, contract.SmeshingRequest{}))
+	require.Equal(t, contract.SmeshingReply{Smeshing: true, Coinbase: one},
+		ask(w, w.cfg.Replica, contract.SmeshingRequest{}))
 	leave := w.startReplica(t, "other")
 	off := false
 	set := contract.SmeshingReply{Coinbase: other}
-	require.Equal(t, set, ask(w, w.cfg.Replica, contract.SmeshingRequest{Smeshing: &off, Coinbase: &other, Data: &contract.DataOptions{Units: 3}}))
-	require.Eventually(t, func() bool { return ask(w, "other", contract.SmeshingRequest{}) == set }, 20*time.Second, 10*time.Millisecond)
+	require.Equal(t, set, ask(w, w.cfg.Replica, contract.SmeshingRequest{
+		Smeshing: &off, Coinbase: &other, Data: &contract.DataOptions{Units: 3},
+	}))
+	require.Eventually(t, func() bool { return ask(w, "other", contract.SmeshingRequest{}) == set }, 20*time.Second,
+		10*time.Millisecond)
 	leave()
 
 	for _, c := range []struct{ configured, holds wire.Address }{{one, other}, {one, other}, {two, two}, {one, one}} {
@@ -221,7 +232,8 @@ func TestSettings_OutliveRestarts(t *testing.T) {
 		require.Equal(t, read.StepStopped, steps[0].Step)
 	}
 	on := true
-	require.Equal(t, contract.SmeshingReply{Smeshing: true, Coinbase: one}, ask(w, w.cfg.Replica, contract.SmeshingRequest{Smeshing: &on}))
+	require.Equal(t, contract.SmeshingReply{Smeshing: true, Coinbase: one},
+		ask(w, w.cfg.Replica, contract.SmeshingRequest{Smeshing: &on}))
 }
 
 // A configuration that does not start smeshing concerns the supervised identity; an operator's stop
@@ -233,7 +245,8 @@ func TestSmeshingOff_HoldsBackLocalKeyOnly(t *testing.T) {
 	url := storetest.URL(t, Schema())
 	run := func() *world {
 		return start(t, network.Fastnet(), func(s *setup) {
-			s.url, s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys = url, dir, time.Second, noInitKeys
+			s.url, s.config.Identities, s.config.LeaseTTL, s.config.Smeshing.InitKeys =
+				url, dir, time.Second, noInitKeys
 			s.config.Smeshing.Off = true
 		})
 	}
@@ -254,7 +267,8 @@ func TestSmeshingOff_HoldsBackLocalKeyOnly(t *testing.T) {
 	require.False(t, reply.Smeshing)
 	require.Equal(t, key.NodeID(), *reply.Supervised)
 	require.Equal(t, []string{keyfile.LocalName}, stopped(w))
-	_, err = bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica), contract.SmeshingRequest{Smeshing: &off})
+	_, err = bus.Request(t.Context(), w.supervisor, contract.Smeshing(w.cfg.Replica),
+		contract.SmeshingRequest{Smeshing: &off})
 	require.NoError(t, err)
 	w.stop()
 	require.Len(t, stopped(run()), 2)

@@ -80,9 +80,13 @@ func (o *owner) retire() (contract.RetireReply, error) {
 
 // signs waits until the identity is held, and requests the signature of a ballot.
 func (o *owner) signs(layer wire.LayerID) (signed bool) {
-	item := contract.SignItem{NodeID: o.key.NodeID(), Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{Layer: layer})}
+	item := contract.SignItem{
+		NodeID: o.key.NodeID(),
+		Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{Layer: layer}),
+	}
 	require.Eventually(o.t, func() bool {
-		r, err := bus.Request(o.t.Context(), o.consensus, contract.Sign(o.cfg.Replica), contract.SignRequest{Items: []contract.SignItem{item}})
+		r, err := bus.Request(o.t.Context(), o.consensus, contract.Sign(o.cfg.Replica),
+			contract.SignRequest{Items: []contract.SignItem{item}})
 		signed = err == nil && r.Results[0].Outcome == contract.Signed
 		return signed || err == nil && r.Results[0].Outcome == contract.SignRefused
 	}, 20*time.Second, 10*time.Millisecond)
@@ -126,7 +130,9 @@ func TestKeyImport_BackupDoesNotUndoRetirement(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.imported(o.transfer(nil, true)))
 	// Database and key file are from before the retirement.
-	require.NoError(t, keyfile.Store(o.cfg.Identities, keyfile.Identity{Name: o.name + keyfile.RetiredSuffix, Key: o.key}))
+	require.NoError(t, keyfile.Store(o.cfg.Identities, keyfile.Identity{
+		Name: o.name + keyfile.RetiredSuffix, Key: o.key,
+	}))
 	_, err := keyfile.Load(o.cfg.Identities)
 	require.ErrorIs(t, err, keyfile.ErrNoKeys)
 	require.False(t, o.imported(nil))

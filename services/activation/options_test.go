@@ -19,7 +19,8 @@ import (
 
 func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) (input []byte) {
 	require.Eventually(t, func() bool {
-		return w.db.QueryRow(t.Context(), "SELECT input FROM tasks WHERE kind = $1 AND node_id = $2", int16(kind), id[:]).Scan(&input) == nil
+		return w.db.QueryRow(t.Context(), "SELECT input FROM tasks WHERE kind = $1 AND node_id = $2", int16(kind),
+			id[:]).Scan(&input) == nil
 	}, 20*time.Second, 10*time.Millisecond)
 	return input
 }
@@ -32,10 +33,13 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 		s.config.Identities, s.config.Smeshing.InitKeys = dir, keyfile.Patterns{keyfile.LocalName}
 	})
 	add := func(o contract.IdentityOptions) (contract.IdentityReply, error) {
-		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica), contract.AddIdentityRequest{Name: "new.key", Create: true, Options: &o})
+		return bus.Request(t.Context(), w.supervisor, contract.AddIdentity(w.cfg.Replica), contract.AddIdentityRequest{
+			Name: "new.key", Create: true, Options: &o,
+		})
 	}
 	configure := func(id wire.NodeID, o contract.IdentityOptions) error {
-		_, err := bus.Request(t.Context(), w.supervisor, contract.ConfigureIdentity(w.cfg.Replica), contract.ConfigureIdentityRequest{Node: id, Options: o})
+		_, err := bus.Request(t.Context(), w.supervisor, contract.ConfigureIdentity(w.cfg.Replica),
+			contract.ConfigureIdentityRequest{Node: id, Options: o})
 		return err
 	}
 	units := func(id wire.NodeID) uint32 {
@@ -70,7 +74,9 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	take := func(place string) (ids []wire.NodeID) {
 		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "at " + place, Place: place})
 		require.NoError(t, err)
-		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{Worker: place, Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9})
+		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{
+			Worker: place, Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9,
+		})
 		require.NoError(t, err)
 		for _, task := range taken {
 			ids = append(ids, task.Node)

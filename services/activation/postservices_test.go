@@ -29,12 +29,14 @@ func connectPostService(t *testing.T, address string, id wire.NodeID) {
 	require.NoError(t, err)
 	_, err = stream.Recv()
 	require.NoError(t, err)
-	require.NoError(t, stream.Send(&pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{
-		Meta: &pb.Metadata{NodeId: id[:], CommitmentAtxId: make([]byte, 32), NumUnits: 4, LabelsPerUnit: 128},
-	}}}))
+	require.NoError(t,
+		stream.Send(&pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{
+			Meta: &pb.Metadata{NodeId: id[:], CommitmentAtxId: make([]byte, 32), NumUnits: 4, LabelsPerUnit: 128},
+		}}}))
 }
 
-const unknownMetric = `# HELP smeshery_activation_unknown_post_services Post-services of the last minute for identities whose key no running activation has.
+const unknownMetric = `# HELP smeshery_activation_unknown_post_services ` +
+	`Post-services of the last minute for identities whose key no running activation has.
 # TYPE smeshery_activation_unknown_post_services gauge
 smeshery_activation_unknown_post_services 1
 `
@@ -51,12 +53,14 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 	})
 	published := make(chan events.Body, 9)
 	go func() {
-		_ = bus.Follow(t.Context(), w.supervisor, contract.AllEvents(), 0, func(_ context.Context, d bus.Delivery[contract.Event]) error {
-			if body, err := events.Decode(d.Message); err != nil || d.Message.Kind == new(events.PostServiceUnknown).Kind() {
-				published <- body
-			}
-			return nil
-		})
+		_ = bus.Follow(t.Context(), w.supervisor, contract.AllEvents(), 0,
+			func(_ context.Context, d bus.Delivery[contract.Event]) error {
+				if body, err := events.Decode(d.Message); err != nil ||
+					d.Message.Kind == new(events.PostServiceUnknown).Kind() {
+					published <- body
+				}
+				return nil
+			})
 	}()
 	address := w.scheduler.PostAddr("post").String()
 	connectPostService(t, address, keys[0].NodeID())
@@ -68,7 +72,8 @@ func TestPostServiceWithoutKey_IsReported(t *testing.T) {
 		return err == nil && len(unknown) == 1 && unknown[0].Node == stranger
 	}, 10*time.Second, 10*time.Millisecond)
 	require.Eventually(t, func() bool {
-		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric), "smeshery_activation_unknown_post_services") == nil
+		return testutil.GatherAndCompare(w.registry, strings.NewReader(unknownMetric),
+			"smeshery_activation_unknown_post_services") == nil
 	}, 10*time.Second, 10*time.Millisecond)
 	require.Empty(t, published)
 }

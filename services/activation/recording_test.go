@@ -150,7 +150,8 @@ func compareFeed(t *testing.T, w *world, atxs []recordedATX) {
 		want := atxs[i].row()
 		require.Equal(t, read.ATX{
 			Seq: int64(i) + 1, ID: want.ID, PublishEpoch: want.PublishEpoch, Node: want.NodeID, Coinbase: want.Coinbase,
-			Weight: want.Weight, BaseHeight: want.BaseHeight, Ticks: want.Ticks, VRFNonce: want.VRFNonce, Received: want.Received,
+			Weight: want.Weight, BaseHeight: want.BaseHeight, Ticks: want.Ticks,
+			VRFNonce: want.VRFNonce, Received: want.Received,
 		}, feed[i])
 	}
 }

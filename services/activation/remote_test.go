@@ -49,17 +49,21 @@ type postService struct {
 	asked int
 }
 
-func newPostService(t *testing.T, id wire.NodeID, commitment wire.ATXID, params post.Params, units uint32) *postService {
+func newPostService(
+	t *testing.T, id wire.NodeID, commitment wire.ATXID, params post.Params, units uint32,
+) *postService {
 	p := &postService{dir: t.TempDir(), params: params, stop: func() {}}
 	session, err := postdata.Open(postdata.Options{
-		Dir: postdata.At(p.dir), NodeID: id, CommitmentATX: commitment, NumUnits: units, MaxFileSize: 1 << 20, BatchSize: 128,
+		Dir: postdata.At(p.dir), NodeID: id, CommitmentATX: commitment, NumUnits: units,
+		MaxFileSize: 1 << 20, BatchSize: 128,
 		Params: params, Engine: cpu.New(1),
 	})
 	require.NoError(t, err)
 	require.NoError(t, session.Run(t.Context()))
 	m := session.Metadata()
 	p.meta = &pb.Metadata{
-		NodeId: id[:], CommitmentAtxId: m.CommitmentATX[:], Nonce: m.Nonce, NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
+		NodeId: id[:], CommitmentAtxId: m.CommitmentATX[:], Nonce: m.Nonce,
+		NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
 	}
 	return p
 }
@@ -227,7 +231,8 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 		s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 	}}
 	for _, k := range keys {
-		f.services = append(f.services, newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3))
+		f.services = append(f.services,
+			newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3))
 	}
 
 	f.restart()
@@ -272,7 +277,8 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 	f.restart()
 	f.reach(read.StepWaitWindow)
 
-	rows, err := f.db.Query(t.Context(), "SELECT node_id, effective_units, commitment, vrf_nonce FROM atxs WHERE publish_epoch = 1")
+	rows, err := f.db.Query(t.Context(),
+		"SELECT node_id, effective_units, commitment, vrf_nonce FROM atxs WHERE publish_epoch = 1")
 	require.NoError(t, err)
 	defer rows.Close()
 	found := 0

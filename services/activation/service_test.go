@@ -34,7 +34,8 @@ func TestNew_ReportsAllProblems(t *testing.T) {
 func TestRun_RejectsOldSchema(t *testing.T) {
 	w := start(t, network.Fastnet(), nil)
 	w.stop()
-	other := storetest.Open(t, storetest.URL(t, store.Schema{Name: "activation", Parts: Schema().Parts[:2]}), "activation")
+	other := storetest.Open(t, storetest.URL(t, store.Schema{Name: "activation", Parts: Schema().Parts[:2]}),
+		"activation")
 	deps := w.deps
 	deps.DB, deps.Registry = other, nil
 	s, err := New(w.cfg, deps)
@@ -60,7 +61,8 @@ func TestATX_Gossiped(t *testing.T) {
 	w := start(t, paramsOf(t, name), nil)
 	w.clock.Set(time.Unix(0, a.Received))
 	heard := make(chan struct{}, 8)
-	_, err := bus.Subscribe(t.Context(), w.consensus, contract.NewRows(contract.ActivationService, contract.FeedATXs), false,
+	_, err := bus.Subscribe(t.Context(), w.consensus, contract.NewRows(contract.ActivationService, contract.FeedATXs),
+		false,
 		bus.Queue{Length: 8, Full: 2}, func(context.Context, contract.None) { heard <- struct{}{} })
 	require.NoError(t, err)
 
@@ -110,7 +112,8 @@ func TestSkipPosts_LeavesValidityUnknown(t *testing.T) {
 		}
 		require.Equal(t, skip, w.offer(t, contract.TopicATX, "peer", a.Blob).Action == validation.Accept)
 		if skip {
-			require.Zero(t, rowsOf(t, w, []recordedATX{a})[a.ID.Array32()].Validity, "so that it is verified before an identity builds on it")
+			require.Zero(t, rowsOf(t, w, []recordedATX{a})[a.ID.Array32()].Validity,
+				"so that it is verified before an identity builds on it")
 		}
 	}
 }
@@ -134,7 +137,8 @@ func (w *world) metric(t testing.TB, name, label, value string) float64 {
 func TestGossip_IgnoredUntilSynced(t *testing.T) {
 	w := start(t, network.Fastnet(), func(s *setup) { s.config.Live = true })
 	for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicMalfeasance} {
-		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "not_synced"}, w.offer(t, topic, "peer", []byte("x")))
+		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "not_synced"},
+			w.offer(t, topic, "peer", []byte("x")))
 	}
 	require.Equal(t, validation.Reject, w.sync(t, wire.HintATX, wire.Hash32{}, nil).Action)
 }
@@ -150,13 +154,16 @@ func TestGossip_InternalErrorIsNoResult(t *testing.T) {
 	require.NoError(t, err)
 	for _, call := range []func() (validation.Result, error){
 		func() (validation.Result, error) {
-			return bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: a.Blob})
+			return bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicATX),
+				contract.PeerMessage{Body: a.Blob})
 		},
 		func() (validation.Result, error) {
-			return bus.Request(t.Context(), w.gossip, contract.SyncIn(wire.HintPoet), contract.FetchedObject{Body: a.Blob})
+			return bus.Request(t.Context(), w.gossip, contract.SyncIn(wire.HintPoet),
+				contract.FetchedObject{Body: a.Blob})
 		},
 		func() (validation.Result, error) {
-			return bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicMalfeasance), contract.PeerMessage{Body: a.Blob})
+			return bus.Request(t.Context(), w.gossip, contract.GossipIn(contract.TopicMalfeasance),
+				contract.PeerMessage{Body: a.Blob})
 		},
 	} {
 		j, err := call()
@@ -203,14 +210,18 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 		{NodeID: id, Domain: uint8(signing.Ballot), Body: rival},
 		{NodeID: id, Domain: uint8(signing.Hare), Body: hare},
 		{NodeID: id, Domain: uint8(signing.Hare), Body: certify},
-		{NodeID: id, Domain: uint8(signing.BeaconFirst), Body: codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4})},
+		{
+			NodeID: id,
+			Domain: uint8(signing.BeaconFirst), Body: codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4}),
+		},
 		{NodeID: id, Domain: uint8(signing.ATX), Body: codec.MustEncode(&wire.ATXMetadata{PublishEpoch: 4})},
 		{NodeID: id, Domain: uint8(signing.Poet), Body: make([]byte, 32)},
 		{NodeID: id, Domain: uint8(signing.Ballot), Body: append(layer, 0)},
 		{NodeID: id, Domain: 77, Body: layer},
 		{NodeID: wire.NodeID{1}, Domain: uint8(signing.Ballot), Body: layer},
 	}
-	r, err := bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService), contract.SignRequest{Items: items})
+	r, err := bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
+		contract.SignRequest{Items: items})
 	require.NoError(t, err)
 	var got []contract.SignOutcome
 	verifier := signing.NewVerifier(prefix[:])
@@ -224,19 +235,22 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 		contract.SignRefused, contract.SignRefused, contract.SignRefused, contract.SignRefused, contract.SignNotHeld,
 	}, got)
 
-	proofs, err := bus.Request(t.Context(), w.consensus, contract.ProveVRF(contract.ActivationService), contract.VRFRequest{Items: []contract.VRFItem{
-		{NodeID: id, Message: []byte("m")}, {NodeID: wire.NodeID{1}, Message: []byte("m")},
-	}})
+	proofs, err := bus.Request(t.Context(), w.consensus, contract.ProveVRF(contract.ActivationService),
+		contract.VRFRequest{Items: []contract.VRFItem{
+			{NodeID: id, Message: []byte("m")}, {NodeID: wire.NodeID{1}, Message: []byte("m")},
+		}})
 
 	require.NoError(t, err)
 	require.True(t, vrf.Verify(id, []byte("m"), proofs.Results[0].Proof))
 	require.Equal(t, contract.SignNotHeld, proofs.Results[1].Outcome)
 
 	w.stop()
-	_, err = bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService), contract.SignRequest{Items: items})
+	_, err = bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),
+		contract.SignRequest{Items: items})
 	require.ErrorIs(t, err, bus.Unavailable)
 	var resigned int
-	require.NoError(t, w.db.QueryRow(t.Context(), "SELECT count(*) FROM audit WHERE event = 'lease_resigned'").Scan(&resigned))
+	require.NoError(t,
+		w.db.QueryRow(t.Context(), "SELECT count(*) FROM audit WHERE event = 'lease_resigned'").Scan(&resigned))
 	require.Equal(t, len(keys), resigned)
 }
 
@@ -282,7 +296,8 @@ func TestMalfeasance_GossipedAndFetched(t *testing.T) {
 // addATX stores an ATX of epoch 1 without validating it.
 func (w *world) addATX(t testing.TB, id wire.ATXID, node wire.NodeID) {
 	t.Helper()
-	_, err := w.db.Exec(t.Context(), `INSERT INTO atxs VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
+	_, err := w.db.Exec(t.Context(),
+		`INSERT INTO atxs VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
 		id[:], node[:], make([]byte, 24))
 	require.NoError(t, err)
 }

@@ -43,7 +43,8 @@ func copiedDatabase(t *testing.T, url string) string {
 	t.Helper()
 	to := storetest.Copy(t, url)
 	_, err := storetest.Open(t, to, "").Exec(t.Context(), `UPDATE activation.installation SET server =
-		(SELECT system_identifier FROM pg_control_system()) || '/' || (SELECT oid FROM pg_database WHERE datname = current_database())`)
+		(SELECT system_identifier FROM pg_control_system()) || '/' || (SELECT oid FROM pg_database
+		WHERE datname = current_database())`)
 	require.NoError(t, err)
 	return to
 }
@@ -68,7 +69,8 @@ func TestSuspended(t *testing.T) {
 			"have signed with another database"},
 		"database restored from an older backup": {func(t *testing.T, h *home) {
 			db := storetest.Open(t, h.url, "")
-			_, err := db.Exec(t.Context(), `ALTER TABLE activation.audit DISABLE TRIGGER USER; DELETE FROM activation.audit`)
+			_, err := db.Exec(t.Context(),
+				`ALTER TABLE activation.audit DISABLE TRIGGER USER; DELETE FROM activation.audit`)
 			require.NoError(t, err)
 		}, "lacks rows that it had"},
 		"database restored from a dump": {func(t *testing.T, h *home) {
@@ -155,7 +157,8 @@ func TestSuspended_WhileAnotherNodeHasTheKeys(t *testing.T) {
 	second := other.start(t)
 	suspended := func(reason string) {
 		t.Helper()
-		_, err := bus.Request(t.Context(), second.supervisor, contract.AddIdentity(second.cfg.Replica), contract.AddIdentityRequest{Name: "a.key"})
+		_, err := bus.Request(t.Context(), second.supervisor, contract.AddIdentity(second.cfg.Replica),
+			contract.AddIdentityRequest{Name: "a.key"})
 		require.NoError(t, err, "it has the service check once more")
 		require.Zero(t, len(second.keyring.Terms()))
 		require.ErrorContains(t, second.Stalled(), reason)

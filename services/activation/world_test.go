@@ -59,7 +59,8 @@ func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	require.NoError(t, err)
 	t.Cleanup(w.server.Stop)
 	own := connect(t, w.server, contract.ActivationService)
-	w.gossip, w.consensus = connect(t, w.server, contract.GossipService), connect(t, w.server, contract.ConsensusService)
+	w.gossip, w.consensus = connect(t, w.server, contract.GossipService),
+		connect(t, w.server, contract.ConsensusService)
 	w.supervisor = connect(t, w.server, contract.SupervisorAccount)
 	set.deps.DB, set.deps.Bus, set.deps.Log = w.db, own, slog.New(slog.DiscardHandler)
 	set.deps.Registry, set.deps.Now, set.deps.Timer = w.registry, w.clock.Now, w.clock.Timer
@@ -95,7 +96,9 @@ func connect(t testing.TB, server *bus.Server, service string) *bus.Conn {
 
 // sync sends an object as gossip does after it fetched it.
 func (w *world) sync(t testing.TB, kind wire.Hint, hash wire.Hash32, body []byte) validation.Result {
-	j, err := bus.Request(t.Context(), w.gossip, contract.SyncIn(kind), contract.FetchedObject{Peer: "peer", Hash: hash, Body: body})
+	j, err := bus.Request(t.Context(), w.gossip, contract.SyncIn(kind), contract.FetchedObject{
+		Peer: "peer", Hash: hash, Body: body,
+	})
 	require.NoError(t, err)
 	return j
 }

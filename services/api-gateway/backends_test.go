@@ -75,7 +75,9 @@ func readFacts(t testing.TB) *facts {
 // params returns the PoST parameters.
 func (f *facts) params() network.PostParams {
 	p := &f.post
-	return network.PostParams{LabelsPerUnit: p.LabelsPerUnit, MinNumUnits: p.MinNumUnits, MaxNumUnits: p.MaxNumUnits, K1: p.K1, K2: p.K2}
+	return network.PostParams{
+		LabelsPerUnit: p.LabelsPerUnit, MinNumUnits: p.MinNumUnits, MaxNumUnits: p.MaxNumUnits, K1: p.K1, K2: p.K2,
+	}
 }
 
 // smeshing simulates the identities of the vectors.
@@ -93,7 +95,9 @@ func newSmeshing(t testing.TB, seed *seedtest.Seed, f *facts) *smeshing {
 		State:    f.setup.GetStatus().GetState(), Labels: f.setup.GetStatus().GetNumLabelsWritten(),
 	}}
 	if o := f.setup.GetStatus().GetOpts(); o != nil {
-		s.now.Options = &contract.DataOptions{Dir: o.DataDir, Units: o.NumUnits, MaxFileSize: o.MaxFileSize, Throttle: o.Throttle}
+		s.now.Options = &contract.DataOptions{
+			Dir: o.DataDir, Units: o.NumUnits, MaxFileSize: o.MaxFileSize, Throttle: o.Throttle,
+		}
 		s.now.Provider = o.ProviderId
 	}
 	for _, id := range seed.Smesher.IDs {

@@ -39,34 +39,43 @@ func fill(b *testing.B, g *gateway) {
 	}
 	busy := g.Seed.Address(b, g.Seed.Smesher.Coinbase)
 	exec(`INSERT INTO accounts (address, layer, balance, next_nonce, state)
-		SELECT '\x00000000'::bytea || substr(sha256(int4send(i)), 1, 20), 100 + i / 50, i, 0, '' FROM generate_series(1, $1) i`, many)
+		SELECT '\x00000000'::bytea || substr(sha256(int4send(i)), 1, 20), 100 + i / 50, i, 0, ''
+		FROM generate_series(1, $1) i`, many)
 	exec(`INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward)
-		SELECT sha256(int4send(i % 5000)), 100 + i / 50, '\x00000000'::bytea || substr(sha256(int4send(i % 1000)), 1, 20), 9, 8
+		SELECT sha256(int4send(i % 5000)), 100 + i / 50, '\x00000000'::bytea || substr(sha256(int4send(i % 1000)), 1,
+		20), 9, 8
 		FROM generate_series(1, $1) i ON CONFLICT DO NOTHING`, many)
 	exec(`INSERT INTO results (id, layer, block, header, result, addresses)
 		SELECT sha256(int8send(i)), 100 + i / 50, t.block,
 			'\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20) || substr(t.header, 25), t.result,
-			ARRAY['\x00000000'::bytea || substr(sha256(int4send(i)), 1, 20), '\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20)]
+			ARRAY['\x00000000'::bytea || substr(sha256(int4send(i)), 1, 20),
+		'\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20)]
 				|| CASE WHEN i % 10 = 0 THEN ARRAY[$2::bytea] ELSE '{}' END
 		FROM generate_series(1, $1) i, (SELECT * FROM results LIMIT 1) t`, many, busy[:])
 	exec(`INSERT INTO transactions (id, raw, received, header, principal, nonce)
 		SELECT sha256(int8send(i)), t.raw, i, a || substr(t.header, 25), a, i FROM generate_series(1, $1) i,
 			LATERAL (SELECT '\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20)) AS p (a),
 			(SELECT * FROM transactions WHERE header IS NOT NULL LIMIT 1) t`, many+many/100)
-	exec("INSERT INTO layers (layer, applied_block) SELECT 100 + i, decode(repeat('00', 20), 'hex') FROM generate_series(0, $1) i", manyLayers)
+	exec("INSERT INTO layers (layer, applied_block) SELECT 100 + i, decode(repeat('00', 20), "+
+		"'hex') FROM generate_series(0, $1) i", manyLayers)
 	exec(`INSERT INTO blocks (id, seq, layer, height, blob)
-		SELECT substr(sha256(int8send(i)), 1, 20), 100 + i, 100 + i * 9 / 10, 0, '' FROM generate_series(1, $1) i`, manyLayers)
+		SELECT substr(sha256(int8send(i)), 1, 20), 100 + i, 100 + i * 9 / 10, 0, '' FROM generate_series(1, $1) i`,
+		manyLayers)
 	atxs := storetest.Open(b, g.URL, "activation")
-	_, err := atxs.Exec(b.Context(), `INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count,
+	_, err := atxs.Exec(b.Context(),
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count,
 			sequence, vrf_nonce, effective_units, received, validity, version)
-		SELECT 100 + i, sha256(int8send(i)), 5 + i % 50, sha256(int4send(i % 20000)), '\x00000000'::bytea || substr(sha256(int4send(i % 1000)), 1, 20),
+		SELECT 100 + i, sha256(int8send(i)), 5 + i % 50, sha256(int4send(i % 20000)),
+		'\x00000000'::bytea || substr(sha256(int4send(i % 1000)), 1, 20),
 			1, i % 50, 1, 0, 0, 4, 0, 0, 1
 		FROM generate_series(1, $1) i`, many)
 	require.NoError(b, err)
 	_, err = atxs.Exec(b.Context(), `INSERT INTO malicious (seq, node_id, received, proof)
-		SELECT 100 + i, sha256(int8send(i)), 0, t.proof FROM generate_series(1, $1) i, (SELECT proof FROM malicious LIMIT 1) t`, manyLayers)
+		SELECT 100 + i, sha256(int8send(i)), 0, t.proof FROM generate_series(1, $1) i, (SELECT proof
+		FROM malicious LIMIT 1) t`, manyLayers)
 	require.NoError(b, err)
-	_, err = storetest.Open(b, g.URL, "consensus").Exec(b.Context(), `INSERT INTO layers (layer, processed, aggregated_hash)
+	_, err = storetest.Open(b, g.URL, "consensus").Exec(b.Context(),
+		`INSERT INTO layers (layer, processed, aggregated_hash)
 		SELECT 100 + i, true, sha256(int8send(i)) FROM generate_series(0, $1) i`, manyLayers)
 	require.NoError(b, err)
 	require.Eventually(b, func() bool {
@@ -90,7 +99,9 @@ func account(g *gateway, i int) string {
 func BenchmarkLists(b *testing.B) {
 	g := start(b)
 	fill(b, g)
-	for _, all := range []map[string]func(i int) error{g.accountQueries(b), g.transactionQueries(b), g.otherQueries(b)} {
+	for _, all := range []map[string]func(i int) error{
+		g.accountQueries(b), g.transactionQueries(b), g.otherQueries(b),
+	} {
 		for _, name := range slices.Sorted(maps.Keys(all)) {
 			b.Run(name, func(b *testing.B) { measure(b, all[name]) })
 		}
@@ -114,7 +125,9 @@ func measure(b *testing.B, call func(i int) error) {
 }
 
 // ask returns a function that calls a method with the request for a number.
-func ask[In, Out any](b *testing.B, call func(context.Context, *In, ...grpc.CallOption) (*Out, error), request func(i int) *In) func(int) error {
+func ask[In, Out any](
+	b *testing.B, call func(context.Context, *In, ...grpc.CallOption) (*Out, error), request func(i int) *In,
+) func(int) error {
 	return func(i int) error {
 		_, err := call(b.Context(), request(i))
 		return err
@@ -186,14 +199,18 @@ func (g *gateway) transactionQueries(b *testing.B) map[string]func(int) error {
 		"transactions/of/busy": full(func(r *alpha.TransactionRequest, i int) {
 			r.Address, r.SortOrder, r.Offset = &g.Seed.Smesher.Coinbase, alpha.SortOrder(i%2), uint64(i%100)
 		}),
-		"transactions/v1/state": ask(b, v1.NewTransactionServiceClient(g.conn).TransactionsState, func(i int) *v1.TransactionsStateRequest {
-			return &v1.TransactionsStateRequest{TransactionId: []*v1.TransactionId{{Id: id(i)}}, IncludeTransactions: true}
-		}),
-		"transactions/v1/mesh": ask(b, v1.NewMeshServiceClient(g.conn).AccountMeshDataQuery, func(i int) *v1.AccountMeshDataQueryRequest {
-			return &v1.AccountMeshDataQueryRequest{MaxResults: 100, Filter: &v1.AccountMeshDataFilter{
-				AccountId: &v1.AccountId{Address: account(g, i%10_000)}, AccountMeshDataFlags: 1,
-			}}
-		}),
+		"transactions/v1/state": ask(b, v1.NewTransactionServiceClient(g.conn).TransactionsState,
+			func(i int) *v1.TransactionsStateRequest {
+				return &v1.TransactionsStateRequest{
+					TransactionId: []*v1.TransactionId{{Id: id(i)}}, IncludeTransactions: true,
+				}
+			}),
+		"transactions/v1/mesh": ask(b, v1.NewMeshServiceClient(g.conn).AccountMeshDataQuery,
+			func(i int) *v1.AccountMeshDataQueryRequest {
+				return &v1.AccountMeshDataQueryRequest{MaxResults: 100, Filter: &v1.AccountMeshDataFilter{
+					AccountId: &v1.AccountId{Address: account(g, i%10_000)}, AccountMeshDataFlags: 1,
+				}}
+			}),
 	}
 }
 
@@ -218,7 +235,9 @@ func (g *gateway) otherQueries(b *testing.B) map[string]func(int) error {
 			return &alpha.RewardRequest{Limit: 100, Offset: uint64(i % 40_000), SortOrder: alpha.SortOrder(i % 2)}
 		}),
 		"rewards/coinbase": ask(b, rewards, func(i int) *alpha.RewardRequest {
-			return &alpha.RewardRequest{Limit: 100, FilterBy: &alpha.RewardRequest_Coinbase{Coinbase: account(g, i%1000)}}
+			return &alpha.RewardRequest{
+				Limit: 100, FilterBy: &alpha.RewardRequest_Coinbase{Coinbase: account(g, i%1000)},
+			}
 		}),
 		"rewards/smesher": ask(b, rewards, func(i int) *alpha.RewardRequest {
 			return &alpha.RewardRequest{Limit: 100, FilterBy: &alpha.RewardRequest_Smesher{Smesher: identity(i)}}
@@ -236,7 +255,9 @@ func (g *gateway) otherQueries(b *testing.B) map[string]func(int) error {
 		"activations/coinbase": ask(b, activations.List, func(i int) *alpha.ActivationRequest {
 			return &alpha.ActivationRequest{Limit: 100, Coinbase: account(g, i%1000)}
 		}),
-		"activations/highest": ask(b, activations.Highest, func(int) *alpha.HighestRequest { return &alpha.HighestRequest{} }),
+		"activations/highest": ask(b, activations.Highest, func(int) *alpha.HighestRequest {
+			return &alpha.HighestRequest{}
+		}),
 		"activations/count": ask(b, activations.ActivationsCount, func(i int) *alpha.ActivationsCountRequest {
 			epoch := uint32(5 + i%50)
 			return &alpha.ActivationsCountRequest{Epoch: &epoch}

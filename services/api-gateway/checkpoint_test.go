@@ -19,7 +19,8 @@ func TestCheckpointStream_NeverReplacesACheckpoint(t *testing.T) {
 	g := start(t)
 	layer := g.Seed.LatestLayer
 	download := func(layer uint32) (file []byte, err error) {
-		stream, err := v1.NewAdminServiceClient(g.conn).CheckpointStream(within(t), &v1.CheckpointStreamRequest{SnapshotLayer: layer})
+		stream, err := v1.NewAdminServiceClient(g.conn).CheckpointStream(within(t),
+			&v1.CheckpointStreamRequest{SnapshotLayer: layer})
 		require.NoError(t, err)
 		for {
 			chunk, err := stream.Recv()

@@ -44,8 +44,10 @@ type visitor struct {
 
 func visit(t testing.TB, g *gateway, c apigateway.ConsoleConfig) *visitor {
 	dir := t.TempDir()
-	c.Listener, c.OperatorTokenFile, c.ViewerTokenFile = cmp.Or(c.Listener, "127.0.0.1:0"), filepath.Join(dir, "o"), filepath.Join(dir, "v")
-	require.NoError(t, errors.Join(os.WriteFile(c.OperatorTokenFile, []byte(operatorToken+"\n"), 0o600), os.WriteFile(c.ViewerTokenFile, []byte(viewerToken), 0o600)))
+	c.Listener, c.OperatorTokenFile, c.ViewerTokenFile = cmp.Or(c.Listener, "127.0.0.1:0"), filepath.Join(dir, "o"),
+		filepath.Join(dir, "v")
+	require.NoError(t, errors.Join(os.WriteFile(c.OperatorTokenFile, []byte(operatorToken+"\n"), 0o600),
+		os.WriteFile(c.ViewerTokenFile, []byte(viewerToken), 0o600)))
 	if g == nil {
 		g = &gateway{World: seedtest.Start(t)}
 	}
@@ -58,7 +60,8 @@ func visit(t testing.TB, g *gateway, c apigateway.ConsoleConfig) *visitor {
 // send takes "METHOD PATH [FORM]", and names and values of headers.
 func (v *visitor) send(line string, headers ...string) (*http.Response, string) {
 	parts := append(strings.Fields(line), "")
-	r, err := http.NewRequest(parts[0], "http://"+v.service.Addr(apigateway.Console).String()+parts[1], strings.NewReader(parts[2]))
+	r, err := http.NewRequest(parts[0], "http://"+v.service.Addr(apigateway.Console).String()+parts[1],
+		strings.NewReader(parts[2]))
 	require.NoError(v.t, err)
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	for h := range slices.Chunk(headers, 2) {
@@ -87,18 +90,27 @@ const unaudited = "nothing was done, because activation did not write the audit"
 func TestConsole_Sessions(t *testing.T) {
 	t.Parallel()
 	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "session"})
-	for _, line := range []string{"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /actions/stop", "POST /login token=wrong", "POST /login"} {
+	for _, line := range []string{
+		"GET /", "GET /identities.csv", "GET /search?q=1", "GET /unknown", "POST /actions/stop",
+		"POST /login token=wrong", "POST /login",
+	} {
 		v.expect(401, "Sign in", line, "X-Forwarded-Email", "root")
 	}
 	v.expect(401, "Sign in", "GET /", "Accept", "text/event-stream")
-	for next, expected := range map[string]string{"/work": "/work", "//evil.example": "/", `/\evil.example`: "/", "https://evil.example": "/", "/a/..//evil.example": "/evil.example"} {
+	for next, expected := range map[string]string{
+		"/work": "/work", "//evil.example": "/", `/\evil.example`: "/",
+		"https://evil.example": "/", "/a/..//evil.example": "/evil.example",
+	} {
 		require.Equal(t, expected, v.expect(303, "", "POST /login token="+viewerToken+"&next="+next).Get("Location"))
 	}
 	v.expect(200, "Rewards per epoch", "GET /")
-	for _, action := range []string{"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "log-level"} {
+	for _, action := range []string{
+		"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "log-level",
+	} {
 		v.expect(403, "actions need the operator", "POST /actions/"+action)
 	}
-	require.Contains(t, v.expect(303, "", "POST /login token="+operatorToken).Get("Set-Cookie"), "HttpOnly; SameSite=Lax")
+	require.Contains(t, v.expect(303, "", "POST /login token="+operatorToken).Get("Set-Cookie"),
+		"HttpOnly; SameSite=Lax")
 	v.expect(503, unaudited, "POST /actions/log-level module=hare&level=debug")
 	v.expect(200, "logs at <code>info</code>.", "GET /actions/log-level")
 	v.expect(403, "another site", "POST /actions/stop", "Sec-Fetch-Site", "same-site")
@@ -114,7 +126,10 @@ func TestConsole_Sessions(t *testing.T) {
 
 func TestConsole_Proxy(t *testing.T) {
 	t.Parallel()
-	c := apigateway.ConsoleConfig{Auth: "proxy", Proxies: []string{"127.0.0.0/8"}, UserHeader: "User", GroupsHeader: "Groups", Operators: []string{"ada", "group:ops"}}
+	c := apigateway.ConsoleConfig{
+		Auth: "proxy", Proxies: []string{"127.0.0.0/8"}, UserHeader: "User",
+		GroupsHeader: "Groups", Operators: []string{"ada", "group:ops"},
+	}
 	v := visit(t, nil, c)
 	v.expect(401, "behind a proxy", "GET /")
 	v.expect(401, "behind a proxy", "POST /login token="+operatorToken)
@@ -134,7 +149,8 @@ func TestConsole_Local(t *testing.T) {
 	v.expect(403, "as localhost", "GET /", "Host", "rebound.example")
 	v.expect(403, "actions need the operator", "POST /actions/stop")
 	taken := v.service.Addr(apigateway.Console).String()
-	visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "local", Listener: taken, AnyPort: true}).expect(200, "Overview", "GET /")
+	visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "local", Listener: taken, AnyPort: true}).expect(200,
+		"Overview", "GET /")
 }
 
 func TestConsole_RefusesToBeOpen(t *testing.T) {
@@ -143,7 +159,9 @@ func TestConsole_RefusesToBeOpen(t *testing.T) {
 		"everyone who reaches 0.0.0.0:80": {Listener: "0.0.0.0:80", Auth: "local"},
 		`not "none"`:                      {Listener: ":80", Auth: "none"},
 		"needs console-user-header":       {Listener: ":80", Auth: "proxy", UserHeader: "User"},
-		"expected a network":              {Listener: ":80", Auth: "proxy", UserHeader: "User", Proxies: []string{"proxy"}},
+		"expected a network": {
+			Listener: ":80", Auth: "proxy", UserHeader: "User", Proxies: []string{"proxy"},
+		},
 	} {
 		cfg := apigateway.DefaultConfig()
 		cfg.Console = c
@@ -159,34 +177,47 @@ func TestConsole_BadInput(t *testing.T) {
 	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
 	v.expect(303, "", "POST /login token="+operatorToken)
 	for line, text := range map[string]string{
-		"GET /layers/-1": "expected a number", "GET /blocks/xyz": "40 hexadecimal digits", "GET /accounts/sm1": "an address of this network",
-		"GET /identities?sort=age": "expected one of data,", "GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
+		"GET /layers/-1":  "expected a number",
+		"GET /blocks/xyz": "40 hexadecimal digits", "GET /accounts/sm1": "an address of this network",
+		"GET /identities?sort=age":          "expected one of data,",
+		"GET /identities.csv?state=%3Cb%3E": "&lt;b&gt;", "GET /rewards.csv": "account is",
 		"GET /accounts?offset=999999999": "from 0 to 200000",
 
-		"POST /actions/add-identities count=101&prefix=a": "expected 1 to 100", "POST /actions/add-identities count=1&prefix=../a": "prefix is",
-		"POST /actions/coinbase": "coinbase is missing", "POST /actions/coinbase coinbase=sm1": "expected an address",
-		"POST /actions/check-data percent=NaN": "0.0001 to 100", "POST /actions/log-level module=x&level=info": "*, hare, mesh",
-		"POST /actions/stop identity=%zz": "invalid URL escape", "POST /actions/stop " + strings.Repeat("a", 65<<10): "too large",
+		"POST /actions/add-identities count=101&prefix=a":   "expected 1 to 100",
+		"POST /actions/add-identities count=1&prefix=../a":  "prefix is",
+		"POST /actions/coinbase":                            "coinbase is missing",
+		"POST /actions/coinbase coinbase=sm1":               "expected an address",
+		"POST /actions/check-data percent=NaN":              "0.0001 to 100",
+		"POST /actions/log-level module=x&level=info":       "*, hare, mesh",
+		"POST /actions/stop identity=%zz":                   "invalid URL escape",
+		"POST /actions/stop " + strings.Repeat("a", 65<<10): "too large",
 
 		"POST /actions/coinbase coinbase=" + address.Text(v.Seed.Network().HRP, wire.Address{}): "the empty address",
 	} {
 		v.expect(400, text, line)
 	}
 	id := strings.Repeat("ab", 32)
-	for _, path := range []string{"/a/b", "/identities/a", "/layers/4294967295", "/blocks/" + id[:40], "/atxs/" + id, "/transactions/" + id, "/actions/a", "/search?q=" + id} {
+	for _, path := range []string{
+		"/a/b", "/identities/a", "/layers/4294967295", "/blocks/" + id[:40], "/atxs/" + id, "/transactions/" + id,
+		"/actions/a", "/search?q=" + id,
+	} {
 		v.expect(404, "The search above finds", "GET "+path)
 	}
 }
 
 func FuzzConsole_Addresses(f *testing.F) {
-	paths := []string{"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=", "/work?offset=", "/actions?before=", "/transactions.csv?account="}
+	paths := []string{
+		"/search?q=", "/layers/", "/layers?offset=", "/blocks/", "/accounts/", "/atxs?identity=", "/identities?q=",
+		"/work?offset=", "/actions?before=", "/transactions.csv?account=",
+	}
 	for i := range paths {
 		f.Add(uint8(i), "<injected>\x00\xff")
 		f.Add(uint8(i), "200000")
 	}
 	v := visit(f, nil, apigateway.ConsoleConfig{Auth: "local"})
 	f.Fuzz(func(t *testing.T, path uint8, text string) {
-		resp, body := (&visitor{t, v.gateway, v.client}).send("GET " + paths[int(path)%len(paths)] + url.QueryEscape(text[:min(len(text), 1000)]))
+		resp, body := (&visitor{t, v.gateway, v.client}).send("GET " + paths[int(path)%len(paths)] +
+			url.QueryEscape(text[:min(len(text), 1000)]))
 		require.Less(t, resp.StatusCode, 500, body)
 		require.NotContains(t, body, "<injected")
 	})
@@ -198,10 +229,14 @@ func TestConsole_SearchAndExport(t *testing.T) {
 	db := storetest.Open(t, v.URL, "state")
 	var sender, id, block []byte
 	var touched int
-	require.NoError(t, db.QueryRow(t.Context(), `SELECT principal, id, block, (SELECT count(*) FROM results WHERE principal = ANY (addresses))
+	require.NoError(t, db.QueryRow(t.Context(),
+		`SELECT principal, id, block, (SELECT count(*) FROM results WHERE principal = ANY (addresses))
 		FROM transactions JOIN results USING (id) ORDER BY 4 DESC`).Scan(&sender, &id, &block, &touched))
 	account := address.Text(v.Seed.Network().HRP, wire.Address(sender))
-	for text, page := range map[string]string{"12": "/layers/", account: "/accounts/", hex.EncodeToString(id): "/transactions/", hex.EncodeToString(block): "/blocks/"} {
+	for text, page := range map[string]string{
+		"12": "/layers/", account: "/accounts/",
+		hex.EncodeToString(id): "/transactions/", hex.EncodeToString(block): "/blocks/",
+	} {
 		require.Equal(t, page+text, v.expect(303, "", "GET /search?q="+text).Get("Location"))
 		v.expect(200, text, "GET "+page+text)
 	}
@@ -215,7 +250,8 @@ func TestConsole_SearchAndExport(t *testing.T) {
 
 	// Pages of the export end within a layer.
 	coinbase := wire.Address{23: 7}
-	_, err := db.Exec(t.Context(), "INSERT INTO rewards SELECT sha256(int4send(n)), n / 700, $1, 1500000001, 1 FROM generate_series(1, 4001) AS n", coinbase[:])
+	_, err := db.Exec(t.Context(), "INSERT INTO rewards SELECT sha256(int4send(n)), n / 700, $1, 1500000001, "+
+		"1 FROM generate_series(1, 4001) AS n", coinbase[:])
 	require.NoError(t, err)
 	paid := rows("/rewards.csv?account=" + address.Text(v.Seed.Network().HRP, coinbase))
 	require.Len(t, paid, 4001)
@@ -226,7 +262,8 @@ func TestConsole_SearchAndExport(t *testing.T) {
 }
 
 func (v *visitor) addIdentity(name string) {
-	_, err := storetest.Open(v.t, v.URL, "activation").Exec(v.t.Context(), "INSERT INTO steps (node_id, name, step) VALUES (sha256(''), $1, 'stopped')", name)
+	_, err := storetest.Open(v.t, v.URL, "activation").Exec(v.t.Context(),
+		"INSERT INTO steps (node_id, name, step) VALUES (sha256(''), $1, 'stopped')", name)
 	require.NoError(v.t, err)
 	require.Eventually(v.t, func() bool {
 		_, err := pb.NewNodeServiceClient(v.conn).GetIdentity(v.t.Context(), &pb.GetIdentityRequest{Identity: name})

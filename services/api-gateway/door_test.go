@@ -60,7 +60,8 @@ func TestAudit_OfChangesOverSpacemeshV1(t *testing.T) {
 			errOf(smesher.SetCoinbase(ctx, &v1.SetCoinbaseRequest{Id: &v1.AccountId{Address: coinbase}})),
 			errOf(smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{Coinbase: &v1.AccountId{Address: coinbase}})),
 			errOf(smesher.StopSmeshing(ctx, &v1.StopSmeshingRequest{DeleteFiles: true})),
-			errOf(v1.NewDebugServiceClient(g.conn).ChangeLogLevel(ctx, &v1.ChangeLogLevelRequest{Module: "*", Level: "warn"})),
+			errOf(v1.NewDebugServiceClient(g.conn).ChangeLogLevel(ctx,
+				&v1.ChangeLogLevelRequest{Module: "*", Level: "warn"})),
 			errOf(v1.NewAdminServiceClient(g.conn).Recover(ctx, &v1.RecoverRequest{})),
 		}
 	}

@@ -31,7 +31,9 @@ func (d Deps) WithBackends(s v1.Smeshing, n v1.Network, post network.PostParams)
 }
 
 // ServiceOf returns a service for ServeOne.
-func ServiceOf(name string, add func(grpc.ServiceRegistrar), json func(context.Context, *runtime.ServeMux) error) serve.Service {
+func ServiceOf(
+	name string, add func(grpc.ServiceRegistrar), json func(context.Context, *runtime.ServeMux) error,
+) serve.Service {
 	return serve.Service{Name: name, GRPC: add, JSON: json}
 }
 
@@ -57,7 +59,9 @@ func ServeOne(t *testing.T, service serve.Service) (address string, json http.Ha
 	})
 	requests, err := jsongw.NewMetrics(registry)
 	require.NoError(t, err)
-	json, err = jsongw.Handler(t.Context(), jsongw.Options{MaxBody: 1 << 20, MaxAnswer: 1 << 20, Budget: calls, Log: log, Metrics: requests, Panics: metrics.CountPanic}, []serve.Service{service})
+	json, err = jsongw.Handler(t.Context(), jsongw.Options{
+		MaxBody: 1 << 20, MaxAnswer: 1 << 20, Budget: calls, Log: log, Metrics: requests, Panics: metrics.CountPanic,
+	}, []serve.Service{service})
 	require.NoError(t, err)
 	return server.Addr().String(), json
 }

@@ -18,7 +18,10 @@ func TestEmptyFilter_IsNone(t *testing.T) {
 		{"TransactionService.List", `{"limit":5,"address":"","txid":[]}`, `{"limit":5}`, "limit=5&address="},
 		{"RewardService.List", `{"limit":5,"coinbase":""}`, `{"limit":5}`, "limit=5&coinbase="},
 		{"RewardService.List", `{"limit":5,"smesher":""}`, `{"limit":5}`, "limit=5&smesher="},
-		{"ActivationService.List", `{"limit":5,"coinbase":"","id":[],"smesherId":[]}`, `{"limit":5}`, "limit=5&coinbase="},
+		{
+			"ActivationService.List", `{"limit":5,"coinbase":"","id":[],"smesherId":[]}`,
+			`{"limit":5}`, "limit=5&coinbase=",
+		},
 		{"AccountService.List", `{"limit":5,"addresses":[]}`, `{"limit":5}`, "limit=5"},
 		{"MalfeasanceService.List", `{"limit":5,"smesherId":[]}`, `{"limit":5}`, "limit=5"},
 		{"RewardStreamService.Stream", `{"coinbase":""}`, `{}`, ""},
@@ -56,7 +59,8 @@ func TestEmptyFilter_IsNone(t *testing.T) {
 // fetch sends a request to the JSON gateway.
 func (g *gateway) fetch(t *testing.T, verb, path, body string) json.RawMessage {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), verb, "http://"+g.service.Addr("json").String()+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(t.Context(), verb, "http://"+g.service.Addr("json").String()+path,
+		strings.NewReader(body))
 	require.NoError(t, err)
 	response, err := http.DefaultClient.Do(request)
 	require.NoError(t, err)

@@ -215,9 +215,11 @@ func (s *Service) guard(o *serve.Options) (err error) {
 		o.TLS, err = files.Load()
 	case s.cfg.PrivateAuth == AuthToken:
 		o.Token = &serve.Token{Value: s.cfg.Token, Missing: fmt.Sprintf(
-			"the private API needs the token of %s: send the metadata \"authorization: Bearer TOKEN\", or start the node with --private-api-auth=none", s.cfg.TokenFile)}
+			"the private API needs the token of %s: send the metadata \"authorization: Bearer TOKEN\", "+
+				"or start the node with --private-api-auth=none", s.cfg.TokenFile)}
 	default:
-		s.deps.Log.Warn("the private API needs no token (--private-api-auth=none): everyone who reaches its address can change the coinbase and stop smeshing",
+		s.deps.Log.Warn("the private API needs no token (--private-api-auth=none): everyone who reaches its address "+
+			"can change the coinbase and stop smeshing",
 			"address", o.Address)
 	}
 	return err
@@ -247,7 +249,10 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 		if len(s.selected[l.name]) == 0 {
 			continue
 		}
-		o := serve.Options{Name: l.name, Address: l.address, Limits: s.cfg.limits(l.name), Log: s.deps.Log, Metrics: s.metrics, Budget: public}
+		o := serve.Options{
+			Name: l.name, Address: l.address, Limits: s.cfg.limits(l.name), Log: s.deps.Log,
+			Metrics: s.metrics, Budget: public,
+		}
 		if l.name != serve.Public {
 			o.Budget = budget.New(trusted, s.metrics.CountRejection)
 		}
@@ -266,7 +271,8 @@ func (s *Service) open(ctx context.Context) (map[string]runner, error) {
 	}
 	if s.cfg.Console.Listener != "" {
 		pages, err := console.Listen(ctx, console.Options{
-			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Actions: s.actions, Log: s.deps.Log, Registry: s.deps.Registry,
+			Config: s.cfg.Console, Node: s.node, Monitor: s.monitor, Actions: s.actions,
+			Log: s.deps.Log, Registry: s.deps.Registry,
 			ConnLimits: s.cfg.ConnLimits, Connections: s.connections,
 		})
 		if err != nil {

@@ -67,7 +67,9 @@ func (g *gateway) another(t testing.TB, change ...func(*apigateway.Config)) *gat
 func (g *gateway) deps(t testing.TB) apigateway.Deps {
 	d := apigateway.Deps{
 		DB: seedtest.Reader(t, g.URL), Bus: g.Connect(contract.APIService), Now: g.Seed.Now,
-		Levels: telemetry.LevelsOf(telemetry.NewLogger(io.Discard, telemetry.LogConfig{Modules: telemetry.Modules{"mesh": {"mesh"}, "hare": {"hare"}}})),
+		Levels: telemetry.LevelsOf(telemetry.NewLogger(io.Discard, telemetry.LogConfig{
+			Modules: telemetry.Modules{"mesh": {"mesh"}, "hare": {"hare"}},
+		})),
 	}
 	f := readFacts(t)
 	return d.WithBackends(newSmeshing(t, g.Seed, f), peers{f}, f.params())
@@ -184,7 +186,9 @@ func same(t testing.TB, expected, got proto.Message) {
 }
 
 // collect reads a stream until it ends, or until it has enough messages; -1 is no limit.
-func collect(ctx context.Context, t testing.TB, g *gateway, m method, request proto.Message, enough int) ([]proto.Message, error) {
+func collect(
+	ctx context.Context, t testing.TB, g *gateway, m method, request proto.Message, enough int,
+) ([]proto.Message, error) {
 	t.Helper()
 	stream, err := g.conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, m.path)
 	require.NoError(t, err)

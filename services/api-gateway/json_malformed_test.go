@@ -30,9 +30,12 @@ func TestJSON_Malformed(t *testing.T) {
 	}
 	const layers = "/spacemesh.v2alpha1.LayerService/List"
 	for _, body := range []string{
-		"", "{", "\x00", "null,", "[]", `"text"`, "\xff\xfe", strings.Repeat("[", 1<<16), strings.Repeat(`{"startLayer":`, 1<<12),
-		`{"startLayer":"x"}`, `{"startLayer":-1}`, `{"startLayer":4294967296}`, `{"startLayer":1e400}`, `{"limit":"ten"}`,
-		`{"limit":18446744073709551616}`, `{"startLayer":5,"endLayer":4,"limit":101}`, strings.Repeat(" ", 12<<20) + "x",
+		"", "{", "\x00", "null,", "[]", `"text"`, "\xff\xfe",
+		strings.Repeat("[", 1<<16), strings.Repeat(`{"startLayer":`, 1<<12),
+		`{"startLayer":"x"}`, `{"startLayer":-1}`, `{"startLayer":4294967296}`,
+		`{"startLayer":1e400}`, `{"limit":"ten"}`,
+		`{"limit":18446744073709551616}`,
+		`{"startLayer":5,"endLayer":4,"limit":101}`, strings.Repeat(" ", 12<<20) + "x",
 	} {
 		code, reply := send(http.MethodPost, layers, body)
 		require.Equal(t, http.StatusBadRequest, code, "%.60q: %v", body, reply)

@@ -27,7 +27,8 @@ type exchange struct {
 }
 
 func (g *gateway) exchange(t *testing.T, c exchange) {
-	request, err := http.NewRequestWithContext(t.Context(), c.Method, "http://"+g.service.Addr("json").String()+c.Path, bytes.NewBufferString(c.Request))
+	request, err := http.NewRequestWithContext(t.Context(), c.Method, "http://"+g.service.Addr("json").String()+c.Path,
+		bytes.NewBufferString(c.Request))
 	require.NoError(t, err)
 	response, err := http.DefaultClient.Do(request)
 	require.NoError(t, err)

@@ -29,7 +29,8 @@ func TestLists_PagesArePartsOfTheList(t *testing.T) {
 	db := storetest.Open(t, storetest.URL(t, seedtest.Schemas()...), "")
 	rapid.Check(t, func(t *rapid.T) {
 		c := &changing{db, consensus.NewCursors(), activation.NewProofCursors()}
-		c.exec(t, "DELETE FROM state.layers; DELETE FROM state.blocks; DELETE FROM consensus.layers; DELETE FROM activation.malicious")
+		c.exec(t, "DELETE FROM state.layers; DELETE FROM state.blocks; DELETE FROM consensus.layers; "+
+			"DELETE FROM activation.malicious")
 		t.Repeat(map[string]func(*rapid.T){
 			"apply": func(t *rapid.T) { // the state begins at layer 8
 				c.exec(t, `INSERT INTO state.layers (layer, applied_block)
@@ -39,16 +40,19 @@ func TestLists_PagesArePartsOfTheList(t *testing.T) {
 				c.exec(t, "DELETE FROM state.layers WHERE layer > $1", rapid.IntRange(8, 20).Draw(t, "to"))
 			},
 			"announce": func(t *rapid.T) {
-				c.exec(t, "INSERT INTO consensus.layers (layer) VALUES ($1) ON CONFLICT DO NOTHING", rapid.IntRange(0, 30).Draw(t, "layer"))
+				c.exec(t, "INSERT INTO consensus.layers (layer) VALUES ($1) ON CONFLICT DO NOTHING",
+					rapid.IntRange(0, 30).Draw(t, "layer"))
 			},
 			"store": func(t *rapid.T) {
 				c.exec(t, `INSERT INTO state.blocks (id, seq, layer, height, blob)
-					SELECT substr(sha256(int8send(n)), 1, 20), n, $1::bigint, 0, '' FROM (SELECT coalesce(max(seq), 0) + 1 FROM state.blocks) AS s (n)`,
+					SELECT substr(sha256(int8send(n)), 1, 20), n, $1::bigint, 0, ''
+					FROM (SELECT coalesce(max(seq), 0) + 1 FROM state.blocks) AS s (n)`,
 					rapid.IntRange(0, 30).Draw(t, "layer"))
 			},
 			"prove": func(t *rapid.T) {
 				c.exec(t, `INSERT INTO activation.malicious (seq, node_id, received, proof)
-					SELECT n, sha256(int8send(n)), 0, '' FROM (SELECT coalesce(max(seq), 0) + 1 FROM activation.malicious) AS s (n)`)
+					SELECT n, sha256(int8send(n)), 0, '' FROM (SELECT coalesce(max(seq), 0) + 1
+					FROM activation.malicious) AS s (n)`)
 			},
 			"layers": c.listLayers,
 			"proofs": c.listProofs,

@@ -35,16 +35,21 @@ func (c *Config) validatePrivate() (errs []error) {
 		return []error{fmt.Errorf("private-api-auth is token, mtls or none, not %q", c.PrivateAuth)}
 	}
 	if c.NeedsToken() && !loopback(c.PrivateListener) {
-		errs = append(errs, fmt.Errorf("grpc-private-listener: a token would be sent to %s in the clear; use a loopback address such as 127.0.0.1:9093, "+
-			"--private-api-auth=mtls with certificates, or --private-api-auth=none where the network keeps others out", c.PrivateListener))
+		errs = append(errs, fmt.Errorf("grpc-private-listener: a token would be sent to %s in the clear; "+
+			"use a loopback address such as 127.0.0.1:9093, "+
+			"--private-api-auth=mtls with certificates, or --private-api-auth=none where the network keeps others out",
+			c.PrivateListener))
 	}
-	if c.PrivateListener != "" && c.PrivateAuth == AuthMTLS && (c.TLSCert == "" || c.TLSKey == "" || c.TLSCA == "" && c.PrivateCA == "") {
-		errs = append(errs, errors.New("private-api-auth=mtls needs grpc-tls-cert, grpc-tls-key and private-api-ca-cert"))
+	if c.PrivateListener != "" && c.PrivateAuth == AuthMTLS &&
+		(c.TLSCert == "" || c.TLSKey == "" || c.TLSCA == "" && c.PrivateCA == "") {
+		errs = append(errs,
+			errors.New("private-api-auth=mtls needs grpc-tls-cert, grpc-tls-key and private-api-ca-cert"))
 	}
 	for list, names := range map[string][]string{"publicservices": c.PublicServices, "postservices": c.PostServices} {
 		for _, name := range names {
 			if ofOperator(name) {
-				errs = append(errs, fmt.Errorf("%s: everyone could use %q, which is the operator's; leave it to the private listener, or open it to all with --private-api-auth=none", list, name))
+				errs = append(errs, fmt.Errorf("%s: everyone could use %q, which is the operator's; "+
+					"leave it to the private listener, or open it to all with --private-api-auth=none", list, name))
 			}
 		}
 	}

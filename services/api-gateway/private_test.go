@@ -38,7 +38,9 @@ func private(t *testing.T, change ...func(*apigateway.Config)) (conn *grpc.Clien
 func methods(t *testing.T, conn *grpc.ClientConn) (out []protoreflect.MethodDescriptor) {
 	stream, err := reflectionpb.NewServerReflectionClient(conn).ServerReflectionInfo(t.Context())
 	require.NoError(t, err)
-	require.NoError(t, stream.Send(&reflectionpb.ServerReflectionRequest{MessageRequest: &reflectionpb.ServerReflectionRequest_ListServices{}}))
+	require.NoError(t, stream.Send(&reflectionpb.ServerReflectionRequest{
+		MessageRequest: &reflectionpb.ServerReflectionRequest_ListServices{},
+	}))
 	response, err := stream.Recv()
 	require.NoError(t, err)
 	for _, s := range response.GetListServicesResponse().Service {
@@ -56,7 +58,8 @@ func methods(t *testing.T, conn *grpc.ClientConn) (out []protoreflect.MethodDesc
 }
 
 func call(ctx context.Context, conn *grpc.ClientConn, m protoreflect.MethodDescriptor) error {
-	stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, "/"+string(m.Parent().FullName())+"/"+string(m.Name()))
+	stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true},
+		"/"+string(m.Parent().FullName())+"/"+string(m.Name()))
 	if err != nil {
 		return err
 	}
@@ -85,7 +88,8 @@ func TestPrivate_NeedsTheToken(t *testing.T) {
 	}
 	smesher := v1.NewSmesherServiceClient(conn)
 	for _, wrong := range [][]string{
-		{"Bearer 0123456789abcdeg"}, {"Bearer 0123456789abcde"}, {"Bearer "}, {"Bearer"}, {""}, {"0123456789abcdef"}, {"Basic 0123456789abcdef"},
+		{"Bearer 0123456789abcdeg"}, {"Bearer 0123456789abcde"}, {"Bearer "}, {"Bearer"}, {""},
+		{"0123456789abcdef"}, {"Basic 0123456789abcdef"},
 		{"Bearer x", "Bearer 0123456789abcdef"},
 	} {
 		_, err := smesher.IsSmeshing(with(within(t), wrong...), &emptypb.Empty{})
@@ -116,7 +120,9 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 		return err
 	}
 	require.NoError(t, ask(operators.Client(t, ca)))
-	for _, other := range []credentials.TransportCredentials{insecure.NewCredentials(), (*certtest.Authority)(nil).Client(t, ca), ca.Client(t, ca)} {
+	for _, other := range []credentials.TransportCredentials{
+		insecure.NewCredentials(), (*certtest.Authority)(nil).Client(t, ca), ca.Client(t, ca),
+	} {
 		require.Equal(t, codes.Unavailable, status.Code(ask(other)))
 	}
 }
@@ -131,7 +137,10 @@ func TestPrivate_RejectsExposedConfigurations(t *testing.T) {
 		"a network":    {func(c *apigateway.Config) { c.PrivateListener = "192.168.1.2:9093" }, "in the clear"},
 		"unknown":      {func(c *apigateway.Config) { c.PrivateAuth = "" }, "token, mtls or none"},
 		"certificates": {func(c *apigateway.Config) { c.PrivateAuth = apigateway.AuthMTLS }, "needs grpc-tls-cert"},
-		"public":       {func(c *apigateway.Config) { c.PublicServices = []string{"node", "smesher"} }, `publicservices: everyone could use "smesher"`},
+		"public": {
+			func(c *apigateway.Config) { c.PublicServices = []string{"node", "smesher"} },
+			`publicservices: everyone could use "smesher"`,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := apigateway.DefaultConfig()

@@ -60,7 +60,8 @@ func (g *gateway) stream(t *testing.T, c streamed) {
 	}
 	if c.Method == "spacemesh.v1.MeshService.EpochStream" { // in any order
 		byID := func(a, b proto.Message) int {
-			return bytes.Compare(a.(*v1.EpochStreamResponse).GetId().GetId(), b.(*v1.EpochStreamResponse).GetId().GetId())
+			return bytes.Compare(a.(*v1.EpochStreamResponse).GetId().GetId(),
+				b.(*v1.EpochStreamResponse).GetId().GetId())
 		}
 		slices.SortFunc(expected, byID)
 		slices.SortFunc(got, byID)
@@ -129,7 +130,8 @@ func (g *gateway) happen(t testing.TB, h happening) {
 		found := []state.Result{resultOf(t, db, wire.TransactionID(h.Args.ID))}
 		found[0].Result.Layer = wire.LayerID(h.Args.Layer)
 		if h.Args.Prefixed != "" {
-			found[0].Result.Addresses = append([]wire.Address{g.Seed.Address(t, h.Args.Prefixed)}, found[0].Result.Addresses...)
+			found[0].Result.Addresses = append([]wire.Address{g.Seed.Address(t, h.Args.Prefixed)},
+				found[0].Result.Addresses...)
 		}
 		hub.Emit(live.Results{Results: found})
 	case "malfeasance":
@@ -186,7 +188,8 @@ func TestStreams_LiveVectors(t *testing.T) {
 			require.NoError(t, c.stream.SendMsg(decode(t, c.Request, c.method.request())))
 			require.NoError(t, c.stream.CloseSend())
 		}
-		require.Eventually(t, func() bool { return g.service.Hub().Subscriptions() == subscribers+len(file.Cases) }, timeout, time.Millisecond)
+		require.Eventually(t, func() bool { return g.service.Hub().Subscriptions() == subscribers+len(file.Cases) },
+			timeout, time.Millisecond)
 		for i, c := range file.Cases {
 			t.Run(fmt.Sprintf("%d/%s/history", i, c.Name), func(t *testing.T) { receive(t, c, c.History) })
 		}

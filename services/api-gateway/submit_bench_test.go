@@ -36,7 +36,8 @@ func spawned(b *testing.B, w *seedtest.World, n int) []signing.WalletKey {
 		a := vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key})
 		addresses[i], states[i] = a[:], key[:]
 	}
-	_, err := storetest.Open(b, w.URL, "state").Exec(b.Context(), `INSERT INTO accounts (address, layer, balance, next_nonce, template, state)
+	_, err := storetest.Open(b, w.URL, "state").Exec(b.Context(),
+		`INSERT INTO accounts (address, layer, balance, next_nonce, template, state)
 		SELECT a, $3, 1000000000000000, 0, $4, s FROM unnest($1::bytea[], $2::bytea[]) AS t (a, s)`,
 		addresses, states, int64(w.Seed.Layers[0].Layer), template[:])
 	require.NoError(b, err)
@@ -65,7 +66,9 @@ func benchmarkSubmit(b *testing.B, g *gateway, keys []signing.WalletKey, next *a
 		n := int(first) + i
 		key := keys[n%len(keys)]
 		from := vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()})
-		unsigned := vm.Spend(from, vm.SpendArgs{To: to, Amount: 1}, vm.Payload{Nonce: uint64(n / len(keys)), GasPrice: 1})
+		unsigned := vm.Spend(from, vm.SpendArgs{To: to, Amount: 1}, vm.Payload{
+			Nonce: uint64(n / len(keys)), GasPrice: 1,
+		})
 		signature := key.SignTransaction(genesis, unsigned)
 		raws[i] = append(unsigned, signature[:]...)
 	}
@@ -80,7 +83,8 @@ func benchmarkSubmit(b *testing.B, g *gateway, keys []signing.WalletKey, next *a
 	for c := range clients {
 		all.Go(func() {
 			for i := at.Add(1) - 1; i < int64(len(raws)); i = at.Add(1) - 1 {
-				reply, err := connections[c%len(connections)].SubmitTransaction(context.Background(), &alpha.SubmitTransactionRequest{Transaction: raws[i]})
+				reply, err := connections[c%len(connections)].SubmitTransaction(context.Background(),
+					&alpha.SubmitTransactionRequest{Transaction: raws[i]})
 				if err != nil || wire.TransactionID(reply.TxId) != wire.NewRawTx(raws[i]).ID {
 					b.Error(i, reply, err)
 					return

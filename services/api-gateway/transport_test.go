@@ -54,7 +54,10 @@ func TestNew_RejectsInvalidConfigurations(t *testing.T) {
 		change   func(*apigateway.Config)
 		expected string
 	}{
-		"twice":   {func(c *apigateway.Config) { c.PublicServices = []string{"node", "node"} }, "can't start more than one node on public grpc endpoint"},
+		"twice": {
+			func(c *apigateway.Config) { c.PublicServices = []string{"node", "node"} },
+			"can't start more than one node on public grpc endpoint",
+		},
 		"unknown": {func(c *apigateway.Config) { c.PrivateServices = []string{"nobody"} }, "unknown service nobody"},
 		"json": {func(c *apigateway.Config) {
 			c.PublicServices, c.JSONListener = nil, "127.0.0.1:0"
@@ -80,7 +83,8 @@ func TestNew_RejectsInvalidConfigurations(t *testing.T) {
 func TestJSON_V2betaOverGET(t *testing.T) {
 	g := start(t)
 	get := func(path string) (int, string) {
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+g.service.Addr("json").String()+path, nil)
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet,
+			"http://"+g.service.Addr("json").String()+path, nil)
 		require.NoError(t, err)
 		response, err := http.DefaultClient.Do(r)
 		require.NoError(t, err)
@@ -91,7 +95,8 @@ func TestJSON_V2betaOverGET(t *testing.T) {
 	}
 	one := g.Seed.Accounts[0].Address // accounts have several rows
 	other := slices.IndexFunc(g.Seed.Accounts, func(a seedtest.Account) bool { return a.Address != one })
-	code, body := get("/spacemesh.v2beta1.AccountService/List?limit=2&addresses=" + one + "&addresses=" + g.Seed.Accounts[other].Address)
+	code, body := get("/spacemesh.v2beta1.AccountService/List?limit=2&addresses=" + one + "&addresses=" +
+		g.Seed.Accounts[other].Address)
 	require.Equal(t, http.StatusOK, code, body)
 	var list struct {
 		Accounts []json.RawMessage `json:"accounts"`
@@ -118,7 +123,8 @@ func TestJSON_CORS(t *testing.T) {
 	} {
 		g := start(t, func(cfg *apigateway.Config) { cfg.CORSOrigins = c.allowed })
 		for _, method := range []string{http.MethodPost, http.MethodOptions} {
-			r, err := http.NewRequestWithContext(t.Context(), method, "http://"+g.service.Addr("json").String()+"/spacemesh.v2alpha1.NetworkService/Info", nil)
+			r, err := http.NewRequestWithContext(t.Context(), method,
+				"http://"+g.service.Addr("json").String()+"/spacemesh.v2alpha1.NetworkService/Info", nil)
 			require.NoError(t, err)
 			r.Header.Set("Origin", c.origin)
 			expected := http.StatusOK
@@ -146,7 +152,9 @@ func (broken) Status(context.Context, *beta.NodeStatusRequest) (*beta.NodeStatus
 }
 
 func TestPanic_EndsOneCall(t *testing.T) {
-	service := apigateway.ServiceOf("broken", func(r grpc.ServiceRegistrar) { beta.RegisterNodeServiceServer(r, broken{}) },
+	service := apigateway.ServiceOf("broken", func(r grpc.ServiceRegistrar) {
+		beta.RegisterNodeServiceServer(r, broken{})
+	},
 		func(ctx context.Context, mux *runtime.ServeMux) error {
 			return beta.RegisterNodeServiceHandlerServer(ctx, mux, broken{})
 		})
@@ -157,7 +165,8 @@ func TestPanic_EndsOneCall(t *testing.T) {
 		require.Equal(t, codes.Internal, status.Code(err))
 		require.Equal(t, "internal error", status.Convert(err).Message())
 		w := httptest.NewRecorder()
-		handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/spacemesh.v2beta1.NodeService/Status", nil))
+		handler.ServeHTTP(w,
+			httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/spacemesh.v2beta1.NodeService/Status", nil))
 		require.Equal(t, http.StatusInternalServerError, w.Code)
 		require.JSONEq(t, `{"code":13,"message":"internal error","details":[]}`, w.Body.String())
 	}
@@ -166,12 +175,15 @@ func TestPanic_EndsOneCall(t *testing.T) {
 func TestRequest_TooLarge(t *testing.T) {
 	g := start(t, func(cfg *apigateway.Config) { cfg.ReceiveSize = 1 << 10 })
 	body := `{"limit":1,"addresses":["` + strings.Repeat("x", 2<<10) + `"]}`
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+g.service.Addr("json").String()+"/spacemesh.v2alpha1.AccountService/List", strings.NewReader(body))
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost,
+		"http://"+g.service.Addr("json").String()+"/spacemesh.v2alpha1.AccountService/List", strings.NewReader(body))
 	require.NoError(t, err)
 	response, err := http.DefaultClient.Do(r)
 	require.NoError(t, err)
 	_ = response.Body.Close()
 	require.Equal(t, http.StatusBadRequest, response.StatusCode)
-	_, err = alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{Limit: 1, Addresses: []string{strings.Repeat("x", 2<<10)}})
+	_, err = alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{
+		Limit: 1, Addresses: []string{strings.Repeat("x", 2<<10)},
+	})
 	require.Equal(t, codes.ResourceExhausted, status.Code(err))
 }

@@ -49,14 +49,20 @@ func FuzzV1Requests(f *testing.F) {
 	seeds := []proto.Message{
 		&v1.LayersQueryRequest{StartLayer: &v1.LayerNumber{}, EndLayer: &v1.LayerNumber{Number: 1<<32 - 1}},
 		&v1.AccountMeshDataQueryRequest{
-			Filter: &v1.AccountMeshDataFilter{AccountId: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, AccountMeshDataFlags: 7},
+			Filter: &v1.AccountMeshDataFilter{
+				AccountId: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, AccountMeshDataFlags: 7,
+			},
 			Offset: 1<<32 - 1, MaxResults: 1<<32 - 1,
 		},
 		&v1.AccountDataQueryRequest{
-			Filter: &v1.AccountDataFilter{AccountId: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, AccountDataFlags: 1<<32 - 1}, MaxResults: 1,
+			Filter: &v1.AccountDataFilter{
+				AccountId: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, AccountDataFlags: 1<<32 - 1,
+			}, MaxResults: 1,
 		},
 		&v1.ParseTransactionRequest{Transaction: g.Seed.Mempool.Raw, Verify: true},
-		&v1.TransactionsStateRequest{TransactionId: []*v1.TransactionId{nil, {Id: make([]byte, 100)}}, IncludeTransactions: true},
+		&v1.TransactionsStateRequest{
+			TransactionId: []*v1.TransactionId{nil, {Id: make([]byte, 100)}}, IncludeTransactions: true,
+		},
 	}
 	for _, m := range seeds {
 		raw, err := proto.Marshal(m)
@@ -75,7 +81,8 @@ func FuzzV1Requests(f *testing.F) {
 		defer cancel()
 		err := g.conn.Invoke(ctx, m.path, request, m.response())
 		switch status.Code(err) {
-		case codes.OK, codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition, codes.ResourceExhausted, codes.Unknown:
+		case codes.OK, codes.InvalidArgument, codes.NotFound, codes.FailedPrecondition, codes.ResourceExhausted,
+			codes.Unknown:
 			return
 		case codes.Internal: // the specification requires Internal here
 			if m.path == "/spacemesh.v1.DebugService/ActiveSet" || m.path == "/spacemesh.v1.DebugService/Accounts" {
@@ -90,8 +97,12 @@ func FuzzV1Requests(f *testing.F) {
 func TestStreams_RejectInvalidRequests(t *testing.T) {
 	g := start(t)
 	for path, request := range map[string]proto.Message{
-		"/spacemesh.v1.MeshService/AccountMeshDataStream":          &v1.AccountMeshDataStreamRequest{Filter: &v1.AccountMeshDataFilter{AccountMeshDataFlags: 1}},
-		"/spacemesh.v1.GlobalStateService/AccountDataStream":       &v1.AccountDataStreamRequest{Filter: &v1.AccountDataFilter{AccountId: &v1.AccountId{}}},
+		"/spacemesh.v1.MeshService/AccountMeshDataStream": &v1.AccountMeshDataStreamRequest{
+			Filter: &v1.AccountMeshDataFilter{AccountMeshDataFlags: 1},
+		},
+		"/spacemesh.v1.GlobalStateService/AccountDataStream": &v1.AccountDataStreamRequest{
+			Filter: &v1.AccountDataFilter{AccountId: &v1.AccountId{}},
+		},
 		"/spacemesh.v1.GlobalStateService/GlobalStateStream":       &v1.GlobalStateStreamRequest{},
 		"/spacemesh.v1.TransactionService/TransactionsStateStream": &v1.TransactionsStateStreamRequest{},
 	} {
@@ -108,7 +119,9 @@ func TestStreams_RejectInvalidRequests(t *testing.T) {
 func TestLayersQuery_LimitsTheRange(t *testing.T) {
 	g := start(t)
 	began := time.Now()
-	_, err := v1.NewMeshServiceClient(g.conn).LayersQuery(within(t), &v1.LayersQueryRequest{EndLayer: &v1.LayerNumber{Number: uint32(wire.LayerID(1<<32 - 1))}})
+	_, err := v1.NewMeshServiceClient(g.conn).LayersQuery(within(t), &v1.LayersQueryRequest{
+		EndLayer: &v1.LayerNumber{Number: uint32(wire.LayerID(1<<32 - 1))},
+	})
 	require.Equal(t, codes.ResourceExhausted, status.Code(err))
 	require.Less(t, time.Since(began), 5*time.Second)
 }

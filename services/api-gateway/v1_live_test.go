@@ -66,14 +66,16 @@ func TestStreams_SendSubmittedTransactions(t *testing.T) {
 	})
 	require.NoError(t, err)
 	id := &v1.TransactionId{Id: g.Seed.Mempool.ID}
-	states, err := v1.NewTransactionServiceClient(g.conn).TransactionsStateStream(ctx, &v1.TransactionsStateStreamRequest{
-		TransactionId: []*v1.TransactionId{id}, IncludeTransactions: true,
-	})
+	states, err := v1.NewTransactionServiceClient(g.conn).TransactionsStateStream(ctx,
+		&v1.TransactionsStateStreamRequest{
+			TransactionId: []*v1.TransactionId{id}, IncludeTransactions: true,
+		})
 	require.NoError(t, err)
 	g.subscribed(t, 3)
 
 	submit(t, g)
-	require.Equal(t, []byte(g.Seed.Mempool.ID), receive(t, mesh).GetDatum().GetMeshTransaction().GetTransaction().GetId())
+	require.Equal(t, []byte(g.Seed.Mempool.ID),
+		receive(t, mesh).GetDatum().GetMeshTransaction().GetTransaction().GetId())
 	projected := receive(t, data).GetDatum().GetAccountWrapper().GetStateProjected().GetCounter()
 	got := receive(t, states)
 	require.Equal(t, got.GetTransaction().GetNonce().GetCounter()+1, projected)
@@ -88,32 +90,43 @@ func TestStreams_SendExecutedLayers(t *testing.T) {
 	ctx := within(t)
 	now := g.Seed.CurrentLayer
 	layer := wire.LayerID(now) + 10
-	tx := &g.Seed.Transactions[slices.IndexFunc(g.Seed.Transactions, func(tx seedtest.Transaction) bool { return tx.Result != nil })]
+	tx := &g.Seed.Transactions[slices.IndexFunc(g.Seed.Transactions, func(tx seedtest.Transaction) bool {
+		return tx.Result != nil
+	})]
 	db := open(t, g.URL, "state")
 	old := resultOf(t, db, wire.TransactionID(tx.ID))
 
-	global, err := v1.NewGlobalStateServiceClient(g.conn).GlobalStateStream(ctx, &v1.GlobalStateStreamRequest{GlobalStateDataFlags: 15})
+	global, err := v1.NewGlobalStateServiceClient(g.conn).GlobalStateStream(ctx,
+		&v1.GlobalStateStreamRequest{GlobalStateDataFlags: 15})
 	require.NoError(t, err)
-	results, err := v1.NewTransactionServiceClient(g.conn).StreamResults(ctx, &v1.TransactionResultsRequest{Start: now, Watch: true})
+	results, err := v1.NewTransactionServiceClient(g.conn).StreamResults(ctx,
+		&v1.TransactionResultsRequest{Start: now, Watch: true})
 	require.NoError(t, err)
-	rewards, err := alpha.NewRewardStreamServiceClient(g.conn).Stream(ctx, &alpha.RewardStreamRequest{StartLayer: now, Watch: true})
+	rewards, err := alpha.NewRewardStreamServiceClient(g.conn).Stream(ctx,
+		&alpha.RewardStreamRequest{StartLayer: now, Watch: true})
 	require.NoError(t, err)
 	status, err := v1.NewNodeServiceClient(g.conn).StatusStream(ctx, &v1.StatusStreamRequest{})
 	require.NoError(t, err)
 	g.subscribed(t, 4)
 
 	coinbase := g.Seed.Address(t, g.Seed.Rewards[0].Coinbase)
-	g.write(t, "state", "INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward) VALUES ($1, $2, $3, 7, 5)",
+	g.write(t, "state",
+		"INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward) VALUES ($1, $2, $3, 7, 5)",
 		make([]byte, 32), layer, coinbase[:])
 	result := old.Result
 	result.Layer = layer
-	g.write(t, "state", "UPDATE results SET layer = $2, result = $3 WHERE id = $1", []byte(tx.ID), layer, codec.MustEncode(&result))
-	g.write(t, "state", "INSERT INTO accounts (address, layer, balance, next_nonce, state) VALUES ($1, $2, 99, 0, '')", coinbase[:], layer)
+	g.write(t, "state", "UPDATE results SET layer = $2, result = $3 WHERE id = $1", []byte(tx.ID), layer,
+		codec.MustEncode(&result))
+	g.write(t, "state", "INSERT INTO accounts (address, layer, balance, next_nonce, state) VALUES ($1, $2, 99, 0, '')",
+		coinbase[:], layer)
 	g.publish(t, g.Connect(contract.StateService), "executed", &events.LayerExecuted{Layer: layer})
-	g.publish(t, g.Connect(contract.ConsensusService), "applied", &events.LayerUpdate{Layer: layer, Status: events.LayerApplied})
+	g.publish(t, g.Connect(contract.ConsensusService), "applied", &events.LayerUpdate{
+		Layer: layer, Status: events.LayerApplied,
+	})
 
 	require.Equal(t, uint64(7), receive(t, global).GetDatum().GetReward().GetTotal().GetValue())
-	require.Equal(t, uint64(99), receive(t, global).GetDatum().GetAccountWrapper().GetStateCurrent().GetBalance().GetValue())
+	require.Equal(t, uint64(99),
+		receive(t, global).GetDatum().GetAccountWrapper().GetStateCurrent().GetBalance().GetValue())
 	require.Equal(t, uint32(layer), receive(t, global).GetDatum().GetGlobalState().GetLayer().GetNumber())
 	got := receive(t, results)
 	require.Equal(t, uint32(layer), got.GetLayer())
@@ -134,11 +147,13 @@ func TestStreams_SlowClientsOverflow(t *testing.T) {
 			return func() error { _, err := s.Recv(); return err }, err
 		}, live.Layer{Layer: 12}, "account buffer is full"},
 		"v1 rewards": {func(g *gateway, ctx context.Context) (func() error, error) {
-			s, err := v1.NewGlobalStateServiceClient(g.conn).GlobalStateStream(ctx, &v1.GlobalStateStreamRequest{GlobalStateDataFlags: 2})
+			s, err := v1.NewGlobalStateServiceClient(g.conn).GlobalStateStream(ctx,
+				&v1.GlobalStateStreamRequest{GlobalStateDataFlags: 2})
 			return func() error { _, err := s.Recv(); return err }, err
 		}, live.Rewards{Rewards: make([]wire.Reward, 100)}, "rewards buffer is full"},
 		"v2 rewards": {func(g *gateway, ctx context.Context) (func() error, error) {
-			s, err := alpha.NewRewardStreamServiceClient(g.conn).Stream(ctx, &alpha.RewardStreamRequest{StartLayer: 100, Watch: true})
+			s, err := alpha.NewRewardStreamServiceClient(g.conn).Stream(ctx,
+				&alpha.RewardStreamRequest{StartLayer: 100, Watch: true})
 			return func() error { _, err := s.Recv(); return err }, err
 		}, live.Rewards{Rewards: []wire.Reward{{Layer: 100}}}, "buffer overflow"},
 		"users": {func(g *gateway, ctx context.Context) (func() error, error) {
@@ -196,7 +211,8 @@ func TestEventsStream_Replay(t *testing.T) {
 	}
 	admin := v1.NewAdminServiceClient(g.conn)
 	follow := func(from uint64) grpc.ServerStreamingClient[v1.Event] {
-		stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence, strconv.FormatUint(from, 10)), &v1.EventStreamRequest{})
+		stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence,
+			strconv.FormatUint(from, 10)), &v1.EventStreamRequest{})
 		require.NoError(t, err)
 		return stream
 	}
@@ -214,7 +230,8 @@ func TestEventsStream_Replay(t *testing.T) {
 
 	require.Equal(t, uint64(200), sequence(receive(t, follow(200))))
 
-	stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence, "yesterday"), &v1.EventStreamRequest{})
+	stream, err := admin.EventsStream(metadata.AppendToOutgoingContext(ctx, handlers.FromSequence, "yesterday"),
+		&v1.EventStreamRequest{})
 	require.NoError(t, err)
 	_, err = stream.Recv()
 	require.Equal(t, codes.InvalidArgument, status.Code(err))

@@ -55,7 +55,9 @@ func TestSmesherService_WithoutASupervisedIdentity(t *testing.T) {
 		require.Equal(t, "node is not configured for supervised smeshing", status.Convert(err).Message())
 	}
 	refused(err)
-	_, err = smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}})
+	_, err = smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
+		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase},
+	})
 	refused(err)
 	_, err = smesher.SetCoinbase(ctx, &v1.SetCoinbaseRequest{Id: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}})
 	refused(err)
@@ -72,33 +74,37 @@ func TestSmesherService_WithoutASupervisedIdentity(t *testing.T) {
 
 // activation simulates an activation service with the identity local, whose key is
 // local.key, unless it is zero.
-func (g *gateway) activation(t *testing.T, local wire.NodeID, others ...wire.NodeID) (requested *atomic.Pointer[contract.SmeshingRequest]) {
+func (g *gateway) activation(
+	t *testing.T, local wire.NodeID, others ...wire.NodeID,
+) (requested *atomic.Pointer[contract.SmeshingRequest]) {
 	all := slices.Clone(local[:])
 	for _, id := range others {
 		all = append(all, id[:]...)
 	}
-	g.write(t, "activation", "INSERT INTO members (instance, identities, expires_at) VALUES ('one', $1, now() + interval '1 hour')", all)
+	g.write(t, "activation",
+		"INSERT INTO members (instance, identities, expires_at) VALUES ('one', $1, now() + interval '1 hour')", all)
 	requested = new(atomic.Pointer[contract.SmeshingRequest])
 	var now contract.SmeshingReply
 	if local != (wire.NodeID{}) {
 		now.Supervised = &local
 	}
 	queue := bus.Queue{Length: 8, Full: actor.Reject}
-	_, err := bus.Serve(t.Context(), g.Connect(contract.ActivationService), contract.Smeshing("one"), queue, func(_ context.Context, r contract.SmeshingRequest) (contract.SmeshingReply, error) {
-		if r.Smeshing != nil || r.Delete != nil {
-			requested.Store(&r)
-		}
-		if r.Smeshing != nil {
-			now.Smeshing = *r.Smeshing
-		}
-		if r.Coinbase != nil {
-			now.Coinbase = *r.Coinbase
-		}
-		if r.Data != nil {
-			now.Data = r.Data
-		}
-		return now, nil
-	})
+	_, err := bus.Serve(t.Context(), g.Connect(contract.ActivationService), contract.Smeshing("one"), queue,
+		func(_ context.Context, r contract.SmeshingRequest) (contract.SmeshingReply, error) {
+			if r.Smeshing != nil || r.Delete != nil {
+				requested.Store(&r)
+			}
+			if r.Smeshing != nil {
+				now.Smeshing = *r.Smeshing
+			}
+			if r.Coinbase != nil {
+				now.Coinbase = *r.Coinbase
+			}
+			if r.Data != nil {
+				now.Data = r.Data
+			}
+			return now, nil
+		})
 	require.NoError(t, err)
 	return requested
 }
@@ -120,14 +126,19 @@ func TestPostSetupStatus_OfDataInitializedElsewhere(t *testing.T) {
 	expected := func(units uint32) *v1.PostSetupStatus {
 		return &v1.PostSetupStatus{
 			State: v1.PostSetupStatus_STATE_COMPLETE, NumLabelsWritten: uint64(units) * uint64(g.Seed.LabelsPerUnit),
-			Opts: &v1.PostSetupOpts{DataDir: "/post/" + local.String(), NumUnits: units, MaxFileSize: 4 << 30, ProviderId: &cpu, Throttle: true},
+			Opts: &v1.PostSetupOpts{
+				DataDir: "/post/" + local.String(), NumUnits: units, MaxFileSize: 4 << 30,
+				ProviderId: &cpu, Throttle: true,
+			},
 		}
 	}
-	g.write(t, "activation", "INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete) VALUES ($1, 'disk', $2, 5, 1, true)", local[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete) VALUES ($1, "+
+		"'disk', $2, 5, 1, true)", local[:], make([]byte, 32))
 	same(t, expected(5), status())
 	g.write(t, "activation", "UPDATE post_data SET complete = false, trouble = 'disk is not mounted'")
 	require.Equal(t, v1.PostSetupStatus_STATE_ERROR, status().State)
-	g.write(t, "activation", "INSERT INTO post_services (node_id, holder, connection, seen, commitment, units, labels_per_unit) VALUES ($1, 'one', 1, now(), $2, 7, 1)", local[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO post_services (node_id, holder, connection, seen, commitment, units, "+
+		"labels_per_unit) VALUES ($1, 'one', 1, now(), $2, 7, 1)", local[:], make([]byte, 32))
 	same(t, expected(7), status())
 	stream, err := smesher.PostSetupStatusStream(within(t), &emptypb.Empty{})
 	require.NoError(t, err)
@@ -154,7 +165,8 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 	node := wire.NodeID{1, 2, 3}
 	requested := g.activation(t, node)
 	g.write(t, "activation", "INSERT INTO steps (node_id, name, step) VALUES ($1, 'local.key', 'proving')", node[:])
-	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, "+
+		"4, true)", node[:], make([]byte, 32))
 	smesher := v1.NewSmesherServiceClient(g.conn)
 	ctx := within(t)
 	is := func(expected bool) {
@@ -165,12 +177,16 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 	}
 	is(false)
 	_, err := smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
-		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, Opts: &v1.PostSetupOpts{DataDir: "/disk", NumUnits: 4, MaxFileSize: 1 << 20},
+		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}, Opts: &v1.PostSetupOpts{
+			DataDir: "/disk", NumUnits: 4, MaxFileSize: 1 << 20,
+		},
 	})
 	require.NoError(t, err)
 	require.Equal(t, &contract.DataOptions{Units: 4, Dir: "/disk", MaxFileSize: 1 << 20}, requested.Load().Data)
 	is(true)
-	_, err = smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase}})
+	_, err = smesher.StartSmeshing(ctx, &v1.StartSmeshingRequest{
+		Coinbase: &v1.AccountId{Address: g.Seed.Smesher.Coinbase},
+	})
 	require.Equal(t, codes.Internal, status.Code(err))
 	require.Equal(t, "failed to start smeshing: already started", status.Convert(err).Message())
 	coinbase, err := smesher.Coinbase(ctx, &emptypb.Empty{})
@@ -191,8 +207,15 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 		state  v1.PostSetupStatus_State
 		labels uint64
 	}{
-		{"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 2, 1, 77 FROM initializations", v1.PostSetupStatus_STATE_IN_PROGRESS, 77},
-		{"UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, ended_at = now(), error = 'cancelled'", v1.PostSetupStatus_STATE_PAUSED, 77},
+		{
+			"INSERT INTO tasks (kind, node_id, key, input, worker, heartbeat, state, attempts, done) SELECT 1, " +
+				"node_id, '', '\\x0a20' || commitment || '\\x1004', 'w', now(), 2, 1, 77 FROM initializations",
+			v1.PostSetupStatus_STATE_IN_PROGRESS, 77,
+		},
+		{
+			"UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, ended_at = now(), error = 'cancelled'",
+			v1.PostSetupStatus_STATE_PAUSED, 77,
+		},
 		{"UPDATE tasks SET error = 'no room'", v1.PostSetupStatus_STATE_ERROR, 77},
 		{"DELETE FROM tasks", v1.PostSetupStatus_STATE_PREPARED, 0},
 		{"DELETE FROM initializations", v1.PostSetupStatus_STATE_NOT_STARTED, 0},
@@ -204,7 +227,8 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 		require.Equal(t, c.state, setup.Status.State)
 		require.Equal(t, c.labels, setup.Status.NumLabelsWritten)
 	}
-	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, 4, true)", node[:], make([]byte, 32))
+	g.write(t, "activation", "INSERT INTO initializations (node_id, commitment, units, complete) VALUES ($1, $2, "+
+		"4, true)", node[:], make([]byte, 32))
 	ids, err := smesher.SmesherIDs(ctx, &emptypb.Empty{})
 	require.NoError(t, err)
 	require.Equal(t, [][]byte{node[:]}, ids.PublicKeys)
@@ -228,7 +252,9 @@ func TestSmesherService_RequestsActivation(t *testing.T) {
 func TestRecover_StopsTheProcess(t *testing.T) {
 	stopped := make(chan struct{})
 	g := startWithRequests(t, func(d *apigateway.Deps) { d.Stop = func() { close(stopped) } })
-	_, err := v1.NewAdminServiceClient(g.conn).Recover(within(t), &v1.RecoverRequest{Uri: "file:///nowhere", RestoreLayer: 7})
+	_, err := v1.NewAdminServiceClient(g.conn).Recover(within(t), &v1.RecoverRequest{
+		Uri: "file:///nowhere", RestoreLayer: 7,
+	})
 	require.NoError(t, err)
 	<-stopped
 }

@@ -117,7 +117,9 @@ func (s *step) body(t testing.TB) events.Body {
 	case "own_malfeasance":
 		return &events.LocalMalfeasance{Node: node}
 	case "eligibilities":
-		e := &events.Eligibilities{Node: node, Epoch: a.Epoch, Beacon: wire.Beacon(a.Beacon), ATX: wire.ATXID(a.ATX), ActiveSetSize: a.SetSize}
+		e := &events.Eligibilities{
+			Node: node, Epoch: a.Epoch, Beacon: wire.Beacon(a.Beacon), ATX: wire.ATXID(a.ATX), ActiveSetSize: a.SetSize,
+		}
 		for layer, count := range a.Slots {
 			var l uint32
 			_, err := fmt.Sscan(layer, &l)
@@ -137,7 +139,8 @@ func (g *gateway) publish(t testing.TB, c *bus.Conn, id string, body events.Body
 	t.Helper()
 	out, err := events.New(c.Service(), g.Seed.Now(), id, body)
 	require.NoError(t, err)
-	require.NoError(t, errors.Join(c.Publish(t.Context(), []bus.StreamMessage{{ID: id + body.Kind(), Outgoing: out}})...))
+	require.NoError(t,
+		errors.Join(c.Publish(t.Context(), []bus.StreamMessage{{ID: id + body.Kind(), Outgoing: out}})...))
 }
 
 // comparableEvent removes what the test cannot compare: time and wait.
@@ -158,7 +161,9 @@ func comparableEvent(t testing.TB, e *v1.Event) *v1.Event {
 
 // inOrder sorts the eligibilities of an event, which have no order.
 func inOrder(e *v1.Event) *v1.Event {
-	slices.SortFunc(e.GetEligibilities().GetEligibilities(), func(a, b *v1.ProposalEligibility) int { return cmp.Compare(a.Layer, b.Layer) })
+	slices.SortFunc(e.GetEligibilities().GetEligibilities(), func(a, b *v1.ProposalEligibility) int {
+		return cmp.Compare(a.Layer, b.Layer)
+	})
 	return e
 }
 
@@ -172,7 +177,8 @@ type script struct {
 }
 
 // sentence matches the description of an overflow's steps.
-var sentence = regexp.MustCompile(`^(\d+) x emit beacon with epoch 0\.\.(\d+), subscribe, then one beacon with epoch (\d+)$`)
+var sentence = regexp.MustCompile(
+	`^(\d+) x emit beacon with epoch 0\.\.(\d+), subscribe, then one beacon with epoch (\d+)$`)
 
 func (s *script) steps(t testing.TB) (out []step) {
 	t.Helper()
@@ -213,7 +219,8 @@ func TestEventsStream_Vectors(top *testing.T) {
 				continue
 			}
 			if len(one.Args.Proof) > 0 {
-				g.write(t, "activation", "INSERT INTO malicious (seq, node_id, received, proof) VALUES (1000, $1, 0, $2)",
+				g.write(t,
+					"activation", "INSERT INTO malicious (seq, node_id, received, proof) VALUES (1000, $1, 0, $2)",
 					[]byte(one.Args.Smesher), []byte(one.Args.Proof))
 			}
 			if body := one.body(t); body != nil {

@@ -58,7 +58,9 @@ func TestAddresses_Vectors(top *testing.T) {
 			g = start(top, func(cfg *apigateway.Config) { cfg.Network.HRP = c.HRP })
 			gateways[c.HRP] = g
 		}
-		list, err := alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{Addresses: []string{c.Input}, Limit: 1})
+		list, err := alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{
+			Addresses: []string{c.Input}, Limit: 1,
+		})
 		if c.Error != "" {
 			(&apiError{Code: codes.InvalidArgument, Name: "InvalidArgument", Message: c.Error}).check(t, err)
 			return
@@ -66,9 +68,13 @@ func TestAddresses_Vectors(top *testing.T) {
 		require.NoError(t, err)
 		if len(list.Accounts) == 0 {
 			db := storetest.Open(t, g.URL, "state")
-			_, err = db.Exec(t.Context(), "INSERT INTO accounts (address, layer, balance, next_nonce, state) VALUES ($1, 1, 1, 1, '')", []byte(c.Address))
+			_, err = db.Exec(t.Context(),
+				"INSERT INTO accounts (address, layer, balance, next_nonce, state) VALUES ($1, 1, 1, 1, '')",
+				[]byte(c.Address))
 			require.NoError(t, err)
-			list, err = alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{Addresses: []string{c.Input}, Limit: 1})
+			list, err = alpha.NewAccountServiceClient(g.conn).List(t.Context(), &alpha.AccountRequest{
+				Addresses: []string{c.Input}, Limit: 1,
+			})
 			require.NoError(t, err)
 		}
 		require.Len(t, list.Accounts, 1)

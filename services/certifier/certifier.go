@@ -58,7 +58,8 @@ type Certifier struct {
 func New(cfg Config, deps Deps) *Certifier {
 	c := &Certifier{
 		cfg: cfg, deps: deps,
-		open: make(chan struct{}, cfg.Limits.Concurrent+cfg.Limits.Pending), turns: make(chan struct{}, cfg.Limits.Concurrent),
+		open:  make(chan struct{}, cfg.Limits.Concurrent+cfg.Limits.Pending),
+		turns: make(chan struct{}, cfg.Limits.Concurrent),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "certifier_requests_total", Help: "Requests for certificates, by the status of their responses.",
 		}, []string{"status"}),
@@ -146,7 +147,8 @@ func (c *Certifier) parse(w http.ResponseWriter, r *http.Request) (*post.Task, e
 	}
 	for _, name := range [][2]string{
 		{"proof", "nonce"}, {"proof", "indices"}, {"proof", "pow"},
-		{"metadata", "node_id"}, {"metadata", "commitment_atx_id"}, {"metadata", "challenge"}, {"metadata", "num_units"},
+		{"metadata", "node_id"}, {"metadata", "commitment_atx_id"},
+		{"metadata", "challenge"}, {"metadata", "num_units"},
 	} {
 		if fields[name[0]][name[1]] == nil {
 			return nil, refuse(http.StatusUnprocessableEntity, "missing field %s.%s", name[0], name[1])

@@ -36,7 +36,8 @@ type proof struct {
 
 // file is a configuration like that of the existing certifier.
 func (p *proof) file(seed []byte) string {
-	return strings.NewReplacer("KEY", base64.StdEncoding.EncodeToString(seed), "DIFFICULTY", hex.EncodeToString(p.PowDifficulty)).Replace(`
+	return strings.NewReplacer("KEY", base64.StdEncoding.EncodeToString(seed),
+		"DIFFICULTY", hex.EncodeToString(p.PowDifficulty)).Replace(`
 listen: "127.0.0.1:0"
 signing_key: "KEY"
 certificate_expiration: 2w
@@ -78,7 +79,9 @@ func certifier(t *testing.T, p *proof, verify func(*post.Task) error) (ed25519.P
 		require.NoError(t, err)
 		verify = v.Verify
 	}
-	c := New(cfg, Deps{Verify: verify, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(), Now: time.Now})
+	c := New(cfg, Deps{
+		Verify: verify, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry(), Now: time.Now,
+	})
 	return cfg.Key.Public().(ed25519.PublicKey), c.Handler()
 }
 
@@ -131,7 +134,8 @@ func TestCertifier_LimitsRequests(t *testing.T) {
 	defer server.Close()
 	statuses := make(chan int, 3)
 	request := func() {
-		r, err := http.Post(server.URL+rest.CertifyPath, "application/json", strings.NewReader(`{"proof":`+p.ProofJSON+`,"metadata":`+p.MetadataJSON+`}`))
+		r, err := http.Post(server.URL+rest.CertifyPath,
+			"application/json", strings.NewReader(`{"proof":`+p.ProofJSON+`,"metadata":`+p.MetadataJSON+`}`))
 		if err == nil {
 			_, _ = io.Copy(io.Discard, r.Body)
 			_ = r.Body.Close()
@@ -165,7 +169,9 @@ func TestSettings_NameWhatIsWrong(t *testing.T) {
 	s, err := Parse("config.yml", []byte(good))
 	require.NoError(t, err)
 	require.Equal(t, "127.0.0.1:9", s.Listen)
-	for text, want := range map[string]time.Duration{"2w": 336 * time.Hour, "1day 12h": 36 * time.Hour, "90m": 90 * time.Minute} {
+	for text, want := range map[string]time.Duration{
+		"2w": 336 * time.Hour, "1day 12h": 36 * time.Hour, "90m": 90 * time.Minute,
+	} {
 		got, err := duration(text)
 		require.NoError(t, err)
 		require.Equal(t, want, got)

@@ -109,7 +109,9 @@ func (s *Settings) Config() (Config, error) {
 	if err != nil || len(seed) != ed25519.SeedSize {
 		return Config{}, fmt.Errorf("signing_key: expected %d bytes in base64", ed25519.SeedSize)
 	}
-	c := Config{Key: ed25519.NewKeyFromSeed(seed), Limits: Limits{s.Limits.Concurrent, *s.Limits.Pending, s.Limits.Body}}
+	c := Config{
+		Key: ed25519.NewKeyFromSeed(seed), Limits: Limits{s.Limits.Concurrent, *s.Limits.Pending, s.Limits.Body},
+	}
 	if s.Expiration != "" {
 		if c.Expiration, err = duration(s.Expiration); err != nil {
 			return Config{}, fmt.Errorf("certificate_expiration: %w", err)

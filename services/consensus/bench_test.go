@@ -92,11 +92,14 @@ func epochOfBallots(w *world, voters []*voter, set wire.Hash32) [][]signedBallot
 			if ref, ok := references[v.id]; ok {
 				bl.RefBallot = ref
 			} else {
-				bl.EpochData = &wire.EpochData{ActiveSetHash: set, Beacon: wire.Beacon{1, 2, 3, 4}, EligibilityCount: v.slots}
+				bl.EpochData = &wire.EpochData{
+					ActiveSetHash: set, Beacon: wire.Beacon{1, 2, 3, 4}, EligibilityCount: v.slots,
+				}
 				references[v.id] = bl.ID()
 			}
 			body := append(append([]byte{}, id[:]...), byte(signing.Ballot))
-			bl.Signature = wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(v.seed[:]), append(body, bl.SignedBytes()...)))
+			bl.Signature = wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(v.seed[:]),
+				append(body, bl.SignedBytes()...)))
 			out[i] = append(out[i], signedBallot{wire.Pad32(bl.ID()), codec.MustEncode(bl)})
 			next = bl.ID()
 		}

@@ -25,18 +25,20 @@ func newCollector(s *Service) *collector {
 	n := &s.cfg.Network
 	return &collector{
 		s: s, calendar: n.Clock(),
-		clock:      desc("clock_layer", "The layer by the clock."),
-		epoch:      desc("clock_epoch", "The epoch by the clock."),
-		perEpoch:   desc("epoch_layers", "Layers of an epoch."),
-		seconds:    desc("layer_duration_seconds", "Duration of a layer."),
-		genesis:    desc("effective_genesis_layer", "The last layer without ballots."),
-		leading:    desc("leading", "1 while this process is the leader."),
-		beacon:     desc("beacon_known", "1 if the epoch's beacon is known.", "epoch"),
-		processed:  desc("processed_layer", "The highest processed layer."),
-		verified:   desc("verified_layer", "The highest layer that the tortoise verified."),
-		inState:    desc("in_state_layer", "The highest layer that state applied for consensus."),
-		lastBlock:  desc("last_block_layer", "The highest layer that was applied with a block; 0 if there was none yet."),
-		waiting:    desc("ballots_waiting_layers", "For how many layers a ballot has been waiting for its epoch's beacon; 0 if none waits."),
+		clock:     desc("clock_layer", "The layer by the clock."),
+		epoch:     desc("clock_epoch", "The epoch by the clock."),
+		perEpoch:  desc("epoch_layers", "Layers of an epoch."),
+		seconds:   desc("layer_duration_seconds", "Duration of a layer."),
+		genesis:   desc("effective_genesis_layer", "The last layer without ballots."),
+		leading:   desc("leading", "1 while this process is the leader."),
+		beacon:    desc("beacon_known", "1 if the epoch's beacon is known.", "epoch"),
+		processed: desc("processed_layer", "The highest processed layer."),
+		verified:  desc("verified_layer", "The highest layer that the tortoise verified."),
+		inState:   desc("in_state_layer", "The highest layer that state applied for consensus."),
+		lastBlock: desc("last_block_layer",
+			"The highest layer that was applied with a block; 0 if there was none yet."),
+		waiting: desc("ballots_waiting_layers",
+			"For how many layers a ballot has been waiting for its epoch's beacon; 0 if none waits."),
 		identities: desc("identities", "Identities that propose, vote and take part in hare through this process."),
 	}
 }
@@ -44,7 +46,8 @@ func newCollector(s *Service) *collector {
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		c.clock, c.epoch, c.perEpoch, c.seconds, c.genesis, c.leading, c.beacon, c.processed, c.verified, c.inState, c.identities,
+		c.clock, c.epoch, c.perEpoch, c.seconds, c.genesis, c.leading, c.beacon, c.processed, c.verified,
+		c.inState, c.identities,
 		c.lastBlock, c.waiting,
 	} {
 		ch <- d

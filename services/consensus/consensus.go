@@ -111,7 +111,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if deps.Registry == nil {
 		deps.Registry = prometheus.NewRegistry()
 	}
-	s := &Service{cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry), rows: make(chan struct{}, 1)}
+	s := &Service{
+		cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry), rows: make(chan struct{}, 1),
+	}
 	deps.Registry.MustRegister(newCollector(s))
 	if !cfg.Live {
 		return s, nil
@@ -213,7 +215,8 @@ func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, e
 		return nil, err
 	}
 	st := e.Status()
-	s.deps.Log.Info("consensus recovered", "processed", st.Processed, "in_state", st.InState, telemetry.KeyTook, time.Since(began))
+	s.deps.Log.Info("consensus recovered", "processed", st.Processed, "in_state", st.InState,
+		telemetry.KeyTook, time.Since(began))
 	return e, nil
 }
 

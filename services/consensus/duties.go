@@ -24,12 +24,22 @@ type duties struct {
 func newDuties(r prometheus.Registerer) *duties {
 	const prefix = "smeshery_consensus_"
 	d := &duties{
-		layer:  prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "current_layer", Help: "The last layer whose duties were started."}),
-		missed: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "layers_missed_total", Help: "Layers without duties, because those of an earlier layer still ran or the clock jumped."}),
-		synced: prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "synced", Help: "1 while the node is synced and takes part."}),
-		failed: prometheus.NewCounterVec(prometheus.CounterOpts{Name: prefix + "duties_failed_total", Help: "Duties of a layer that failed."}, []string{"duty"}),
+		layer: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "current_layer", Help: "The last layer whose duties were started.",
+		}),
+		missed: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "layers_missed_total",
+			Help: "Layers without duties, because those of an earlier layer still ran or the clock jumped.",
+		}),
+		synced: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "synced", Help: "1 while the node is synced and takes part.",
+		}),
+		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: prefix + "duties_failed_total", Help: "Duties of a layer that failed.",
+		}, []string{"duty"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "duty_seconds", Help: "How long duties of a layer took.", Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
+			Name: prefix + "duty_seconds",
+			Help: "How long duties of a layer took.", Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
 		}, []string{"duty"}),
 	}
 	for _, duty := range []string{"lease", "identities", "follow", "beacon", "hare", "proposals", "processing"} {

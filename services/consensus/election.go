@@ -35,10 +35,13 @@ type metrics struct {
 
 func newCandidate(s *Service) (*candidate, error) {
 	l := &candidate{Service: s, metrics: metrics{
-		duties: newDuties(s.deps.Registry), beacon: beacons.NewMetrics(s.deps.Registry), proposals: proposing.NewMetrics(s.deps.Registry),
+		duties: newDuties(s.deps.Registry),
+		beacon: beacons.NewMetrics(s.deps.Registry), proposals: proposing.NewMetrics(s.deps.Registry),
 		hare: hare.NewMetrics(s.deps.Registry), blocks: blocks.NewMetrics(s.deps.Registry),
 	}}
-	cfg := lease.Config{Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry}
+	cfg := lease.Config{
+		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+	}
 	holder, err := lease.New(s.deps.DB, cfg, s.deps.Log)
 	if err != nil {
 		return nil, err

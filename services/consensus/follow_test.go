@@ -39,7 +39,9 @@ func (w *world) follows() {
 		contract.NewRows(contract.ActivationService, contract.FeedMalicious),
 		contract.NewRows(contract.StateService, contract.FeedBlocks),
 	} {
-		w.reads(func() { require.NoError(w.t, bus.Notify(w.connect(feed.Owner()), feed, contract.None{})) }, feed.Subject())
+		w.reads(func() {
+			require.NoError(w.t, bus.Notify(w.connect(feed.Owner()), feed, contract.None{}))
+		}, feed.Subject())
 	}
 }
 

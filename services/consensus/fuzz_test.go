@@ -38,7 +38,10 @@ type fuzzed struct {
 
 func newFuzzed(f *testing.F) *fuzzed {
 	r := readRecording(f, vectors.Recordings(f)[0])
-	z := &fuzzed{world: newWorld(f, r.params), recorded: r, ballots: map[wire.BallotID]*wire.Ballot{}, certified: map[wire.CertifyMessage]bool{}}
+	z := &fuzzed{
+		world: newWorld(f, r.params), recorded: r,
+		ballots: map[wire.BallotID]*wire.Ballot{}, certified: map[wire.CertifyMessage]bool{},
+	}
 	z.at(z.genesis)
 	z.start()
 	r.feedBase(z.world)

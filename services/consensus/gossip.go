@@ -29,13 +29,15 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	// These workers wait for hare's one goroutine.
 	sessions := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: 64}
 	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicProposal), proposals, t.proposal))
-	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintProposal), proposals, func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
-		return t.engine.SyncedProposal(ctx, t.proposals, o)
-	}))
-	for _, topic := range []contract.GossipTopic{contract.TopicHare3, contract.TopicHare4} {
-		add(bus.Serve(ctx, c, contract.GossipIn(topic), sessions, func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
-			return t.driver.Handle(ctx, topic, m)
+	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintProposal), proposals,
+		func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
+			return t.engine.SyncedProposal(ctx, t.proposals, o)
 		}))
+	for _, topic := range []contract.GossipTopic{contract.TopicHare3, contract.TopicHare4} {
+		add(bus.Serve(ctx, c, contract.GossipIn(topic), sessions,
+			func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+				return t.driver.Handle(ctx, topic, m)
+			}))
 	}
 	add(bus.Serve(ctx, c, contract.ServeFullList(), votes, t.driver.Serve))
 	add(bus.Serve(ctx, c, contract.GossipIn(contract.TopicCertify), votes, t.worker.Handle))

@@ -84,7 +84,9 @@ func (v *voter) ballot(change func(*wire.Ballot)) (wire.Hash32, []byte) {
 	b := &wire.Ballot{
 		InnerBallot: wire.InnerBallot{
 			Layer: layer, AtxID: v.atx.ID,
-			EpochData: &wire.EpochData{ActiveSetHash: v.set.Hash(), Beacon: wire.Beacon{1, 2, 3, 4}, EligibilityCount: v.slots},
+			EpochData: &wire.EpochData{
+				ActiveSetHash: v.set.Hash(), Beacon: wire.Beacon{1, 2, 3, 4}, EligibilityCount: v.slots,
+			},
 		},
 		SmesherID: v.id, EligibilityProofs: v.proofs[layer],
 	}
@@ -172,7 +174,8 @@ func TestBallot_InvalidOnes(t *testing.T) {
 	for _, garbage := range [][]byte{nil, {1, 2, 3}, make([]byte, 1000)} {
 		require.Equal(t, validation.Reject, v.w.offer(wire.HintBallot, wire.Hash32{}, garbage).Action)
 		require.Equal(t, validation.Reject, v.w.offer(wire.HintActiveSet, wire.Hash32{}, garbage).Action)
-		require.Equal(t, validation.Reject, v.w.importLayer(contract.LayerData{Layer: 8, Certificate: append([]byte{}, append(garbage, 1)...)}).Action)
+		require.Equal(t, validation.Reject,
+			v.w.importLayer(contract.LayerData{Layer: 8, Certificate: append([]byte{}, append(garbage, 1)...)}).Action)
 	}
 	hash, blob := v.ballot(func(*wire.Ballot) {})
 	require.Equal(t, validation.Accept, v.w.offer(wire.HintBallot, hash, blob).Action)

@@ -85,7 +85,8 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
 		Metrics: l.metrics.hare,
 		Exchange: func(ctx context.Context, peer string, message wire.Hash32) ([]byte, error) {
-			return bus.Request(ctx, l.deps.Bus, contract.RequestFullList(), contract.PeerMessage{Peer: peer, Body: message[:]})
+			return bus.Request(ctx, l.deps.Bus, contract.RequestFullList(),
+				contract.PeerMessage{Peer: peer, Body: message[:]})
 		},
 	})
 	if err != nil {
@@ -149,7 +150,9 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Go(func() error { return t.driver.Run(ctx) })
 	duties.Go(func() error { return t.worker.Run(ctx) })
 	duties.Go(func() error {
-		return t.beacons.Run(ctx, beacons.Participant{Signer: t.signer, Publisher: t.deps.Bus, Metrics: t.metrics.beacon})
+		return t.beacons.Run(ctx, beacons.Participant{
+			Signer: t.signer, Publisher: t.deps.Bus, Metrics: t.metrics.beacon,
+		})
 	})
 	updates := t.updater()
 	duties.Spawn(func() { updates.Run(ctx) })
@@ -175,7 +178,9 @@ func (t *leadership) updater() *bootstrap.Updater {
 				r.Hashes[i] = wire.Hash32(id)
 			}
 			reply, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintATX), r)
-			if err == nil && slices.ContainsFunc(reply.Outcomes, func(o contract.FetchOutcome) bool { return o != contract.FetchStored }) {
+			if err == nil && slices.ContainsFunc(reply.Outcomes, func(o contract.FetchOutcome) bool {
+				return o != contract.FetchStored
+			}) {
 				err = errors.New("some ATXs are not available")
 			}
 			return err

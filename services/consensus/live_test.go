@@ -37,7 +37,8 @@ func (n *liveNet) through(layer wire.LayerID, p *process) {
 		n.await("hare", func() bool { return n.count(contract.TopicHare3) >= hare+i+1 })
 	}
 	n.await("certificate", func() bool {
-		return n.query("SELECT FROM consensus.certificates WHERE layer = $1 AND blob IS NOT NULL AND valid", int64(layer))
+		return n.query("SELECT FROM consensus.certificates WHERE layer = $1 AND blob IS NOT NULL AND valid",
+			int64(layer))
 	})
 }
 
@@ -45,7 +46,8 @@ func (n *liveNet) through(layer wire.LayerID, p *process) {
 func (n *liveNet) awaitApplied(layer wire.LayerID) {
 	n.t.Helper()
 	n.await("block", func() bool {
-		return n.query("SELECT FROM state.layers WHERE layer = $1 AND applied_block <> $2", int64(layer), make([]byte, 20))
+		return n.query("SELECT FROM state.layers WHERE layer = $1 AND applied_block <> $2", int64(layer),
+			make([]byte, 20))
 	})
 }
 

@@ -86,12 +86,13 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 	}
 	events := n.connect(contract.APIService)
 	loops.Go(func() {
-		_ = bus.Consume(ctx, events, contract.AllEvents(), bus.ConsumerConfig{Durable: "test"}, func(_ context.Context, d bus.Delivery[contract.Event]) error {
-			n.mu.Lock()
-			defer n.mu.Unlock()
-			n.events[d.Message.Kind]++
-			return nil
-		})
+		_ = bus.Consume(ctx, events, contract.AllEvents(), bus.ConsumerConfig{Durable: "test"},
+			func(_ context.Context, d bus.Delivery[contract.Event]) error {
+				n.mu.Lock()
+				defer n.mu.Unlock()
+				n.events[d.Message.Kind]++
+				return nil
+			})
 	})
 	return n
 }
@@ -143,35 +144,41 @@ func (n *liveNet) slotOf(i *contract.SignItem) string {
 func (n *liveNet) activation() {
 	conn, q := n.connect(contract.ActivationService), bus.Queue{Length: 64, Full: actor.Reject}
 	genesis := n.params.Genesis.ID()
-	_, err := bus.Serve(n.ctx, conn, contract.Sign("main"), q, func(_ context.Context, r contract.SignRequest) (contract.SignReply, error) {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		var reply contract.SignReply
-		for i := range r.Items {
-			item := &r.Items[i]
-			slot, seed := n.slotOf(item), n.seeds[item.NodeID]
-			if body, taken := n.signed[slot]; taken && string(body) != string(item.Body) {
-				n.refused++
-				reply.Results = append(reply.Results, contract.SignResult{Outcome: contract.SignRefused, Reason: "conflict"})
-				continue
+	_, err := bus.Serve(n.ctx, conn, contract.Sign("main"), q,
+		func(_ context.Context, r contract.SignRequest) (contract.SignReply, error) {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			var reply contract.SignReply
+			for i := range r.Items {
+				item := &r.Items[i]
+				slot, seed := n.slotOf(item), n.seeds[item.NodeID]
+				if body, taken := n.signed[slot]; taken && string(body) != string(item.Body) {
+					n.refused++
+					reply.Results = append(reply.Results, contract.SignResult{
+						Outcome: contract.SignRefused, Reason: "conflict",
+					})
+					continue
+				}
+				n.signed[slot] = item.Body
+				message := append(append(genesis[:], item.Domain), item.Body...)
+				sig := ed25519.Sign(ed25519.NewKeyFromSeed(seed[:]), message)
+				reply.Results = append(reply.Results, contract.SignResult{
+					Outcome: contract.Signed, Signature: wire.EdSignature(sig),
+				})
 			}
-			n.signed[slot] = item.Body
-			message := append(append(genesis[:], item.Domain), item.Body...)
-			sig := ed25519.Sign(ed25519.NewKeyFromSeed(seed[:]), message)
-			reply.Results = append(reply.Results, contract.SignResult{Outcome: contract.Signed, Signature: wire.EdSignature(sig)})
-		}
-		return reply, nil
-	})
+			return reply, nil
+		})
 	require.NoError(n.t, err)
-	_, err = bus.Serve(n.ctx, conn, contract.ProveVRF("main"), q, func(_ context.Context, r contract.VRFRequest) (contract.VRFReply, error) {
-		var reply contract.VRFReply
-		for i := range r.Items {
-			reply.Results = append(reply.Results, contract.VRFResult{
-				Outcome: contract.Signed, Proof: vrf.Prove(n.seeds[r.Items[i].NodeID], r.Items[i].Message),
-			})
-		}
-		return reply, nil
-	})
+	_, err = bus.Serve(n.ctx, conn, contract.ProveVRF("main"), q,
+		func(_ context.Context, r contract.VRFRequest) (contract.VRFReply, error) {
+			var reply contract.VRFReply
+			for i := range r.Items {
+				reply.Results = append(reply.Results, contract.VRFResult{
+					Outcome: contract.Signed, Proof: vrf.Prove(n.seeds[r.Items[i].NodeID], r.Items[i].Message),
+				})
+			}
+			return reply, nil
+		})
 	require.NoError(n.t, err)
 }
 
@@ -179,30 +186,36 @@ func (n *liveNet) activation() {
 func (n *liveNet) state() {
 	conn, q := n.connect(contract.StateService), bus.Queue{Length: 64, Full: actor.Reject}
 	serve := func(_ *bus.Subscription, err error) { require.NoError(n.t, err) }
-	serve(bus.Serve(n.ctx, conn, contract.StoreBlock(), q, func(ctx context.Context, b wire.Block) (validation.Result, error) {
-		n.storeBlock(ctx, codec.MustEncode(&b))
-		return validation.Result{Action: validation.Accept}, nil
-	}))
-	serve(bus.Serve(n.ctx, conn, contract.ExecuteOptimistic(), q, func(ctx context.Context, r contract.OptimisticRequest) (contract.OptimisticReply, error) {
-		b := wire.Block{InnerBlock: r.Block}
-		id, body := b.ID(), codec.MustEncode(&b)
-		n.storeBlock(ctx, body)
-		_, err := n.rows.Exec(ctx, "INSERT INTO state.layers VALUES ($1, $2, NULL) ON CONFLICT DO NOTHING", int64(b.LayerIndex), id[:])
-		return contract.OptimisticReply{ID: id, Body: body}, err
-	}))
-	serve(bus.Serve(n.ctx, conn, contract.LinkProposal(), q, func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
-		return contract.SelectReply{}, nil
-	}))
-	serve(bus.Serve(n.ctx, conn, contract.Select(), q, func(context.Context, contract.SelectRequest) (contract.SelectReply, error) {
-		return contract.SelectReply{}, nil
-	}))
+	serve(bus.Serve(n.ctx, conn, contract.StoreBlock(), q,
+		func(ctx context.Context, b wire.Block) (validation.Result, error) {
+			n.storeBlock(ctx, codec.MustEncode(&b))
+			return validation.Result{Action: validation.Accept}, nil
+		}))
+	serve(bus.Serve(n.ctx, conn, contract.ExecuteOptimistic(), q,
+		func(ctx context.Context, r contract.OptimisticRequest) (contract.OptimisticReply, error) {
+			b := wire.Block{InnerBlock: r.Block}
+			id, body := b.ID(), codec.MustEncode(&b)
+			n.storeBlock(ctx, body)
+			_, err := n.rows.Exec(ctx, "INSERT INTO state.layers VALUES ($1, $2, NULL) ON CONFLICT DO NOTHING",
+				int64(b.LayerIndex), id[:])
+			return contract.OptimisticReply{ID: id, Body: body}, err
+		}))
+	serve(bus.Serve(n.ctx, conn, contract.LinkProposal(), q,
+		func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
+			return contract.SelectReply{}, nil
+		}))
+	serve(bus.Serve(n.ctx, conn, contract.Select(), q,
+		func(context.Context, contract.SelectRequest) (contract.SelectReply, error) {
+			return contract.SelectReply{}, nil
+		}))
 }
 
 func (n *liveNet) storeBlock(ctx context.Context, body []byte) {
 	var b wire.Block
 	require.NoError(n.t, codec.Decode(body, &b))
 	id := b.ID()
-	_, err := n.rows.Exec(ctx, "INSERT INTO state.blocks SELECT coalesce(max(seq), 0) + 1, $1, $2, $3, $4 FROM state.blocks ON CONFLICT (id) DO NOTHING",
+	_, err := n.rows.Exec(ctx, "INSERT INTO state.blocks SELECT coalesce(max(seq), 0) + 1, $1, $2, $3, "+
+		"$4 FROM state.blocks ON CONFLICT (id) DO NOTHING",
 		id[:], int64(b.LayerIndex), int64(b.TickHeight), body)
 	require.NoError(n.t, err)
 }
@@ -210,13 +223,14 @@ func (n *liveNet) storeBlock(ctx context.Context, body []byte) {
 // collect stores what is published.
 func (n *liveNet) collect(topic contract.GossipTopic) {
 	o := bus.ConsumerConfig{Durable: "collect-" + string(topic), Workers: 8}
-	_ = bus.Consume(n.ctx, n.gossip, contract.GossipOut(topic), o, func(_ context.Context, d bus.Delivery[[]byte]) error {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		n.published[topic]++
-		n.bodies[topic] = append(n.bodies[topic], d.Message)
-		return nil
-	})
+	_ = bus.Consume(n.ctx, n.gossip, contract.GossipOut(topic), o,
+		func(_ context.Context, d bus.Delivery[[]byte]) error {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			n.published[topic]++
+			n.bodies[topic] = append(n.bodies[topic], d.Message)
+			return nil
+		})
 }
 
 func (n *liveNet) count(topic contract.GossipTopic) int {
@@ -239,11 +253,13 @@ func (n *liveNet) newProcess(name string) *process {
 	db, conn := storetest.Open(n.t, n.url, "consensus"), n.connect(contract.ConsensusService)
 	log := slog.New(slog.DiscardHandler)
 	if os.Getenv("SMESHERY_TEST_LOG") != "" {
-		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).With("process", name)
+		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug})).
+			With("process", name)
 	}
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
-		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: 2 * time.Second, FollowEvery: time.Hour, Prune: n.prune,
+		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: 2 * time.Second,
+		FollowEvery: time.Hour, Prune: n.prune,
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
 	})
@@ -287,7 +303,8 @@ func (n *liveNet) end(p *process) {
 // await waits for a condition that the running services fulfil.
 func (n *liveNet) await(what string, f func() bool) {
 	n.t.Helper()
-	require.Eventually(n.t, f, 30*time.Second, time.Millisecond, "%s at %s", what, n.clock.Now().Sub(n.params.Genesis.Time))
+	require.Eventually(n.t, f, 30*time.Second, time.Millisecond, "%s at %s", what,
+		n.clock.Now().Sub(n.params.Genesis.Time))
 }
 
 // query reports whether a query returns a row.

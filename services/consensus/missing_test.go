@@ -21,7 +21,9 @@ func (v *voter) support(wrong uint64) (*wire.Block, wire.LayerID) {
 	t, first := v.w.t, v.w.genesis+1
 	t.Helper()
 	for epoch := range wire.EpochID(3) {
-		v.w.addATX(activation.ATX{ID: wire.ATXID{9, byte(epoch)}, PublishEpoch: epoch + 1, Node: wire.NodeID{9}, Weight: 900, Ticks: 10})
+		v.w.addATX(activation.ATX{
+			ID: wire.ATXID{9, byte(epoch)}, PublishEpoch: epoch + 1, Node: wire.NodeID{9}, Weight: 900, Ticks: 10,
+		})
 	}
 	block := &wire.Block{InnerBlock: wire.InnerBlock{LayerIndex: first, TickHeight: 10}}
 	vote := wire.Vote{ID: block.ID(), LayerID: first, Height: block.TickHeight + wrong}

@@ -44,7 +44,8 @@ func (t *leadership) process(ctx context.Context) error {
 	for {
 		st := t.engine.Status()
 		layer := st.Processed + 1
-		if layer >= st.Current || t.hareLayers.Contains(layer) && uint32(st.Current-layer) < t.cfg.Network.Tortoise.Zdist {
+		if layer >= st.Current || t.hareLayers.Contains(layer) &&
+			uint32(st.Current-layer) < t.cfg.Network.Tortoise.Zdist {
 			return nil
 		}
 		if err := t.processOne(ctx, layer); err != nil {
@@ -92,7 +93,9 @@ func (t *leadership) fetching(ctx context.Context) error {
 
 // fetchBlocks reports whether some blocks were stored.
 func (t *leadership) fetchBlocks(ctx context.Context, blocks []wire.BlockID) (bool, error) {
-	request := contract.FetchRequest{Hashes: store.Column(blocks, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) })}
+	request := contract.FetchRequest{
+		Hashes: store.Column(blocks, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
+	}
 	t.deps.Log.Info("blocks missing", "count", len(blocks))
 	fetched, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintBlock), request)
 	return slices.Contains(fetched.Outcomes, contract.FetchStored), err

@@ -68,7 +68,8 @@ func TestProposal_FetchesDependencies(t *testing.T) {
 	remote, set := remoteProposal(n, local)
 	body := codec.MustEncode(remote)
 	validate := func(body []byte) validation.Result {
-		j, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal), contract.PeerMessage{Peer: "12D3", Body: body})
+		j, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal),
+			contract.PeerMessage{Peer: "12D3", Body: body})
 		require.NoError(t, err)
 		return j
 	}
@@ -77,20 +78,25 @@ func TestProposal_FetchesDependencies(t *testing.T) {
 
 	q := bus.Queue{Length: 16, Full: actor.Reject}
 	fetched := make(chan string, 16)
-	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintATX), q, func(_ context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
-		fetched <- "atx from " + r.Peers[0]
-		n.addATX(activation.ATX{
-			ID: remote.AtxID, PublishEpoch: 1, Node: remote.SmesherID, Weight: 100, Ticks: 10, VRFNonce: 3, Received: time.Now().UnixNano(),
+	_, err := bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintATX), q,
+		func(_ context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
+			fetched <- "atx from " + r.Peers[0]
+			n.addATX(activation.ATX{
+				ID: remote.AtxID, PublishEpoch: 1, Node: remote.SmesherID, Weight: 100, Ticks: 10,
+				VRFNonce: 3, Received: time.Now().UnixNano(),
+			})
+			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, nil
 		})
-		return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, nil
-	})
 	require.NoError(t, err)
-	_, err = bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintActiveSet), q, func(ctx context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
-		fetched <- "active set from " + r.Peers[0]
-		j, err := bus.Request(ctx, n.gossip, contract.SyncIn(wire.HintActiveSet), contract.FetchedObject{Hash: r.Hashes[0], Body: codec.MustEncode(&set)})
-		require.Equal(t, validation.Accept, j.Action)
-		return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, err
-	})
+	_, err = bus.Serve(n.ctx, n.gossip, contract.Fetch(wire.HintActiveSet), q,
+		func(ctx context.Context, r contract.FetchRequest) (contract.FetchReply, error) {
+			fetched <- "active set from " + r.Peers[0]
+			j, err := bus.Request(ctx, n.gossip, contract.SyncIn(wire.HintActiveSet), contract.FetchedObject{
+				Hash: r.Hashes[0], Body: codec.MustEncode(&set),
+			})
+			require.Equal(t, validation.Accept, j.Action)
+			return contract.FetchReply{Outcomes: []contract.FetchOutcome{contract.FetchStored}}, err
+		})
 	require.NoError(t, err)
 	j := validate(body)
 	require.Equal(t, validation.Accept, j.Action, "%s %s", j.Rule, j.Detail)
@@ -103,7 +109,9 @@ func TestProposal_FetchesDependencies(t *testing.T) {
 	require.Equal(t, validation.Ignore, again.Action)
 	require.Equal(t, string(proposal.RuleKnown), again.Rule)
 	n.move(n.start(layer+wire.LayerID(n.params.Tortoise.Zdist)+1), p)
-	n.await("deleted proposals", func() bool { return !n.query("SELECT FROM consensus.proposals WHERE blob = $1", body) })
+	n.await("deleted proposals", func() bool {
+		return !n.query("SELECT FROM consensus.proposals WHERE blob = $1", body)
+	})
 	n.end(p)
 }
 
@@ -118,7 +126,8 @@ func TestProposal_WaitsForItsLayer(t *testing.T) {
 	early.Layer = n.genesis + 1
 	body, rules := codec.MustEncode(early), make(chan string, 1)
 	validate := func() {
-		j, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal), contract.PeerMessage{Peer: "12D3", Body: body})
+		j, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(contract.TopicProposal),
+			contract.PeerMessage{Peer: "12D3", Body: body})
 		rules <- fmt.Sprint(j.Rule, err)
 	}
 	n.move(n.start(early.Layer).Add(-3*time.Second), p)

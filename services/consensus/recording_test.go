@@ -81,21 +81,23 @@ func readRecording(t testing.TB, name string) *recorded {
 	params.Genesis.Time, params.Genesis.ExtraData = m.GenesisTime, m.ExtraData
 	object := func(r objectRow) wire.LayerID { return r.Layer }
 	return &recorded{
-		params:       params,
-		atxs:         vectors.Rows[atxRow](t, name, "atxs"),
-		ballots:      byLayer(vectors.Rows[objectRow](t, name, "ballots"), object),
-		blocks:       byLayer(vectors.Rows[objectRow](t, name, "blocks"), object),
-		certificates: byLayer(vectors.Rows[certificateRow](t, name, "certificates"), func(r certificateRow) wire.LayerID { return r.Layer }),
-		layers:       vectors.Rows[layerRow](t, name, "layers"),
-		beacons:      vectors.Rows[beaconRow](t, name, "beacons"),
-		sets:         vectors.Rows[objectRow](t, name, "activesets"),
+		params:  params,
+		atxs:    vectors.Rows[atxRow](t, name, "atxs"),
+		ballots: byLayer(vectors.Rows[objectRow](t, name, "ballots"), object),
+		blocks:  byLayer(vectors.Rows[objectRow](t, name, "blocks"), object),
+		certificates: byLayer(vectors.Rows[certificateRow](t, name, "certificates"),
+			func(r certificateRow) wire.LayerID { return r.Layer }),
+		layers:  vectors.Rows[layerRow](t, name, "layers"),
+		beacons: vectors.Rows[beaconRow](t, name, "beacons"),
+		sets:    vectors.Rows[objectRow](t, name, "activesets"),
 	}
 }
 
 func (r *recorded) feedBase(w *world) {
 	for _, a := range r.atxs {
 		w.addATX(activation.ATX{
-			ID: wire.ATXID(a.ID), PublishEpoch: a.PublishEpoch, Node: wire.NodeID(a.NodeID), Coinbase: wire.Address(a.Coinbase),
+			ID: wire.ATXID(a.ID), PublishEpoch: a.PublishEpoch,
+			Node: wire.NodeID(a.NodeID), Coinbase: wire.Address(a.Coinbase),
 			Weight: a.Weight, BaseHeight: a.Base, Ticks: a.Ticks, VRFNonce: a.Nonce, Received: a.ReceivedNS,
 		})
 	}
@@ -141,9 +143,11 @@ func (r *recorded) compare(w *world) {
 			continue
 		}
 		var hash, applied []byte
-		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT aggregated_hash FROM consensus.layers WHERE layer = $1", int64(l.Layer)).Scan(&hash))
+		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT aggregated_hash FROM consensus.layers WHERE layer = $1",
+			int64(l.Layer)).Scan(&hash))
 		require.Equal(w.t, l.Hash.String(), vectors.Hex(hash).String(), "aggregated hash of layer %d", l.Layer)
-		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT applied_block FROM state.layers WHERE layer = $1", int64(l.Layer)).Scan(&applied))
+		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT applied_block FROM state.layers WHERE layer = $1",
+			int64(l.Layer)).Scan(&applied))
 		require.Equal(w.t, l.Applied.String(), vectors.Hex(applied).String(), "applied block of layer %d", l.Layer)
 		compared++
 	}
@@ -154,7 +158,8 @@ func (r *recorded) compare(w *world) {
 				continue
 			}
 			var valid bool
-			require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT valid FROM consensus.block_validity WHERE block = $1", []byte(b.ID[:20])).Scan(&valid), "validity of block %s in layer %d", b.ID, b.Layer)
+			require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT valid FROM consensus.block_validity WHERE block = $1",
+				[]byte(b.ID[:20])).Scan(&valid), "validity of block %s in layer %d", b.ID, b.Layer)
 			require.Equal(w.t, *b.Validity == 1, valid, "validity of block %s in layer %d", b.ID, b.Layer)
 		}
 	}
@@ -167,7 +172,8 @@ func (r *recorded) compare(w *world) {
 			continue // the protocol made it, and no ballot has it yet
 		}
 		var beacon []byte
-		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT beacon FROM consensus.beacons WHERE epoch = $1", int64(b.Epoch)).Scan(&beacon), "beacon of epoch %d", b.Epoch)
+		require.NoError(w.t, w.rows.QueryRow(ctx, "SELECT beacon FROM consensus.beacons WHERE epoch = $1",
+			int64(b.Epoch)).Scan(&beacon), "beacon of epoch %d", b.Epoch)
 		require.Equal(w.t, b.Beacon.String(), vectors.Hex(beacon).String())
 	}
 }
@@ -275,7 +281,9 @@ func TestBallot_ActiveSetsOfOldEpochsAreNotRequired(t *testing.T) {
 	r.feedBase(w)
 	b := r.ballots[first][0]
 	offer := func(current wire.LayerID) validation.Result {
-		j, err := bus.Request(w.requester, w.gossip, contract.SyncIn(wire.HintBallot), contract.FetchedObject{Hash: wire.Hash32(b.ID), Body: b.Blob, Current: current})
+		j, err := bus.Request(w.requester, w.gossip, contract.SyncIn(wire.HintBallot), contract.FetchedObject{
+			Hash: wire.Hash32(b.ID), Body: b.Blob, Current: current,
+		})
 		require.NoError(t, err)
 		return j
 	}

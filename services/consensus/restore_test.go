@@ -31,7 +31,10 @@ func TestRestore_HistoryStartsAtTheRestoredLayer(t *testing.T) {
 		return consensus.RestoreTx(t.Context(), tx, &w.params, "aside")
 	}))
 	var built, waiting int
-	require.NoError(t, w.rows.QueryRow(t.Context(), "SELECT (SELECT count(*) FROM consensus.built), (SELECT count(*) FROM consensus.outbox)").Scan(&built, &waiting))
+	require.NoError(t,
+		w.rows.QueryRow(t.Context(),
+			"SELECT (SELECT count(*) FROM consensus.built), (SELECT count(*) FROM consensus.outbox)").Scan(&built,
+			&waiting))
 	require.Equal(t, 1, built)
 	require.Zero(t, waiting)
 
@@ -43,7 +46,8 @@ func TestRestore_HistoryStartsAtTheRestoredLayer(t *testing.T) {
 	w.exec("INSERT INTO state.layers VALUES ($1, $2, NULL)", int64(restored.Restored-1), make([]byte, 20))
 	w.at(restored.Restored + 1)
 	w.start()
-	reply, err := bus.Request(t.Context(), w.node, contract.ProcessLayer(), contract.ProcessRequest{Layer: restored.Restored})
+	reply, err := bus.Request(t.Context(), w.node, contract.ProcessLayer(),
+		contract.ProcessRequest{Layer: restored.Restored})
 	require.NoError(t, err)
 	require.Equal(t, restored.Restored, reply.Processed)
 	w.stopService()

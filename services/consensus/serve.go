@@ -35,17 +35,21 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	c := s.deps.Bus
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballot(e)))
 	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, activeSets(e)))
-	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Full: actor.Reject, Workers: 1}, e.ImportBallots))
+	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Full: actor.Reject, Workers: 1},
+		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
-	add(bus.Serve(ctx, c, contract.ProcessLayer(), single, func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
-		return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
-	}))
-	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single, func(context.Context, contract.None) (contract.ConsensusReply, error) {
-		st := e.Status()
-		return contract.ConsensusReply{Current: st.Current, Processed: st.Processed, Verified: st.Verified}, nil
-	}))
+	add(bus.Serve(ctx, c, contract.ProcessLayer(), single,
+		func(ctx context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
+			return e.ProcessAll(ctx, cmp.Or(r.From, r.Layer), r.Layer)
+		}))
+	add(bus.Serve(ctx, c, contract.ConsensusStatus(), single,
+		func(context.Context, contract.None) (contract.ConsensusReply, error) {
+			st := e.Status()
+			return contract.ConsensusReply{Current: st.Current, Processed: st.Processed, Verified: st.Verified}, nil
+		}))
 	for _, rows := range []contract.Topic[contract.None]{
-		contract.NewRows(contract.ActivationService, contract.FeedATXs), contract.NewRows(contract.ActivationService, contract.FeedMalicious), contract.NewRows(contract.StateService, contract.FeedBlocks),
+		contract.NewRows(contract.ActivationService, contract.FeedATXs), contract.NewRows(contract.ActivationService,
+			contract.FeedMalicious), contract.NewRows(contract.StateService, contract.FeedBlocks),
 	} {
 		add(bus.Subscribe(ctx, c, rows, false, bus.Queue{Length: 16, Full: actor.DropOldest}, s.notifyRows))
 	}
@@ -67,7 +71,9 @@ func (s *Service) ballot(e *engine.Engine) bus.Handler[contract.FetchedObject, v
 		defer s.costs.Ballots.Inc()
 		id := wire.BallotID(o.Hash[:20])
 		if o.Hash != wire.Pad32(id) {
-			return validation.Result{Action: validation.Reject, Rule: "wrong_id", Detail: "a ballot's hash ends in zeros"}, nil
+			return validation.Result{
+				Action: validation.Reject, Rule: "wrong_id", Detail: "a ballot's hash ends in zeros",
+			}, nil
 		}
 		return e.SyncedBallot(ctx, o.Body, id, o.Current)
 	}

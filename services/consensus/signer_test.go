@@ -26,6 +26,8 @@ func TestSigner_FollowsAMovedIdentity(t *testing.T) {
 	require.Equal(t, contract.SignNotHeld, proofs[0].Outcome)
 	require.Equal(t, contract.Signed, proofs[1].Outcome)
 
-	ballot := contract.SignItem{NodeID: move(), Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{})}
+	ballot := contract.SignItem{
+		NodeID: move(), Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{}),
+	}
 	require.Equal(t, contract.Signed, s.Sign(t.Context(), []contract.SignItem{ballot})[0].Outcome)
 }

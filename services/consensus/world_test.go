@@ -97,21 +97,23 @@ func (w *world) neighbours() {
 	w.t.Helper()
 	ctx, q := context.Background(), bus.Queue{Length: 64, Full: actor.Reject}
 	state := w.connect(contract.StateService)
-	_, err := bus.Serve(ctx, state, contract.Execute(), q, func(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.executed = append(w.executed, r)
-		_, err := w.rows.Exec(ctx, "INSERT INTO state.layers VALUES ($1, $2, NULL)", int64(r.Layer), r.Block[:])
-		return contract.ExecuteReply{}, err
-	})
+	_, err := bus.Serve(ctx, state, contract.Execute(), q,
+		func(ctx context.Context, r contract.ExecuteRequest) (contract.ExecuteReply, error) {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			w.executed = append(w.executed, r)
+			_, err := w.rows.Exec(ctx, "INSERT INTO state.layers VALUES ($1, $2, NULL)", int64(r.Layer), r.Block[:])
+			return contract.ExecuteReply{}, err
+		})
 	require.NoError(w.t, err)
-	_, err = bus.Serve(ctx, state, contract.Revert(), q, func(ctx context.Context, r contract.RevertRequest) (contract.RevertReply, error) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		w.reverted = append(w.reverted, r.To)
-		_, err := w.rows.Exec(ctx, "DELETE FROM state.layers WHERE layer > $1", int64(r.To))
-		return contract.RevertReply{}, err
-	})
+	_, err = bus.Serve(ctx, state, contract.Revert(), q,
+		func(ctx context.Context, r contract.RevertRequest) (contract.RevertReply, error) {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			w.reverted = append(w.reverted, r.To)
+			_, err := w.rows.Exec(ctx, "DELETE FROM state.layers WHERE layer > $1", int64(r.To))
+			return contract.RevertReply{}, err
+		})
 	require.NoError(w.t, err)
 	_, err = bus.Serve(ctx, w.connect(contract.ActivationService), contract.ReportMalfeasance(), q,
 		func(_ context.Context, p wire.MalfeasanceProof) (validation.Result, error) {
@@ -171,7 +173,8 @@ func (w *world) addBlock(blob []byte) {
 	require.NoError(w.t, codec.Decode(blob, &b))
 	id := b.ID()
 	w.seq++
-	w.exec("INSERT INTO state.blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (id) DO NOTHING", w.seq, id[:], int64(b.LayerIndex), int64(b.TickHeight), blob)
+	w.exec("INSERT INTO state.blocks VALUES ($1, $2, $3, $4, $5) ON CONFLICT (id) DO NOTHING", w.seq, id[:],
+		int64(b.LayerIndex), int64(b.TickHeight), blob)
 }
 
 func (w *world) offer(kind wire.Hint, hash wire.Hash32, body []byte) validation.Result {

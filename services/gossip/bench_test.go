@@ -47,10 +47,17 @@ func (n timed) Run(ctx context.Context, h gossip.Handlers) error {
 func BenchmarkValidate(b *testing.B) {
 	const perSecond, size = 1000, 1024
 	connect := connections(b)
-	owners := map[string]*bus.Conn{contract.StateService: connect(contract.StateService), contract.ConsensusService: connect(contract.ConsensusService)}
-	topics := []contract.GossipTopic{contract.TopicTransaction, contract.TopicProposal, contract.TopicHare3, contract.TopicCertify}
+	owners := map[string]*bus.Conn{
+		contract.StateService:     connect(contract.StateService),
+		contract.ConsensusService: connect(contract.ConsensusService),
+	}
+	topics := []contract.GossipTopic{
+		contract.TopicTransaction, contract.TopicProposal, contract.TopicHare3, contract.TopicCertify,
+	}
 	for _, topic := range topics {
-		_, err := bus.Serve(b.Context(), owners[topic.Owner()], contract.GossipIn(topic), bus.Queue{Length: 1024, Full: actor.Reject, Workers: 4},
+		_, err := bus.Serve(b.Context(), owners[topic.Owner()], contract.GossipIn(topic), bus.Queue{
+			Length: 1024, Full: actor.Reject, Workers: 4,
+		},
 			func(context.Context, contract.PeerMessage) (validation.Result, error) {
 				return validation.Result{Action: validation.Accept}, nil
 			})
@@ -92,15 +99,20 @@ func BenchmarkValidate(b *testing.B) {
 func BenchmarkFetch(b *testing.B) {
 	const size, call = 2000, 5000 // bytes of an ATX, ATXs of a request to the service
 	url := storetest.URL(b, seedtest.Schemas()...)
-	_, err := storetest.Open(b, url, "activation").Exec(b.Context(), `INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight,
+	_, err := storetest.Open(b, url, "activation").Exec(b.Context(),
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight,
 		base_height, tick_count, sequence, vrf_nonce, effective_units, received, validity, version, blob)
-		SELECT i, sha256(i::text::bytea), 1, sha256(i::text::bytea), $2, 0, 0, 0, 0, 0, 0, 0, 0, 1, $3 FROM generate_series(0, $1 - 1) i`,
+		SELECT i, sha256(i::text::bytea), 1, sha256(i::text::bytea), $2, 0, 0, 0, 0, 0, 0, 0, 0, 1, $3
+		FROM generate_series(0, $1 - 1) i`,
 		b.N, make([]byte, 24), make([]byte, size))
 	require.NoError(b, err)
 	full := localHost(b)
-	run(b, gossip.Config{}, gossip.Deps{Bus: connections(b)(contract.GossipService), Network: full, DB: seedtest.Reader(b, url)})
+	run(b, gossip.Config{}, gossip.Deps{
+		Bus: connections(b)(contract.GossipService), Network: full, DB: seedtest.Reader(b, url),
+	})
 	connect, fresh := connections(b), localHost(b, full.Addrs()...)
-	_, err = bus.Serve(b.Context(), connect(contract.ActivationService), contract.SyncIn(wire.HintATX), bus.Queue{Length: 4096, Full: actor.Reject},
+	_, err = bus.Serve(b.Context(), connect(contract.ActivationService), contract.SyncIn(wire.HintATX),
+		bus.Queue{Length: 4096, Full: actor.Reject},
 		func(context.Context, contract.FetchedObject) (validation.Result, error) {
 			return validation.Result{Action: validation.Accept}, nil
 		})
@@ -114,7 +126,8 @@ func BenchmarkFetch(b *testing.B) {
 	before := processorTime(b)
 	b.ResetTimer()
 	for part := range slices.Chunk(hashes, call) {
-		reply, err := bus.Request(b.Context(), caller, contract.Fetch(wire.HintATX), contract.FetchRequest{Hashes: part})
+		reply, err := bus.Request(b.Context(), caller, contract.Fetch(wire.HintATX),
+			contract.FetchRequest{Hashes: part})
 		require.NoError(b, err)
 		require.NotContains(b, reply.Outcomes, contract.FetchFailed)
 	}

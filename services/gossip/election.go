@@ -51,10 +51,11 @@ func (s *Service) sync(ctx context.Context, term lease.Leadership) error {
 
 // serveStatus serves the status that synced returns, with the number of peers, until ctx ends.
 func (s *Service) serveStatus(ctx context.Context, synced func() contract.GossipReply) error {
-	_, err := bus.Serve(ctx, s.deps.Bus, contract.GossipStatus(), requests, func(context.Context, contract.None) (contract.GossipReply, error) {
-		reply := synced()
-		reply.Peers = uint32(len(s.deps.Network.Peers()))
-		return reply, nil
-	})
+	_, err := bus.Serve(ctx, s.deps.Bus, contract.GossipStatus(), requests,
+		func(context.Context, contract.None) (contract.GossipReply, error) {
+			reply := synced()
+			reply.Peers = uint32(len(s.deps.Network.Peers()))
+			return reply, nil
+		})
 	return err
 }

@@ -65,7 +65,9 @@ func start(t *testing.T, cfg Config) *world {
 	if cfg.RedeliveryDelay == 0 {
 		cfg.RedeliveryDelay = time.Millisecond
 	}
-	w.s, err = New(cfg, Deps{Bus: connect(contract.GossipService), Registry: prometheus.NewPedanticRegistry(), Network: w.peers})
+	w.s, err = New(cfg, Deps{
+		Bus: connect(contract.GossipService), Registry: prometheus.NewPedanticRegistry(), Network: w.peers,
+	})
 	require.NoError(t, err)
 	require.Error(t, w.s.Ready())
 	ctx, cancel := context.WithCancel(t.Context())
@@ -121,9 +123,11 @@ func TestRelay_DropsExpiredVotes(t *testing.T) {
 
 func TestFetch_WithoutPeers(t *testing.T) {
 	w := start(t, Config{})
-	reply, err := bus.Request(t.Context(), w.connect(contract.ConsensusService), contract.Fetch(wire.HintATX), contract.FetchRequest{Hashes: make([]wire.Hash32, 3)})
+	reply, err := bus.Request(t.Context(), w.connect(contract.ConsensusService), contract.Fetch(wire.HintATX),
+		contract.FetchRequest{Hashes: make([]wire.Hash32, 3)})
 	require.NoError(t, err)
-	require.Equal(t, []contract.FetchOutcome{contract.FetchFailed, contract.FetchFailed, contract.FetchFailed}, reply.Outcomes)
+	require.Equal(t, []contract.FetchOutcome{contract.FetchFailed, contract.FetchFailed, contract.FetchFailed},
+		reply.Outcomes)
 }
 
 func TestNew_RequiresBus(t *testing.T) {

@@ -15,7 +15,9 @@ const completeTimeout = 30 * time.Second
 
 // validate has the owner of a topic validate and store a message of a peer. After an internal error
 // the result is Unknown, so that the peer is not penalised.
-func (s *Service) validate(ctx context.Context, peer string, topic contract.GossipTopic, body []byte) validation.Result {
+func (s *Service) validate(
+	ctx context.Context, peer string, topic contract.GossipTopic, body []byte,
+) validation.Result {
 	submit := func() (validation.Result, error) {
 		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), contract.PeerMessage{Peer: peer, Body: body})
 	}
@@ -29,7 +31,8 @@ func (s *Service) validate(ctx context.Context, peer string, topic contract.Goss
 	}
 	r, err := complete()
 	if err != nil {
-		s.deps.Log.Warn("gossip validation failed", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer, telemetry.KeyErr, err)
+		s.deps.Log.Warn("gossip validation failed", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
+			telemetry.KeyErr, err)
 		return validation.Result{}
 	}
 	return r

@@ -46,7 +46,8 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 			Name: prefix + "requests_served_total", Help: "Requests of peers, by protocol and outcome.",
 		}, []string{"protocol", "outcome"}),
 		fetched: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "fetched_objects_total", Help: "Objects that were requested from peers, by kind and outcome.",
+			Name: prefix + "fetched_objects_total",
+			Help: "Objects that were requested from peers, by kind and outcome.",
 		}, []string{"kind", "outcome"}),
 	}
 	for _, topic := range contract.GossipTopics() {
@@ -67,7 +68,8 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 	if registry == nil {
 		return m, nil
 	}
-	peers := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "peers", Help: "Connected peers."}, func() float64 { return float64(len(network.Peers())) })
+	peers := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "peers", Help: "Connected peers."},
+		func() float64 { return float64(len(network.Peers())) })
 	for _, c := range []prometheus.Collector{m.outgoing, m.served, m.fetched, peers, bus.NewStreamMetrics(conn)} {
 		if err := registry.Register(c); err != nil {
 			return nil, err

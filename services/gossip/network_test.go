@@ -68,7 +68,8 @@ func run(t testing.TB, cfg gossip.Config, deps gossip.Deps) {
 // The result is that of the topic's owner. After an internal error it is Unknown.
 func TestValidate_MessagesOfPeers(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
-	_, err := bus.Serve(t.Context(), connect(contract.StateService), contract.GossipIn(contract.TopicTransaction), bus.Queue{Length: 9, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), connect(contract.StateService), contract.GossipIn(contract.TopicTransaction),
+		bus.Queue{Length: 9, Full: actor.Reject},
 		func(_ context.Context, m contract.PeerMessage) (validation.Result, error) {
 			if string(m.Body) == "fail" {
 				return validation.Result{}, errors.New("no database")
@@ -91,15 +92,19 @@ func TestValidate_FetchesWhatAnATXRefersTo(t *testing.T) {
 	connect, hub := connections(t), new(gossiptest.Hub)
 	activation, proof := connect(contract.ActivationService), wire.Hash32{1}
 	var stored atomic.Bool
-	_, err := bus.Serve(t.Context(), activation, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 9, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), activation, contract.GossipIn(contract.TopicATX),
+		bus.Queue{Length: 9, Full: actor.Reject},
 		func(context.Context, contract.PeerMessage) (validation.Result, error) {
 			if stored.Load() {
 				return validation.Result{Action: validation.Accept}, nil
 			}
-			return validation.Result{Action: validation.Ignore, Missing: []validation.Missing{{Hint: wire.HintPoet, Hash: proof}}}, nil
+			return validation.Result{
+				Action: validation.Ignore, Missing: []validation.Missing{{Hint: wire.HintPoet, Hash: proof}},
+			}, nil
 		})
 	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), activation, contract.SyncIn(wire.HintPoet), bus.Queue{Length: 9, Full: actor.Reject},
+	_, err = bus.Serve(t.Context(), activation, contract.SyncIn(wire.HintPoet),
+		bus.Queue{Length: 9, Full: actor.Reject},
 		func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
 			stored.Store(o.Hash == proof && string(o.Body) == "proof")
 			return validation.Result{Action: validation.Accept}, nil
@@ -109,14 +114,19 @@ func TestValidate_FetchesWhatAnATXRefersTo(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- sender.Run(ctx, gossip.Handlers{Serve: map[string]gossip.ServeFunc{fetch.ByHash: func(_ context.Context, _ string, request []byte, w io.Writer) error {
-			var b wire.RequestBatch
-			if err := codec.Decode(request, &b); err != nil {
-				return err
-			}
-			response := wire.ResponseBatch{ID: b.ID, Responses: []wire.ResponseMessage{{Hash: b.Requests[0].Hash, Data: []byte("proof")}}}
-			return fetch.WriteResponse(w, codec.MustEncode(&response), nil)
-		}}})
+		ended <- sender.Run(ctx,
+			gossip.Handlers{Serve: map[string]gossip.ServeFunc{fetch.ByHash: func(
+				_ context.Context, _ string, request []byte, w io.Writer,
+			) error {
+				var b wire.RequestBatch
+				if err := codec.Decode(request, &b); err != nil {
+					return err
+				}
+				response := wire.ResponseBatch{
+					ID: b.ID, Responses: []wire.ResponseMessage{{Hash: b.Requests[0].Hash, Data: []byte("proof")}},
+				}
+				return fetch.WriteResponse(w, codec.MustEncode(&response), nil)
+			}}})
 	}()
 	t.Cleanup(func() { cancel(); require.NoError(t, <-ended) })
 	network := &spy{Node: hub.Join("node"), results: make(chan validation.Result, 9)}
@@ -147,7 +157,8 @@ func TestFullLists(t *testing.T) {
 	hub, ctx := new(gossiptest.Hub), t.Context()
 	asking, serving := connections(t), connections(t)
 	known := wire.Hash32{1}
-	_, err := bus.Serve(ctx, serving(contract.ConsensusService), contract.ServeFullList(), bus.Queue{Length: 9, Full: actor.Reject},
+	_, err := bus.Serve(ctx, serving(contract.ConsensusService), contract.ServeFullList(),
+		bus.Queue{Length: 9, Full: actor.Reject},
 		func(_ context.Context, message []byte) ([]byte, error) {
 			if string(message) == string(known[:]) {
 				return []byte("list"), nil
@@ -161,11 +172,14 @@ func TestFullLists(t *testing.T) {
 	consensus := asking(contract.ConsensusService)
 	var list []byte
 	require.Eventually(t, func() bool {
-		list, err = bus.Request(ctx, consensus, contract.RequestFullList(), contract.PeerMessage{Peer: "peer", Body: known[:]})
+		list, err = bus.Request(ctx, consensus, contract.RequestFullList(),
+			contract.PeerMessage{Peer: "peer", Body: known[:]})
 		return err == nil
 	}, patience, tick)
 	require.Equal(t, "list", string(list))
-	list, _ = bus.Request(ctx, consensus, contract.RequestFullList(), contract.PeerMessage{Peer: "peer", Body: make([]byte, 32)})
+	list, _ = bus.Request(ctx, consensus, contract.RequestFullList(), contract.PeerMessage{
+		Peer: "peer", Body: make([]byte, 32),
+	})
 	require.Empty(t, list)
 }
 
@@ -174,7 +188,8 @@ func TestFullLists(t *testing.T) {
 func TestStatus_Synced(t *testing.T) {
 	connect := connections(t)
 	var processed atomic.Uint32
-	_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ConsensusStatus(), bus.Queue{Length: 9, Full: actor.Reject},
+	_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ConsensusStatus(),
+		bus.Queue{Length: 9, Full: actor.Reject},
 		func(context.Context, contract.None) (contract.ConsensusReply, error) {
 			return contract.ConsensusReply{Current: 9, Processed: wire.LayerID(processed.Load())}, nil
 		})

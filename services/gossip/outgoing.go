@@ -19,7 +19,8 @@ var votes = map[contract.GossipTopic]bool{
 // relay publishes local messages of a topic until ctx ends.
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
-		Durable: "gossip-" + string(topic), Workers: s.cfg.Workers, MaxAckPending: 16 * s.cfg.Workers, RedeliveryDelay: s.cfg.RedeliveryDelay,
+		Durable: "gossip-" + string(topic), Workers: s.cfg.Workers,
+		MaxAckPending: 16 * s.cfg.Workers, RedeliveryDelay: s.cfg.RedeliveryDelay,
 	}, func(_ context.Context, d bus.Delivery[[]byte]) error { return s.publish(topic, &d) })
 	if err != nil {
 		return fmt.Errorf("gossip %s: %w", topic, err)

@@ -29,12 +29,15 @@ func (l *listener) run(t *testing.T, n gossip.Network) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() {
-		ended <- n.Run(ctx, gossip.Handlers{Validate: func(_ context.Context, _ string, _ contract.GossipTopic, body []byte) validation.Result {
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			l.received[string(body)]++
-			return validation.Result{Action: validation.Accept}
-		}})
+		ended <- n.Run(ctx,
+			gossip.Handlers{Validate: func(
+				_ context.Context, _ string, _ contract.GossipTopic, body []byte,
+			) validation.Result {
+				l.mu.Lock()
+				defer l.mu.Unlock()
+				l.received[string(body)]++
+				return validation.Result{Action: validation.Accept}
+			}})
 	}()
 	t.Cleanup(func() { cancel(); require.NoError(t, <-ended) })
 }
@@ -64,7 +67,9 @@ func TestReplicas(t *testing.T) {
 	for _, name := range []string{"one", "two"} {
 		s, err := gossip.New(gossip.Config{
 			Sync: &gossip.SyncConfig{Network: params, Interval: time.Hour}, Replica: name, LeaseTTL: time.Second,
-		}, gossip.Deps{Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip")})
+		}, gossip.Deps{
+			Bus: connect(contract.GossipService), Network: hub.Join(name), DB: storetest.Open(t, url, "gossip"),
+		})
 		require.NoError(t, err)
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()

@@ -82,6 +82,7 @@ func (s *Service) countServed(ctx context.Context, from, protocol string, outcom
 	}
 	s.metrics.served.WithLabelValues(protocol, label).Inc()
 	if err != nil {
-		log("request of peer not answered", "protocol", protocol, "outcome", label, telemetry.KeyPeer, from, telemetry.KeyErr, err)
+		log("request of peer not answered", "protocol", protocol, "outcome", label, telemetry.KeyPeer, from,
+			telemetry.KeyErr, err)
 	}
 }

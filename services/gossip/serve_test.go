@@ -98,8 +98,10 @@ func (s *served) storeActivation() {
 	insert := s.insert("activation")
 	atxs := append(s.lines("atxs"), line{ID: bytes.Repeat([]byte{9}, 32), Published: 1}) // the last is of a checkpoint
 	for i, a := range atxs {
-		insert(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce,
-			effective_units, received, validity, version, blob) VALUES ($1, $2, $3, $2, $4, 0, 0, 0, 0, 0, 0, 0, 0, 1, $5)`,
+		insert(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce,
+			effective_units, received, validity, version, blob) VALUES ($1, $2, $3, $2, $4, 0, 0, 0, 0, 0, 0, 0, 0, 1,
+			$5)`,
 			i, []byte(a.ID), int64(a.Published), make([]byte, 24), []byte(a.Blob))
 		s.epochs[a.Published] = append(s.epochs[a.Published], wire.ATXID(a.ID))
 		if a.Blob != nil {
@@ -107,7 +109,8 @@ func (s *served) storeActivation() {
 		}
 	}
 	for _, p := range s.lines("poet_proofs") {
-		insert("INSERT INTO poet_proofs (ref, leaves, statement, service_id, round_id, blob) VALUES ($1, 1, $1, '', '', $2)", []byte(p.Ref), []byte(p.Blob))
+		insert("INSERT INTO poet_proofs (ref, leaves, statement, service_id, round_id, blob) VALUES ($1, 1, $1, '', "+
+			"'', $2)", []byte(p.Ref), []byte(p.Blob))
 		s.objects[wire.HintPoet][wire.Hash32(p.Ref)] = p.Blob
 	}
 	for i := range 3 {
@@ -120,7 +123,8 @@ func (s *served) storeActivation() {
 func (s *served) storeConsensus() {
 	insert := s.insert("consensus")
 	for _, b := range s.lines("ballots") {
-		insert("INSERT INTO ballots (id, hash, layer, atx, node_id, signature, blob) VALUES ($1, $2, $3, $2, $2, $4, $5)",
+		insert(
+			"INSERT INTO ballots (id, hash, layer, atx, node_id, signature, blob) VALUES ($1, $2, $3, $2, $2, $4, $5)",
 			[]byte(b.ID[:20]), make([]byte, 32), int64(*b.Layer), make([]byte, 64), []byte(b.Blob))
 		s.ballots[*b.Layer] = append(s.ballots[*b.Layer], wire.BallotID(b.ID[:20]))
 		s.objects[wire.HintBallot][wire.Hash32(b.ID)] = b.Blob
@@ -130,7 +134,8 @@ func (s *served) storeConsensus() {
 	s.objects[wire.HintProposal][proposal] = []byte("proposal")
 	sets := append(s.lines("activesets"), line{ID: make([]byte, 32), Blob: bytes.Repeat([]byte("large"), 1<<16)})
 	for _, a := range sets {
-		insert("INSERT INTO activesets (id, epoch, blob) VALUES ($1, $2, $3)", []byte(a.ID), int64(a.Epoch), []byte(a.Blob))
+		insert("INSERT INTO activesets (id, epoch, blob) VALUES ($1, $2, $3)", []byte(a.ID), int64(a.Epoch),
+			[]byte(a.Blob))
 		s.objects[wire.HintActiveSet][wire.Hash32(a.ID)] = a.Blob
 	}
 	for _, l := range s.lines("layers") {
@@ -140,7 +145,8 @@ func (s *served) storeConsensus() {
 		}
 	}
 	for _, c := range s.lines("certificates") {
-		insert("INSERT INTO certificates (layer, block, blob, valid) VALUES ($1, $2, $3, true)", int64(*c.Layer), []byte(c.Block), []byte(c.Blob))
+		insert("INSERT INTO certificates (layer, block, blob, valid) VALUES ($1, $2, $3, true)", int64(*c.Layer),
+			[]byte(c.Block), []byte(c.Blob))
 		s.certificates[*c.Layer] = c
 	}
 	insert("INSERT INTO certificates (layer, block, valid) VALUES (5, $1, true)", make([]byte, 20)) // not certified
@@ -149,7 +155,8 @@ func (s *served) storeConsensus() {
 func (s *served) storeState() {
 	insert := s.insert("state")
 	for i, b := range s.lines("blocks") {
-		insert("INSERT INTO blocks (id, seq, layer, height, blob) VALUES ($1, $2, $3, 0, $4)", []byte(b.ID[:20]), i, int64(*b.Layer), []byte(b.Blob))
+		insert("INSERT INTO blocks (id, seq, layer, height, blob) VALUES ($1, $2, $3, 0, $4)", []byte(b.ID[:20]), i,
+			int64(*b.Layer), []byte(b.Blob))
 		s.objects[wire.HintBlock][wire.Hash32(b.ID)] = b.Blob
 	}
 	for _, t := range s.lines("transactions") {
@@ -199,7 +206,8 @@ func (s *served) count(protocol, outcome string) (n float64) {
 	for _, f := range families {
 		for _, m := range f.GetMetric() {
 			l := m.GetLabel()
-			if f.GetName() == "smeshery_gossip_requests_served_total" && l[0].GetValue() == outcome && l[1].GetValue() == protocol {
+			if f.GetName() == "smeshery_gossip_requests_served_total" && l[0].GetValue() == outcome &&
+				l[1].GetValue() == protocol {
 				n += m.GetCounter().GetValue()
 			}
 		}
@@ -212,7 +220,8 @@ func TestServe_Objects(t *testing.T) {
 	s := serve(t)
 	for hint, objects := range s.objects {
 		got := make(map[wire.Hash32][]byte)
-		requests := []wire.RequestMessage{{Hint: hint, Hash: wire.Hash32(bytes.Repeat([]byte{9}, 32))}} // missing, or without bytes
+		// missing, or without bytes
+		requests := []wire.RequestMessage{{Hint: hint, Hash: wire.Hash32(bytes.Repeat([]byte{9}, 32))}}
 		for hash := range objects {
 			requests = append(requests, wire.RequestMessage{Hint: hint, Hash: hash})
 		}
@@ -320,7 +329,9 @@ func TestServe_Opinions(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, data)
 	}
-	for _, request := range []wire.OpinionRequest{{}, {Layer: 5, Block: new(wire.BlockID)}, {Layer: 1, Block: new(wire.BlockID)}} {
+	for _, request := range []wire.OpinionRequest{
+		{}, {Layer: 5, Block: new(wire.BlockID)}, {Layer: 1, Block: new(wire.BlockID)},
+	} {
 		_, err := s.response(fetch.Opinions, &request)
 		_, refused := errors.AsType[*fetch.PeerError](err)
 		require.True(t, refused, "%v", err)
@@ -336,7 +347,8 @@ func TestServe_InvalidRequests(t *testing.T) {
 				_, err := fetch.ReadResponse(r)
 				return err
 			})
-			require.Equal(t, protocol == fetch.Malicious, err == nil, "%s: %v", protocol, err) // its request is not read
+			// its request is not read
+			require.Equal(t, protocol == fetch.Malicious, err == nil, "%s: %v", protocol, err)
 		}
 		require.Zero(t, s.count(protocol, "failed"))
 	}

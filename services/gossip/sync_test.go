@@ -40,30 +40,34 @@ func (n *newcomer) serve(t *testing.T, connect func(service string) *bus.Conn) {
 		if services[endpoint.Owner()] == nil {
 			services[endpoint.Owner()] = connect(endpoint.Owner())
 		}
-		_, err := bus.Serve(t.Context(), services[endpoint.Owner()], endpoint, queue, func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
-			n.mu.Lock()
-			defer n.mu.Unlock()
-			n.objects[hint][o.Hash] = o.Body
-			return validation.Result{Action: validation.Accept}, nil
-		})
+		_, err := bus.Serve(t.Context(), services[endpoint.Owner()], endpoint, queue,
+			func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
+				n.mu.Lock()
+				defer n.mu.Unlock()
+				n.objects[hint][o.Hash] = o.Body
+				return validation.Result{Action: validation.Accept}, nil
+			})
 		require.NoError(t, err)
 	}
 	consensus := services[contract.ConsensusService]
-	_, e1 := bus.Serve(t.Context(), consensus, contract.ConsensusStatus(), queue, func(context.Context, contract.None) (contract.ConsensusReply, error) {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		return contract.ConsensusReply{Current: n.current, Processed: n.processed}, nil
-	})
-	_, e2 := bus.Serve(t.Context(), consensus, contract.ImportLayer(), queue, func(_ context.Context, d contract.LayerData) (validation.Result, error) {
-		n.certified = append(n.certified, d.Layer)
-		return validation.Result{Action: validation.Accept}, nil
-	})
-	_, e3 := bus.Serve(t.Context(), consensus, contract.ProcessLayer(), queue, func(_ context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		n.processed = r.Layer
-		return contract.ProcessReply{}, nil
-	})
+	_, e1 := bus.Serve(t.Context(), consensus, contract.ConsensusStatus(), queue,
+		func(context.Context, contract.None) (contract.ConsensusReply, error) {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			return contract.ConsensusReply{Current: n.current, Processed: n.processed}, nil
+		})
+	_, e2 := bus.Serve(t.Context(), consensus, contract.ImportLayer(), queue,
+		func(_ context.Context, d contract.LayerData) (validation.Result, error) {
+			n.certified = append(n.certified, d.Layer)
+			return validation.Result{Action: validation.Accept}, nil
+		})
+	_, e3 := bus.Serve(t.Context(), consensus, contract.ProcessLayer(), queue,
+		func(_ context.Context, r contract.ProcessRequest) (contract.ProcessReply, error) {
+			n.mu.Lock()
+			defer n.mu.Unlock()
+			n.processed = r.Layer
+			return contract.ProcessReply{}, nil
+		})
 	require.NoError(t, errors.Join(e1, e2, e3))
 }
 
@@ -85,14 +89,16 @@ func TestSync_NewNode(t *testing.T) {
 		ATXs:     catchup.DownloadParams{InfoInterval: time.Hour, RetryInterval: tick, RequestsLimit: 2, Batch: 10},
 		ATXPeers: 1, MalfeasancePeers: 1, MalfeasanceInterval: time.Hour,
 	}}, gossip.Deps{
-		Bus: connect(contract.GossipService), Network: connection, DB: storetest.Open(t, storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...), "gossip"),
+		Bus: connect(contract.GossipService), Network: connection,
+		DB: storetest.Open(t, storetest.URL(t, append(seedtest.Schemas(), gossip.Schema())...), "gossip"),
 	})
 	api := connect(contract.APIService)
 	require.Eventually(t, func() bool {
 		status, err := bus.Request(t.Context(), api, contract.GossipStatus(), contract.None{})
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		return err == nil && status.Synced && len(n.objects[wire.HintMalfeasance]) == len(s.objects[wire.HintMalfeasance])
+		return err == nil && status.Synced &&
+			len(n.objects[wire.HintMalfeasance]) == len(s.objects[wire.HintMalfeasance])
 	}, patience, 10*tick)
 
 	n.mu.Lock()
@@ -100,7 +106,8 @@ func TestSync_NewNode(t *testing.T) {
 	for publish := wire.EpochID(1); publish < params.Epoch(n.current); publish++ {
 		for _, atx := range s.epochs[publish] {
 			hash := wire.Hash32(atx)
-			require.Equal(t, s.objects[wire.HintATX][hash], n.objects[wire.HintATX][hash], "ATX %s of epoch %s", atx, publish)
+			require.Equal(t, s.objects[wire.HintATX][hash], n.objects[wire.HintATX][hash], "ATX %s of epoch %s",
+				atx, publish)
 		}
 	}
 	require.Equal(t, s.objects[wire.HintBallot], n.objects[wire.HintBallot])

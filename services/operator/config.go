@@ -38,10 +38,11 @@ func parseFlags() (*config, error) {
 	for _, f := range required {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
-	flag.Func("certificate-secret", "Secret with certificates whose expiry pools report; may be repeated", func(name string) error {
-		c.workers.CertificateSecrets = append(c.workers.CertificateSecrets, name)
-		return nil
-	})
+	flag.Func("certificate-secret", "Secret with certificates whose expiry pools report; may be repeated",
+		func(name string) error {
+			c.workers.CertificateSecrets = append(c.workers.CertificateSecrets, name)
+			return nil
+		})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
 	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry; pools run twice in it")
 	flag.Parse()

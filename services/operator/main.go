@@ -79,10 +79,13 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 	}
 	api.AddToScheme(scheme.Scheme)
 	return ctrl.NewManager(rest, ctrl.Options{
-		LeaderElection: true, LeaderElectionID: cfg.release + "-operator", LeaderElectionNamespace: cfg.namespace, LeaderElectionReleaseOnCancel: true,
+		LeaderElection: true, LeaderElectionID: cfg.release + "-operator",
+		LeaderElectionNamespace: cfg.namespace, LeaderElectionReleaseOnCancel: true,
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
-			ByObject: map[client.Object]cache.ByObject{&corev1.Pod{}: {Label: workers}, &corev1.Secret{}: {Label: keys}},
+			ByObject: map[client.Object]cache.ByObject{
+				&corev1.Pod{}: {Label: workers}, &corev1.Secret{}: {Label: keys},
+			},
 		},
 		// Keys are read only for a key transfer.
 		Client: client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},

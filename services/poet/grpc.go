@@ -52,7 +52,10 @@ func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.
 const maxStreams = 256
 
 // listen starts a gRPC server that runs until ctx ends, and stores its address in at.
-func (s *Service) listen(ctx context.Context, group *actor.Group, name, address string, at *atomic.Pointer[net.TCPAddr], register func(*grpc.Server)) error {
+func (s *Service) listen(
+	ctx context.Context, group *actor.Group, name, address string, at *atomic.Pointer[net.TCPAddr],
+	register func(*grpc.Server),
+) error {
 	l, err := connlimit.Listen(ctx, address, name, s.cfg.ConnLimits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)

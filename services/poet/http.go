@@ -32,9 +32,11 @@ const refreshEvery = 2 * time.Second
 // serve starts the front end over HTTP.
 func (s *Service) serve(ctx context.Context, group *actor.Group, identity db.Server, proved <-chan struct{}) error {
 	info := rest.Info{
-		ServicePubkey: identity.Key.Public().(ed25519.PublicKey), PhaseShift: s.schedule.PhaseShift, CycleGap: s.schedule.CycleGap,
+		ServicePubkey: identity.Key.Public().(ed25519.PublicKey),
+		PhaseShift:    s.schedule.PhaseShift, CycleGap: s.schedule.CycleGap,
 	}
-	if s.cfg.CertifierURL != "" || s.trusted.Load() != nil { // without a URL the field is present and empty (spec 03 §12.4)
+	// without a URL the field is present and empty (spec 03 §12.4)
+	if s.cfg.CertifierURL != "" || s.trusted.Load() != nil {
 		info.Certifier = &rest.CertifierInfo{URL: s.cfg.CertifierURL, Pubkey: s.cfg.CertifierKey}
 	}
 	r := registry.New(registry.Config{
@@ -89,7 +91,9 @@ func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved <-ch
 // often.
 func (s *Service) handle(ctx context.Context, r *registry.Registry, from net.Addr, request rest.Request) rest.Response {
 	if request.Path == submitPath && !s.rates.Allow(from) {
-		busy := &rest.Status{Code: rest.CodeResourceExhausted, Message: "too many registrations from this address, try again later"}
+		busy := &rest.Status{
+			Code: rest.CodeResourceExhausted, Message: "too many registrations from this address, try again later",
+		}
 		return busy.Response()
 	}
 	return r.Handle(ctx, request)
@@ -106,7 +110,9 @@ func (s *Service) handler(r *registry.Registry) http.Handler {
 		ctx, cancel := context.WithTimeout(req.Context(), requestTimeout)
 		defer cancel()
 		from, _ := netip.ParseAddrPort(req.RemoteAddr)
-		response := s.handle(ctx, r, net.TCPAddrFromAddrPort(from), rest.Request{Method: req.Method, Path: req.URL.Path, Body: body})
+		response := s.handle(ctx, r, net.TCPAddrFromAddrPort(from), rest.Request{
+			Method: req.Method, Path: req.URL.Path, Body: body,
+		})
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(response.Status)
 		_, _ = w.Write(response.Body) // the client may have disconnected

@@ -149,7 +149,9 @@ func (s *Service) validate() error {
 	n := &s.cfg.Network
 	epoch := time.Duration(n.LayersPerEpoch) * n.LayerDuration
 	if epoch <= 0 || n.Poet.CycleGap < 0 || n.Poet.CycleGap >= epoch {
-		problems = append(problems, fmt.Errorf("network: the cycle gap must be shorter than an epoch, got an epoch of %s and a gap of %s", epoch, n.Poet.CycleGap))
+		problems = append(problems,
+			fmt.Errorf("network: the cycle gap must be shorter than an epoch, got an epoch of %s and a gap of %s",
+				epoch, n.Poet.CycleGap))
 	}
 	if s.cfg.Listen == "" && s.cfg.Dir == "" {
 		problems = append(problems, errors.New("nothing to do: set an address to listen on, a work directory or both"))
@@ -157,14 +159,18 @@ func (s *Service) validate() error {
 	if k := len(s.cfg.CertifierKey); k != 0 && k != ed25519.PublicKeySize {
 		problems = append(problems, fmt.Errorf("certifier key: got %d bytes, expected %d", k, ed25519.PublicKeySize))
 	}
-	if a, err := net.ResolveTCPAddr("tcp", s.cfg.ListenConfig); s.cfg.ListenConfig != "" && (err != nil || !a.IP.IsLoopback()) {
-		problems = append(problems, fmt.Errorf("configuration listener: %s has no authentication, so it must be a loopback address", s.cfg.ListenConfig))
+	if a, err := net.ResolveTCPAddr("tcp", s.cfg.ListenConfig); s.cfg.ListenConfig != "" &&
+		(err != nil || !a.IP.IsLoopback()) {
+		problems = append(problems,
+			fmt.Errorf("configuration listener: %s has no authentication, so it must be a loopback address",
+				s.cfg.ListenConfig))
 	}
 	if s.cfg.PowDifficulty > 256 {
 		problems = append(problems, fmt.Errorf("pow difficulty: must be at most 256 bits, got %d", s.cfg.PowDifficulty))
 	}
 	if s.cfg.StoredLayer > poet.MaxStoredLayer {
-		problems = append(problems, fmt.Errorf("stored layer: must be at most %[2]d, got %[1]d", s.cfg.StoredLayer, poet.MaxStoredLayer))
+		problems = append(problems, fmt.Errorf("stored layer: must be at most %[2]d, got %[1]d",
+			s.cfg.StoredLayer, poet.MaxStoredLayer))
 	}
 	if s.deps.DB == nil || s.deps.Log == nil {
 		problems = append(problems, errors.New("deps: DB and Log are required"))
@@ -307,7 +313,9 @@ func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Serv
 	if err := os.MkdirAll(s.cfg.Dir, 0o700); err != nil {
 		return fmt.Errorf("work directory: %w", err)
 	}
-	holder, err := lease.New(s.deps.DB, lease.Config{Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry}, s.deps.Log)
+	holder, err := lease.New(s.deps.DB, lease.Config{
+		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+	}, s.deps.Log)
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,8 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	w := &world{t: t, url: storetest.URL(t, Schema()), dir: t.TempDir()}
 	w.cfg = Config{
-		Network: quick(), Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0", Dir: w.dir, LeaseTTL: time.Second, ExclusiveID: "test",
+		Network: quick(), Listen: "127.0.0.1:0", ListenRPC: "127.0.0.1:0", Dir: w.dir,
+		LeaseTTL: time.Second, ExclusiveID: "test",
 	}
 	return w
 }
@@ -66,7 +67,9 @@ func (w *world) start(change func(*Config)) (*Service, func()) {
 		change(&cfg)
 	}
 	log := telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig())
-	s, err := New(cfg, Deps{DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(), Now: w.now})
+	s, err := New(cfg, Deps{
+		DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(), Now: w.now,
+	})
 	require.NoError(w.t, err)
 	require.Error(w.t, s.Ready())
 	ctx, cancel := context.WithCancel(w.t.Context())
@@ -79,7 +82,8 @@ func (w *world) start(change func(*Config)) (*Service, func()) {
 }
 
 func (w *world) call(s *Service, method, path string, body []byte) (int, []byte) {
-	req, err := http.NewRequestWithContext(w.t.Context(), method, fmt.Sprintf("http://%s%s", s.Addr(), path), bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(w.t.Context(), method, fmt.Sprintf("http://%s%s", s.Addr(), path),
+		bytes.NewReader(body))
 	require.NoError(w.t, err)
 	resp, err := http.DefaultClient.Do(req)
 	require.NoError(w.t, err)
@@ -99,7 +103,8 @@ func (w *world) pow(s *Service) poet.PowParams {
 
 func request(key ed25519.PrivateKey, challenge byte, pow poet.PowParams) *rest.SubmitRequest {
 	r := &rest.SubmitRequest{
-		Prefix: []byte("net"), Challenge: bytes.Repeat([]byte{challenge}, 32), Pubkey: key.Public().(ed25519.PublicKey), Pow: pow,
+		Prefix: []byte("net"), Challenge: bytes.Repeat([]byte{challenge}, 32),
+		Pubkey: key.Public().(ed25519.PublicKey), Pow: pow,
 	}
 	r.Signature = ed25519.Sign(key, append([]byte("net"), r.Challenge...))
 	return r
@@ -181,7 +186,8 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, proof.Proof.LeafCount, overRPC.GetProof().GetLeaves())
 	// The proof's root is the next challenge; the previous challenge stays valid.
-	require.Eventually(t, func() bool { return bytes.Equal(w.pow(s).Challenge, proof.Proof.Root) }, 10*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return bytes.Equal(w.pow(s).Challenge, proof.Proof.Root) }, 10*time.Second,
+		10*time.Millisecond)
 	next := w.register(s, request(key(4), 10, pow))
 	require.NotEqual(t, first.RoundID, next.RoundID)
 }
@@ -317,7 +323,8 @@ func TestRegistrations_AreLimitedByAddress(t *testing.T) {
 	}
 	from := &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext}
 	defer from.CloseIdleConnections()
-	response, err := (&http.Client{Transport: from}).Post("http://"+s.Addr().String()+"/v1/submit", "application/json", bytes.NewReader(r.Body()))
+	response, err := (&http.Client{Transport: from}).Post("http://"+s.Addr().String()+"/v1/submit",
+		"application/json", bytes.NewReader(r.Body()))
 	require.NoError(t, err)
 	_ = response.Body.Close()
 	require.Equal(t, 200, response.StatusCode)
@@ -340,14 +347,19 @@ func TestRun_RefusesAnotherCalendar(t *testing.T) {
 	_, stop := w.start(nil)
 	stop()
 	w.cfg.Network.Poet.CycleGap /= 2
-	s, err := New(w.cfg, Deps{DB: storetest.Open(t, w.url, "poet"), Log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig())})
+	s, err := New(w.cfg, Deps{
+		DB: storetest.Open(t, w.url, "poet"), Log: telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig()),
+	})
 	require.NoError(t, err)
 	require.ErrorContains(t, s.Run(t.Context()), "another schedule")
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {
-	_, err := New(Config{CertifierKey: []byte{1}, PowDifficulty: 300, StoredLayer: 40, ListenConfig: "0.0.0.0:50003"}, Deps{})
-	for _, what := range []string{"configuration listener", "network", "nothing to do", "certifier key", "pow difficulty", "stored layer", "deps"} {
+	_, err := New(Config{CertifierKey: []byte{1}, PowDifficulty: 300, StoredLayer: 40, ListenConfig: "0.0.0.0:50003"},
+		Deps{})
+	for _, what := range []string{
+		"configuration listener", "network", "nothing to do", "certifier key", "pow difficulty", "stored layer", "deps",
+	} {
 		require.ErrorContains(t, err, what)
 	}
 }

@@ -72,7 +72,8 @@ func TestSubmit_Vectors(t *testing.T) {
 		w, s := c.serve(t)
 		for _, step := range c.Steps {
 			status, body := w.call(s, step.Method, step.Path, []byte(step.RequestBody))
-			got, expected := roundEnd.ReplaceAllString(string(body), `"roundEnd":"<until round end>"`), step.ResponseBody
+			got, expected := roundEnd.ReplaceAllString(string(body), `"roundEnd":"<until round end>"`),
+				step.ResponseBody
 			if step.UpstreamQuirk { // refused here (spec 03 §21 items 1 and 2)
 				step.Status, expected = 400, `{"code":3,"message":"invalid challenge","details":[]}`
 			}

@@ -95,7 +95,8 @@ func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceR
 		if trouble == "" {
 			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", r.Disk)
 		} else {
-			s.deps.Log.Error("data directory is not available; mount its disk, or write a new name to the file \"disk\" to use it as a new disk",
+			s.deps.Log.Error("data directory is not available; mount its disk, or write a new name to the file "+
+				"\"disk\" to use it as a new disk",
 				"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
 		}
 	}

@@ -45,7 +45,9 @@ func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
 		"metadata of labels is a link":      {replace(post.MetadataFile, symlink), "is a link"},
 		"label file is a pipe":              {replace(first, fifo), "no regular file"},
 		"metadata is a pipe":                {replace(post.MetadataFile, fifo), "no regular file"},
-		"label file is a directory":         {replace(first, func(path, _ string) error { return os.Mkdir(path, 0o700) }), "no regular file"},
+		"label file is a directory": {
+			replace(first, func(path, _ string) error { return os.Mkdir(path, 0o700) }), "no regular file",
+		},
 		"link to a file beside": {func(t *testing.T, dir, _ string) {
 			require.NoError(t, os.WriteFile(filepath.Join(dir, "identity.key"), []byte("secret"), 0o600))
 			require.NoError(t, os.Symlink("identity.key", filepath.Join(dir, first)))
@@ -75,7 +77,10 @@ func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
 			c.set(t, dir, secret)
 			before, beside := snapshot(t, others), filepath.Join(dir, "identity.key")
 			w := start(t, root, nil)
-			for id, task := range []contract.Task{initTask(0, 1, 2), proveTask(0, 1), {Attempt: 1, Kind: contract.PostDelete, Node: node(1)}, initTask(0, 1, 2)} {
+			for id, task := range []contract.Task{
+				initTask(0, 1, 2), proveTask(0, 1), {Attempt: 1, Kind: contract.PostDelete, Node: node(1)},
+				initTask(0, 1, 2),
+			} {
 				task.ID = uint64(id + 1)
 				w.give(task)
 				end := <-w.queue.finished

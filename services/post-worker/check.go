@@ -32,7 +32,9 @@ func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
 	j.total.Store(total)
 	for file := uint64(0); file*perFile < total; file++ {
 		// One thread: a check has no deadline, and must not take the cores from proofs.
-		sample := postdata.CheckConfig{Scrypt: s.params.Scrypt, From: &file, To: &file, Percent: float64(in.PerMillion) / 1e4, Last: true}
+		sample := postdata.CheckConfig{
+			Scrypt: s.params.Scrypt, From: &file, To: &file, Percent: float64(in.PerMillion) / 1e4, Last: true,
+		}
 		if err := postdata.Check(ctx, dir, sample); err != nil {
 			return nil, fmt.Errorf("check %s: %w", dir, err)
 		}

@@ -128,7 +128,8 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
-			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty), VMs: cfg.Threads, InitCores: cfg.Threads,
+			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty),
+			VMs: cfg.Threads, InitCores: cfg.Threads,
 		}, time.Minute)
 		s.pow = s.localPow
 	}

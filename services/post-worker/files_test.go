@@ -56,21 +56,33 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
 		damage func(*testing.T, string)
 		says   []string
 	}{
-		"metadata missing":            {remove(metadata), []string{"metadata file is missing"}},
-		"metadata emptied":            {truncate(metadata, 0), []string{"bad metadata file"}},
-		"metadata torn":               {truncate(metadata, 50), []string{"bad metadata file"}},
-		"metadata of other identity":  {edit(func(m *post.Metadata) { m.NodeID[3]++ }), []string{metadata, first}},
-		"metadata of other ATX":       {edit(func(m *post.Metadata) { m.CommitmentATX[3]++ }), []string{metadata, first}},
-		"metadata of fewer units":     {edit(func(m *post.Metadata) { m.NumUnits = 1 }), []string{"postdata_2.bin", metadata}},
-		"metadata of more units":      {edit(func(m *post.Metadata) { m.NumUnits = 3 }), []string{"postdata_4.bin", "missing"}},
-		"metadata of larger files":    {edit(func(m *post.Metadata) { m.MaxFileSize *= 2 }), []string{metadata, "postdata_2.bin"}},
-		"metadata of another network": {edit(func(m *post.Metadata) { m.LabelsPerUnit /= 2 }), []string{"LabelsPerUnit"}},
-		"metadata without a nonce":    {edit(func(m *post.Metadata) { m.Nonce, m.NonceValue = nil, nil }), []string{"VRF nonce"}},
-		"first file missing":          {remove(first), []string{first, "missing"}},
-		"last file missing":           {remove(last), []string{last, "missing"}},
-		"file truncated":              {truncate(last, 1000), []string{last, "size is 1000"}},
-		"file emptied":                {truncate(first, 0), []string{first, "size is 0"}},
-		"file too long":               {truncate(last, 5000), []string{last, "size is 5000"}},
+		"metadata missing":           {remove(metadata), []string{"metadata file is missing"}},
+		"metadata emptied":           {truncate(metadata, 0), []string{"bad metadata file"}},
+		"metadata torn":              {truncate(metadata, 50), []string{"bad metadata file"}},
+		"metadata of other identity": {edit(func(m *post.Metadata) { m.NodeID[3]++ }), []string{metadata, first}},
+		"metadata of other ATX": {
+			edit(func(m *post.Metadata) { m.CommitmentATX[3]++ }), []string{metadata, first},
+		},
+		"metadata of fewer units": {
+			edit(func(m *post.Metadata) { m.NumUnits = 1 }), []string{"postdata_2.bin", metadata},
+		},
+		"metadata of more units": {
+			edit(func(m *post.Metadata) { m.NumUnits = 3 }), []string{"postdata_4.bin", "missing"},
+		},
+		"metadata of larger files": {
+			edit(func(m *post.Metadata) { m.MaxFileSize *= 2 }), []string{metadata, "postdata_2.bin"},
+		},
+		"metadata of another network": {
+			edit(func(m *post.Metadata) { m.LabelsPerUnit /= 2 }), []string{"LabelsPerUnit"},
+		},
+		"metadata without a nonce": {
+			edit(func(m *post.Metadata) { m.Nonce, m.NonceValue = nil, nil }), []string{"VRF nonce"},
+		},
+		"first file missing": {remove(first), []string{first, "missing"}},
+		"last file missing":  {remove(last), []string{last, "missing"}},
+		"file truncated":     {truncate(last, 1000), []string{last, "size is 1000"}},
+		"file emptied":       {truncate(first, 0), []string{first, "size is 0"}},
+		"file too long":      {truncate(last, 5000), []string{last, "size is 5000"}},
 		"file of other labels": {func(t *testing.T, dir string) {
 			require.NoError(t, os.WriteFile(filepath.Join(dir, last), make([]byte, 2048), 0o600))
 		}, nil}, // noticed when the metadata changes, at a start, and by proofs
@@ -96,7 +108,9 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
 			}
 			w.stop()
 			w = start(t, root, fast)
-			w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return len(r.Damaged) == 1 && r.Damaged[0].Node == node(1) })
+			w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+				return len(r.Damaged) == 1 && r.Damaged[0].Node == node(1)
+			})
 			require.Equal(t, damaged, snapshot(t, dir), "nothing is written")
 			for name, content := range whole {
 				require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))

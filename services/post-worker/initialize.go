@@ -110,7 +110,8 @@ func (s *Service) classifyInit(o *postdata.Options, err error) error {
 	var mismatch *postdata.MismatchError
 	var altered *postdata.AlteredError
 	switch {
-	case errors.As(err, &mismatch), errors.As(err, &altered), errors.Is(err, ErrOtherIdentity), errors.Is(err, errLarger), errors.Is(err, postdata.ErrConfig),
+	case errors.As(err, &mismatch), errors.As(err, &altered), errors.Is(err, ErrOtherIdentity),
+		errors.Is(err, errLarger), errors.Is(err, postdata.ErrConfig),
 		errors.Is(err, postdata.ErrRefused),
 		errors.Is(err, post.ErrMetadata), errors.Is(err, postdata.ErrMetadataMissing):
 		return fmt.Errorf("initialize %s: %w", o.Dir, err)

@@ -23,14 +23,19 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 			Name: prefix + "tasks_total", Help: "Attempts at tasks, by kind and outcome: done, failed, retry, dropped.",
 		}, []string{"kind", "outcome"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: prefix + "task_seconds", Help: "Duration of attempts.", Buckets: prometheus.ExponentialBuckets(0.01, 6, 9),
+			Name: prefix + "task_seconds",
+			Help: "Duration of attempts.", Buckets: prometheus.ExponentialBuckets(0.01, 6, 9),
 		}, []string{"kind"}),
-		running: prometheus.NewGaugeVec(prometheus.GaugeOpts{Name: prefix + "tasks_running", Help: "Attempts in progress."}, []string{"kind"}),
+		running: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: prefix + "tasks_running", Help: "Attempts in progress.",
+		}, []string{"kind"}),
 		spaces: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: prefix + "spaces", Help: "Identities with PoST data on disk, by state.",
 		}, []string{"state"}),
-		labels:  prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "labels_total", Help: "Labels written."}),
-		scanned: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "scanned_bytes_total", Help: "Bytes of labels read for proofs."}),
+		labels: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "labels_total", Help: "Labels written."}),
+		scanned: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "scanned_bytes_total", Help: "Bytes of labels read for proofs.",
+		}),
 	}
 	if registry == nil {
 		return m, nil

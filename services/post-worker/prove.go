@@ -44,7 +44,9 @@ func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	}, nil
 }
 
-func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge wire.Hash32, units uint32) (*post.Proof, error) {
+func (s *Service) proof(
+	ctx context.Context, j *job, dir postdata.Dir, challenge wire.Hash32, units uint32,
+) (*post.Proof, error) {
 	labels, _ := post.NumLabels(units, s.params.LabelsPerUnit)
 	j.total.Store(labels * post.LabelSize)
 	deadline, _ := ctx.Deadline()
@@ -56,7 +58,8 @@ func (s *Service) proof(ctx context.Context, j *job, dir postdata.Dir, challenge
 			s.metrics.scanned.Add(float64(read))
 		},
 		SaveFailed: func(err error) {
-			s.deps.Log.Warn("saving the work of a proof failed; it is lost if this worker restarts", "dir", dir, "err", err)
+			s.deps.Log.Warn("saving the work of a proof failed; it is lost if this worker restarts", "dir", dir,
+				"err", err)
 		},
 		Damaged: func(err error) {
 			s.deps.Log.Warn("PoST data damaged; run smeshery post repair", "dir", dir, "err", err)
@@ -81,7 +84,8 @@ func (s *Service) classifyProve(dir postdata.Dir, err error) error {
 	var mismatch *postdata.MismatchError
 	switch {
 	case errors.As(err, &altered), errors.As(err, &mismatch), errors.Is(err, post.ErrMetadata),
-		errors.Is(err, postdata.ErrMetadataMissing), errors.Is(err, postdata.ErrNoProof), errors.Is(err, postdata.ErrInvalidProof), errors.Is(err, postdata.ErrRefused), post.RuleOf(err) != "":
+		errors.Is(err, postdata.ErrMetadataMissing), errors.Is(err, postdata.ErrNoProof),
+		errors.Is(err, postdata.ErrInvalidProof), errors.Is(err, postdata.ErrRefused), post.RuleOf(err) != "":
 		return fmt.Errorf("prove %s: %w", dir, err)
 	}
 	return &retryError{error: fmt.Errorf("prove %s: %w", dir, err), after: min(s.cfg.Retry, 5*time.Second)}

@@ -24,7 +24,8 @@ func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
 	if err != nil && !errors.Is(err, postdata.ErrRefused) {
 		return dir, &retryError{error: err, after: time.Minute}
 	}
-	if err != nil || requested == "" || filepath.Clean(requested) == filepath.Clean(d.dir) || filepath.Clean(requested) == dir.String() {
+	if err != nil || requested == "" || filepath.Clean(requested) == filepath.Clean(d.dir) ||
+		filepath.Clean(requested) == dir.String() {
 		return dir, err
 	}
 	to, err := d.roots.Dir(requested)
@@ -32,7 +33,8 @@ func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
 		return dir, fmt.Errorf("%w: %w", errPlace, err)
 	}
 	if _, err := postdata.LoadMetadata(dir); !errors.Is(err, postdata.ErrMetadataMissing) {
-		return dir, fmt.Errorf("%w: %s was requested, but %s has data already; delete or move it first", errPlace, requested, dir)
+		return dir, fmt.Errorf("%w: %s was requested, but %s has data already; delete or move it first",
+			errPlace, requested, dir)
 	}
 	// Removes a file with a path, or an empty directory.
 	if err := os.Remove(filepath.Join(d.dir, id.String())); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -57,7 +59,9 @@ func (s *Service) remove(j *job) (protobuf.Message, error) {
 	}
 	var data contract.PostData
 	if m, err := postdata.LoadMetadata(dir); err == nil {
-		data = contract.PostData{Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit}
+		data = contract.PostData{
+			Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
+		}
 		if m.NodeID != id {
 			return nil, fmt.Errorf("delete: %w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
 		}
@@ -79,5 +83,7 @@ func (s *Service) remove(j *job) (protobuf.Message, error) {
 		}
 	}
 	s.deps.Log.Warn("PoST data deleted", "smesher", id, "dir", dir, "units", data.Units)
-	return &contract.PostData{Node: id, Commitment: data.Commitment, Units: data.Units, LabelsPerUnit: data.LabelsPerUnit}, nil
+	return &contract.PostData{
+		Node: id, Commitment: data.Commitment, Units: data.Units, LabelsPerUnit: data.LabelsPerUnit,
+	}, nil
 }

@@ -47,7 +47,8 @@ func (s *Service) deviceNames() (names []string) {
 // sensors has the kinds of devices by the names of Linux's drivers. Hard disks are left out:
 // reading their sensor can keep them from spinning down.
 var sensors = map[string]string{
-	"coretemp": "CPU", "k10temp": "CPU", "cpu_thermal": "CPU", "amdgpu": "GPU", "nouveau": "GPU", "i915": "GPU", "nvme": "NVMe",
+	"coretemp": "CPU", "k10temp": "CPU", "cpu_thermal": "CPU", "amdgpu": "GPU", "nouveau": "GPU",
+	"i915": "GPU", "nvme": "NVMe",
 }
 
 // temperatures reads the first sensor of each known device in Linux's hwmon, in degrees Celsius.

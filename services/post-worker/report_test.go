@@ -10,7 +10,9 @@ import (
 
 func TestTemperatures(t *testing.T) {
 	hwmon := make(fstest.MapFS)
-	for i, sensor := range [][2]string{{"k10temp", "61250"}, {"amdgpu", ""}, {"amdgpu", "70000"}, {"drivetemp", "30000"}} {
+	for i, sensor := range [][2]string{
+		{"k10temp", "61250"}, {"amdgpu", ""}, {"amdgpu", "70000"}, {"drivetemp", "30000"},
+	} {
 		hwmon[fmt.Sprintf("hwmon%d/name", i)] = &fstest.MapFile{Data: []byte(sensor[0] + "\n")}
 		hwmon[fmt.Sprintf("hwmon%d/temp1_input", i)] = &fstest.MapFile{Data: []byte(sensor[1] + "\n")}
 	}

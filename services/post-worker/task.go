@@ -88,7 +88,9 @@ func (r *running) heartbeats() []contract.Heartbeat {
 	defer r.mu.Unlock()
 	heartbeats := make([]contract.Heartbeat, 0, len(r.tasks))
 	for id, j := range r.tasks {
-		heartbeats = append(heartbeats, contract.Heartbeat{ID: id, Attempt: j.attempt.Load(), Done: j.done.Load(), Total: j.total.Load()})
+		heartbeats = append(heartbeats, contract.Heartbeat{
+			ID: id, Attempt: j.attempt.Load(), Done: j.done.Load(), Total: j.total.Load(),
+		})
 	}
 	return heartbeats
 }
@@ -107,7 +109,8 @@ func (s *Service) heartbeat(ctx context.Context) {
 		if len(heartbeats) == 0 {
 			continue
 		}
-		r, err := bus.Request(ctx, s.deps.Bus, contract.HeartbeatTasks(), contract.HeartbeatRequest{Heartbeats: heartbeats})
+		r, err := bus.Request(ctx, s.deps.Bus, contract.HeartbeatTasks(),
+			contract.HeartbeatRequest{Heartbeats: heartbeats})
 		if err != nil {
 			s.deps.Log.Debug("heartbeat failed; retrying", "err", err)
 			continue
@@ -175,7 +178,9 @@ func outcome(end *contract.FinishRequest) string {
 	if end == nil {
 		return "dropped"
 	}
-	return map[contract.TaskOutcome]string{contract.TaskDone: "done", contract.TaskFailed: "failed", contract.TaskRetry: "retry"}[end.Outcome]
+	return map[contract.TaskOutcome]string{
+		contract.TaskDone: "done", contract.TaskFailed: "failed", contract.TaskRetry: "retry",
+	}[end.Outcome]
 }
 
 // ending returns the request that finishes a task; nil if the queue does not expect one.

@@ -87,7 +87,8 @@ func start(t *testing.T, dir string, change func(*Config, *Deps)) *world {
 func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Deps)) *world {
 	t.Helper()
 	w := &world{dir: dir, logs: new(logs), queue: &fakeQueue{
-		heartbeats: make(map[uint64]contract.Heartbeat), finished: make(chan contract.FinishRequest, 64), announced: make(chan contract.AnnounceRequest, 8),
+		heartbeats: make(map[uint64]contract.Heartbeat), finished: make(chan contract.FinishRequest, 64),
+		announced: make(chan contract.AnnounceRequest, 8),
 	}}
 	w.queue.lost.Store(lost)
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
@@ -105,7 +106,10 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 		Network: small(), DataDir: dir, Batch: 16, MaxFileSize: 1024, Threads: 1,
 		Heartbeat: 10 * time.Millisecond, Poll: 10 * time.Millisecond, Retry: 7 * time.Second,
 	}
-	deps := Deps{Bus: connect(contract.PostWorkerService), Log: slog.New(slog.NewTextHandler(w.logs, nil)), Pow: pow, Registry: prometheus.NewRegistry()}
+	deps := Deps{
+		Bus: connect(contract.PostWorkerService), Log: slog.New(slog.NewTextHandler(w.logs, nil)),
+		Pow: pow, Registry: prometheus.NewRegistry(),
+	}
 	if change != nil {
 		change(&cfg, &deps)
 	}
@@ -122,39 +126,43 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 
 func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
 	queue := bus.Queue{Length: 64, Full: actor.Reject}
-	_, err := bus.Serve(t.Context(), c, contract.AcquireTasks(), queue, func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
-		q.mu.Lock()
-		defer q.mu.Unlock()
-		q.requests = append(q.requests, r)
-		var out contract.AcquireReply
-		q.waiting = slices.DeleteFunc(q.waiting, func(t contract.Task) bool {
-			fits := slices.Contains(r.Kinds, t.Kind) && len(out.Tasks) < int(r.Max)
-			if fits {
-				out.Tasks = append(out.Tasks, t)
-			}
-			return fits
+	_, err := bus.Serve(t.Context(), c, contract.AcquireTasks(), queue,
+		func(_ context.Context, r contract.AcquireRequest) (contract.AcquireReply, error) {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			q.requests = append(q.requests, r)
+			var out contract.AcquireReply
+			q.waiting = slices.DeleteFunc(q.waiting, func(t contract.Task) bool {
+				fits := slices.Contains(r.Kinds, t.Kind) && len(out.Tasks) < int(r.Max)
+				if fits {
+					out.Tasks = append(out.Tasks, t)
+				}
+				return fits
+			})
+			return out, nil
 		})
-		return out, nil
-	})
 	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.HeartbeatTasks(), queue, func(_ context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
-		q.mu.Lock()
-		defer q.mu.Unlock()
-		for _, b := range r.Heartbeats {
-			q.heartbeats[b.ID] = b
-		}
-		return contract.HeartbeatReply{Stop: q.stop}, nil
-	})
+	_, err = bus.Serve(t.Context(), c, contract.HeartbeatTasks(), queue,
+		func(_ context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			for _, b := range r.Heartbeats {
+				q.heartbeats[b.ID] = b
+			}
+			return contract.HeartbeatReply{Stop: q.stop}, nil
+		})
 	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.FinishTask(), queue, func(_ context.Context, r contract.FinishRequest) (contract.None, error) {
-		q.finished <- r
-		return contract.None{}, nil
-	})
+	_, err = bus.Serve(t.Context(), c, contract.FinishTask(), queue,
+		func(_ context.Context, r contract.FinishRequest) (contract.None, error) {
+			q.finished <- r
+			return contract.None{}, nil
+		})
 	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), c, contract.AnnouncePostData(), queue, func(_ context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
-		q.announced <- r
-		return contract.AnnounceReply{Lost: q.lost.Load()}, nil
-	})
+	_, err = bus.Serve(t.Context(), c, contract.AnnouncePostData(), queue,
+		func(_ context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
+			q.announced <- r
+			return contract.AnnounceReply{Lost: q.lost.Load()}, nil
+		})
 	require.NoError(t, err)
 }
 
@@ -174,11 +182,17 @@ func (w *world) heartbeat(id uint64) contract.Heartbeat {
 func node(n byte) wire.NodeID { return wire.NodeID{n, 9} }
 
 func initTask(id uint64, n byte, units uint32) contract.Task {
-	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostInit, Node: node(n), Input: protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: units})}
+	return contract.Task{
+		ID: id, Attempt: 1, Kind: contract.PostInit, Node: node(n),
+		Input: protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: units}),
+	}
 }
 
 func proveTask(id uint64, n byte) contract.Task {
-	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostProve, Node: node(n), Input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: wire.Hash32{4}})}
+	return contract.Task{
+		ID: id, Attempt: 1, Kind: contract.PostProve,
+		Node: node(n), Input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: wire.Hash32{4}}),
+	}
 }
 
 // initializeData initializes a directory as another tool would.
@@ -260,7 +274,9 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 		require.Equal(t, contract.TaskFailed, end.Outcome, end.Text)
 		require.Contains(t, end.Text, c.says)
 	}
-	require.Equal(t, before, []map[string]string{snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4))})
+	require.Equal(t, before, []map[string]string{
+		snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4)),
+	})
 }
 
 // Existing data retains its commitment, also in the layout of a node with one identity.
@@ -286,7 +302,9 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	elsewhere := filepath.Join(allowed, "other", "disk")
 	wish := func(id uint64, dir string) contract.Task {
 		task := initTask(id, 1, 2)
-		task.Input = protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID{1}, Units: 2, Dir: dir, MaxFileSize: 4096})
+		task.Input = protobuf.MustMarshal(&contract.PostInitInput{
+			Commitment: wire.ATXID{1}, Units: 2, Dir: dir, MaxFileSize: 4096,
+		})
 		return task
 	}
 	w.give(wish(1, elsewhere))
@@ -297,7 +315,8 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	w.give(proveTask(2, 1))
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 	for id, c := range map[uint64]struct{ dir, says string }{
-		3: {filepath.Join(allowed, "third"), "has data already"}, 4: {"relative", "--post-data-roots"}, 5: {t.TempDir(), "--post-data-roots"},
+		3: {filepath.Join(allowed, "third"), "has data already"},
+		4: {"relative", "--post-data-roots"}, 5: {t.TempDir(), "--post-data-roots"},
 		6: {allowed + "/../other", "--post-data-roots"}, 7: {allowed + "-not", "--post-data-roots"},
 	} {
 		w.give(wish(id, c.dir))
@@ -486,7 +505,9 @@ func TestTasks_PanicIsRetried(t *testing.T) {
 
 func TestNew_ReportsAllProblems(t *testing.T) {
 	_, err := New(Config{Nonces: 3, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, 99}}, Deps{})
-	for _, what := range []string{"network", "nonces", "max file size", "99 is unknown", "needs a data directory", "deps"} {
+	for _, what := range []string{
+		"network", "nonces", "max file size", "99 is unknown", "needs a data directory", "deps",
+	} {
 		require.ErrorContains(t, err, what)
 	}
 }
@@ -497,7 +518,10 @@ func TestWorker_WithoutDisk(t *testing.T) {
 	in := &contract.K2PowInput{Group: 2, Difficulty: small().Post.PowDifficulty}
 	w.give(contract.Task{ID: 1, Kind: contract.K2Pow, Node: node(1), Input: protobuf.MustMarshal(in)})
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
-	w.give(contract.Task{ID: 2, Kind: contract.PostVerify, Node: node(1), Input: protobuf.MustMarshal(&contract.PostVerifyInput{Units: 2})})
+	w.give(contract.Task{
+		ID: 2, Kind: contract.PostVerify,
+		Node: node(1), Input: protobuf.MustMarshal(&contract.PostVerifyInput{Units: 2}),
+	})
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome)
 	var result contract.PostVerifyResult
@@ -528,8 +552,12 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 			if asked[in.Group]++; asked[in.Group] < 3 {
 				return contract.TaskReply{State: contract.TaskRunning}, nil
 			}
-			nonce, err := pow.Solve(ctx, post.PowTask{Group: in.Group, Challenge: in.Challenge, NodeID: r.Node, Difficulty: in.Difficulty})
-			return contract.TaskReply{State: contract.TaskCompleted, Result: protobuf.MustMarshal(&contract.K2PowResult{Pow: nonce})}, err
+			nonce, err := pow.Solve(ctx, post.PowTask{
+				Group: in.Group, Challenge: in.Challenge, NodeID: r.Node, Difficulty: in.Difficulty,
+			})
+			return contract.TaskReply{
+				State: contract.TaskCompleted, Result: protobuf.MustMarshal(&contract.K2PowResult{Pow: nonce}),
+			}, err
 		})
 	require.NoError(t, err)
 	w.give(proveTask(1, 1))

@@ -130,7 +130,8 @@ func (w *world) fuzzTransaction(t *testing.T, db *store.DB, hash wire.Hash32, bo
 	if hash != wire.Hash32(id) && hash != (wire.Hash32{}) {
 		before = storedCount(t, db, id)
 	}
-	j, err := bus.Request(t.Context(), w.peers, contract.SyncIn(wire.HintTX), contract.FetchedObject{Hash: hash, Body: body})
+	j, err := bus.Request(t.Context(), w.peers, contract.SyncIn(wire.HintTX),
+		contract.FetchedObject{Hash: hash, Body: body})
 	requireResult(t, j, err)
 	if j.Action == validation.Accept {
 		require.Equal(t, 1, before, "accepted under another name")
@@ -142,7 +143,8 @@ func (w *world) fuzzBlock(t *testing.T, db *store.DB, named bool, name, body []b
 	var b wire.Block
 	malformed := codec.Decode(body, &b) != nil
 	hash := hashOr(named && !malformed, name, wire.Pad32(b.ID()))
-	j, err := bus.Request(t.Context(), w.peers, contract.SyncIn(wire.HintBlock), contract.FetchedObject{Hash: hash, Body: body})
+	j, err := bus.Request(t.Context(), w.peers, contract.SyncIn(wire.HintBlock),
+		contract.FetchedObject{Hash: hash, Body: body})
 	requireResult(t, j, err)
 	if j.Action != validation.Accept {
 		return

@@ -24,7 +24,8 @@ import (
 // activationSchema has the columns of activation's tables that the service reads.
 var activationSchema = store.Schema{Name: "activation", Parts: []store.Part{{Name: "atxs", Files: fstest.MapFS{
 	"0001_init.up.sql": {Data: []byte(`CREATE TABLE atxs (
-		seq bigint GENERATED ALWAYS AS IDENTITY, id bytea PRIMARY KEY, publish_epoch bigint NOT NULL, node_id bytea NOT NULL,
+		seq bigint GENERATED ALWAYS AS IDENTITY, id bytea PRIMARY KEY, publish_epoch bigint NOT NULL,
+		node_id bytea NOT NULL,
 		coinbase bytea NOT NULL, weight bigint NOT NULL, base_height bigint NOT NULL, tick_count bigint NOT NULL,
 		vrf_nonce bigint NOT NULL, received bigint NOT NULL)`)},
 }}}}
@@ -46,7 +47,8 @@ func newWorld(tb testing.TB, net network.Params) *world {
 	w.nats, err = bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: tb.TempDir()})
 	require.NoError(tb, err)
 	tb.Cleanup(w.nats.Stop)
-	w.caller, w.peers, w.api = w.connect(contract.ConsensusService), w.connect(contract.GossipService), w.connect(contract.APIService)
+	w.caller, w.peers, w.api = w.connect(contract.ConsensusService), w.connect(contract.GossipService),
+		w.connect(contract.APIService)
 	return w
 }
 
@@ -62,7 +64,8 @@ func (w *world) connect(service string) *bus.Conn {
 func (w *world) addATX(id wire.ATXID, publish wire.EpochID, node wire.NodeID, coinbase wire.Address) {
 	w.tb.Helper()
 	db := storetest.Open(w.tb, w.url, "activation")
-	_, err := db.Exec(w.tb.Context(), `INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received)
+	_, err := db.Exec(w.tb.Context(),
+		`INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received)
 		VALUES ($1, $2, $3, $4, 0, 0, 0, 0, 0)`, id[:], int64(publish), node[:], coinbase[:])
 	require.NoError(w.tb, err)
 	db.Close()
@@ -90,7 +93,8 @@ func (w *world) start(change ...func(*state.Config)) *running {
 	r := &running{Service: service, db: db, end: cancel, done: make(chan error, 1)}
 	go func() { r.done <- service.Run(ctx) }()
 	w.tb.Cleanup(func() { cancel() })
-	require.Eventually(w.tb, func() bool { return service.Ready() == nil || len(r.done) > 0 }, 20*time.Second, 5*time.Millisecond)
+	require.Eventually(w.tb, func() bool { return service.Ready() == nil || len(r.done) > 0 }, 20*time.Second,
+		5*time.Millisecond)
 	require.NoError(w.tb, service.Ready())
 	return r
 }
@@ -105,13 +109,15 @@ func (r *running) stop(tb testing.TB) {
 // sync sends an object as fetched under a hash.
 func (w *world) sync(kind wire.Hint, hash wire.Hash32, body []byte) validation.Result {
 	w.tb.Helper()
-	j, err := bus.Request(w.tb.Context(), w.peers, contract.SyncIn(kind), contract.FetchedObject{Hash: hash, Body: body})
+	j, err := bus.Request(w.tb.Context(), w.peers, contract.SyncIn(kind),
+		contract.FetchedObject{Hash: hash, Body: body})
 	require.NoError(w.tb, err)
 	return j
 }
 
 func (w *world) execute(layer wire.LayerID, block wire.BlockID) (contract.ExecuteReply, error) {
-	return bus.Request(w.tb.Context(), w.caller, contract.Execute(), contract.ExecuteRequest{Layer: layer, Block: block})
+	return bus.Request(w.tb.Context(), w.caller, contract.Execute(),
+		contract.ExecuteRequest{Layer: layer, Block: block})
 }
 
 func (w *world) revert(to wire.LayerID) (contract.RevertReply, error) {

@@ -48,9 +48,18 @@ func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
 		m.phases, m.validations, m.reverts, m.txs,
 		gauge("applied_layer", "The highest applied layer.", func() float64 { return float64(s.ledger.Tip().ID) }),
 		gauge("mempool_transactions", "Transactions in the mempool.", func() float64 { return float64(s.pool.Len()) }),
-		gauge("cached_accounts", "Entries of the account cache.", func() float64 { n, _, _ := s.ledger.CacheStats(); return float64(n) }),
-		counter("cache_hits_total", "Accounts found in the cache.", func() float64 { _, n, _ := s.ledger.CacheStats(); return float64(n) }),
-		counter("cache_misses_total", "Accounts read from the database.", func() float64 { _, _, n := s.ledger.CacheStats(); return float64(n) }),
+		gauge("cached_accounts", "Entries of the account cache.", func() float64 {
+			n, _, _ := s.ledger.CacheStats()
+			return float64(n)
+		}),
+		counter("cache_hits_total", "Accounts found in the cache.", func() float64 {
+			_, n, _ := s.ledger.CacheStats()
+			return float64(n)
+		}),
+		counter("cache_misses_total", "Accounts read from the database.", func() float64 {
+			_, _, n := s.ledger.CacheStats()
+			return float64(n)
+		}),
 		gauge("serving", "1 while this replica leads and serves requests.", func() float64 {
 			if s.Serving() {
 				return 1

@@ -25,20 +25,28 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	spawn, unspawned := a.spawn(), b.spend(a.address, 3, 1)
 	proposed := block(first, atx, spawn, unspawned)
 
-	links, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{Layer: first, Transactions: proposed.TxIDs})
+	links, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
+		Layer: first, Transactions: proposed.TxIDs,
+	})
 	require.NoError(t, err)
 	require.Equal(t, proposed.TxIDs, links.Transactions, "none is stored")
-	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: proposed.InnerBlock})
+	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
+		contract.OptimisticRequest{Block: proposed.InnerBlock})
 	require.ErrorIs(t, err, bus.NotFound)
 	for _, raw := range [][]byte{spawn, unspawned} {
 		require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(raw)), raw).Action)
 	}
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first, 10))
-	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{Layer: first, Transactions: proposed.TxIDs})
+	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
+		Layer: first, Transactions: proposed.TxIDs,
+	})
 	require.NoError(t, err)
-	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions, "a block may list it, a proposal may not")
+	require.Equal(t, []wire.TransactionID{txID(unspawned)}, links.Transactions,
+		"a block may list it, a proposal may not")
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, w.selected(first+1, 10), "the proposal is not accepted")
-	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{Layer: first, Transactions: proposed.TxIDs[:1]})
+	links, err = bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
+		Layer: first, Transactions: proposed.TxIDs[:1],
+	})
 	require.NoError(t, err)
 	require.Empty(t, links.Transactions)
 	require.Empty(t, w.selected(first+2, 10), "a proposal lists it")
@@ -47,7 +55,8 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	gap.LayerIndex++
 	_, err = bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: gap})
 	require.ErrorIs(t, err, bus.Conflict)
-	reply, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: proposed.InnerBlock})
+	reply, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
+		contract.OptimisticRequest{Block: proposed.InnerBlock})
 	require.NoError(t, err)
 	var made wire.Block
 	require.NoError(t, codec.Decode(reply.Body, &made))
@@ -55,7 +64,8 @@ func TestExecuteOptimistic_MakesTheBlock(t *testing.T) {
 	require.Equal(t, []wire.TransactionID{txID(spawn)}, made.TxIDs)
 	require.Equal(t, proposed.Rewards, made.Rewards)
 
-	again, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(), contract.OptimisticRequest{Block: proposed.InnerBlock})
+	again, err := bus.Request(t.Context(), w.caller, contract.ExecuteOptimistic(),
+		contract.OptimisticRequest{Block: proposed.InnerBlock})
 	require.NoError(t, err)
 	require.Equal(t, reply, again)
 	other := proposed.InnerBlock
@@ -84,7 +94,9 @@ func TestSelect_LeavesOutProposedTransactions(t *testing.T) {
 	s := w.start()
 	a := wallets[0]
 	propose := func(layer wire.LayerID, raw []byte) {
-		r, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{Layer: layer, Transactions: []wire.TransactionID{txID(raw)}})
+		r, err := bus.Request(t.Context(), w.caller, contract.LinkProposal(), contract.ProposedTransactions{
+			Layer: layer, Transactions: []wire.TransactionID{txID(raw)},
+		})
 		require.NoError(t, err)
 		require.Empty(t, r.Transactions)
 	}

@@ -96,7 +96,9 @@ func readRecording(t *testing.T, dir string) *recording {
 	require.Equal(t, "fastnet", m.Preset)
 	r.net.Genesis = network.Genesis{Time: m.Time, ExtraData: m.Extra}
 	for _, address := range slices.Sorted(maps.Keys(m.Accounts)) {
-		r.net.Genesis.Accounts = append(r.net.Genesis.Accounts, network.GenesisAccount{Address: address, Balance: m.Accounts[address]})
+		r.net.Genesis.Accounts = append(r.net.Genesis.Accounts, network.GenesisAccount{
+			Address: address, Balance: m.Accounts[address],
+		})
 	}
 	r.ATXs = lines[recordedATX](t, dir, "atxs")
 	r.Blocks = lines[recordedBlock](t, dir, "blocks")
@@ -177,14 +179,17 @@ func (r *recording) offer(t *testing.T, w *world) {
 	t.Helper()
 	activation := storetest.Open(t, w.url, "activation")
 	for _, a := range r.ATXs {
-		_, err := activation.Exec(t.Context(), `INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received)
-			VALUES ($1, $2, $3, $4, 0, 0, 0, 0, 0)`, unhex(t, a.ID), int64(a.PublishEpoch), unhex(t, a.Node), unhex(t, a.Coinbase))
+		_, err := activation.Exec(t.Context(), `INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight,
+			base_height, tick_count, vrf_nonce, received)
+			VALUES ($1, $2, $3, $4, 0, 0, 0, 0, 0)`, unhex(t, a.ID), int64(a.PublishEpoch), unhex(t, a.Node),
+			unhex(t, a.Coinbase))
 		require.NoError(t, err)
 	}
 	for i, tx := range r.Transactions {
 		raw := unhex(t, tx.Raw)
 		if i%2 == 0 {
-			_, err := bus.Request(t.Context(), w.peers, contract.GossipIn(contract.TopicTransaction), contract.PeerMessage{Peer: "12D3", Body: raw})
+			_, err := bus.Request(t.Context(), w.peers, contract.GossipIn(contract.TopicTransaction),
+				contract.PeerMessage{Peer: "12D3", Body: raw})
 			require.NoError(t, err)
 		}
 		j := w.sync(wire.HintTX, wire.Hash32(unhex(t, tx.ID)), raw)
@@ -230,7 +235,9 @@ func (r *recording) compareAccounts(t *testing.T, s *running, when string) {
 	require.NoError(t, err)
 	got := make([]recordedAccount, len(versions))
 	for i, a := range versions {
-		got[i] = recordedAccount{Address: a.Address.String(), Balance: a.Balance, Nonce: a.NextNonce, Layer: uint32(a.Layer)}
+		got[i] = recordedAccount{
+			Address: a.Address.String(), Balance: a.Balance, Nonce: a.NextNonce, Layer: uint32(a.Layer),
+		}
 		if a.TemplateAddress != nil {
 			template := a.TemplateAddress.String()
 			got[i].Template = &template

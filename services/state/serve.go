@@ -134,13 +134,17 @@ func (s *Service) subscribe(ctx context.Context) (subs []*bus.Subscription, err 
 
 // gossiped validates transactions of peers. A repeat is ignored as a duplicate.
 func (s *Service) gossiped(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
-	validateAll(ctx, s, intake.Gossip, calls, func(m *contract.PeerMessage) intake.Incoming { return intake.Incoming{Raw: m.Body} })
+	validateAll(ctx, s, intake.Gossip, calls, func(m *contract.PeerMessage) intake.Incoming {
+		return intake.Incoming{Raw: m.Body}
+	})
 }
 
 // submitted validates, stores and publishes transactions of clients. A repeat is accepted
 // again and not published again.
 func (s *Service) submitted(ctx context.Context, calls []*bus.Call[[]byte, validation.Result]) {
-	validateAll(ctx, s, intake.Submitted, calls, func(raw *[]byte) intake.Incoming { return intake.Incoming{Raw: *raw} })
+	validateAll(ctx, s, intake.Submitted, calls, func(raw *[]byte) intake.Incoming {
+		return intake.Incoming{Raw: *raw}
+	})
 }
 
 // fetched validates transactions that proposals or blocks list. A repeat is accepted.
@@ -150,7 +154,10 @@ func (s *Service) fetched(ctx context.Context, calls []*bus.Call[contract.Fetche
 	})
 }
 
-func validateAll[Req any](ctx context.Context, s *Service, origin intake.Origin, calls []*bus.Call[Req, validation.Result], of func(*Req) intake.Incoming) {
+func validateAll[Req any](
+	ctx context.Context, s *Service, origin intake.Origin, calls []*bus.Call[Req, validation.Result],
+	of func(*Req) intake.Incoming,
+) {
 	in := make([]intake.Incoming, len(calls))
 	for i, call := range calls {
 		in[i] = of(&call.Request)
@@ -178,7 +185,9 @@ func (s *Service) localBlocks(ctx context.Context, calls []*bus.Call[wire.Block,
 	validateBlocks(ctx, s, calls, db.BlockOf)
 }
 
-func validateBlocks[Req any](ctx context.Context, s *Service, calls []*bus.Call[Req, validation.Result], of func(*Req) db.Block) {
+func validateBlocks[Req any](
+	ctx context.Context, s *Service, calls []*bus.Call[Req, validation.Result], of func(*Req) db.Block,
+) {
 	blocks := make([]db.Block, len(calls))
 	for i, call := range calls {
 		blocks[i] = of(&call.Request)
@@ -201,13 +210,16 @@ func (s *Service) execute(ctx context.Context, r contract.ExecuteRequest) (contr
 		return contract.ExecuteReply{}, reply(err)
 	}
 	return contract.ExecuteReply{
-		StateRoot: done.StateRoot(), Executed: done.Executed, Ineffective: done.Ineffective, Next: uint8(done.ID - r.Layer),
+		StateRoot: done.StateRoot(), Executed: done.Executed,
+		Ineffective: done.Ineffective, Next: uint8(done.ID - r.Layer),
 	}, nil
 }
 
 // executeOptimistic applies a layer and makes its block. A repeat returns the stored
 // block.
-func (s *Service) executeOptimistic(ctx context.Context, r contract.OptimisticRequest) (contract.OptimisticReply, error) {
+func (s *Service) executeOptimistic(
+	ctx context.Context, r contract.OptimisticRequest,
+) (contract.OptimisticReply, error) {
 	done, block, err := s.ledger.ExecuteOptimistic(ctx, r.Block)
 	if err != nil {
 		return contract.OptimisticReply{}, reply(err)

@@ -153,7 +153,8 @@ func (s *Service) event(id string, body events.Body) (contract.Outgoing, error) 
 }
 
 func (s *Service) notifyBlocks() {
-	if err := bus.Notify(s.deps.Bus, contract.NewRows(contract.StateService, contract.FeedBlocks), contract.None{}); err != nil {
+	if err := bus.Notify(s.deps.Bus, contract.NewRows(contract.StateService, contract.FeedBlocks),
+		contract.None{}); err != nil {
 		s.log.Warn("block notification failed; followers poll", "err", err)
 	}
 }

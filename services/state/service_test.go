@@ -70,7 +70,11 @@ func hashOf(id wire.TransactionID) wire.Hash32 { return wire.Hash32(id) }
 
 // block makes a block of a layer with one reward.
 func block(layer wire.LayerID, atx wire.ATXID, raws ...[]byte) wire.Block {
-	b := wire.Block{InnerBlock: wire.InnerBlock{LayerIndex: layer, Rewards: []wire.AnyReward{{AtxID: atx, Weight: wire.RatNum{Num: 1, Denom: 1}}}}}
+	b := wire.Block{
+		InnerBlock: wire.InnerBlock{
+			LayerIndex: layer, Rewards: []wire.AnyReward{{AtxID: atx, Weight: wire.RatNum{Num: 1, Denom: 1}}},
+		},
+	}
 	for _, raw := range raws {
 		b.TxIDs = append(b.TxIDs, txID(raw))
 	}
@@ -83,7 +87,8 @@ func (w *world) offerBlock(b wire.Block) validation.Result {
 
 func (w *world) gossip(raw []byte) validation.Result {
 	w.tb.Helper()
-	j, err := bus.Request(w.tb.Context(), w.peers, contract.GossipIn(contract.TopicTransaction), contract.PeerMessage{Peer: "12D3", Body: raw})
+	j, err := bus.Request(w.tb.Context(), w.peers, contract.GossipIn(contract.TopicTransaction),
+		contract.PeerMessage{Peer: "12D3", Body: raw})
 	require.NoError(w.tb, err)
 	return j
 }
@@ -129,7 +134,8 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	missing := w.offerBlock(made)
 	require.Equal(t, validation.Ignore, missing.Action)
 	require.Equal(t, []validation.Missing{{Hint: wire.HintTX, Hash: hashOf(txID(early))}}, missing.Missing)
-	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(early)), early).Action, "a block may list anything")
+	require.Equal(t, validation.Accept, w.sync(wire.HintTX, hashOf(txID(early)), early).Action,
+		"a block may list anything")
 	require.Equal(t, validation.Accept, w.offerBlock(made).Action)
 	require.Empty(t, w.selected(first+1, 10), "a block includes it")
 
@@ -138,7 +144,8 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	require.Equal(t, uint32(2), reply.Executed)
 	next := a.spend(b.address, 2, 7)
 	require.Equal(t, validation.Accept, w.gossip(next).Action)
-	require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "nonce_too_low"}, w.gossip(a.spend(b.address, 1, 8)))
+	require.Equal(t, validation.Result{Action: validation.Ignore, Rule: "nonce_too_low"},
+		w.gossip(a.spend(b.address, 1, 8)))
 	require.Equal(t, []wire.TransactionID{txID(next)}, w.selected(first+1, 10))
 
 	results := s.transactionsOf(t, b.address)
@@ -157,7 +164,8 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	require.Equal(t, []wire.TransactionID{txID(next)}, w.selected(first+1, 10), "the block includes the others")
 	_, err = w.execute(first, wire.BlockID{})
 	require.NoError(t, err)
-	require.Equal(t, []wire.TransactionID{txID(spawn), txID(early), txID(next)}, w.selected(first+2, 10), "reverted transactions are pending again")
+	require.Equal(t, []wire.TransactionID{txID(spawn), txID(early), txID(next)}, w.selected(first+2, 10),
+		"reverted transactions are pending again")
 	_, err = w.revert(first - 1)
 	require.NoError(t, err)
 	again, err := w.execute(first, made.ID())
@@ -182,7 +190,8 @@ func TestSubmit_PublishesOnce(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	var got [][]byte
-	err := bus.Consume(ctx, w.connect(contract.GossipService), contract.GossipOut(contract.TopicTransaction), bus.ConsumerConfig{Durable: "gossip"},
+	err := bus.Consume(ctx, w.connect(contract.GossipService), contract.GossipOut(contract.TopicTransaction),
+		bus.ConsumerConfig{Durable: "gossip"},
 		func(_ context.Context, d bus.Delivery[[]byte]) error {
 			if got = append(got, d.Message); len(got) == 2 {
 				cancel()
@@ -261,7 +270,8 @@ func TestBlocks_InvalidAreRejected(t *testing.T) {
 	w.start()
 	layer := net.FirstEffectiveGenesis() + 1
 	good := block(layer, atx)
-	unpaid, zero, twice, double := block(layer, atx), block(layer, atx), block(layer, atx), block(layer, atx, wallets[0].spawn(), wallets[0].spawn())
+	unpaid, zero, twice, double := block(layer, atx), block(layer, atx), block(layer, atx),
+		block(layer, atx, wallets[0].spawn(), wallets[0].spawn())
 	unpaid.Rewards, zero.Rewards[0].Weight.Num = nil, 0
 	twice.Rewards = append(twice.Rewards, twice.Rewards[0])
 	for name, c := range map[string]struct {
@@ -277,9 +287,11 @@ func TestBlocks_InvalidAreRejected(t *testing.T) {
 	} {
 		require.Equal(t, c.action, w.offerBlock(c.block).Action, name)
 	}
-	require.Equal(t, validation.Reject, w.sync(wire.HintBlock, wire.Hash32{5}, codec.MustEncode(&good)).Action, "another id")
+	require.Equal(t, validation.Reject, w.sync(wire.HintBlock, wire.Hash32{5}, codec.MustEncode(&good)).Action,
+		"another id")
 	require.Equal(t, validation.Reject, w.sync(wire.HintBlock, wire.Pad32(good.ID()), []byte{1}).Action, "malformed")
-	require.Equal(t, validation.Reject, w.sync(wire.HintTX, wire.Hash32{5}, wallets[0].spawn()).Action, "another transaction")
+	require.Equal(t, validation.Reject, w.sync(wire.HintTX, wire.Hash32{5}, wallets[0].spawn()).Action,
+		"another transaction")
 	require.Equal(t, []validation.Missing{{Hint: wire.HintATX, Hash: wire.Hash32(atx)}}, w.offerBlock(good).Missing)
 }
 
@@ -318,7 +330,10 @@ func TestRestore_StartsFromACheckpoint(t *testing.T) {
 	w.start().stop(t)
 
 	template, key := vm.Wallet.Address(), wallets[0].key.PublicKey()
-	restored := wire.Account{Layer: restore - 1, Address: wallets[0].address, Balance: 1e9, NextNonce: 4, TemplateAddress: &template, State: key[:]}
+	restored := wire.Account{
+		Layer: restore - 1, Address: wallets[0].address, Balance: 1e9, NextNonce: 4,
+		TemplateAddress: &template, State: key[:],
+	}
 	admin := storetest.Open(t, w.url, "")
 	require.NoError(t, store.InTx(t.Context(), admin, func(tx pgx.Tx) error {
 		return state.RestoreTx(t.Context(), tx, &net, "aside", []wire.Account{restored})
@@ -345,7 +360,9 @@ func TestStandby_TakesOver(t *testing.T) {
 	_, err := w.execute(layer, wire.BlockID{})
 	require.NoError(t, err)
 
-	standby, err := state.New(state.Config{Network: net, LeaseTTL: time.Second}, state.Deps{DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService)})
+	standby, err := state.New(state.Config{Network: net, LeaseTTL: time.Second}, state.Deps{
+		DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService),
+	})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -388,7 +405,8 @@ func TestExecute_IsAtomicWhenCancelled(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), budget)
 		_, err = bus.Request(ctx, w.caller, contract.Execute(), contract.ExecuteRequest{Layer: layer, Block: made.ID()})
 		cancel()
-		require.True(t, err == nil || errors.Is(err, bus.DeadlineExceeded) || errors.Is(err, context.DeadlineExceeded), "%v", err)
+		require.True(t, err == nil || errors.Is(err, bus.DeadlineExceeded) || errors.Is(err, context.DeadlineExceeded),
+			"%v", err)
 		versions, err := read.AccountVersions(t.Context(), s.db, layer, layer)
 		require.NoError(t, err)
 		require.Contains(t, []int{0, n + 1}, len(versions))
@@ -409,7 +427,8 @@ func TestBlockFeed_HasNoLateRows(t *testing.T) {
 	s := w.start()
 	const writers, each = 8, 20
 	hints := make(chan struct{}, writers*each)
-	_, err := bus.Subscribe(t.Context(), w.caller, contract.NewRows(contract.StateService, contract.FeedBlocks), false, bus.Queue{Length: 1024, Full: 1},
+	_, err := bus.Subscribe(t.Context(), w.caller, contract.NewRows(contract.StateService, contract.FeedBlocks), false,
+		bus.Queue{Length: 1024, Full: 1},
 		func(context.Context, contract.None) { hints <- struct{}{} })
 	require.NoError(t, err)
 	var all sync.WaitGroup
@@ -454,7 +473,9 @@ func TestMetrics_AreRegistered(t *testing.T) {
 	net, wallets := testNet(t, 1)
 	w := newWorld(t, net)
 	registry := prometheus.NewRegistry()
-	s, err := state.New(state.Config{Network: net}, state.Deps{DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService), Registry: registry})
+	s, err := state.New(state.Config{Network: net}, state.Deps{
+		DB: storetest.Open(t, w.url, "state"), Bus: w.connect(contract.StateService), Registry: registry,
+	})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

@@ -37,7 +37,8 @@ func initialized(t *testing.T) (string, uint64) {
 	opts.DataDir, opts.NumUnits, opts.MaxFileSize = t.TempDir(), 2, 2048
 	opts.ProviderID, opts.Scrypt, opts.ComputeBatchSize = &provider, scrypt, 100
 	init, err := initialization.NewInitializer(
-		initialization.WithNodeId(nodeID), initialization.WithCommitmentAtxId(commitment), initialization.WithConfig(smallConfig()),
+		initialization.WithNodeId(nodeID), initialization.WithCommitmentAtxId(commitment),
+		initialization.WithConfig(smallConfig()),
 		initialization.WithInitOpts(opts), initialization.WithLogger(zap.NewNop()),
 	)
 	require.NoError(t, err)
@@ -69,7 +70,8 @@ func TestPost_InitializesProvesAndVerifies(t *testing.T) {
 	require.NoError(t, err)
 	defer v.Close()
 	verify := func(opts ...verifying.OptionFunc) error {
-		return v.Verify(proof, metadata, smallConfig(), zap.NewNop(), append(opts, verifying.WithLabelScryptParams(scrypt))...)
+		return v.Verify(proof, metadata, smallConfig(), zap.NewNop(),
+			append(opts, verifying.WithLabelScryptParams(scrypt))...)
 	}
 	require.NoError(t, verify(verifying.AllIndices()))
 	var group sync.WaitGroup

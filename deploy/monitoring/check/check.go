@@ -89,7 +89,8 @@ func query(ctx context.Context, address string) (response, error) {
 // expand replaces Grafana's variables in a panel's expression, for a time range.
 func expand(expr string, window time.Duration) string {
 	span := strconv.Itoa(int(window.Seconds())) + "s"
-	return strings.NewReplacer("$network", ".*", "$__rate_interval", "30s", "$__range", span).Replace(monitoring.Narrow(expr))
+	return strings.NewReplacer("$network", ".*", "$__rate_interval", "30s", "$__range", span).
+		Replace(monitoring.Narrow(expr))
 }
 
 // Panels runs the queries of all dashboards for the time since from, and returns those that fail

@@ -102,7 +102,9 @@ func (c *Client) Spawn(ctx context.Context, key signing.WalletKey, gasPrice uint
 }
 
 // Send submits a transaction that sends amount smidge from the account of a key.
-func (c *Client) Send(ctx context.Context, key signing.WalletKey, to wire.Address, amount, gasPrice uint64) (wire.TransactionID, error) {
+func (c *Client) Send(
+	ctx context.Context, key signing.WalletKey, to wire.Address, amount, gasPrice uint64,
+) (wire.TransactionID, error) {
 	from, err := c.Account(ctx, vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()}))
 	if err != nil {
 		return wire.TransactionID{}, err
@@ -110,7 +112,9 @@ func (c *Client) Send(ctx context.Context, key signing.WalletKey, to wire.Addres
 	if !from.Spawned {
 		return wire.TransactionID{}, errors.New("spawn the account first, with smeshery wallet spawn")
 	}
-	raw := vm.Spend(from.Address, vm.SpendArgs{To: to, Amount: amount}, vm.Payload{Nonce: from.Nonce, GasPrice: gasPrice})
+	raw := vm.Spend(from.Address, vm.SpendArgs{To: to, Amount: amount}, vm.Payload{
+		Nonce: from.Nonce, GasPrice: gasPrice,
+	})
 	return c.submit(ctx, key, raw, &from, amount, gasPrice)
 }
 
@@ -127,10 +131,12 @@ func (c *Client) submit(
 	// The network computes fees modulo 2^64, so an absurd price could cost little: refuse it here.
 	high, fee := bits.Mul64(gas.RecommendedMaxGas, gasPrice)
 	if high != 0 {
-		return id, fmt.Errorf("a gas price of %d is too high: the fee for %d units of gas exceeds 2^64 smidge", gasPrice, gas.RecommendedMaxGas)
+		return id, fmt.Errorf("a gas price of %d is too high: the fee for %d units of gas exceeds 2^64 smidge",
+			gasPrice, gas.RecommendedMaxGas)
 	}
 	if from.Pending < fee || from.Pending-fee < amount {
-		return id, fmt.Errorf("insufficient funds: the account has %d smidge, but %d and a fee of up to %d are required", from.Pending, amount, fee)
+		return id, fmt.Errorf("insufficient funds: the account has %d smidge, but %d and a fee of up to %d are "+
+			"required", from.Pending, amount, fee)
 	}
 	reply, err := c.txs.SubmitTransaction(ctx, &pb.SubmitTransactionRequest{Transaction: raw})
 	if err != nil {
@@ -178,11 +184,13 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 		case found.GetTxResult() != nil:
 			r := found.GetTxResult()
 			return Result{
-				Success: r.Status == pb.TransactionResult_TRANSACTION_STATUS_SUCCESS, Message: r.Message, Layer: wire.LayerID(r.Layer), Fee: r.Fee,
+				Success: r.Status == pb.TransactionResult_TRANSACTION_STATUS_SUCCESS, Message: r.Message,
+				Layer: wire.LayerID(r.Layer), Fee: r.Fee,
 				Gas: r.GasConsumed,
 			}, nil
 		case superseded: // and still no result, which is stored in one transaction with the account
-			return Result{}, fmt.Errorf("%w: another transaction with nonce %d was executed", ErrIneffectual, found.Tx.Nonce.GetCounter())
+			return Result{}, fmt.Errorf("%w: another transaction with nonce %d was executed",
+				ErrIneffectual, found.Tx.Nonce.GetCounter())
 		default:
 			if err := refused(found.GetTxState()); err != nil {
 				return Result{}, err
@@ -199,7 +207,9 @@ func (c *Client) Wait(ctx context.Context, id wire.TransactionID) (Result, error
 }
 
 func (c *Client) transaction(ctx context.Context, id wire.TransactionID) (*pb.TransactionResponse, error) {
-	reply, err := c.txs.List(ctx, &pb.TransactionRequest{Txid: [][]byte{id[:]}, IncludeResult: true, IncludeState: true, Limit: 1})
+	reply, err := c.txs.List(ctx, &pb.TransactionRequest{
+		Txid: [][]byte{id[:]}, IncludeResult: true, IncludeState: true, Limit: 1,
+	})
 	if err == nil && len(reply.Transactions) == 0 {
 		err = ErrUnknown
 	}

@@ -80,7 +80,9 @@ func (c *chain) EstimateGas(_ context.Context, r *pb.EstimateGasRequest) (*pb.Es
 	return &pb.EstimateGasResponse{RecommendedMaxGas: tx.Header.MaxGas}, nil
 }
 
-func (c *chain) SubmitTransaction(_ context.Context, r *pb.SubmitTransactionRequest) (*pb.SubmitTransactionResponse, error) {
+func (c *chain) SubmitTransaction(
+	_ context.Context, r *pb.SubmitTransactionRequest,
+) (*pb.SubmitTransactionResponse, error) {
 	var tx vm.Transaction
 	if err := c.machine.Parse(&tx, r.Transaction, c); err != nil || !c.machine.Verify(&tx) {
 		return nil, status.Error(codes.InvalidArgument, "Failed to verify transaction")
@@ -157,7 +159,9 @@ func TestClient_SpawnThenSend(t *testing.T) {
 
 	self := vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()})
 	template, public := vm.Wallet.Address(), key.PublicKey()
-	c.accounts[self] = wire.Account{Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:]}
+	c.accounts[self] = wire.Account{
+		Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:],
+	}
 	_, err = client.Spawn(t.Context(), key, 1)
 	require.ErrorContains(t, err, "already spawned")
 	_, err = client.Send(t.Context(), key, wire.Address{23: 9}, 1_000_000, 1)
@@ -206,7 +210,9 @@ func TestSend_FeeOverflow(t *testing.T) {
 	c, client := serve(t, key, 1_000_000)
 	self := vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: key.PublicKey()})
 	template, public := vm.Wallet.Address(), key.PublicKey()
-	c.accounts[self] = wire.Account{Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:]}
+	c.accounts[self] = wire.Account{
+		Address: self, Balance: 1_000_000, NextNonce: 1, TemplateAddress: &template, State: public[:],
+	}
 	var tx vm.Transaction
 	_, err := client.Send(t.Context(), key, wire.Address{23: 9}, 1, 1)
 	require.NoError(t, err)

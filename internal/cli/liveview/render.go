@@ -57,7 +57,8 @@ func head(s *pb.Status) []string {
 	}
 	line := func(name string, number uint32, length time.Duration) string {
 		past := age % length
-		return fmt.Sprintf("%s %-4d %s next in %s", name, number, bar(float64(past)/float64(length)), remaining(length-past))
+		return fmt.Sprintf("%s %-4d %s next in %s", name, number, bar(float64(past)/float64(length)),
+			remaining(length-past))
 	}
 	return []string{line("epoch", s.Epoch, layer*time.Duration(s.Clock.LayersPerEpoch)), line("layer", s.Layer, layer)}
 }

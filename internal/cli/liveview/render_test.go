@@ -103,7 +103,9 @@ func TestLines_ReportChanges(t *testing.T) {
 	require.Equal(t, []string{"epoch 2", "identity a 00000000: ATX of epoch 1 published"}, Lines(before, now))
 
 	later := at(127, published)
-	later.Layers, later.Balance = []*pb.Layer{{Number: 20, Decided: true, Proposals: 2, StateRoot: "00"}, {Number: 21}}, 5
+	later.Layers, later.Balance = []*pb.Layer{
+		{Number: 20, Decided: true, Proposals: 2, StateRoot: "00"}, {Number: 21},
+	}, 5
 	require.Equal(t, []string{
 		"layer 20: 2 proposals, hare empty output, applied empty, state 00, coinbase 0.000000005 SMH",
 	}, Lines(now, later))

@@ -25,7 +25,9 @@ type call struct {
 }
 
 func newCall(job post.LabelJob, out []byte, labeler *post.Labeler) *call {
-	c := &call{job: job, out: out, total: uint64(len(out)) / post.LabelSize, labeler: labeler, abandoned: make(chan struct{})}
+	c := &call{
+		job: job, out: out, total: uint64(len(out)) / post.LabelSize, labeler: labeler, abandoned: make(chan struct{}),
+	}
 	if job.Difficulty != nil {
 		c.found.Limit = *job.Difficulty
 	}

@@ -76,12 +76,14 @@ func (d *driver) open() (err error) {
 	if err != nil {
 		return err
 	}
-	if d.kernel, err = d.program.own("clCreateKernel", l.createKernel(program, "labels", code), code, l.releaseKernel); err != nil {
+	if d.kernel, err = d.program.own("clCreateKernel", l.createKernel(program, "labels", code), code,
+		l.releaseKernel); err != nil {
 		return err
 	}
 	var multiple uintptr
 	if err := status("clGetKernelWorkGroupInfo",
-		l.kernelInfo(d.kernel, d.device.handle, 0x11B3, unsafe.Sizeof(multiple), unsafe.Pointer(&multiple), nil)); err != nil {
+		l.kernelInfo(d.kernel, d.device.handle, 0x11B3, unsafe.Sizeof(multiple), unsafe.Pointer(&multiple),
+			nil)); err != nil {
 		return err
 	}
 	d.local = max(uint64(multiple), 1)
@@ -178,7 +180,8 @@ func (d *driver) reserve(c *call) (err error) {
 
 func (d *driver) buffer(bytes uint64) (handle, error) {
 	code := new(int32)
-	return d.memory.own("clCreateBuffer", d.lib.createBuffer(d.context, 1, uintptr(bytes), nil, code), code, d.lib.releaseBuffer)
+	return d.memory.own("clCreateBuffer", d.lib.createBuffer(d.context, 1, uintptr(bytes), nil, code), code,
+		d.lib.releaseBuffer)
 }
 
 func argument[T any](d *driver, index uint32, value T) error {

@@ -40,7 +40,9 @@ func TestEngine_ReopensAfterFault(t *testing.T) {
 		err   string
 	}{
 		"lost": {func(l *library) {
-			l.launch = func(handle, handle, uint32, *uintptr, *uintptr, *uintptr, uint32, *handle, *handle) int32 { return -36 }
+			l.launch = func(handle, handle, uint32, *uintptr, *uintptr, *uintptr, uint32, *handle, *handle) int32 {
+				return -36
+			}
 		}, "clEnqueueNDRangeKernel: the queue is invalid (-36)"},
 		"kernel fails": {func(l *library) {
 			l.eventInfo = func(_ handle, _ uint32, _ uintptr, out unsafe.Pointer, _ *uintptr) int32 {
@@ -49,7 +51,10 @@ func TestEngine_ReopensAfterFault(t *testing.T) {
 			}
 		}, "failed (-9999)"},
 		"wrong labels": {func(l *library) {
-			l.read = func(q, b handle, blocking uint32, offset, size uintptr, out unsafe.Pointer, waits uint32, wait, event *handle) int32 {
+			l.read = func(
+				q, b handle, blocking uint32, offset, size uintptr, out unsafe.Pointer, waits uint32,
+				wait, event *handle,
+			) int32 {
 				code := sound.read(q, b, blocking, offset, size, out, waits, wait, event)
 				for i := uintptr(0); i < size; i += post.LabelSize {
 					*(*byte)(unsafe.Add(out, i)) ^= 1

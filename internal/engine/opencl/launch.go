@@ -127,7 +127,8 @@ func (d *driver) collect(l launch, out []byte, c *call) error {
 	defer ticker.Stop()
 	for {
 		var state int32
-		if err := status("clGetEventInfo", d.lib.eventInfo(l.event, 0x11D3, 4, unsafe.Pointer(&state), nil)); err != nil {
+		if err := status("clGetEventInfo", d.lib.eventInfo(l.event, 0x11D3, 4, unsafe.Pointer(&state),
+			nil)); err != nil {
 			return err
 		}
 		if state < 0 {

@@ -23,7 +23,9 @@ type library struct {
 	platformInfo  func(platform handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
 	devices       func(platform handle, kind uint64, room uint32, out *handle, count *uint32) int32
 	deviceInfo    func(device handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
-	createContext func(properties unsafe.Pointer, count uint32, devices *handle, notify, data uintptr, code *int32) handle
+	createContext func(
+		properties unsafe.Pointer, count uint32, devices *handle, notify, data uintptr, code *int32,
+	) handle
 	createQueue   func(context, device handle, properties uint64, code *int32) handle
 	createProgram func(context handle, count uint32, sources *unsafe.Pointer, sizes *uintptr, code *int32) handle
 	build         func(program handle, count uint32, devices *handle, options string, notify, data uintptr) int32
@@ -32,10 +34,15 @@ type library struct {
 	kernelInfo    func(kernel, device handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
 	setArgument   func(kernel handle, index uint32, size uintptr, value unsafe.Pointer) int32
 	createBuffer  func(context handle, flags uint64, size uintptr, host unsafe.Pointer, code *int32) handle
-	launch        func(queue, kernel handle, dimensions uint32, offset, global, local *uintptr, waits uint32, wait, event *handle) int32
-	read          func(queue, buffer handle, blocking uint32, offset, size uintptr, out unsafe.Pointer, waits uint32, wait, event *handle) int32
-	flush         func(queue handle) int32
-	eventInfo     func(event handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
+	launch        func(
+		queue, kernel handle, dimensions uint32, offset, global, local *uintptr, waits uint32, wait, event *handle,
+	) int32
+	read func(
+		queue, buffer handle, blocking uint32, offset, size uintptr, out unsafe.Pointer, waits uint32,
+		wait, event *handle,
+	) int32
+	flush     func(queue handle) int32
+	eventInfo func(event handle, name uint32, room uintptr, out unsafe.Pointer, size *uintptr) int32
 
 	releaseContext, releaseQueue, releaseProgram, releaseKernel, releaseBuffer, releaseEvent func(object handle) int32
 }
@@ -43,7 +50,8 @@ type library struct {
 // load opens the library once per process.
 var load = sync.OnceValues(func() (*library, error) {
 	if static {
-		return nil, fmt.Errorf("%w: this program is static and cannot load drivers; use the image smeshery-opencl", ErrUnavailable)
+		return nil, fmt.Errorf("%w: this program is static and cannot load drivers; use the image smeshery-opencl",
+			ErrUnavailable)
 	}
 	names := []string{"libOpenCL.so.1", "libOpenCL.so"}
 	switch runtime.GOOS {
@@ -57,7 +65,8 @@ var load = sync.OnceValues(func() (*library, error) {
 			return bind(opened)
 		}
 	}
-	return nil, fmt.Errorf("%w: %s is missing; install the driver of the device, and on Debian ocl-icd-libopencl1", ErrUnavailable, names[0])
+	return nil, fmt.Errorf("%w: %s is missing; install the driver of the device, and on Debian ocl-icd-libopencl1",
+		ErrUnavailable, names[0])
 })
 
 func bind(opened uintptr) (*library, error) {

@@ -12,7 +12,8 @@ func TestFit_MainnetLabels(t *testing.T) {
 	large := Device{Kind: GPU, Memory: 24 * gib, MaxAlloc: 6 * gib, ComputeUnits: 128}
 	got, err := large.fit(mib, 32)
 	require.NoError(t, err)
-	require.Equal(t, size{width: 4 * 5760, share: 5760, buffers: 4}, got, "memory is the limit, and a buffer is too small")
+	require.Equal(t, size{width: 4 * 5760, share: 5760, buffers: 4}, got,
+		"memory is the limit, and a buffer is too small")
 	got, err = large.fit(128, 32)
 	require.NoError(t, err)
 	require.Equal(t, size{width: 128 * 2048, share: 128 * 2048, buffers: 1}, got)
@@ -27,7 +28,8 @@ func TestFit_MainnetLabels(t *testing.T) {
 func TestFit_StaysWithinDevice(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := Device{
-			Kind: rapid.SampledFrom([]Kind{CPU, GPU}).Draw(t, "kind"), Memory: rapid.Uint64Range(1<<26, 1<<38).Draw(t, "memory"),
+			Kind:         rapid.SampledFrom([]Kind{CPU, GPU}).Draw(t, "kind"),
+			Memory:       rapid.Uint64Range(1<<26, 1<<38).Draw(t, "memory"),
 			ComputeUnits: rapid.Uint32Range(0, 300).Draw(t, "units"),
 		}
 		d.MaxAlloc = rapid.Uint64Range(d.Memory/8, d.Memory).Draw(t, "largest buffer")

@@ -27,7 +27,9 @@ type CertifierConfig struct {
 // Certify requests a certificate from the certifier of a PoET and validates it for the
 // identity of the request. Errors are a *poet.RuleError for an invalid certificate,
 // that of ctx, or have the last status.
-func Certify(ctx context.Context, cfg CertifierConfig, at rest.CertifierInfo, request *rest.CertifyRequest) (poet.SignedCertificate, error) {
+func Certify(
+	ctx context.Context, cfg CertifierConfig, at rest.CertifierInfo, request *rest.CertifyRequest,
+) (poet.SignedCertificate, error) {
 	target, err := url.JoinPath(at.URL, rest.CertifyPath)
 	if err != nil {
 		return poet.SignedCertificate{}, fmt.Errorf("certifier address: %w", err)

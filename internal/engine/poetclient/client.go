@@ -19,7 +19,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
-
 // maxResponse limits the size of a response. The largest proof that a server can
 // publish has less than 12 MB.
 const maxResponse = 64 << 20
@@ -81,7 +80,9 @@ func (c *Client) Submit(ctx context.Context, request *rest.SubmitRequest) (rest.
 	return call(ctx, c, rest.OpSubmit, "submit", request.Body(), rest.ParseRegistered)
 }
 
-func call[T any](ctx context.Context, c *Client, op rest.Operation, path string, body []byte, parse func([]byte) (T, error)) (T, error) {
+func call[T any](
+	ctx context.Context, c *Client, op rest.Operation, path string, body []byte, parse func([]byte) (T, error),
+) (T, error) {
 	var none T
 	method := http.MethodGet
 	if op == rest.OpSubmit {
@@ -115,7 +116,8 @@ func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int
 			return body, withResponse(rest.Outcome(status), status, body)
 		case !op.Endless() && retry > c.cfg.MaxRetries:
 			c.cfg.HTTP.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
-			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status, orNone(err))
+			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status,
+				orNone(err))
 		}
 		failed = fmt.Errorf("try %d had status %d: %w", retry, status, orNone(err))
 		if actor.Sleep(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())) != nil {

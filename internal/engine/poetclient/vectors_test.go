@@ -100,7 +100,9 @@ func TestNodeClient_Vectors(t *testing.T) {
 }
 
 func newClient(t *testing.T, address string, retries int) *poetclient.Client {
-	client, err := poetclient.New(poetclient.Config{Address: address, MaxRetries: retries, RetryDelay: time.Microsecond})
+	client, err := poetclient.New(poetclient.Config{
+		Address: address, MaxRetries: retries, RetryDelay: time.Microsecond,
+	})
 	require.NoError(t, err)
 	return client
 }

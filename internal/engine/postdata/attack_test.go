@@ -31,7 +31,10 @@ func TestRoots_Dir(t *testing.T) {
 		require.NoError(t, err, path)
 		require.Equal(t, want, got, path)
 	}
-	for _, path := range []string{"", ".", "/", "/data", "/data/postal", "/data/post/../../etc", "data/post", "../data/post", "/mnt/disk10", "/etc"} {
+	for _, path := range []string{
+		"", ".", "/", "/data", "/data/postal", "/data/post/../../etc", "data/post", "../data/post",
+		"/mnt/disk10", "/etc",
+	} {
 		_, err := roots.Dir(path)
 		require.ErrorIs(t, err, ErrRefused, path)
 		require.ErrorContains(t, err, "--post-data-roots")
@@ -98,7 +101,9 @@ func TestAttack_ReplacedLinks(t *testing.T) {
 		dir := filepath.Join(root, "mine")
 		require.NoError(t, os.Mkdir(dir, 0o700))
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "beside"), []byte("own"), 0o600))
-		for name, to := range map[string]string{FileName(0): "beside", post.MetadataFile: filepath.Join(others, post.MetadataFile)} {
+		for name, to := range map[string]string{
+			FileName(0): "beside", post.MetadataFile: filepath.Join(others, post.MetadataFile),
+		} {
 			require.NoError(t, os.Symlink(to, filepath.Join(dir, name+"-link")))
 			swap(t, filepath.Join(dir, name), filepath.Join(dir, name+"-link"))
 		}

@@ -134,12 +134,16 @@ func (c *fileCheck) run(ctx context.Context, dir *folder, positions []uint64) er
 		return fmt.Errorf("check labels: %w", err)
 	}
 	defer func() { _ = f.Close() }()
-	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error { return c.compare(f, pos, want) })
+	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
+		return c.compare(f, pos, want)
+	})
 }
 
 // compute calls visit with the labels at positions of the file, until it fails. It computes them in
 // batches of the labeler's preferred size.
-func (c *fileCheck) compute(ctx context.Context, positions []uint64, visit func(pos uint64, want [post.LabelSize]byte) error) error {
+func (c *fileCheck) compute(
+	ctx context.Context, positions []uint64, visit func(pos uint64, want [post.LabelSize]byte) error,
+) error {
 	for group := range slices.Chunk(positions, c.labeler.Lanes()) {
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))

@@ -68,5 +68,7 @@ func (f *folder) findCost(m *post.Metadata, name string, start uint64) (post.Scr
 			}
 		}
 	}
-	return post.Scrypt{}, &AlteredError{File: name, Reason: "its labels are not those of the metadata's identity and commitment"}
+	return post.Scrypt{}, &AlteredError{
+		File: name, Reason: "its labels are not those of the metadata's identity and commitment",
+	}
 }

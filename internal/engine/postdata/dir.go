@@ -43,7 +43,8 @@ func (r Roots) Dir(path string) (Dir, error) {
 		}
 	}
 	if found.root == "" {
-		return Dir{}, fmt.Errorf("%w: %q is not below %s; allow another directory with --post-data-roots", ErrRefused, path, strings.Join(r, " or "))
+		return Dir{}, fmt.Errorf("%w: %q is not below %s; allow another directory with --post-data-roots",
+			ErrRefused, path, strings.Join(r, " or "))
 	}
 	return found, nil
 }
@@ -104,7 +105,8 @@ func enter(dir *os.Root, name string, create bool) (*os.Root, error) {
 		return nil, err
 	}
 	if seen.Mode()&fs.ModeSymlink != 0 {
-		return nil, fmt.Errorf("%w: %s is a link, and links to PoST data are not followed; allow the directory that it leads to with --post-data-roots", ErrRefused, path)
+		return nil, fmt.Errorf("%w: %s is a link, and links to PoST data are not followed; "+
+			"allow the directory that it leads to with --post-data-roots", ErrRefused, path)
 	}
 	next, err := dir.OpenRoot(name)
 	if err != nil {

@@ -15,8 +15,8 @@
 // Below a directory that the operator configured, no symbolic link is followed
 // (os.Root), even if files are replaced at the same time. Files must be regular and
 // belong to the process's user or the directory's; otherwise the error is ErrRefused.
-// Only label files, the metadata and the work of a proof (postdata_proving.json) are written or deleted. A node's data must be below
-// its Roots.
+// Only label files, the metadata and the work of a proof (postdata_proving.json) are written or deleted. A node's data
+// must be below its Roots.
 //
 // Differences from older tools, for safety: a file that ends inside a label is repaired
 // (§5.4 quirk a), a missing or short file aborts proving instead of giving an invalid

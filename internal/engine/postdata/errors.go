@@ -22,8 +22,9 @@ var (
 	ErrDiskFull       = errors.New("postdata: disk is full")
 	ErrCanceled       = errors.New("postdata: canceled")
 	// ErrInvalidProof is about labels on disk: proofs are verified before they are returned.
-	ErrInvalidProof = errors.New("postdata: the proof does not verify: labels on disk are wrong, or made with another scrypt cost")
-	ErrNoProof      = errors.New("postdata: no nonce of the challenge makes a proof")
+	ErrInvalidProof = errors.New(
+		"postdata: the proof does not verify: labels on disk are wrong, or made with another scrypt cost")
+	ErrNoProof = errors.New("postdata: no nonce of the challenge makes a proof")
 )
 
 // MismatchError reports that a directory was created with another value of a parameter

@@ -91,7 +91,8 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 	switch {
 	case info.Mode()&fs.ModeSymlink != 0:
 		to, _ := f.root.Readlink(name)
-		return nil, fmt.Errorf("%w: %s is a link to %s, and PoST data is not read through links; move the file there, or put it there with mount --bind", ErrRefused, path, to)
+		return nil, fmt.Errorf("%w: %s is a link to %s, and PoST data is not read through links; "+
+			"move the file there, or put it there with mount --bind", ErrRefused, path, to)
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%w: %s is no regular file", ErrRefused, path)
 	case owner(info) != os.Geteuid() && owner(info) != f.owner:
@@ -116,7 +117,8 @@ func (f *folder) openFile(name string, flag int) (*os.File, error) {
 	}
 	if opened, err := file.Stat(); err != nil || !os.SameFile(seen, opened) {
 		_ = file.Close()
-		return nil, errors.Join(fmt.Errorf("%w: %s was replaced while it was opened", ErrRefused, filepath.Join(f.path, name)), err)
+		return nil, errors.Join(fmt.Errorf("%w: %s was replaced while it was opened",
+			ErrRefused, filepath.Join(f.path, name)), err)
 	}
 	return file, nil
 }
@@ -213,7 +215,8 @@ func writable(file *os.File) error {
 		return err
 	}
 	if sys, ok := hostos.InodeOf(info); ok && sys.Links > 1 {
-		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy", ErrRefused, file.Name(), sys.Links)
+		return fmt.Errorf("%w: %s has %d names (hard links), and writing would change them all; replace it by a copy",
+			ErrRefused, file.Name(), sys.Links)
 	}
 	return nil
 }
@@ -226,5 +229,6 @@ func owner(info fs.FileInfo) int {
 }
 
 func foreign(path string, info fs.FileInfo) error {
-	return fmt.Errorf("%w: %s belongs to user %d, and this process runs as user %d; give it the file with chown", ErrRefused, path, owner(info), os.Geteuid())
+	return fmt.Errorf("%w: %s belongs to user %d, and this process runs as user %d; give it the file with chown",
+		ErrRefused, path, owner(info), os.Geteuid())
 }

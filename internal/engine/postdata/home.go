@@ -46,7 +46,8 @@ func Locate(home string, id wire.NodeID) (path string, named bool, err error) {
 	}
 	to := strings.TrimSuffix(string(raw), "\n")
 	if !filepath.IsAbs(to) {
-		return "", false, fmt.Errorf("%w: %s is neither a directory with PoST data nor the path of one", ErrRefused, path)
+		return "", false, fmt.Errorf("%w: %s is neither a directory with PoST data nor the path of one",
+			ErrRefused, path)
 	}
 	return to, true, nil
 }

@@ -217,7 +217,9 @@ func better(candidate, best []byte) bool {
 }
 
 // compute calls the engine and retries if it fails, because devices may fail temporarily.
-func (s *Session) compute(ctx context.Context, start uint64, out []byte, difficulty [32]byte) (post.NonceSearch, error) {
+func (s *Session) compute(
+	ctx context.Context, start uint64, out []byte, difficulty [32]byte,
+) (post.NonceSearch, error) {
 	job := post.LabelJob{Commitment: s.commitment, N: s.opts.Params.Scrypt.N, Start: start, Difficulty: &difficulty}
 	for try := 0; ; try++ {
 		found, err := s.opts.Engine.Labels(job, out)

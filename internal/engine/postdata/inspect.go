@@ -63,7 +63,10 @@ func (f *folder) surplus(layout post.Layout) error {
 	}
 	for _, file := range files {
 		if want := layout.InFile(file.number) * post.LabelSize; file.size > want {
-			return &AlteredError{File: file.name, Offset: want, Reason: fmt.Sprintf("size is %d, but %s describes %d", file.size, post.MetadataFile, want)}
+			return &AlteredError{
+				File: file.name, Offset: want, Reason: fmt.Sprintf("size is %d, but %s describes %d",
+					file.size, post.MetadataFile, want),
+			}
 		}
 	}
 	return nil
@@ -116,7 +119,8 @@ func Belongs(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 			continue
 		}
 		c := fileCheck{
-			name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX), labeler: labeler,
+			name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX),
+			labeler: labeler,
 		}
 		if err := c.run(context.Background(), f, []uint64{0, labels - 1}); err != nil {
 			return err

@@ -169,7 +169,8 @@ func (p *prover) verify(proof *post.Proof) error {
 	err = v.Verify(&post.Task{
 		Proof: *proof, Select: post.All(), PowVerified: p.cfg.Pow == nil,
 		Statement: post.Statement{
-			NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX, Challenge: p.challenge, NumUnits: p.meta.NumUnits,
+			NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX,
+			Challenge: p.challenge, NumUnits: p.meta.NumUnits,
 		},
 	})
 	if post.RuleOf(err) != "" {

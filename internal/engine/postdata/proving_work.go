@@ -88,7 +88,8 @@ func (w *provingWork) valid() bool {
 			return false
 		}
 	}
-	return w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0 && w.Start <= w.End && w.End <= post.NumNonces &&
+	return w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0 && w.Start <= w.End &&
+		w.End <= post.NumNonces &&
 		uint32(len(w.Pows)) >= post.NonceGroup(w.Start) && uint32(len(w.Pows)) <= post.NonceGroup(w.End)
 }
 

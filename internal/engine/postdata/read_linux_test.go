@@ -31,7 +31,8 @@ func TestProve_ReadsDisksIndependently_AsRoot(t *testing.T) {
 	require.NoError(t, unix.Stat(first, &stat))
 	synctest.Test(t, func(t *testing.T) {
 		r.cfg.Scheduler, r.cfg.Params.K2 = NewScheduler(1), 1000
-		require.True(t, r.cfg.Scheduler.disk(stat.Dev).turn(time.Now()).acquire(t.Context()), "another proof has the first disk")
+		require.True(t, r.cfg.Scheduler.disk(stat.Dev).turn(time.Now()).acquire(t.Context()),
+			"another proof has the first disk")
 		var scanned, read uint64
 		r.cfg.Progress = func(p Pass, n uint64) { scanned, read = p.Scanned, read+n }
 		for range 2 {
@@ -88,7 +89,9 @@ func TestScan_ComputesUnreadableSectors(t *testing.T) {
 		meta: &post.Metadata{NodeID: wire.NodeID{1}}, layout: post.Layout{LabelsPerFile: size / post.LabelSize},
 	}}
 	labels := make([]byte, size)
-	_, err := cpu.New(1).Labels(post.LabelJob{Commitment: post.Commitment(wire.NodeID{1}, wire.ATXID{}), N: 2, Start: s.layout.FirstOf(3)}, labels)
+	_, err := cpu.New(1).Labels(post.LabelJob{
+		Commitment: post.Commitment(wire.NodeID{1}, wire.ATXID{}), N: 2, Start: s.layout.FirstOf(3),
+	}, labels)
 	require.NoError(t, err)
 	b := batch{file: 3, data: make([]byte, size)}
 	require.NoError(t, s.read(badSectors{bytes.NewReader(labels), 8192, 8704}, b))
@@ -131,7 +134,8 @@ func BenchmarkProveFromDisk(b *testing.B) {
 	b.Run("read", func(b *testing.B) {
 		b.SetBytes(size)
 		for b.Loop() {
-			_, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, io.NewSectionReader(uncached(f), 0, size), make([]byte, 16<<20))
+			_, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, io.NewSectionReader(uncached(f), 0, size),
+				make([]byte, 16<<20))
 			require.NoError(b, err)
 		}
 	})

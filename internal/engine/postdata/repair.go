@@ -59,7 +59,8 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 				return err
 			}
 			r := repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
-				name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX), labeler: labeler,
+				name: FileName(k), first: layout.FirstOf(k),
+				commitment: post.Commitment(meta.NodeID, meta.CommitmentATX), labeler: labeler,
 			}}
 			return r.file(ctx)
 		})
@@ -85,7 +86,9 @@ func (r *repair) file(ctx context.Context) error {
 	}
 	defer func() { _ = f.Close() }()
 	if info, err := f.Stat(); err != nil || uint64(info.Size()) < r.labels*post.LabelSize {
-		return errors.Join(err, &AlteredError{File: r.name, Reason: "it is not complete; initialize the data again, which adds what is missing"})
+		return errors.Join(err, &AlteredError{
+			File: r.name, Reason: "it is not complete; initialize the data again, which adds what is missing",
+		})
 	}
 	for next := uint64(0); next < r.labels; {
 		end := min(next+repairRun*r.cfg.Block, r.labels)

@@ -50,7 +50,8 @@ func newScan(ctx context.Context, p *prover, scanner *post.Scanner) *scan {
 	count, size := buffers(p.cfg.Threads, len(p.disks))
 	s := &scan{
 		prover: p, now: p.work.pass(), scanned: make([]uint64, p.layout.Files), ahead: make(map[[2]uint64]uint64),
-		free: make(chan []byte, count), filled: make(chan batch, count), size: min(uint64(size), p.layout.InFile(0)*post.LabelSize),
+		free:   make(chan []byte, count),
+		filled: make(chan batch, count), size: min(uint64(size), p.layout.InFile(0)*post.LabelSize),
 		tally: post.NewTally(scanner, p.cfg.Params.K2),
 	}
 	s.ctx, s.stop = context.WithCancelCause(ctx)

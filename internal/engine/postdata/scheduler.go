@@ -20,7 +20,10 @@ type Scheduler struct {
 
 // NewScheduler returns a scheduler under which at most threads scan at a time.
 func NewScheduler(threads int) *Scheduler {
-	return &Scheduler{cores: resource{free: max(threads, 1)}, pow: resource{free: 1}, disks: make(map[uint64]*resource), period: newPeriod(false)}
+	return &Scheduler{
+		cores: resource{free: max(threads, 1)}, pow: resource{free: 1},
+		disks: make(map[uint64]*resource), period: newPeriod(false),
+	}
 }
 
 // Proving reports whether a proof is in progress.

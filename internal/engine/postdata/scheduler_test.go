@@ -72,7 +72,9 @@ func TestProve_UrgentProofOvertakes(t *testing.T) {
 		}
 		require.True(t, scheduler.Proving())
 		proofs.Wait()
-		require.Equal(t, []time.Duration{time.Hour, 2 * time.Hour, 0}, []time.Duration{<-finished, <-finished, <-finished})
+		require.Equal(t, []time.Duration{time.Hour, 2 * time.Hour, 0}, []time.Duration{
+			<-finished, <-finished, <-finished,
+		})
 		require.False(t, scheduler.Proving())
 	})
 }
@@ -81,7 +83,9 @@ func TestProve_SolvesRemotelyInParallel(t *testing.T) {
 	dir, opts := initialized(t)
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
-		proof, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, ProveConfig{Params: opts.Params, Nonces: 64, Solver: slowSolver{}, RemotePows: 4})
+		proof, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, ProveConfig{
+			Params: opts.Params, Nonces: 64, Solver: slowSolver{}, RemotePows: 4,
+		})
 		require.NoError(t, err)
 		require.Equal(t, time.Minute, time.Since(began))
 		require.EqualValues(t, post.NonceGroup(proof.Nonce), proof.Pow, "solutions arrived in reverse order")
@@ -107,11 +111,12 @@ func TestProve_PausesAndResumes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		solver, scheduler, result := new(hourSolver), NewScheduler(1), make(chan error, 1)
 		var scanning sync.Once
-		cfg := ProveConfig{Params: opts.Params, Nonces: 16, Solver: solver, Scheduler: scheduler, Progress: func(_ Pass, read uint64) {
-			if read > 0 {
-				scanning.Do(func() { scheduler.SetPaused(true) })
-			}
-		}}
+		cfg := ProveConfig{Params: opts.Params, Nonces: 16, Solver: solver, Scheduler: scheduler,
+			Progress: func(_ Pass, read uint64) {
+				if read > 0 {
+					scanning.Do(func() { scheduler.SetPaused(true) })
+				}
+			}}
 		go func() {
 			_, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, cfg)
 			result <- err

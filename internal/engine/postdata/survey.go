@@ -24,7 +24,8 @@ func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	defer f.close()
 	s, err := f.survey(m, cost)
 	if s.right == 0 && s.wrong > 0 {
-		return fmt.Errorf("%w: no label in %s is that of identity %s; restore the right %s, or delete the data with post reset",
+		return fmt.Errorf(
+			"%w: no label in %s is that of identity %s; restore the right %s, or delete the data with post reset",
 			ErrRefused, dir, m.NodeID, post.MetadataFile)
 	}
 	return err
@@ -37,7 +38,10 @@ func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) 
 	err := errors.Join(e1, e2, e3)
 	for i := 0; i < len(files) && err == nil; i += 1 + len(files)/surveySize {
 		file := files[i]
-		c := fileCheck{name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX), labeler: labeler}
+		c := fileCheck{
+			name: file.name, first: layout.FirstOf(file.number), commitment: post.Commitment(m.NodeID, m.CommitmentATX),
+			labeler: labeler,
+		}
 		err = s.add(f, &c, file.size/post.LabelSize)
 	}
 	return s, err
@@ -49,17 +53,18 @@ func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	return c.compute(context.Background(), onePerBlock(0, labels, 1+labels/surveySize), func(pos uint64, want [post.LabelSize]byte) error {
-		var got [post.LabelSize]byte
-		_, _ = f.ReadAt(got[:], int64(pos*post.LabelSize))
-		switch got {
-		case want:
-			s.right++
-		case [post.LabelSize]byte{}:
-			s.lost++
-		default:
-			s.wrong++
-		}
-		return nil
-	})
+	return c.compute(context.Background(), onePerBlock(0, labels, 1+labels/surveySize),
+		func(pos uint64, want [post.LabelSize]byte) error {
+			var got [post.LabelSize]byte
+			_, _ = f.ReadAt(got[:], int64(pos*post.LabelSize))
+			switch got {
+			case want:
+				s.right++
+			case [post.LabelSize]byte{}:
+				s.lost++
+			default:
+				s.wrong++
+			}
+			return nil
+		})
 }

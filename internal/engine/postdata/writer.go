@@ -24,7 +24,9 @@ type writer struct {
 
 // newWriter returns a writer for batches of at most size bytes. The caller must close it.
 func newWriter(f *os.File, size uint64) *writer {
-	w := &writer{uncachedFile: uncached(f), free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{})}
+	w := &writer{
+		uncachedFile: uncached(f), free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{}),
+	}
 	for range cap(w.free) {
 		w.free <- make([]byte, size)
 	}

@@ -88,7 +88,10 @@ func TestServer_Responses(t *testing.T) {
 	solver <- errors.New("no memory")
 	_, err = client.Solve(t.Context(), second)
 	require.ErrorContains(t, err, `status 500: "no memory"`)
-	for _, bad := range []string{"/job/00/1/00/00", "/job/" + path(&first)[5:] + "0", "/job/xx/1/0000000000000000/" + path(&first)[len(path(&first))-64:]} {
+	for _, bad := range []string{
+		"/job/00/1/00/00",
+		"/job/" + path(&first)[5:] + "0", "/job/xx/1/0000000000000000/" + path(&first)[len(path(&first))-64:],
+	} {
 		status, _ := get(t, url+bad)
 		require.Equal(t, http.StatusBadRequest, status, bad)
 	}

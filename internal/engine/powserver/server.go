@@ -55,7 +55,9 @@ func Serve(ctx context.Context, l net.Listener, solver Solver) error {
 
 func (s *server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("{ 'message': 'ok' }")) })
+	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write([]byte("{ 'message': 'ok' }"))
+	})
 	mux.HandleFunc("GET /job/{miner}/{group}/{challenge}/{difficulty}", s.job)
 	return mux
 }
@@ -113,7 +115,8 @@ func parseTask(value func(name string) string) (t post.PowTask, err error) {
 	}
 	t.Group = uint8(group)
 	return t, errors.Join(err, parseHex("miner", value("miner"), t.NodeID[:]),
-		parseHex("challenge", value("challenge"), t.Challenge[:]), parseHex("difficulty", value("difficulty"), t.Difficulty[:]))
+		parseHex("challenge", value("challenge"), t.Challenge[:]),
+		parseHex("difficulty", value("difficulty"), t.Difficulty[:]))
 }
 
 func parseHex(name, text string, out []byte) error {

@@ -65,7 +65,8 @@ type device struct {
 // text says if a library or driver is missing.
 func Open(o Options) (*Pool, error) {
 	p := &Pool{
-		cores: cpu.NewNice(o.Threads, o.Nice), step: coresStep * uint64(max(o.Threads, 1)), failed: o.Failed, now: time.Now,
+		cores: cpu.NewNice(o.Threads, o.Nice), step: coresStep * uint64(max(o.Threads, 1)),
+		failed: o.Failed, now: time.Now,
 	}
 	ids := slices.Compact(slices.Sorted(slices.Values(o.IDs)))
 	if len(ids) > 1 && slices.Contains(ids, CPU) {

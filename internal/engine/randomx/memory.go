@@ -18,7 +18,8 @@ const fastMemory = (2080 + 256 + 512) << 20
 // while it is filled.
 func newIfFits(ctx context.Context, cfg Config) (*Hasher, error) {
 	if have := availableMemory(os.DirFS("/"), cfg.LargePages); have < fastMemory {
-		return nil, fmt.Errorf("%w a dataset: %d MiB are available, %d are required", ErrMemory, have>>20, fastMemory>>20)
+		return nil, fmt.Errorf("%w a dataset: %d MiB are available, %d are required",
+			ErrMemory, have>>20, fastMemory>>20)
 	}
 	return newHasher(ctx, cfg)
 }

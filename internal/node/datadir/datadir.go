@@ -79,7 +79,9 @@ type preparation struct {
 // Prepare opens and locks the data directory of a configuration, or creates it. Invalid
 // settings are returned as config.Problems. checks are called with the complete settings
 // before anything is written.
-func Prepare(cfg *config.Config, now time.Time, random io.Reader, checks ...func(*config.Config) error) (_ *Dir, err error) {
+func Prepare(
+	cfg *config.Config, now time.Time, random io.Reader, checks ...func(*config.Config) error,
+) (_ *Dir, err error) {
 	path := cfg.Main.DataFolder
 	p := &preparation{Dir: &Dir{Path: path, Config: new(*cfg)}, now: now, random: random, checks: checks}
 	defer func() {
@@ -126,7 +128,8 @@ func (p *preparation) network() error {
 		return p.joined()
 	}
 	if _, err := os.Stat(p.In(genesisFile)); err == nil {
-		return fmt.Errorf("--data-dir %s: it has a %s but no %s, so it belongs to another node or to a replay; use another directory",
+		return fmt.Errorf("--data-dir %s: it has a %s but no %s, so it belongs to another node or to a replay; "+
+			"use another directory",
 			p.Path, genesisFile, NetworkFile)
 	}
 	genesis := p.now.Add(genesisDelay).Truncate(time.Second).UTC()
@@ -134,8 +137,9 @@ func (p *preparation) network() error {
 	case p.Config.IsSet("genesis.genesis-time"):
 		return p.checkGenesisTime(genesis, restores)
 	case restores:
-		return config.Problems{{Path: "genesis.genesis-time", Text: fmt.Sprintf("missing: a checkpoint does not have the genesis time of its network; "+
-			"set the parameters of the network, or copy the %s of one of its nodes to %s", NetworkFile, p.Path)}}
+		return config.Problems{{Path: "genesis.genesis-time",
+			Text: fmt.Sprintf("missing: a checkpoint does not have the genesis time of its network; "+
+				"set the parameters of the network, or copy the %s of one of its nodes to %s", NetworkFile, p.Path)}}
 	}
 	p.Config.Genesis.Time = genesis
 	return nil
@@ -144,7 +148,9 @@ func (p *preparation) network() error {
 // joined checks the parameters of a network that has other nodes.
 func (p *preparation) joined() error {
 	if p.Config.Genesis.Time.IsZero() {
-		return config.Problems{{Path: "genesis.genesis-time", Text: "missing: it identifies the network, so all its nodes have the same"}}
+		return config.Problems{
+			{Path: "genesis.genesis-time", Text: "missing: it identifies the network, so all its nodes have the same"},
+		}
 	}
 	return nil
 }
@@ -157,9 +163,12 @@ func (p *preparation) checkGenesisTime(example time.Time, restores bool) error {
 	case restores && t.Before(p.now):
 		return nil
 	case t.Before(p.now):
-		text = fmt.Sprintf("%s is in the past; for a new network it must be in the future, such as %s; an existing network is joined from a checkpoint, with --recovery-uri", t.Format(time.RFC3339), example.Format(time.RFC3339))
+		text = fmt.Sprintf("%s is in the past; for a new network it must be in the future, such as %s; "+
+			"an existing network is joined from a checkpoint, with --recovery-uri", t.Format(time.RFC3339),
+			example.Format(time.RFC3339))
 	case t.After(p.now.Add(maxGenesisDelay)):
-		text = fmt.Sprintf("%s is more than %v away; leave it out to start now", t.Format(time.RFC3339), maxGenesisDelay)
+		text = fmt.Sprintf("%s is more than %v away; leave it out to start now",
+			t.Format(time.RFC3339), maxGenesisDelay)
 	default:
 		return nil
 	}

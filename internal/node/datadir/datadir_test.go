@@ -22,7 +22,9 @@ import (
 
 func resolve(t *testing.T, dir string, args ...string) *config.Config {
 	t.Helper()
-	c, _, err := config.Resolve(config.Input{Preset: "standalone", Optional: true, Args: append([]string{"--data-dir", dir}, args...)})
+	c, _, err := config.Resolve(config.Input{
+		Preset: "standalone", Optional: true, Args: append([]string{"--data-dir", dir}, args...),
+	})
 	require.NoError(t, err)
 	return c
 }
@@ -78,7 +80,9 @@ func TestPrepare_SecondStartResumes(t *testing.T) {
 func TestPrepare_ChecksNewNetworkBeforeWriting(t *testing.T) {
 	dir := t.TempDir()
 	for text, args := range map[string][]string{
-		"--genesis-time (genesis.genesis-time): 2030-05-06T07:08:09Z is in the past": {"--genesis-time", "2030-05-06T07:08:09Z"},
+		"--genesis-time (genesis.genesis-time): 2030-05-06T07:08:09Z is in the past": {
+			"--genesis-time", "2030-05-06T07:08:09Z",
+		},
 		"is more than 24h0m0s away":           {"--genesis-time", "2031-05-06T07:08:09Z"},
 		"--cycle-gap (poet.cycle-gap)":        {"--cycle-gap", "1m"},
 		"--identities (smeshery.identities):": {"--identities", "0"},
@@ -99,7 +103,9 @@ func TestPrepare_ChecksNewNetworkBeforeWriting(t *testing.T) {
 // With a checkpoint, a new directory joins a network whose genesis has passed.
 func TestPrepare_JoinsNetwork(t *testing.T) {
 	join := func(args ...string) (*datadir.Dir, error) {
-		c, _, err := config.Resolve(config.Input{Preset: "fastnet", Optional: true, Args: append([]string{"--data-dir", t.TempDir()}, args...)})
+		c, _, err := config.Resolve(config.Input{
+			Preset: "fastnet", Optional: true, Args: append([]string{"--data-dir", t.TempDir()}, args...),
+		})
 		require.NoError(t, err)
 		return datadir.Prepare(c, now, rand.Reader)
 	}
@@ -116,7 +122,8 @@ func TestPrepare_NetworkFromCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	restore := []string{"--recovery-uri", "http://127.0.0.1:1/snapshot-100", "--recovery-layer", "110"}
 	_, err := datadir.Prepare(resolve(t, dir, restore...), now, rand.Reader)
-	require.ErrorContains(t, err, "--genesis-time (genesis.genesis-time): missing: a checkpoint does not have the genesis time")
+	require.ErrorContains(t, err,
+		"--genesis-time (genesis.genesis-time): missing: a checkpoint does not have the genesis time")
 	began := now.Add(-time.Hour).UTC().Truncate(time.Second)
 	first := prepare(t, dir, append(restore, "--genesis-time", began.Format(time.RFC3339))...)
 	require.True(t, first.New)
@@ -226,10 +233,13 @@ func TestPrepare_ConfiguredCoinbaseNeedsNoWallet(t *testing.T) {
 
 func TestNewNames_SkipsUsed(t *testing.T) {
 	names := datadir.NewNames(nil, 703)
-	for i, want := range map[int]string{0: "a.key", 25: "z.key", 26: "aa.key", 51: "az.key", 52: "ba.key", 701: "zz.key", 702: "aaa.key"} {
+	for i, want := range map[int]string{
+		0: "a.key", 25: "z.key", 26: "aa.key", 51: "az.key", 52: "ba.key", 701: "zz.key", 702: "aaa.key",
+	} {
 		require.Equal(t, want, names[i])
 	}
-	require.Equal(t, []string{"b.key", "d.key"}, datadir.NewNames([]keyfile.Identity{{Name: "c.key"}, {Name: keyfile.LocalName}}, 2))
+	require.Equal(t, []string{"b.key", "d.key"},
+		datadir.NewNames([]keyfile.Identity{{Name: "c.key"}, {Name: keyfile.LocalName}}, 2))
 }
 
 // Key files from before the first one was named local.key are not renamed.

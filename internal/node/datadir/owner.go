@@ -38,14 +38,16 @@ func CheckOwner(dir string) error {
 	if u, err := user.LookupId(name[1:]); err == nil {
 		name = cmp.Or(u.Username, name)
 	}
-	return fmt.Errorf("--data-dir %s belongs to user %s, and root would leave files there that they cannot read; run this as that user: `sudo -u '%s' …`", dir, name, name)
+	return fmt.Errorf("--data-dir %s belongs to user %s, and root would leave files there that they cannot read; "+
+		"run this as that user: `sudo -u '%s' …`", dir, name, name)
 }
 
 // unreadable adds a fix to errors about files that belong to another user.
 func (p *preparation) unreadable(err error) error {
 	var path *fs.PathError
 	if errors.As(err, &path) && errors.Is(path, fs.ErrPermission) && strings.HasPrefix(path.Path, p.Path) {
-		return fmt.Errorf("%w; the node's user has to own its data directory: `sudo chown -R %d '%s'`", err, os.Geteuid(), p.Path)
+		return fmt.Errorf("%w; the node's user has to own its data directory: `sudo chown -R %d '%s'`",
+			err, os.Geteuid(), p.Path)
 	}
 	return err
 }

@@ -46,11 +46,14 @@ var (
 	// ErrNoLayer: the first layer of the new history is not configured.
 	ErrNoLayer = errors.New("--recovery-layer is missing: the layer to continue from")
 	// ErrNoHistory: neither the checkpoint nor a history is available.
-	ErrNoHistory = errors.New("this node has no history of the network; make the checkpoint available at that address, then start again")
+	ErrNoHistory = errors.New(
+		"this node has no history of the network; make the checkpoint available at that address, then start again")
 	// ErrInUse: services of other processes are connected to the database.
-	ErrInUse = errors.New("services use the database; stop all processes of this node, then start them with the recovery configured")
+	ErrInUse = errors.New(
+		"services use the database; stop all processes of this node, then start them with the recovery configured")
 	// ErrRole: the role is not allowed to change schemas.
-	ErrRole = errors.New("this role is not allowed to change schemas; use the login of smeshery migrate for the first start")
+	ErrRole = errors.New(
+		"this role is not allowed to change schemas; use the login of smeshery migrate for the first start")
 )
 
 // timeout is for a whole recovery, including waiting for that of another process. With
@@ -147,7 +150,8 @@ func restore(ctx context.Context, conn *pgx.Conn, cfg *Config, deps *Deps, s *ch
 	for _, f := range preserved.Failed {
 		deps.Log.Warn("preserving ATXs of a local identity failed", "smesher", f.Smesher, "err", f.Err)
 	}
-	deps.Log.Info("checkpoint restored", "uri", cfg.URI, "layer", cfg.Layer, "accounts", len(s.Accounts), "atxs", len(s.ATXs),
+	deps.Log.Info("checkpoint restored", "uri", cfg.URI, "layer", cfg.Layer, "accounts", len(s.Accounts),
+		"atxs", len(s.ATXs),
 		"marriages", len(s.Marriages), "preserved", len(preserved.ATXs), "backup", backup+"*")
 	return nil
 }

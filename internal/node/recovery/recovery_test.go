@@ -63,7 +63,8 @@ func newWorld(t *testing.T) *world {
 	}))
 	t.Cleanup(server.Close)
 	w.cfg = Config{URI: server.URL + "/" + checkpoint.Name(layer), Layer: layer + 2, PreserveOwn: true}
-	w.exec(`INSERT INTO activation.signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, 1, 7, 0, $1, 3)`, make([]byte, 32))
+	w.exec(`INSERT INTO activation.signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, 1, 7, 0, $1, 3)`,
+		make([]byte, 32))
 	w.exec(`INSERT INTO consensus.built (node_id, layer) VALUES ($1, 7)`, make([]byte, 32))
 	return w
 }
@@ -73,7 +74,8 @@ func (w *world) snapshot(layer wire.LayerID) []byte {
 	require.NoError(w, err)
 	var out bytes.Buffer
 	require.NoError(w, checkpoint.Write(&out, layer, 4, checkpoint.Source{
-		ATXs: activation.CheckpointATXs(w.Context(), w.admin), Versions: state.CheckpointVersions(w.Context(), w.admin, layer),
+		ATXs:      activation.CheckpointATXs(w.Context(), w.admin),
+		Versions:  state.CheckpointVersions(w.Context(), w.admin, layer),
 		Marriages: marriages, Malicious: func(wire.NodeID) bool { return false },
 	}))
 	return out.Bytes()
@@ -112,11 +114,15 @@ func (w *world) checkNew() {
 	accounts, err := state.AllAccountsAt(w.Context(), w.admin, state.Latest)
 	require.NoError(w, err)
 	require.Equal(w, w.accounts, accounts)
-	for _, gone := range []string{"state.blocks", "state.transactions", "state.rewards", "consensus.ballots", "consensus.layers", "activation.malicious"} {
+	for _, gone := range []string{
+		"state.blocks", "state.transactions", "state.rewards", "consensus.ballots",
+		"consensus.layers", "activation.malicious",
+	} {
 		require.Zero(w, w.count(gone), gone)
 	}
 	require.Positive(w, w.count("activation.atxs"))
-	require.Zero(w, w.count("activation.atxs WHERE received <> 0 OR blob IS NOT NULL OR weight <> effective_units * tick_count"))
+	require.Zero(w,
+		w.count("activation.atxs WHERE received <> 0 OR blob IS NOT NULL OR weight <> effective_units * tick_count"))
 	require.Equal(w, 1, w.count("activation.signed_slots"))
 	require.Equal(w, 1, w.count("consensus.built"))
 	last, found, err := state.LastApplied(w.Context(), w.admin)
@@ -276,7 +282,9 @@ func TestRecover_ReturnsErrors(t *testing.T) {
 func TestRecover_WaitsForServices(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	service, err := store.Open(t.Context(), store.Config{URL: storetest.Services(t, w.deps.Database), Schema: "consensus"})
+	service, err := store.Open(t.Context(), store.Config{
+		URL: storetest.Services(t, w.deps.Database), Schema: "consensus",
+	})
 	require.NoError(t, err)
 	_, err = Recover(t.Context(), w.cfg, w.deps)
 	require.ErrorIs(t, err, ErrInUse)
@@ -294,7 +302,9 @@ func TestRecover_WaitsForServices(t *testing.T) {
 
 func TestFetch_LimitsSize(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) { _, _ = out.Write(make([]byte, 11)) }))
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		_, _ = out.Write(make([]byte, 11))
+	}))
 	t.Cleanup(server.Close)
 	_, err := fetch(t.Context(), server.URL, 10)
 	require.ErrorIs(t, err, ErrSize)
@@ -307,7 +317,8 @@ func TestFetch_LimitsSize(t *testing.T) {
 func TestRecover_RequiresOwnerRole(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.exec(`DO $$ BEGIN CREATE ROLE recovery_service LOGIN; EXCEPTION WHEN duplicate_object OR unique_violation THEN NULL; END $$;
+	w.exec(`DO $$ BEGIN CREATE ROLE recovery_service LOGIN; EXCEPTION WHEN duplicate_object OR unique_violation THEN
+		NULL; END $$;
 		GRANT smeshery_activation, smeshery_consensus, smeshery_state TO recovery_service`)
 	w.deps.Database = strings.Replace(w.deps.Database, "user=smeshery", "user=recovery_service", 1)
 	_, err := Recover(t.Context(), w.cfg, w.deps)

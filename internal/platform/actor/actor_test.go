@@ -23,7 +23,9 @@ func box[T any](t testing.TB, length int, o actor.Overflow, dropped func(T)) *ac
 
 func TestNewMailbox_InvalidConfig(t *testing.T) {
 	for name, c := range map[string]actor.MailboxConfig[int]{
-		"length": {Overflow: actor.Block}, "overflow policy": {Length: 1}, "Size": {Length: 1, Overflow: actor.Reject, Bytes: 1},
+		"length": {Overflow: actor.Block}, "overflow policy": {Length: 1}, "Size": {
+			Length: 1, Overflow: actor.Reject, Bytes: 1,
+		},
 	} {
 		_, err := actor.NewMailbox(c)
 		require.ErrorContains(t, err, name)
@@ -165,7 +167,8 @@ func TestMailbox_ConcurrentSenders(t *testing.T) {
 
 func TestSupervisor_RestartsFromPersistedData(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := actor.NewSupervisor(actor.Backoff{Initial: time.Second, Max: 4 * time.Second, ResetAfter: time.Hour}, nil, nil)
+		s := actor.NewSupervisor(actor.Backoff{Initial: time.Second, Max: 4 * time.Second, ResetAfter: time.Hour}, nil,
+			nil)
 		m := box[int](t, 10, actor.Reject, nil)
 		persisted, starts := 0, 0
 		require.NoError(t, s.Go(t.Context(), "adder", func(ctx context.Context) error {
@@ -196,7 +199,8 @@ func TestSupervisor_RestartsFromPersistedData(t *testing.T) {
 
 func TestSupervisor_Backoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := actor.NewSupervisor(actor.Backoff{Initial: time.Second, Max: 4 * time.Second, ResetAfter: time.Minute}, nil, nil)
+		s := actor.NewSupervisor(actor.Backoff{Initial: time.Second, Max: 4 * time.Second, ResetAfter: time.Minute},
+			nil, nil)
 		began, runs := time.Now(), []time.Duration(nil)
 		ended := time.Now()
 		require.NoError(t, s.Go(t.Context(), "x", func(context.Context) error {

@@ -55,7 +55,9 @@ func in(path string, do func(dir *os.Root, name string) error) error {
 	return nil
 }
 
-func write(dir *os.Root, name string, content []byte, mode fs.FileMode, publish func(from, to string) error) (err error) {
+func write(
+	dir *os.Root, name string, content []byte, mode fs.FileMode, publish func(from, to string) error,
+) (err error) {
 	temp := name + ".tmp" + rand.Text()[:10]
 	f, err := dir.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {

@@ -83,7 +83,8 @@ func TestAccounts_Permissions(t *testing.T) {
 		violations := make(chan error, 16)
 		key, err := nats.NkeyOptionFromSeed(filepath.Join(p.Credentials, a.Service+".nk"))
 		require.NoError(t, err)
-		raw, err := nats.Connect(p.URL, key, nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { violations <- err }))
+		raw, err := nats.Connect(p.URL, key,
+			nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { violations <- err }))
 		require.NoError(t, err)
 		t.Cleanup(raw.Close)
 		for _, listen := range []string{">", "activation.sign.one", "activation.vrf.>", "_INBOX.>"} {
@@ -94,9 +95,12 @@ func TestAccounts_Permissions(t *testing.T) {
 			}
 			violation(t, violations, a.Service+" subscribes to "+listen)
 		}
-		for _, subject := range []string{"activation.sign.one", "activation.vrf.one", "$JS.API.STREAM.DELETE.OTHER", "gossip.in", "sync.in.x.y"} {
+		for _, subject := range []string{
+			"activation.sign.one", "activation.vrf.one", "$JS.API.STREAM.DELETE.OTHER", "gossip.in", "sync.in.x.y",
+		} {
 			require.NoError(t, raw.Publish(subject, nil))
-			if a.Service == contract.ConsensusService && subject != "gossip.in" && strings.HasPrefix(subject, "activation.") {
+			if a.Service == contract.ConsensusService && subject != "gossip.in" && strings.HasPrefix(subject,
+				"activation.") {
 				continue
 			}
 			violation(t, violations, a.Service+" publishes to "+subject)
@@ -113,7 +117,8 @@ func TestAccounts_Permissions(t *testing.T) {
 			violation(t, violations, a.Service+" replies to a subject without permission")
 		}
 	}
-	_, err = bus.Request(t.Context(), connectTo(t, p, contract.ConsensusService), contract.Sign("one"), contract.SignRequest{})
+	_, err = bus.Request(t.Context(), connectTo(t, p, contract.ConsensusService), contract.Sign("one"),
+		contract.SignRequest{})
 	require.NoError(t, err)
 	require.Len(t, signed, 1, "only consensus may request signatures")
 }
@@ -127,10 +132,12 @@ func TestAccounts_NotInContract(t *testing.T) {
 	require.ErrorIs(t, err, contract.ErrNotInContract)
 	require.ErrorIs(t, bus.Notify(state, contract.LayerTick(), contract.Tick{}), contract.ErrNotInContract)
 	require.ErrorIs(t, bus.EnsureStreams(t.Context(), state), contract.ErrNotInContract)
-	require.ErrorIs(t, errors.Join(state.Publish(t.Context(), []bus.StreamMessage{stored(t, "1", "x")})...), contract.ErrNotInContract)
+	require.ErrorIs(t, errors.Join(state.Publish(t.Context(), []bus.StreamMessage{stored(t, "1", "x")})...),
+		contract.ErrNotInContract)
 	_, err = bus.SpanOf(t.Context(), state, contract.AllEvents())
 	require.ErrorIs(t, err, contract.ErrNotInContract)
-	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), false, queue, func(context.Context, contract.Tick) {})
+	_, err = bus.Subscribe(t.Context(), state, contract.LayerTick(), false, queue,
+		func(context.Context, contract.Tick) {})
 	require.ErrorIs(t, err, contract.ErrNotInContract)
 	_, err = bus.Connect(bus.Config{Service: "stranger", Server: s}, bus.Deps{})
 	require.ErrorContains(t, err, "unknown service")

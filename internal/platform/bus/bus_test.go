@@ -50,10 +50,11 @@ func TestRequest_ValidationResult(t *testing.T) {
 		Missing: []validation.Missing{{Hint: wire.HintPoet, Hash: wire.Sum([]byte("x"))}},
 	}
 	var got contract.FetchedObject
-	_, err := bus.Serve(t.Context(), owner, contract.SyncIn(wire.HintATX), queue, func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
-		got = o
-		return want, nil
-	})
+	_, err := bus.Serve(t.Context(), owner, contract.SyncIn(wire.HintATX), queue,
+		func(_ context.Context, o contract.FetchedObject) (validation.Result, error) {
+			got = o
+			return want, nil
+		})
 	require.NoError(t, err)
 	sent := contract.FetchedObject{Peer: "12D3", Hash: wire.Sum([]byte("atx")), Body: make([]byte, 2<<20)}
 	j, err := bus.Request(t.Context(), gossip, contract.SyncIn(wire.HintATX), sent)
@@ -76,7 +77,9 @@ func TestRequest_InternalErrorIsUnknownResult(t *testing.T) {
 		"error": {func(context.Context, contract.PeerMessage) (validation.Result, error) {
 			return validation.Result{Action: validation.Reject}, errors.New("disk")
 		}, bus.Internal},
-		"panic": {func(context.Context, contract.PeerMessage) (validation.Result, error) { panic("bug") }, bus.Internal},
+		"panic": {
+			func(context.Context, contract.PeerMessage) (validation.Result, error) { panic("bug") }, bus.Internal,
+		},
 		"invalid result": {func(context.Context, contract.PeerMessage) (validation.Result, error) {
 			return validation.Result{Action: 9}, nil
 		}, bus.Internal},
@@ -115,7 +118,8 @@ func TestServe_OnlyByOwner(t *testing.T) {
 func TestServe_GossipMustNotBlock(t *testing.T) {
 	t.Parallel()
 	c := connect(t, server(t), contract.ActivationService)
-	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 1, Full: actor.Block}, accept)
+	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 1, Full: actor.Block},
+		accept)
 	require.ErrorContains(t, err, "must not block")
 	_, err = bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 1}, accept)
 	require.ErrorContains(t, err, "policy")
@@ -127,7 +131,8 @@ func TestServe_ReplicasShareRequests(t *testing.T) {
 	gossip := connect(t, s, contract.GossipService)
 	var served atomic.Int64
 	for range 2 {
-		_, err := bus.Serve(t.Context(), connect(t, s, contract.ActivationService), contract.GossipIn(contract.TopicATX), queue,
+		_, err := bus.Serve(t.Context(), connect(t, s, contract.ActivationService),
+			contract.GossipIn(contract.TopicATX), queue,
 			func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
 				served.Add(1)
 				return accept(ctx, m)
@@ -176,11 +181,12 @@ func TestDrain_Timeout(t *testing.T) {
 	s := server(t)
 	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
 	started := make(chan struct{}, 1)
-	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue, func(ctx context.Context, _ contract.PeerMessage) (validation.Result, error) {
-		started <- struct{}{}
-		<-ctx.Done()
-		return validation.Result{}, ctx.Err()
-	})
+	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue,
+		func(ctx context.Context, _ contract.PeerMessage) (validation.Result, error) {
+			started <- struct{}{}
+			<-ctx.Done()
+			return validation.Result{}, ctx.Err()
+		})
 	require.NoError(t, err)
 	results := make(chan error, 2)
 	for range 2 {
@@ -209,9 +215,10 @@ func TestContract_TopicsAndHintsHaveOwners(t *testing.T) {
 		require.NoError(t, err, topic)
 	}
 	for _, kind := range contract.Hints() {
-		_, err := bus.Serve(t.Context(), owners[contract.SyncIn(kind).Owner()], contract.SyncIn(kind), queue, func(context.Context, contract.FetchedObject) (validation.Result, error) {
-			return validation.Result{Action: validation.Accept}, nil
-		})
+		_, err := bus.Serve(t.Context(), owners[contract.SyncIn(kind).Owner()], contract.SyncIn(kind), queue,
+			func(context.Context, contract.FetchedObject) (validation.Result, error) {
+				return validation.Result{Action: validation.Accept}, nil
+			})
 		require.NoError(t, err, kind)
 	}
 }
@@ -219,7 +226,8 @@ func TestContract_TopicsAndHintsHaveOwners(t *testing.T) {
 func TestConnect_ExternalServer(t *testing.T) {
 	t.Parallel()
 	p := program(t)
-	_, err := bus.Serve(t.Context(), connectTo(t, p, contract.ActivationService), contract.GossipIn(contract.TopicATX), queue, accept)
+	_, err := bus.Serve(t.Context(), connectTo(t, p, contract.ActivationService), contract.GossipIn(contract.TopicATX),
+		queue, accept)
 	require.NoError(t, err)
 	gossip := connectTo(t, p, contract.GossipService)
 	require.NoError(t, gossip.Ready())
@@ -238,11 +246,13 @@ func TestMetrics_TwoConnections(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(c.Close)
 		registries = append(registries, reg)
-		_, err = bus.Subscribe(t.Context(), c, contract.Work("K2Pow"), false, queue, func(context.Context, contract.None) {})
+		_, err = bus.Subscribe(t.Context(), c, contract.Work("K2Pow"), false, queue,
+			func(context.Context, contract.None) {})
 		require.NoError(t, err)
 	}
 	for _, reg := range registries {
-		n, err := testutil.GatherAndCount(reg, "smeshery_post_worker_bus_queue_length", "smeshery_post_worker_bus_queue_dropped_total")
+		n, err := testutil.GatherAndCount(reg,
+			"smeshery_post_worker_bus_queue_length", "smeshery_post_worker_bus_queue_dropped_total")
 		require.NoError(t, err)
 		require.Equal(t, 2, n)
 	}
@@ -251,7 +261,8 @@ func TestMetrics_TwoConnections(t *testing.T) {
 func BenchmarkGossipIn(b *testing.B) {
 	s := server(b)
 	owner, gossip := connect(b, s, contract.ActivationService), connect(b, s, contract.GossipService)
-	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 4096, Full: actor.Reject},
+	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX),
+		bus.Queue{Length: 4096, Full: actor.Reject},
 		func(_ context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			for _, call := range calls {
 				call.Reply(validation.Result{Action: validation.Accept})
@@ -263,7 +274,8 @@ func BenchmarkGossipIn(b *testing.B) {
 	b.SetParallelism(128)
 	b.RunParallel(func(pb *testing.PB) {
 		for pb.Next() {
-			if _, err := bus.Request(b.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Peer: "12D3KooW", Body: body}); err != nil {
+			if _, err := bus.Request(b.Context(), gossip, contract.GossipIn(contract.TopicATX),
+				contract.PeerMessage{Peer: "12D3KooW", Body: body}); err != nil {
 				b.Error(err)
 			}
 		}

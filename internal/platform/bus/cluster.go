@@ -24,7 +24,8 @@ const (
 // for that. Often it does not reply at all.
 func leaderless(err error) error {
 	e, ok := errors.AsType[*jetstream.APIError](err)
-	if errors.Is(err, context.DeadlineExceeded) || ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline) {
+	if errors.Is(err, context.DeadlineExceeded) ||
+		ok && (e.ErrorCode == codeNoPeers || e.ErrorCode == codeNoLeader || e.ErrorCode == codeStreamOffline) {
 		return fmt.Errorf("%w: %w", errNoLeader, err)
 	}
 	return err

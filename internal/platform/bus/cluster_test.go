@@ -49,7 +49,9 @@ func TestConnect_PrivateAuthority(t *testing.T) {
 func TestConnect_RequiresTLS(t *testing.T) {
 	t.Parallel()
 	p := program(t)
-	_, err := bus.Connect(bus.Config{Service: contract.StateService, URL: p.URL, Credentials: p.Credentials, RootCAs: certtest.New(t).File}, bus.Deps{})
+	_, err := bus.Connect(bus.Config{
+		Service: contract.StateService, URL: p.URL, Credentials: p.Credentials, RootCAs: certtest.New(t).File,
+	}, bus.Deps{})
 	require.ErrorContains(t, err, "secure connection not available")
 }
 
@@ -68,10 +70,13 @@ func TestReplicated_ServerLost(t *testing.T) {
 		require.NoError(t, l.Close())
 	}
 	for i, p := range servers {
-		p.Configure(t, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }", i, routes[i], strings.Join(routes, ", nats://"))
+		p.Configure(t, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }",
+			i, routes[i], strings.Join(routes, ", nats://"))
 	}
 	servers[0].Run(t)
-	cfg := bus.Config{Service: contract.SupervisorAccount, URL: servers[0].URL, Credentials: servers[0].Credentials, Replicas: 3}
+	cfg := bus.Config{
+		Service: contract.SupervisorAccount, URL: servers[0].URL, Credentials: servers[0].Credentials, Replicas: 3,
+	}
 	c, ctx := eventually(t, cfg), t.Context()
 	err = bus.EnsureStreams(ctx, c)
 	require.True(t, bus.Unreachable(err), "services must wait for a majority: %v", err)
@@ -113,7 +118,9 @@ func TestReplicated_ServerLost(t *testing.T) {
 // A lost server never acknowledges. Nor does this subscriber, on a server without streams.
 func TestPublish_AfterLostAcknowledgements(t *testing.T) {
 	t.Parallel()
-	ns, err := natsd.NewServer(&natsd.Options{Host: "127.0.0.1", Port: natsd.RANDOM_PORT, MaxPayload: bus.MaxPayload, NoSigs: true})
+	ns, err := natsd.NewServer(&natsd.Options{
+		Host: "127.0.0.1", Port: natsd.RANDOM_PORT, MaxPayload: bus.MaxPayload, NoSigs: true,
+	})
 	require.NoError(t, err)
 	ns.Start()
 	t.Cleanup(ns.Shutdown)

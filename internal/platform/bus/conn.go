@@ -110,7 +110,8 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	}
 	if nc.MaxPayload() < MaxPayload {
 		defer nc.Close()
-		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d", nc.MaxPayload(), MaxPayload)
+		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d",
+			nc.MaxPayload(), MaxPayload)
 	}
 	c.nc = nc
 	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.

@@ -25,7 +25,9 @@ func TestConn_DeadConnections(t *testing.T) {
 	runProgram(t, p)
 	through := func(service string) (*bus.Conn, *cabletest.Cable) {
 		cable := cabletest.New(t, strings.TrimPrefix(p.URL, "nats://"))
-		c, err := bus.Connect(bus.Config{Service: service, URL: "nats://" + cable.Addr().String(), Credentials: p.Credentials, Ping: ping}, bus.Deps{})
+		c, err := bus.Connect(bus.Config{
+			Service: service, URL: "nats://" + cable.Addr().String(), Credentials: p.Credentials, Ping: ping,
+		}, bus.Deps{})
 		require.NoError(t, err)
 		t.Cleanup(c.Close)
 		return c, cable
@@ -41,7 +43,8 @@ func TestConn_DeadConnections(t *testing.T) {
 	call := func() error {
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 		defer cancel()
-		_, err := bus.Request(ctx, caller, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Peer: "p", Body: []byte("x")})
+		_, err := bus.Request(ctx, caller, contract.GossipIn(contract.TopicATX),
+			contract.PeerMessage{Peer: "p", Body: []byte("x")})
 		return err
 	}
 	require.NoError(t, call())
@@ -77,6 +80,7 @@ func TestDrain_WhileReconnecting(t *testing.T) {
 	// It returns when the server has all subscriptions.
 	_, err = bus.Serve(t.Context(), old, contract.GossipIn(contract.TopicMalfeasance), queue, accept)
 	require.NoError(t, err)
-	_, err = bus.Request(t.Context(), connectTo(t, p, contract.GossipService), contract.GossipIn(contract.TopicATX), contract.PeerMessage{Peer: "p"})
+	_, err = bus.Request(t.Context(), connectTo(t, p, contract.GossipService), contract.GossipIn(contract.TopicATX),
+		contract.PeerMessage{Peer: "p"})
 	require.ErrorIs(t, err, bus.Unavailable)
 }

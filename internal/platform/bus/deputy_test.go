@@ -22,7 +22,8 @@ var deputies = map[string]func(t *testing.T, attacker *nats.Conn, target string)
 	"a consumer that pushes": func(t *testing.T, attacker *nats.Conn, target string) { capture(t, attacker, target) },
 	"a consumer that is pulled": func(t *testing.T, attacker *nats.Conn, target string) {
 		capture(t, attacker, "")
-		require.NoError(t, attacker.PublishRequest("$JS.API.CONSUMER.MSG.NEXT.GOSSIP_ROUND.attack", target, []byte("1")))
+		require.NoError(t, attacker.PublishRequest("$JS.API.CONSUMER.MSG.NEXT.GOSSIP_ROUND.attack", target,
+			[]byte("1")))
 	},
 	"a reply of JetStream": func(t *testing.T, attacker *nats.Conn, target string) {
 		require.NoError(t, attacker.PublishRequest("$JS.API.STREAM.INFO.GOSSIP_ROUND", target, nil))
@@ -76,12 +77,15 @@ func TestDeputies_MessagesAreNotHandled(t *testing.T) {
 
 			signed, hinted := make(chan struct{}, 64), make(chan struct{}, 64)
 			sign, rows := contract.Sign("one"), contract.NewRows(contract.ActivationService, contract.FeedATXs)
-			_, err := bus.Serve(t.Context(), activation, sign, queue, func(context.Context, contract.SignRequest) (contract.SignReply, error) {
-				signed <- struct{}{}
-				return contract.SignReply{}, nil
-			})
+			_, err := bus.Serve(t.Context(), activation, sign, queue,
+				func(context.Context, contract.SignRequest) (contract.SignReply, error) {
+					signed <- struct{}{}
+					return contract.SignReply{}, nil
+				})
 			require.NoError(t, err)
-			_, err = bus.Subscribe(t.Context(), consensus, rows, false, queue, func(context.Context, contract.None) { hinted <- struct{}{} })
+			_, err = bus.Subscribe(t.Context(), consensus, rows, false, queue, func(context.Context, contract.None) {
+				hinted <- struct{}{}
+			})
 			require.NoError(t, err)
 
 			observer, arrived := raw(contract.ActivationService), make(chan *nats.Msg, 64)
@@ -92,13 +96,16 @@ func TestDeputies_MessagesAreNotHandled(t *testing.T) {
 			require.NoError(t, observer.Flush())
 
 			// An empty message is a valid SignRequest.
-			proposal := bus.StreamMessage{ID: name, Outgoing: contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject()}}
+			proposal := bus.StreamMessage{
+				ID: name, Outgoing: contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject()},
+			}
 			attacker := raw(contract.GossipService)
 			for what, attack := range deputies {
 				for _, target := range []string{sign.Subject(), rows.Subject()} {
 					t.Run(what+" to "+target, func(t *testing.T) {
 						proposal.ID += "x"
-						require.NoError(t, errors.Join(consensus.Publish(t.Context(), []bus.StreamMessage{proposal})...))
+						require.NoError(t,
+							errors.Join(consensus.Publish(t.Context(), []bus.StreamMessage{proposal})...))
 						attack(t, attacker, target)
 						select {
 						case <-arrived:
@@ -124,10 +131,11 @@ func TestDeputies_RepliesOnlyToInboxes(t *testing.T) {
 	s := server(t)
 	offer := contract.GossipIn(contract.TopicATX)
 	var offered atomic.Int32
-	_, err := bus.Serve(t.Context(), connect(t, s, contract.ActivationService), offer, queue, func(context.Context, contract.PeerMessage) (validation.Result, error) {
-		offered.Add(1)
-		return validation.Result{Action: validation.Accept}, nil
-	})
+	_, err := bus.Serve(t.Context(), connect(t, s, contract.ActivationService), offer, queue,
+		func(context.Context, contract.PeerMessage) (validation.Result, error) {
+			offered.Add(1)
+			return validation.Result{Action: validation.Accept}, nil
+		})
 	require.NoError(t, err)
 	attacker, err := bus.Raw(bus.Config{Service: contract.GossipService, Server: s})
 	require.NoError(t, err)
@@ -150,7 +158,8 @@ func TestDeputies_RepliesInStreamsAreNotConsumed(t *testing.T) {
 	defer attacker.Close()
 	supervisor, topic := connect(t, s, contract.SupervisorAccount), contract.GossipOut(contract.TopicATX)
 	require.NoError(t, attacker.PublishRequest("$JS.API.STREAM.INFO.EVENTS", topic.Subject(), nil))
-	require.NoError(t, attacker.PublishRequest("$JS.API.STREAM.INFO.EVENTS", contract.Events(contract.StateService, "forged").Subject(), nil))
+	require.NoError(t, attacker.PublishRequest("$JS.API.STREAM.INFO.EVENTS",
+		contract.Events(contract.StateService, "forged").Subject(), nil))
 	require.Eventually(t, func() bool {
 		span, err := bus.SpanOf(t.Context(), supervisor, contract.AllEvents())
 		return err == nil && span.Last == 1
@@ -162,11 +171,12 @@ func TestDeputies_RepliesInStreamsAreNotConsumed(t *testing.T) {
 	})...))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	err = bus.Consume(ctx, connect(t, s, contract.GossipService), topic, bus.ConsumerConfig{Durable: "gossip"}, func(_ context.Context, d bus.Delivery[[]byte]) error {
-		require.Equal(t, "atx", string(d.Message))
-		require.EqualValues(t, 2, d.Sequence)
-		cancel()
-		return nil
-	})
+	err = bus.Consume(ctx, connect(t, s, contract.GossipService), topic, bus.ConsumerConfig{Durable: "gossip"},
+		func(_ context.Context, d bus.Delivery[[]byte]) error {
+			require.Equal(t, "atx", string(d.Message))
+			require.EqualValues(t, 2, d.Sequence)
+			cancel()
+			return nil
+		})
 	require.NoError(t, err)
 }

@@ -41,7 +41,9 @@ func (c *Conn) reads(stream string) error {
 // until ctx ends (nil) or h fails. Each follower receives all messages. The server stores no
 // cursor: the caller provides it. Messages that the stream has deleted, or that do not decode,
 // are skipped. It resumes after NATS was unavailable.
-func Follow[M any](ctx context.Context, c *Conn, t contract.Topic[M], from uint64, h func(context.Context, Delivery[M]) error) error {
+func Follow[M any](
+	ctx context.Context, c *Conn, t contract.Topic[M], from uint64, h func(context.Context, Delivery[M]) error,
+) error {
 	if t.Stream() == "" {
 		return fmt.Errorf("follow %s: the topic has no stream", t.Subject())
 	}
@@ -73,7 +75,9 @@ type handlerError struct{ err error }
 
 func (e *handlerError) Error() string { return e.err.Error() }
 
-func follow[M any](ctx context.Context, c *Conn, t contract.Topic[M], from *uint64, h func(context.Context, Delivery[M]) error) error {
+func follow[M any](
+	ctx context.Context, c *Conn, t contract.Topic[M], from *uint64, h func(context.Context, Delivery[M]) error,
+) error {
 	consumer, err := c.js.OrderedConsumer(ctx, t.Stream(), jetstream.OrderedConsumerConfig{
 		FilterSubjects: []string{t.Subject()},
 		DeliverPolicy:  jetstream.DeliverByStartSequencePolicy,
@@ -97,10 +101,13 @@ func follow[M any](ctx context.Context, c *Conn, t contract.Topic[M], from *uint
 		if err != nil {
 			return err
 		}
-		d := Delivery[M]{Subject: m.Subject(), Sequence: meta.Sequence.Stream, Attempt: 1, InProgress: func() error { return nil }}
+		d := Delivery[M]{
+			Subject: m.Subject(), Sequence: meta.Sequence.Stream, Attempt: 1, InProgress: func() error { return nil },
+		}
 		*from = d.Sequence + 1
 		if err := read(t, m, &d.Message); err != nil {
-			c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", d.Sequence, telemetry.KeyErr, err)
+			c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", d.Sequence,
+				telemetry.KeyErr, err)
 			c.metrics.handled(t.Subject(), BadRequest, 0)
 			continue
 		}

@@ -14,7 +14,9 @@ import (
 )
 
 func event(t *testing.T, n int) bus.StreamMessage {
-	out, err := contract.Events(contract.StateService, "test").Outgoing(contract.Event{ID: fmt.Sprint(n), Kind: "test", Service: contract.StateService})
+	out, err := contract.Events(contract.StateService, "test").Outgoing(contract.Event{
+		ID: fmt.Sprint(n), Kind: "test", Service: contract.StateService,
+	})
 	require.NoError(t, err)
 	return bus.StreamMessage{ID: fmt.Sprint("event-", n), Outgoing: out}
 }
@@ -39,14 +41,15 @@ func TestFollow_FromSequence(t *testing.T) {
 		if from == 601 { // comes while it is waited for
 			require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{event(t, 601)})...))
 		}
-		err := bus.Follow(ctx, reader, contract.AllEvents(), from, func(_ context.Context, d bus.Delivery[contract.Event]) error {
-			require.Equal(t, next, d.Sequence)
-			require.Equal(t, fmt.Sprint(next), d.Message.ID)
-			if next++; next > max(600, from) {
-				cancel()
-			}
-			return nil
-		})
+		err := bus.Follow(ctx, reader, contract.AllEvents(), from,
+			func(_ context.Context, d bus.Delivery[contract.Event]) error {
+				require.Equal(t, next, d.Sequence)
+				require.Equal(t, fmt.Sprint(next), d.Message.ID)
+				if next++; next > max(600, from) {
+					cancel()
+				}
+				return nil
+			})
 		require.NoError(t, err)
 		require.Equal(t, max(600, from)+1, next)
 	}
@@ -60,8 +63,10 @@ func TestFollow_HandlerError(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	enough := errors.New("enough")
-	err := bus.Follow(ctx, reader, contract.AllEvents(), 0, func(context.Context, bus.Delivery[contract.Event]) error { return enough })
+	err := bus.Follow(ctx, reader, contract.AllEvents(), 0,
+		func(context.Context, bus.Delivery[contract.Event]) error { return enough })
 	require.ErrorIs(t, err, enough)
 
-	require.Error(t, bus.Follow(ctx, reader, contract.LayerTick(), 0, func(context.Context, bus.Delivery[contract.Tick]) error { return nil }))
+	require.Error(t, bus.Follow(ctx, reader, contract.LayerTick(), 0,
+		func(context.Context, bus.Delivery[contract.Tick]) error { return nil }))
 }

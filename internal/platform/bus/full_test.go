@@ -22,7 +22,10 @@ func TestServer_DiskFull_AsRoot(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(s.Stop)
 	gossip := connect(t, s, contract.GossipService)
-	owners := map[string]*bus.Conn{contract.ActivationService: connect(t, s, contract.ActivationService), contract.ConsensusService: connect(t, s, contract.ConsensusService)}
+	owners := map[string]*bus.Conn{
+		contract.ActivationService: connect(t, s, contract.ActivationService),
+		contract.ConsensusService:  connect(t, s, contract.ConsensusService),
+	}
 
 	put := func(topic contract.GossipTopic, body string) error {
 		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
@@ -39,7 +42,8 @@ func TestServer_DiskFull_AsRoot(t *testing.T) {
 	require.Equal(t, "urgent", <-proposals)
 
 	disk.Free()
-	require.Eventually(t, func() bool { return put(contract.TopicATX, "after") == nil }, 20*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return put(contract.TopicATX, "after") == nil }, 20*time.Second,
+		10*time.Millisecond)
 	atxs := consume(t, gossip, contract.TopicATX)
 	require.Equal(t, "before", <-atxs)
 	require.Equal(t, "after", <-atxs)
@@ -70,7 +74,8 @@ func consume(t *testing.T, c *bus.Conn, topic contract.GossipTopic) <-chan strin
 func TestConn_RestoresStreamsOfARestartedServer(t *testing.T) {
 	p := natstest.New(t, t.TempDir())
 	stop := runProgram(t, p)
-	creator, gossip, owner := connectTo(t, p, contract.ActivationService), connectTo(t, p, contract.GossipService), connectTo(t, p, contract.ConsensusService)
+	creator, gossip, owner := connectTo(t, p, contract.ActivationService), connectTo(t, p, contract.GossipService),
+		connectTo(t, p, contract.ConsensusService)
 	require.NoError(t, bus.EnsureStreams(t.Context(), creator))
 	proposals := consume(t, gossip, contract.TopicProposal)
 	put := func(body string) error {

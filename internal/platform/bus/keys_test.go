@@ -16,7 +16,8 @@ import (
 func TestKeys_HexadecimalSeed(t *testing.T) {
 	write := func(dir string, bytes int) string {
 		require.NoError(t, os.MkdirAll(dir, 0o700))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, "state.nk"), []byte(strings.Repeat("5e", bytes)+"\n"), 0o600))
+		require.NoError(t,
+			os.WriteFile(filepath.Join(dir, "state.nk"), []byte(strings.Repeat("5e", bytes)+"\n"), 0o600))
 		return dir
 	}
 	server := t.TempDir()

@@ -30,11 +30,18 @@ func BenchmarkStoreFromGossip(b *testing.B) {
 	db := storetest.Open(b, pg.URL(pg.Database()), "activation")
 	s := server(b)
 	owner, gossip := connect(b, s, contract.ActivationService), connect(b, s, contract.GossipService)
-	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{Length: 4096, Full: actor.Reject, Workers: 2},
+	_, err := bus.ServeBatch(b.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{
+		Length: 4096, Full: actor.Reject, Workers: 2,
+	},
 		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
-			_, err := db.Exec(ctx, "INSERT INTO object SELECT * FROM unnest($1::bytea[], $2::bytea[]) ON CONFLICT DO NOTHING",
-				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte { return (*c).Request.Body[:8] }),
-				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte { return (*c).Request.Body }))
+			_, err := db.Exec(ctx,
+				"INSERT INTO object SELECT * FROM unnest($1::bytea[], $2::bytea[]) ON CONFLICT DO NOTHING",
+				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
+					return (*c).Request.Body[:8]
+				}),
+				store.Column(calls, func(c **bus.Call[contract.PeerMessage, validation.Result]) []byte {
+					return (*c).Request.Body
+				}))
 			for _, call := range calls {
 				if err != nil {
 					call.Fail(err)
@@ -51,7 +58,8 @@ func BenchmarkStoreFromGossip(b *testing.B) {
 		for pb.Next() {
 			body := make([]byte, 1024)
 			binary.BigEndian.PutUint64(body, n.Add(1))
-			if _, err := bus.Request(b.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: body}); err != nil {
+			if _, err := bus.Request(b.Context(), gossip, contract.GossipIn(contract.TopicATX),
+				contract.PeerMessage{Body: body}); err != nil {
 				b.Error(err)
 			}
 		}

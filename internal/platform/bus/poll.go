@@ -36,7 +36,9 @@ const firstPolls = 100 * time.Millisecond
 
 // Poll polls an endpoint, immediately and then every interval, until ctx ends. While the
 // service is unavailable, the latest reply stays.
-func Poll[Rep any](ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration) *Polled[Rep] {
+func Poll[Rep any](
+	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration,
+) *Polled[Rep] {
 	p := &Polled[Rep]{first: make(chan struct{})}
 	_ = actor.NewSupervisor(actor.DefaultBackoff(), c.log, nil).Go(ctx, "poll", func(ctx context.Context) error {
 		for ctx.Err() == nil {

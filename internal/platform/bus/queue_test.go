@@ -20,14 +20,15 @@ import (
 func blocked(t *testing.T, c *bus.Conn, q bus.Queue) (started chan string, release chan struct{}) {
 	t.Helper()
 	started, release = make(chan string, 16), make(chan struct{})
-	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), q, func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
-		started <- string(m.Body)
-		select {
-		case <-release:
-		case <-ctx.Done():
-		}
-		return validation.Result{Action: validation.Accept}, nil
-	})
+	_, err := bus.Serve(t.Context(), c, contract.GossipIn(contract.TopicATX), q,
+		func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+			started <- string(m.Body)
+			select {
+			case <-release:
+			case <-ctx.Done():
+			}
+			return validation.Result{Action: validation.Accept}, nil
+		})
 	require.NoError(t, err)
 	return started, release
 }
@@ -48,7 +49,8 @@ func TestQueue_FullRepliesBusy(t *testing.T) {
 				done := make(chan error, 1)
 				results[body] = done
 				go func() {
-					_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte(body)})
+					_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX),
+						contract.PeerMessage{Body: []byte(body)})
 					done <- err
 				}()
 				if body == "first" {
@@ -71,7 +73,8 @@ func TestQueue_FullRepliesBusy(t *testing.T) {
 
 func awaitQueue(t *testing.T, c *bus.Conn, n int) {
 	t.Helper()
-	require.Eventually(t, func() bool { return c.Waiting(contract.GossipIn(contract.TopicATX).Subject()) == n }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return c.Waiting(contract.GossipIn(contract.TopicATX).Subject()) == n },
+		10*time.Second, time.Millisecond)
 }
 
 func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) {
@@ -80,13 +83,14 @@ func TestServe_HandlerHasDeadlineOfCaller(t *testing.T) {
 	owner, gossip := connect(t, s, contract.ActivationService), connect(t, s, contract.GossipService)
 	left := make(chan time.Duration, 1)
 	ended := make(chan error, 1)
-	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue, func(ctx context.Context, _ contract.PeerMessage) (validation.Result, error) {
-		at, _ := ctx.Deadline()
-		left <- time.Until(at)
-		<-ctx.Done()
-		ended <- ctx.Err()
-		return validation.Result{}, ctx.Err()
-	})
+	_, err := bus.Serve(t.Context(), owner, contract.GossipIn(contract.TopicATX), queue,
+		func(ctx context.Context, _ contract.PeerMessage) (validation.Result, error) {
+			at, _ := ctx.Deadline()
+			left <- time.Until(at)
+			<-ctx.Done()
+			ended <- ctx.Err()
+			return validation.Result{}, ctx.Err()
+		})
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
@@ -103,7 +107,8 @@ func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) {
 	started, release := blocked(t, owner, queue)
 	first := make(chan error, 1)
 	go func() {
-		_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("first")})
+		_, err := bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX),
+			contract.PeerMessage{Body: []byte("first")})
 		first <- err
 	}()
 	require.Equal(t, "first", <-started)
@@ -111,11 +116,14 @@ func TestQueue_ExpiredRequestsAreNotHandled(t *testing.T) {
 	defer cancel()
 	_, err := bus.Request(ctx, gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("late")})
 	require.ErrorIs(t, err, bus.DeadlineExceeded)
-	require.Eventually(t, func() bool { return owner.Oldest(contract.GossipIn(contract.TopicATX).Subject()) > 20*time.Millisecond },
+	require.Eventually(t, func() bool {
+		return owner.Oldest(contract.GossipIn(contract.TopicATX).Subject()) > 20*time.Millisecond
+	},
 		10*time.Second, time.Millisecond)
 	close(release)
 	require.NoError(t, <-first)
-	_, err = bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte("third")})
+	_, err = bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX),
+		contract.PeerMessage{Body: []byte("third")})
 	require.NoError(t, err)
 	require.Equal(t, "third", <-started) // and not "late"
 }
@@ -127,7 +135,9 @@ func TestServeBatch_QueuedRequests(t *testing.T) {
 	const n = 20
 	sizes := make(chan int, n)
 	gate := make(chan struct{})
-	_, err := bus.ServeBatch(t.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{Length: n, Full: actor.Reject, Batch: 8},
+	_, err := bus.ServeBatch(t.Context(), owner, contract.GossipIn(contract.TopicATX), bus.Queue{
+		Length: n, Full: actor.Reject, Batch: 8,
+	},
 		func(ctx context.Context, calls []*bus.Call[contract.PeerMessage, validation.Result]) {
 			sizes <- len(calls)
 			<-gate
@@ -146,7 +156,8 @@ func TestServeBatch_QueuedRequests(t *testing.T) {
 		})
 	require.NoError(t, err)
 	call := func(body string) (validation.Result, error) {
-		return bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX), contract.PeerMessage{Body: []byte(body)})
+		return bus.Request(t.Context(), gossip, contract.GossipIn(contract.TopicATX),
+			contract.PeerMessage{Body: []byte(body)})
 	}
 	var wg sync.WaitGroup
 	var missing, internal, ignored atomic.Int64
@@ -180,10 +191,11 @@ func TestServe_InvalidBody(t *testing.T) {
 	t.Parallel()
 	s := server(t)
 	owner, gossip := connect(t, s, contract.StateService), connect(t, s, contract.ConsensusService)
-	_, err := bus.Serve(t.Context(), owner, contract.Execute(), queue, func(context.Context, contract.ExecuteRequest) (contract.ExecuteReply, error) {
-		t.Error("handled")
-		return contract.ExecuteReply{}, nil
-	})
+	_, err := bus.Serve(t.Context(), owner, contract.Execute(), queue,
+		func(context.Context, contract.ExecuteRequest) (contract.ExecuteReply, error) {
+			t.Error("handled")
+			return contract.ExecuteReply{}, nil
+		})
 	require.NoError(t, err)
 	_, err = bus.Request(t.Context(), gossip, bus.Garbled(contract.Execute(), []byte{1, 2}), contract.ExecuteRequest{})
 	require.ErrorIs(t, err, bus.BadRequest)

@@ -71,7 +71,9 @@ func (c *Call[Req, Rep]) Fail(err error) {
 
 // Serve calls h for each request of an endpoint, until ctx ends or the subscription is drained.
 // It returns when the server has the subscription.
-func Serve[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], q Queue, h Handler[Req, Rep]) (*Subscription, error) {
+func Serve[Req, Rep any](
+	ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], q Queue, h Handler[Req, Rep],
+) (*Subscription, error) {
 	q.Batch = 1
 	return ServeBatch(ctx, c, e, q, func(ctx context.Context, calls []*Call[Req, Rep]) {
 		for _, call := range calls {
@@ -86,7 +88,9 @@ func Serve[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, 
 
 // ServeBatch is Serve for a handler that handles up to q.Batch queued requests at once, for
 // example with one SQL statement. With more than one worker, batches are concurrent.
-func ServeBatch[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], q Queue, h BatchHandler[Req, Rep]) (*Subscription, error) {
+func ServeBatch[Req, Rep any](
+	ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], q Queue, h BatchHandler[Req, Rep],
+) (*Subscription, error) {
 	if e.Owner() != c.service {
 		return nil, fmt.Errorf("serve %s: its owner is %s, not %s", e.Subject(), e.Owner(), c.service)
 	}

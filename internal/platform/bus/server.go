@@ -92,7 +92,8 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 	}
 	if !ns.JetStreamEnabled() {
 		s.Stop()
-		return nil, fmt.Errorf("start nats: JetStream cannot use %s; check that it is writable, and not in use by another process", opts.StoreDir)
+		return nil, fmt.Errorf("start nats: JetStream cannot use %s; check that it is writable, "+
+			"and not in use by another process", opts.StoreDir)
 	}
 	if err := s.makeStreams(); err != nil {
 		s.Stop()

@@ -29,7 +29,9 @@ func TestPublish_Deduplicates(t *testing.T) {
 	t.Parallel()
 	owner, gossip := withStreams(t)
 	for range 2 { // as a relay that crashed before it marked its rows
-		require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{stored(t, "a1", "one"), stored(t, "a2", "two")})...))
+		require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{
+			stored(t, "a1", "one"), stored(t, "a2", "two"),
+		})...))
 	}
 	require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{stored(t, "a3", "end")})...))
 
@@ -54,7 +56,9 @@ func TestConsume_RedeliversExceptPoison(t *testing.T) {
 	})...))
 	ctx, cancel := context.WithCancel(t.Context())
 	attempts := map[string]uint64{}
-	err := bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "gossip", RedeliveryDelay: time.Millisecond},
+	err := bus.Consume(ctx, gossip, contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{
+		Durable: "gossip", RedeliveryDelay: time.Millisecond,
+	},
 		func(_ context.Context, d bus.Delivery[[]byte]) error {
 			body := string(d.Message)
 			attempts[body] = d.Attempt
@@ -79,18 +83,21 @@ func TestConsume_AllEvents(t *testing.T) {
 	t.Parallel()
 	s := server(t)
 	owner, api := connect(t, s, contract.ActivationService), connect(t, s, contract.APIService)
-	event := contract.Event{ID: "7", Kind: "atx", Service: "activation", At: time.Unix(5, 0).UTC(), Data: []byte(`{"n":1}`)}
+	event := contract.Event{
+		ID: "7", Kind: "atx", Service: "activation", At: time.Unix(5, 0).UTC(), Data: []byte(`{"n":1}`),
+	}
 	out, err := contract.Events("activation", "atx").Outgoing(event)
 	require.NoError(t, err)
 	require.NoError(t, errors.Join(owner.Publish(t.Context(), []bus.StreamMessage{{ID: "x", Outgoing: out}})...))
 	ctx, cancel := context.WithCancel(t.Context())
-	require.NoError(t, bus.Consume(ctx, api, contract.AllEvents(), bus.ConsumerConfig{Durable: "api"}, func(_ context.Context, d bus.Delivery[contract.Event]) error {
-		require.Equal(t, event, d.Message)
-		require.Equal(t, "events.activation.atx", d.Subject)
-		require.EqualValues(t, 1, d.Sequence)
-		cancel()
-		return nil
-	}))
+	require.NoError(t, bus.Consume(ctx, api, contract.AllEvents(), bus.ConsumerConfig{Durable: "api"},
+		func(_ context.Context, d bus.Delivery[contract.Event]) error {
+			require.Equal(t, event, d.Message)
+			require.Equal(t, "events.activation.atx", d.Subject)
+			require.EqualValues(t, 1, d.Sequence)
+			cancel()
+			return nil
+		}))
 }
 
 func TestPublish_NoStream(t *testing.T) {
@@ -111,7 +118,8 @@ func TestNotify_AllSubscribers(t *testing.T) {
 			func(_ context.Context, m contract.Tick) { heard <- m })
 		require.NoError(t, err)
 	}
-	require.NoError(t, bus.Notify(connect(t, s, contract.ConsensusService), contract.LayerTick(), contract.Tick{Layer: 9}))
+	require.NoError(t, bus.Notify(connect(t, s, contract.ConsensusService), contract.LayerTick(),
+		contract.Tick{Layer: 9}))
 	require.Equal(t, contract.Tick{Layer: 9}, <-heard)
 	require.Equal(t, contract.Tick{Layer: 9}, <-heard)
 }

@@ -53,7 +53,9 @@ func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) (*Su
 		q.Batch = 256
 	}
 	q.Workers = max(1, q.Workers)
-	s := &Subscription{conn: c, subject: subject, queue: q, senders: contract.Senders(subject), left: make(chan struct{})}
+	s := &Subscription{
+		conn: c, subject: subject, queue: q, senders: contract.Senders(subject), left: make(chan struct{}),
+	}
 	box, err := actor.NewMailbox(actor.MailboxConfig[*inbound]{
 		Length:   q.Length,
 		Overflow: q.Full,
@@ -113,7 +115,8 @@ func (s *Subscription) receive(m *nats.Msg) {
 	if !s.allowed(m) {
 		s.conn.metrics.handled(s.subject, Forbidden, 0)
 		s.forbidden.Do(func() {
-			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted", telemetry.KeySubject, s.subject, "reply", m.Reply)
+			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted",
+				telemetry.KeySubject, s.subject, "reply", m.Reply)
 		})
 		return
 	}

@@ -34,7 +34,9 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 
 // Subscribe calls h for each notification of a topic, until ctx ends or the subscription is
 // drained. With shared, only one replica of the service receives each message.
-func Subscribe[M any](ctx context.Context, c *Conn, t contract.Topic[M], shared bool, q Queue, h func(context.Context, M)) (*Subscription, error) {
+func Subscribe[M any](
+	ctx context.Context, c *Conn, t contract.Topic[M], shared bool, q Queue, h func(context.Context, M),
+) (*Subscription, error) {
 	s, err := newSubscription(ctx, c, t.Subject(), q)
 	if err != nil {
 		return nil, err
@@ -116,7 +118,9 @@ type ConsumerConfig struct {
 // error it is redelivered. Consume returns after all handlers. A lost consumer is created
 // again; an error is returned only if the first cannot be created. It waits for a stream that does
 // not exist yet, or has no leader.
-func Consume[M any](ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error) error {
+func Consume[M any](
+	ctx context.Context, c *Conn, t contract.Topic[M], o ConsumerConfig, h func(context.Context, Delivery[M]) error,
+) error {
 	consumer, err := c.consumer(ctx, t.Subject(), t.Stream(), &o)
 	if err != nil && ctx.Err() == nil && !errors.Is(err, jetstream.ErrStreamNotFound) && !errors.Is(err, errNoLeader) {
 		return err
@@ -146,7 +150,9 @@ func read[M any](t contract.Topic[M], m jetstream.Msg, v *M) error {
 }
 
 // deliver returns a handler that decodes messages for h.
-func deliver[M any](t contract.Topic[M], h func(context.Context, Delivery[M]) error) func(context.Context, jetstream.Msg) error {
+func deliver[M any](
+	t contract.Topic[M], h func(context.Context, Delivery[M]) error,
+) func(context.Context, jetstream.Msg) error {
 	return func(ctx context.Context, m jetstream.Msg) error {
 		d := Delivery[M]{Subject: m.Subject(), InProgress: m.InProgress}
 		if meta, err := m.Metadata(); err == nil {
@@ -194,7 +200,9 @@ func (c *Conn) consumer(ctx context.Context, subject, stream string, o *Consumer
 
 // pull passes messages from the consumer to the workers. Its queue blocks, so that messages
 // stay in the stream while all workers are busy.
-func (c *Conn) pull(ctx context.Context, consumer jetstream.Consumer, o ConsumerConfig, h func(context.Context, jetstream.Msg) error) error {
+func (c *Conn) pull(
+	ctx context.Context, consumer jetstream.Consumer, o ConsumerConfig, h func(context.Context, jetstream.Msg) error,
+) error {
 	box, err := actor.NewMailbox(actor.MailboxConfig[jetstream.Msg]{Length: o.Workers, Overflow: actor.Block})
 	if err != nil {
 		return err
@@ -227,7 +235,9 @@ func (c *Conn) pull(ctx context.Context, consumer jetstream.Consumer, o Consumer
 	}
 }
 
-func (c *Conn) settleDelivery(ctx context.Context, m jetstream.Msg, o ConsumerConfig, h func(context.Context, jetstream.Msg) error) {
+func (c *Conn) settleDelivery(
+	ctx context.Context, m jetstream.Msg, o ConsumerConfig, h func(context.Context, jetstream.Msg) error,
+) {
 	started := time.Now()
 	err := actor.Safely(func() error { return h(ctx, m) })
 	code := Code("ok")
@@ -240,11 +250,13 @@ func (c *Conn) settleDelivery(ctx context.Context, m jetstream.Msg, o ConsumerCo
 		err = m.TermWithReason(err.Error())
 	default:
 		code = Internal
-		c.log.Warn("handler failed; message will be redelivered", telemetry.KeySubject, m.Subject(), telemetry.KeyErr, err)
+		c.log.Warn("handler failed; message will be redelivered", telemetry.KeySubject, m.Subject(),
+			telemetry.KeyErr, err)
 		err = m.NakWithDelay(o.RedeliveryDelay)
 	}
 	if err != nil {
-		c.log.Warn("acknowledging a message failed; it will be redelivered", telemetry.KeySubject, m.Subject(), telemetry.KeyErr, err)
+		c.log.Warn("acknowledging a message failed; it will be redelivered", telemetry.KeySubject, m.Subject(),
+			telemetry.KeyErr, err)
 	}
 	c.metrics.handled(o.Subject, code, time.Since(started))
 }

@@ -105,7 +105,8 @@ func (a *attacker) open(method string) uint32 {
 	var block strings.Builder
 	e := hpack.NewEncoder(&block)
 	for _, f := range [][2]string{
-		{":method", "POST"}, {":scheme", "http"}, {":path", "/grpc.health.v1.Health/" + method}, {":authority", "x"}, {"content-type", "application/grpc"},
+		{":method", "POST"}, {":scheme", "http"}, {":path", "/grpc.health.v1.Health/" + method},
+		{":authority", "x"}, {"content-type", "application/grpc"},
 	} {
 		require.NoError(a.t, e.WriteField(hpack.HeaderField{Name: f[0], Value: f[1]}))
 	}
@@ -382,7 +383,8 @@ func TestListener_DelaysFloodingAddress(t *testing.T) {
 			}
 		}()
 	}
-	require.Eventually(t, func() bool { return l.floods.charge(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, 0) > 0 }, 10*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return l.floods.charge(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, 0) > 0 },
+		10*time.Second, time.Millisecond)
 	for range 5 {
 		honest(t, l)
 	}
@@ -391,13 +393,14 @@ func TestListener_DelaysFloodingAddress(t *testing.T) {
 func serveHTTP(t *testing.T, limits Limits) *Listener {
 	t.Helper()
 	l := listen(t, limits)
-	s := l.HTTP(&http.Server{ReadHeaderTimeout: time.Minute, MaxHeaderBytes: 2 << 20, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, err := io.ReadAll(r.Body)
-		if err != nil {
-			return
-		}
-		_, _ = fmt.Fprint(w, len(body))
-	})})
+	s := l.HTTP(&http.Server{ReadHeaderTimeout: time.Minute, MaxHeaderBytes: 2 << 20,
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body, err := io.ReadAll(r.Body)
+			if err != nil {
+				return
+			}
+			_, _ = fmt.Fprint(w, len(body))
+		})})
 	go func() { _ = s.Serve(l) }()
 	t.Cleanup(func() { _ = s.Close() })
 	return l
@@ -436,7 +439,8 @@ func TestListener_EvictsIncompleteHTTP(t *testing.T) {
 func TestListener_LimitsIncompleteBodies(t *testing.T) {
 	l := serveHTTP(t, small())
 	for range 10 {
-		_, err := io.WriteString(dial(t, l, "127.0.0.1"), "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n"+strings.Repeat("x", 300_000))
+		_, err := io.WriteString(dial(t, l, "127.0.0.1"),
+			"POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1000000\r\n\r\n"+strings.Repeat("x", 300_000))
 		_ = err // it may be closed already
 	}
 	require.Eventually(t, func() bool {
@@ -445,12 +449,15 @@ func TestListener_LimitsIncompleteBodies(t *testing.T) {
 		return len(l.served.all) <= 4 && l.incomplete.Load() <= l.limits.Incomplete
 	}, 10*time.Second, time.Millisecond)
 	honestHTTP(t, l)
-	require.Eventually(t, func() bool { return l.incomplete.Load() <= l.limits.Incomplete }, time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return l.incomplete.Load() <= l.limits.Incomplete }, time.Second,
+		time.Millisecond)
 }
 
 func TestRates(t *testing.T) {
 	r := NewRates(1, 3)
-	one, neighbour := &net.TCPAddr{IP: net.ParseIP("2001:db8::1"), Port: 1}, &net.TCPAddr{IP: net.ParseIP("2001:db8::2"), Port: 2}
+	one, neighbour := &net.TCPAddr{IP: net.ParseIP("2001:db8::1"), Port: 1}, &net.TCPAddr{
+		IP: net.ParseIP("2001:db8::2"), Port: 2,
+	}
 	other := &net.TCPAddr{IP: net.IPv4(192, 0, 2, 1)}
 	for range 3 {
 		require.True(t, r.Allow(one))
@@ -471,13 +478,19 @@ func TestHasRequest(t *testing.T) {
 		serverFirst bool
 		want        bool
 	}{
-		"nothing":            {after: func(*attacker) {}},
-		"half a message":     {after: func(a *attacker) { _ = a.WriteData(a.open("Check"), false, []byte{0, 0, 0, 0, 2, 1}) }},
+		"nothing": {after: func(*attacker) {}},
+		"half a message": {after: func(a *attacker) {
+			_ = a.WriteData(a.open("Check"), false, []byte{0, 0, 0, 0, 2, 1})
+		}},
 		"half a prefix":      {after: func(a *attacker) { _ = a.WriteData(a.open("Check"), false, []byte{0, 0}) }},
 		"headers":            {after: func(a *attacker) { a.open("Check") }},
 		"headers are enough": {after: func(a *attacker) { a.open("Check") }, serverFirst: true, want: true},
-		"a message":          {after: func(a *attacker) { _ = a.WriteData(a.open("Check"), true, make([]byte, 5)) }, want: true},
-		"one of several":     {after: func(a *attacker) { _ = a.WriteData(a.open("Check"), false, []byte{0, 0, 0, 0, 1, 1}) }, want: true},
+		"a message": {after: func(a *attacker) {
+			_ = a.WriteData(a.open("Check"), true, make([]byte, 5))
+		}, want: true},
+		"one of several": {after: func(a *attacker) {
+			_ = a.WriteData(a.open("Check"), false, []byte{0, 0, 0, 0, 1, 1})
+		}, want: true},
 		"a message in pieces": {after: func(a *attacker) {
 			id := a.open("Check")
 			_ = a.WriteData(id, false, make([]byte, 2))

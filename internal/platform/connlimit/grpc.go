@@ -31,13 +31,15 @@ func (l *Listener) GRPC(accept ...tap.ServerInHandle) []grpc.ServerOption {
 			}
 			return l.begin(ctx), nil
 		}),
-		grpc.ChainUnaryInterceptor(func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler) (any, error) {
-			requestOf(ctx).complete()
-			return h(ctx, r)
-		}),
-		grpc.ChainStreamInterceptor(func(srv any, s grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler) error {
-			return h(srv, &stream{ServerStream: s, request: requestOf(s.Context())})
-		}),
+		grpc.ChainUnaryInterceptor(
+			func(ctx context.Context, r any, _ *grpc.UnaryServerInfo, h grpc.UnaryHandler) (any, error) {
+				requestOf(ctx).complete()
+				return h(ctx, r)
+			}),
+		grpc.ChainStreamInterceptor(
+			func(srv any, s grpc.ServerStream, _ *grpc.StreamServerInfo, h grpc.StreamHandler) error {
+				return h(srv, &stream{ServerStream: s, request: requestOf(s.Context())})
+			}),
 		grpc.ConnectionTimeout(l.limits.Request),
 		grpc.ReadBufferSize(readBuffer), grpc.WriteBufferSize(writeBuffer),
 	}

@@ -63,7 +63,8 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 	}
 	waiting := min(2*limits.Connections, files()/4)
 	l := &Listener{
-		Listener: raw, name: name, limits: limits, metrics: metrics, acceptRate: newBucket(acceptedPerSecond, acceptedBurst),
+		Listener: raw, name: name, limits: limits,
+		metrics: metrics, acceptRate: newBucket(acceptedPerSecond, acceptedBurst),
 		floods: NewRates(floodPerSecond, floodBurst), left: NewRates(leftPerSecond, leftBurst),
 		closed: make(chan struct{}), arrived: make(chan struct{}, 1),
 		waiting: newSlots(waiting, waiting), served: newSlots(limits.Connections, limits.PerAddress),

@@ -42,7 +42,8 @@ func InodeOf(info fs.FileInfo) (Inode, bool) {
 	if !ok {
 		return Inode{}, false
 	}
-	return Inode{UID: s.Uid, GID: s.Gid, Links: uint64(s.Nlink), Device: uint64(s.Dev)}, true //nolint:unconvert // types depend on the system
+	//nolint:unconvert // types depend on the system
+	return Inode{UID: s.Uid, GID: s.Gid, Links: uint64(s.Nlink), Device: uint64(s.Dev)}, true
 }
 
 // Shared reports whether a mode gives other users access.

@@ -86,7 +86,8 @@ func Read(dir, name string) (Identity, error) {
 		return Identity{}, fmt.Errorf("read identity: %w", err)
 	}
 	if len(content) == 0 {
-		return Identity{}, fmt.Errorf("%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
+		return Identity{}, fmt.Errorf(
+			"%w: %s is empty, as a full disk can leave it; restore it from a backup, or remove it", ErrLength, name)
 	}
 	key, err := Parse(content)
 	if err != nil {

@@ -86,7 +86,9 @@ func TestLoad_RejectsExposedKeys(t *testing.T) {
 func TestPatterns(t *testing.T) {
 	p := Patterns{LocalName, "rack7-*.key"}
 	require.NoError(t, p.Check())
-	for name, want := range map[string]bool{"local.key": true, "rack7-a.key": true, "a.key": false, "rack8-a.key": false, "": false} {
+	for name, want := range map[string]bool{
+		"local.key": true, "rack7-a.key": true, "a.key": false, "rack8-a.key": false, "": false,
+	} {
 		require.Equal(t, want, p.Match(name), name)
 	}
 	require.False(t, Patterns{}.Match(LocalName))

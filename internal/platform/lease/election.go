@@ -71,7 +71,8 @@ func (l Leadership) Trusted() bool {
 // Fence returns ErrLost if another process may be the leader. Each transaction of the leader
 // must call it before its writes. The search_path must have the lease's schema.
 func (l Leadership) Fence(ctx context.Context, tx pgx.Tx) error {
-	held, err := tx.Exec(ctx, "SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE", l.election.name, int64(l.Term))
+	held, err := tx.Exec(ctx, "SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE", l.election.name,
+		int64(l.Term))
 	if err != nil {
 		return fmt.Errorf("check lease: %w", err)
 	}
@@ -107,7 +108,8 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 		resign, cancel := context.WithTimeout(renewing, 5*time.Second)
 		defer cancel()
 		if failed := e.holder.Resign(resign); failed != nil {
-			e.log.Warn("releasing the lease failed; it will expire", telemetry.KeyLease, e.name, telemetry.KeyErr, failed)
+			e.log.Warn("releasing the lease failed; it will expire", telemetry.KeyLease, e.name,
+				telemetry.KeyErr, failed)
 		}
 		return err
 	})
@@ -131,7 +133,8 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 			return p.error
 		}
 		if err != nil && ctx.Err() == nil {
-			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term, telemetry.KeyErr, err)
+			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term,
+				telemetry.KeyErr, err)
 			e.set("recovering: " + err.Error())
 			_ = actor.Sleep(ctx, retryAfter)
 		}

@@ -27,7 +27,9 @@ func run(t *testing.T, db *store.DB, name string) *candidate {
 	t.Helper()
 	h, err := lease.New(db, lease.Config{Replica: name, TTL: time.Second}, nil)
 	require.NoError(t, err)
-	c := &candidate{Election: lease.NewElection(h, "leader"), terms: make(chan lease.Leadership, 8), ended: make(chan error, 8)}
+	c := &candidate{
+		Election: lease.NewElection(h, "leader"), terms: make(chan lease.Leadership, 8), ended: make(chan error, 8),
+	}
 	require.ErrorContains(t, c.Ready(), "starting")
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -56,13 +58,15 @@ func TestElection(t *testing.T) {
 	first.Serving()
 	require.NoError(t, a.Ready())
 	b := run(t, db, "b")
-	require.Eventually(t, func() bool { return b.Ready() == nil }, 10*time.Second, time.Millisecond, "a standby is ready")
+	require.Eventually(t, func() bool { return b.Ready() == nil }, 10*time.Second, time.Millisecond,
+		"a standby is ready")
 	require.Empty(t, b.terms)
 	require.True(t, first.Trusted())
 	require.NoError(t, fenced(t, db, first))
 
 	// Another process acquired the lease: the leader becomes a standby and cannot write.
-	_, err := db.Exec(t.Context(), "UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '2 s'")
+	_, err := db.Exec(t.Context(),
+		"UPDATE lease SET term = term + 1, holder = 'c', expires_at = clock_timestamp() + interval '2 s'")
 	require.NoError(t, err)
 	require.ErrorIs(t, <-a.ended, lease.ErrLost)
 	require.False(t, first.Trusted())

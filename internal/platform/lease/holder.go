@@ -102,7 +102,8 @@ func New(db *store.DB, cfg Config, log *slog.Logger) (*Holder, error) {
 		cfg.Clock = SystemClock
 	}
 	if cfg.RenewInterval+cfg.Margin >= cfg.TTL {
-		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s", cfg.TTL, cfg.Margin, cfg.RenewInterval)
+		return nil, fmt.Errorf("lease: TTL must exceed Margin + RenewInterval, got %s, %s and %s",
+			cfg.TTL, cfg.Margin, cfg.RenewInterval)
 	}
 	if cfg.Replica == "" {
 		return nil, errors.New("lease: config: Replica is required")

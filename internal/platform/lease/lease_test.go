@@ -61,7 +61,8 @@ func holder(t *testing.T, db *store.DB, name string, c *clocks) (*lease.Holder, 
 // expire sets the expiry of a lease to the past.
 func expire(t *testing.T, db *store.DB, name string) {
 	t.Helper()
-	tag, err := db.Exec(t.Context(), "UPDATE lease SET expires_at = clock_timestamp() - interval '1 s' WHERE name = $1", name)
+	tag, err := db.Exec(t.Context(), "UPDATE lease SET expires_at = clock_timestamp() - interval '1 s' WHERE name = $1",
+		name)
 	require.NoError(t, err)
 	require.EqualValues(t, 1, tag.RowsAffected())
 }

@@ -30,7 +30,9 @@ func (h *Holder) measure() error {
 		return nil
 	}
 	gauge := func(name, help string, f func() int) prometheus.Collector {
-		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, func() float64 { return float64(f()) })
+		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, func() float64 {
+			return float64(f())
+		})
 	}
 	for _, c := range []prometheus.Collector{
 		h.metrics.changes, h.metrics.failed,

@@ -29,7 +29,9 @@ type Term int64
 
 // acquire acquires the leases that are free, or held by this process after a lost reply. The
 // statement sorts the names, so that concurrent acquisitions do not deadlock.
-func acquire(ctx context.Context, db store.Querier, names []string, holder string, ttl time.Duration) (map[string]Term, error) {
+func acquire(
+	ctx context.Context, db store.Querier, names []string, holder string, ttl time.Duration,
+) (map[string]Term, error) {
 	return terms(db.Query(ctx, `
 		INSERT INTO lease AS l (name, term, holder, expires_at)
 		SELECT name, 1, $2, clock_timestamp() + make_interval(secs => $3)
@@ -41,7 +43,9 @@ func acquire(ctx context.Context, db store.Querier, names []string, holder strin
 }
 
 // renew extends the leases that are still held under the same term, also if they expired.
-func renew(ctx context.Context, db store.Querier, held map[string]Term, holder string, ttl time.Duration) (map[string]Term, error) {
+func renew(
+	ctx context.Context, db store.Querier, held map[string]Term, holder string, ttl time.Duration,
+) (map[string]Term, error) {
 	names, numbers := columns(held)
 	return terms(db.Query(ctx, `
 		WITH mine AS (
@@ -71,7 +75,10 @@ func terms(rows pgx.Rows, err error) (map[string]Term, error) {
 	out := make(map[string]Term)
 	var name string
 	var term int64
-	if _, err := pgx.ForEachRow(rows, []any{&name, &term}, func() error { out[name] = Term(term); return nil }); err != nil {
+	if _, err := pgx.ForEachRow(rows, []any{&name, &term}, func() error {
+		out[name] = Term(term)
+		return nil
+	}); err != nil {
 		return nil, fmt.Errorf("read leases: %w", err)
 	}
 	return out, nil

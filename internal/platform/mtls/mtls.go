@@ -63,7 +63,9 @@ func (f Files) LoadClient(serverName string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &tls.Config{Certificates: c.Certificates, RootCAs: c.ClientCAs, ServerName: serverName, MinVersion: c.MinVersion}, nil
+	return &tls.Config{
+		Certificates: c.Certificates, RootCAs: c.ClientCAs, ServerName: serverName, MinVersion: c.MinVersion,
+	}, nil
 }
 
 // CertPool reads CA certificates from a PEM file.

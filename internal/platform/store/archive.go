@@ -39,7 +39,8 @@ func (s Schema) archiveTx(ctx context.Context, tx pgx.Tx, archive string, keep f
 	if err := s.migrate(ctx, tx); err != nil {
 		return err
 	}
-	tables, err := names(ctx, tx, "SELECT relname FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind = 'r' ORDER BY 1", archive)
+	tables, err := names(ctx, tx,
+		"SELECT relname FROM pg_class WHERE relnamespace = $1::regnamespace AND relkind = 'r' ORDER BY 1", archive)
 	if err != nil {
 		return err
 	}
@@ -67,7 +68,8 @@ func (s Schema) moveTriggersTx(ctx context.Context, tx pgx.Tx, archive string) e
 	}
 	for _, f := range functions {
 		name := pgx.Identifier{f}.Sanitize()
-		sql := fmt.Sprintf("DROP FUNCTION %[1]s.%[2]s(); ALTER FUNCTION %[3]s.%[2]s() SET SCHEMA %[1]s", s.Name, name, archive)
+		sql := fmt.Sprintf("DROP FUNCTION %[1]s.%[2]s(); ALTER FUNCTION %[3]s.%[2]s() SET SCHEMA %[1]s",
+			s.Name, name, archive)
 		if _, err := tx.Exec(ctx, sql); err != nil {
 			return fmt.Errorf("move function %s: %w", f, err)
 		}

@@ -43,7 +43,8 @@ func TestArchiveTx(t *testing.T) {
 	url := storetest.URL(t, guarded)
 	writer, admin := storetest.Open(t, url, "alpha"), storetest.Open(t, url, "")
 	fill := func() {
-		_, err := writer.Exec(t.Context(), "WITH l AS (INSERT INTO lost (n) VALUES (1), (2)) INSERT INTO kept (n) VALUES (1), (2)")
+		_, err := writer.Exec(t.Context(),
+			"WITH l AS (INSERT INTO lost (n) VALUES (1), (2)) INSERT INTO kept (n) VALUES (1), (2)")
 		require.NoError(t, err)
 	}
 	fill()

@@ -10,7 +10,9 @@ import (
 
 // Collect reads all rows of a query. columns returns the targets of a row's columns; what names
 // the rows in errors.
-func Collect[T any](ctx context.Context, q Querier, what string, columns func(*T) []any, sql string, args ...any) ([]T, error) {
+func Collect[T any](
+	ctx context.Context, q Querier, what string, columns func(*T) []any, sql string, args ...any,
+) ([]T, error) {
 	var out []T
 	var row, zero T
 	rows, err := q.Query(ctx, sql, args...)

@@ -13,7 +13,8 @@ import (
 
 // ErrSuperuser is returned if a service logs in as a superuser: an injected RESET ROLE would
 // give it all permissions.
-var ErrSuperuser = errors.New("a service must not log in as a superuser or with CREATEROLE; leave the user out of the database URL, so that each service logs in as its own role")
+var ErrSuperuser = errors.New("a service must not log in as a superuser or with CREATEROLE; " +
+	"leave the user out of the database URL, so that each service logs in as its own role")
 
 // checkLogin connects, and checks that the login is no superuser, and cannot create roles as the
 // one that migrates.
@@ -22,7 +23,8 @@ func checkLogin(ctx context.Context, pool *pgxpool.Pool, role string, allowSuper
 		return pool.Ping(ctx)
 	}
 	var super bool
-	err := pool.QueryRow(ctx, "SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = session_user").Scan(&super)
+	err := pool.QueryRow(ctx, "SELECT rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = session_user").
+		Scan(&super)
 	if err == nil && super {
 		return ErrSuperuser
 	}

@@ -54,7 +54,8 @@ func newMetrics(service string) *metrics {
 			Buckets: prometheus.ExponentialBuckets(0.0002, 4, 9),
 		}),
 		failed: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "query_errors_total", Help: "Queries that failed, by class of SQLSTATE, or connection if there was no reply.",
+			Name: prefix + "query_errors_total",
+			Help: "Queries that failed, by class of SQLSTATE, or connection if there was no reply.",
 		}, []string{"class"}),
 		connections: desc("connections", "Connections of the pool, by state.", "state"),
 		limit:       desc("connections_limit", "Maximum size of the pool."),
@@ -118,11 +119,13 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 }
 
 const serverSQL = `SELECT pg_database_size(current_database()),
-	(SELECT coalesce(sum(pg_total_relation_size(c.oid)), 0)::bigint FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+	(SELECT coalesce(sum(pg_total_relation_size(c.oid)), 0)::bigint FROM pg_class c JOIN pg_namespace n
+	ON n.oid = c.relnamespace
 	 WHERE n.nspname = $1 AND c.relkind IN ('r', 'm')),
 	(SELECT sum(numbackends)::bigint FROM pg_stat_database),
 	current_setting('max_connections')::bigint,
-	coalesce(extract(epoch FROM clock_timestamp() - (SELECT min(xact_start) FROM pg_stat_activity WHERE pid <> pg_backend_pid())), 0)::float8`
+	coalesce(extract(epoch FROM clock_timestamp() - (SELECT min(xact_start) FROM pg_stat_activity
+	WHERE pid <> pg_backend_pid())), 0)::float8`
 
 // readServer returns the cached metrics of the server, or queries them.
 func (m *metrics) readServer() server {
@@ -132,7 +135,8 @@ func (m *metrics) readServer() server {
 		ctx, cancel := context.WithTimeout(context.Background(), serverTimeout)
 		defer cancel()
 		var s server
-		err := m.pool.QueryRow(ctx, serverSQL, m.schema).Scan(&s.size, &s.schema, &s.connections, &s.limit, &s.oldestTransaction)
+		err := m.pool.QueryRow(ctx, serverSQL, m.schema).Scan(&s.size, &s.schema, &s.connections, &s.limit,
+			&s.oldestTransaction)
 		s.up = err == nil
 		m.read, m.cached = now, s
 	}

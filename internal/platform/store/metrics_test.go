@@ -37,12 +37,15 @@ func value(t *testing.T, r *prometheus.Registry, name string) float64 {
 func TestOpen_Metrics(t *testing.T) {
 	url := storetest.URL(t, store.Schema{Name: "measured", Parts: []store.Part{outbox.Part()}})
 	registry := prometheus.NewPedanticRegistry()
-	db, err := store.Open(t.Context(), store.Config{URL: storetest.Services(t, url), Schema: "measured", Registry: registry})
+	db, err := store.Open(t.Context(), store.Config{
+		URL: storetest.Services(t, url), Schema: "measured", Registry: registry,
+	})
 	require.NoError(t, err)
 	const prefix = "smeshery_measured_database_"
 	require.InDelta(t, 1, value(t, registry, prefix+"up"), 0)
 	require.Positive(t, value(t, registry, prefix+"server_connections"))
-	require.Greater(t, value(t, registry, prefix+"server_connections_limit"), value(t, registry, prefix+"server_connections"))
+	require.Greater(t, value(t, registry, prefix+"server_connections_limit"),
+		value(t, registry, prefix+"server_connections"))
 	require.Positive(t, value(t, registry, prefix+"schema_bytes"))
 	require.Greater(t, value(t, registry, prefix+"size_bytes"), value(t, registry, prefix+"schema_bytes"))
 
@@ -54,7 +57,9 @@ func TestOpen_Metrics(t *testing.T) {
 	require.Error(t, err)
 	require.InDelta(t, 1, value(t, registry, prefix+"query_errors_total"), 0)
 
-	_, err = store.Open(t.Context(), store.Config{URL: storetest.Services(t, url), Schema: "measured", Registry: registry})
+	_, err = store.Open(t.Context(), store.Config{
+		URL: storetest.Services(t, url), Schema: "measured", Registry: registry,
+	})
 	require.Error(t, err, "two pools with the same name")
 	db.Close()
 }

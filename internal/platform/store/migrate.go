@@ -85,7 +85,8 @@ func (p Part) migrations() ([]migration, error) {
 		if from := compatibleFrom.FindSubmatch(b); from != nil {
 			n, _ := strconv.Atoi(string(from[1]))
 			if n < oldest || n > version {
-				return nil, fmt.Errorf("migrations of %s: %s is compatible from %04d, expected %04d to %04d", p.Name, e.Name(), n, oldest, version)
+				return nil, fmt.Errorf("migrations of %s: %s is compatible from %04d, expected %04d to %04d",
+					p.Name, e.Name(), n, oldest, version)
 			}
 			oldest = n
 		}
@@ -164,7 +165,8 @@ func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 			if _, err := tx.Exec(ctx, m.sql); err != nil {
 				return fmt.Errorf("%s %04d_%s: %w", part.Name, m.version, m.name, err)
 			}
-			_, err := tx.Exec(ctx, "INSERT INTO schema_version (part, version, name, sum, oldest) VALUES ($1, $2, $3, $4, $5)",
+			_, err := tx.Exec(ctx,
+				"INSERT INTO schema_version (part, version, name, sum, oldest) VALUES ($1, $2, $3, $4, $5)",
 				part.Name, m.version, m.name, m.sum, m.oldest)
 			if err != nil {
 				return err
@@ -208,13 +210,15 @@ func (p Part) compare(ctx context.Context, db Querier, schema string) (compariso
 	}
 	for i, m := range applied[:min(len(applied), len(files))] {
 		if files[i].sum != m.Sum {
-			return comparison{}, fmt.Errorf("%s %04d_%s: %w", p.Name, files[i].version, files[i].name, ErrMigrationEdited)
+			return comparison{}, fmt.Errorf("%s %04d_%s: %w",
+				p.Name, files[i].version, files[i].name, ErrMigrationEdited)
 		}
 	}
 	if len(applied) <= len(files) {
 		return comparison{pending: slices.Clip(files[len(applied):])}, nil
 	}
-	if oldest := slices.MaxFunc(applied, func(a, b row) int { return a.Oldest - b.Oldest }).Oldest; oldest > len(files) {
+	if oldest := slices.MaxFunc(applied,
+		func(a, b row) int { return a.Oldest - b.Oldest }).Oldest; oldest > len(files) {
 		return comparison{}, fmt.Errorf("%s is at %04d, compatible from %04d, and this program knows %04d: %w",
 			p.Name, len(applied), oldest, len(files), ErrSchemaTooNew)
 	}
@@ -253,7 +257,8 @@ func (s Schema) check(ctx context.Context, db Querier) (newer bool, err error) {
 		case err != nil:
 			return false, err
 		case len(c.pending) > 0:
-			return false, fmt.Errorf("%s lacks %04d_%s: %w", part.Name, c.pending[0].version, c.pending[0].name, ErrSchemaTooOld)
+			return false, fmt.Errorf("%s lacks %04d_%s: %w", part.Name, c.pending[0].version, c.pending[0].name,
+				ErrSchemaTooOld)
 		}
 		newer = newer || c.newer
 	}

@@ -16,7 +16,8 @@ func TestMigrate_OwnerCanActAsServices(t *testing.T) {
 	admin, err := store.Connect(t.Context(), url)
 	require.NoError(t, err)
 	defer admin.Close(t.Context())
-	_, err = admin.Exec(t.Context(), "CREATE ROLE owner LOGIN CREATEROLE; ALTER DATABASE "+server.Database()+" OWNER TO owner")
+	_, err = admin.Exec(t.Context(),
+		"CREATE ROLE owner LOGIN CREATEROLE; ALTER DATABASE "+server.Database()+" OWNER TO owner")
 	require.NoError(t, err)
 
 	owner := storetest.Services(t, url) + "&user=owner"

@@ -110,7 +110,8 @@ func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
 func detectDead(cfg *pgx.ConnConfig) {
 	cfg.DialFunc = dialer.New().DialContext
 	for name, value := range map[string]string{
-		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5", "tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
+		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
+		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
 	} {
 		if cfg.RuntimeParams[name] == "" {
 			cfg.RuntimeParams[name] = value

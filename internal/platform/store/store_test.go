@@ -70,7 +70,9 @@ func TestCheck_ComparesMigrations(t *testing.T) {
 	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
 	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
 
-	edited := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("CREATE TABLE other (id int)"), "0002_note.up.sql": second})
+	edited := schema("alpha", fstest.MapFS{
+		"0001_init.up.sql": file("CREATE TABLE other (id int)"), "0002_note.up.sql": second,
+	})
 	require.ErrorIs(t, store.Check(t.Context(), db, edited), store.ErrMigrationEdited)
 }
 
@@ -108,7 +110,8 @@ func TestCheck_OlderPrograms(t *testing.T) {
 		func(s store.Schema) error { return store.Migrate(t.Context(), url, s) },
 	} {
 		require.ErrorIs(t, check(program[0]), store.ErrSchemaTooNew)
-		require.ErrorContains(t, check(program[0]), "alpha is at 0004, compatible from 0002, and this program knows 0001")
+		require.ErrorContains(t, check(program[0]),
+			"alpha is at 0004, compatible from 0002, and this program knows 0001")
 		for _, s := range program[1:] {
 			require.NoError(t, check(s))
 		}
@@ -126,7 +129,9 @@ func TestMigrate_OfReleasesWithoutCompatibility(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
 
-	alpha3 := schema("alpha", fstest.MapFS{"0001_init.up.sql": first, "0002_note.up.sql": second, "0003_more.up.sql": file("CREATE TABLE more (n int)")})
+	alpha3 := schema("alpha", fstest.MapFS{
+		"0001_init.up.sql": first, "0002_note.up.sql": second, "0003_more.up.sql": file("CREATE TABLE more (n int)"),
+	})
 	for _, s := range []store.Schema{alpha2, alpha3} {
 		require.NoError(t, store.Migrate(t.Context(), url, s))
 		require.NoError(t, store.Check(t.Context(), db, alpha2))
@@ -180,7 +185,8 @@ func TestOpen_OnlyWriterWrites(t *testing.T) {
 		require.Equal(t, denied, store.Code(err), sql)
 	}
 	var n int
-	require.NoError(t, storetest.Open(t, url, "beta").QueryRow(t.Context(), "SELECT count(*) FROM alpha.thing").Scan(&n))
+	require.NoError(t,
+		storetest.Open(t, url, "beta").QueryRow(t.Context(), "SELECT count(*) FROM alpha.thing").Scan(&n))
 	require.Equal(t, 1, n)
 }
 
@@ -230,7 +236,9 @@ func TestInTx_CommitUnknown(t *testing.T) {
 func TestInTx_CommitFailed(t *testing.T) {
 	t.Parallel()
 	url := storetest.URL(t)
-	deferred := schema("alpha", fstest.MapFS{"0001_init.up.sql": file("CREATE TABLE u (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)")})
+	deferred := schema("alpha", fstest.MapFS{
+		"0001_init.up.sql": file("CREATE TABLE u (n int UNIQUE DEFERRABLE INITIALLY DEFERRED)"),
+	})
 	require.NoError(t, store.Migrate(t.Context(), url, deferred))
 	err := store.InTx(t.Context(), storetest.Open(t, url, "alpha"), func(tx pgx.Tx) error {
 		_, err := tx.Exec(t.Context(), "INSERT INTO u VALUES (1), (1)")
@@ -291,7 +299,8 @@ func TestOpen_DeadConnections(t *testing.T) {
 	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
 	for _, q := range []store.Querier{conn, storetest.Open(t, url, "alpha")} {
 		rows, err := q.Query(t.Context(), `SELECT reset_val FROM pg_settings WHERE name IN
-			('tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_user_timeout') ORDER BY name`)
+			('tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_user_timeout')
+			ORDER BY name`)
 		require.NoError(t, err)
 		got, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		require.NoError(t, err)
@@ -311,8 +320,10 @@ func TestOpen_Superuser(t *testing.T) {
 		require.Equal(t, "42501", store.Code(err), sql)
 	}
 	for _, sql := range []string{
-		"SET ROLE smeshery", "SET ROLE smeshery_beta", "SET SESSION AUTHORIZATION smeshery", "COPY (SELECT 1) TO PROGRAM 'true'",
-		"ALTER ROLE smeshery_alpha SUPERUSER", "SET session_replication_role = replica", "ALTER TABLE thing DISABLE TRIGGER ALL",
+		"SET ROLE smeshery", "SET ROLE smeshery_beta",
+		"SET SESSION AUTHORIZATION smeshery", "COPY (SELECT 1) TO PROGRAM 'true'",
+		"ALTER ROLE smeshery_alpha SUPERUSER",
+		"SET session_replication_role = replica", "ALTER TABLE thing DISABLE TRIGGER ALL",
 	} {
 		_, err := db.Exec(t.Context(), sql)
 		require.Equal(t, "42501", store.Code(err), sql)

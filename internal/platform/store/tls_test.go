@@ -69,7 +69,9 @@ func TestOpen_PrivateAuthority(t *testing.T) {
 	cert, key = ca.Issue(t)
 	with := func(ca, cert, key string) string {
 		u := *address
-		u.RawQuery = url.Values{"sslmode": {"verify-full"}, "sslrootcert": {ca}, "sslcert": {cert}, "sslkey": {key}}.Encode()
+		u.RawQuery = url.Values{
+			"sslmode": {"verify-full"}, "sslrootcert": {ca}, "sslcert": {cert}, "sslkey": {key},
+		}.Encode()
 		return u.String()
 	}
 	open := func(url string) error {

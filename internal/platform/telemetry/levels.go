@@ -83,7 +83,8 @@ func (l *Levels) Set(module, level string) error {
 	case module == allModules:
 		paths = slices.Collect(maps.Keys(l.packages))
 	case !ok:
-		return fmt.Errorf("cannot find logger %s; there are *, %s", module, strings.Join(slices.Sorted(maps.Keys(l.modules)), ", "))
+		return fmt.Errorf("cannot find logger %s; there are *, %s",
+			module, strings.Join(slices.Sorted(maps.Keys(l.modules)), ", "))
 	}
 	l.set(to, paths)
 	return nil

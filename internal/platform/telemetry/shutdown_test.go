@@ -15,11 +15,14 @@ import (
 
 func TestAdmin_GracefulShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		admin := telemetry.Admin{Metrics: telemetry.NewRegistry(), UntilGracefulShutdown: func() time.Duration { return time.Minute }}
+		admin := telemetry.Admin{
+			Metrics: telemetry.NewRegistry(), UntilGracefulShutdown: func() time.Duration { return time.Minute },
+		}
 		for _, patience := range []time.Duration{time.Hour, time.Second} {
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			began := time.Now()
-			admin.Handler().ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, http.MethodGet, "/graceful-shutdown", http.NoBody))
+			admin.Handler().ServeHTTP(httptest.NewRecorder(),
+				httptest.NewRequestWithContext(ctx, http.MethodGet, "/graceful-shutdown", http.NoBody))
 			cancel()
 			require.Equal(t, min(patience, time.Minute), time.Since(began))
 		}

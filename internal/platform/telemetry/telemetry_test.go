@@ -75,7 +75,8 @@ func TestAdmin(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, code)
 	admin.Profiles = true
 	response := httptest.NewRecorder()
-	admin.Handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/debug/pprof/goroutine?debug=1", http.NoBody))
+	admin.Handler().ServeHTTP(response,
+		httptest.NewRequest(http.MethodGet, "/debug/pprof/goroutine?debug=1", http.NoBody))
 	require.Contains(t, response.Body.String(), "goroutine profile")
 	code, _ = get(t, base+"/")
 	require.Equal(t, http.StatusNotFound, code)

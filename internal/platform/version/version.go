@@ -62,8 +62,9 @@ func resolve(release, commit, archive string, stamp *debug.BuildInfo) Info {
 	export := append(archived.FindStringSubmatch(archive), "", "", "")
 	module := append(pseudo.FindStringSubmatch(stamp.Main.Version), "", "")
 	return Info{
-		Version: first(matching(released, release), matching(released, stamp.Main.Version), matching(released, export[2]), next+"-devel"),
-		Commit:  first(commit, revision, export[1], module[1], stamp.Main.Sum),
+		Version: first(matching(released, release), matching(released, stamp.Main.Version),
+			matching(released, export[2]), next+"-devel"),
+		Commit: first(commit, revision, export[1], module[1], stamp.Main.Sum),
 	}
 }
 

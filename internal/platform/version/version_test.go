@@ -12,7 +12,9 @@ func TestResolve_EveryWayOfBuilding(t *testing.T) {
 	stamped := func(version, sum string, settings ...debug.BuildSetting) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Version: version, Sum: sum}, Settings: settings}
 	}
-	revision, clean := debug.BuildSetting{Key: "vcs.revision", Value: hash}, debug.BuildSetting{Key: "vcs.modified", Value: "false"}
+	revision, clean := debug.BuildSetting{Key: "vcs.revision", Value: hash}, debug.BuildSetting{
+		Key: "vcs.modified", Value: "false",
+	}
 	modified := debug.BuildSetting{Key: "vcs.modified", Value: "true"}
 	devel := next + "-devel"
 	for name, c := range map[string]struct {
@@ -20,14 +22,27 @@ func TestResolve_EveryWayOfBuilding(t *testing.T) {
 		stamp                    *debug.BuildInfo
 		want                     Info
 	}{
-		"make build":                  {"", hash + "+modified", "$Format:%H %D$", stamped("(devel)", ""), Info{devel, hash + "+modified"}},
-		"make build of a release":     {"v1.2.3", hash, "$Format:%H %D$", stamped("(devel)", ""), Info{"v1.2.3", hash}},
-		"go build":                    {"", "", "$Format:%H %D$", stamped("v0.0.0-20260102030405-0123456789ab", "", revision, clean), Info{devel, hash}},
-		"go build, changed files":     {"", "", "$Format:%H %D$", stamped("v0.0.0-20260102030405-0123456789ab+dirty", "", revision, modified), Info{devel, hash + "+modified"}},
-		"go install of a release":     {"", "", "$Format:%H %D$", stamped("v1.2.3", "h1:x="), Info{"v1.2.3", "h1:x="}},
-		"go install of a commit":      {"", "", "$Format:%H %D$", stamped("v1.2.4-0.20260102030405-0123456789ab", "h1:x="), Info{devel, "0123456789ab"}},
-		"tarball":                     {"", "", hash + " HEAD -> main", stamped("(devel)", ""), Info{devel, hash}},
-		"tarball of a release":        {"", "", hash + " HEAD -> main, tag: v1.2.3, origin/main", stamped("(devel)", ""), Info{"v1.2.3", hash}},
+		"make build": {
+			"", hash + "+modified", "$Format:%H %D$", stamped("(devel)", ""), Info{devel, hash + "+modified"},
+		},
+		"make build of a release": {"v1.2.3", hash, "$Format:%H %D$", stamped("(devel)", ""), Info{"v1.2.3", hash}},
+		"go build": {
+			"", "", "$Format:%H %D$", stamped("v0.0.0-20260102030405-0123456789ab", "", revision, clean),
+			Info{devel, hash},
+		},
+		"go build, changed files": {
+			"", "", "$Format:%H %D$", stamped("v0.0.0-20260102030405-0123456789ab+dirty", "", revision, modified),
+			Info{devel, hash + "+modified"},
+		},
+		"go install of a release": {"", "", "$Format:%H %D$", stamped("v1.2.3", "h1:x="), Info{"v1.2.3", "h1:x="}},
+		"go install of a commit": {
+			"", "", "$Format:%H %D$", stamped("v1.2.4-0.20260102030405-0123456789ab", "h1:x="),
+			Info{devel, "0123456789ab"},
+		},
+		"tarball": {"", "", hash + " HEAD -> main", stamped("(devel)", ""), Info{devel, hash}},
+		"tarball of a release": {
+			"", "", hash + " HEAD -> main, tag: v1.2.3, origin/main", stamped("(devel)", ""), Info{"v1.2.3", hash},
+		},
 		"clone with -buildvcs=false":  {"", "", "$Format:%H %D$", stamped("(devel)", ""), Info{devel, ""}},
 		"without any build info left": {"", "", "", &debug.BuildInfo{}, Info{devel, ""}},
 	} {

@@ -50,7 +50,9 @@ func TestPurePackages_NoClockOrGoroutine(t *testing.T) {
 				t.Errorf("%s is pure and starts a goroutine", f.path)
 			case *ast.SelectorExpr:
 				if pkg, ok := n.X.(*ast.Ident); ok && pkg.Name == "time" &&
-					slices.Contains([]string{"Now", "Since", "Until", "After", "Sleep", "NewTimer", "NewTicker", "AfterFunc"}, n.Sel.Name) {
+					slices.Contains([]string{
+						"Now", "Since", "Until", "After", "Sleep", "NewTimer", "NewTicker", "AfterFunc",
+					}, n.Sel.Name) {
 					t.Errorf("%s is pure and calls time.%s", f.path, n.Sel.Name)
 				}
 			}
@@ -111,7 +113,8 @@ func TestSubjects_OnlyInContract(t *testing.T) {
 }
 
 // write matches a statement that changes a table of a named schema.
-var write = regexp.MustCompile(`(?i)\b(?:insert\s+into|update|delete\s+from|copy|truncate(?:\s+table)?)\s+([a-z_]+)\.[a-z_]+`)
+var write = regexp.MustCompile(
+	`(?i)\b(?:insert\s+into|update|delete\s+from|copy|truncate(?:\s+table)?)\s+([a-z_]+)\.[a-z_]+`)
 
 func TestTables_OneWriter(t *testing.T) {
 	owners := []string{"activation", "consensus", "state", "poet", "gossip"}
@@ -122,7 +125,8 @@ func TestTables_OneWriter(t *testing.T) {
 				continue
 			}
 			own, ok := serviceOf(pathDir(path))
-			require.True(t, ok && own == schema, "%s writes to schema %s, which only services/%s may", path, schema, schema)
+			require.True(t, ok && own == schema, "%s writes to schema %s, which only services/%s may",
+				path, schema, schema)
 		}
 	}
 	for path, text := range sqlFiles(t) {
@@ -138,14 +142,18 @@ func TestTables_OneWriter(t *testing.T) {
 
 // Small files are written with internal/platform/atomicfile: on a full disk, other functions leave an empty file.
 func TestFiles_WrittenAtomically(t *testing.T) {
-	tools := []string{"internal/platform/atomicfile", "deploy/monitoring", "internal/tools/source/sourcetest", "internal/platform/store/storetest"}
+	tools := []string{
+		"internal/platform/atomicfile", "deploy/monitoring",
+		"internal/tools/source/sourcetest", "internal/platform/store/storetest",
+	}
 	for _, f := range sources(t) {
 		if f.isTest() || under(f.dir(), tools) {
 			continue
 		}
 		ast.Inspect(f.ast, func(n ast.Node) bool {
 			if sel, ok := n.(*ast.SelectorExpr); ok {
-				if pkg, ok := sel.X.(*ast.Ident); ok && pkg.Name == "os" && (sel.Sel.Name == "WriteFile" || sel.Sel.Name == "Create") {
+				if pkg, ok := sel.X.(*ast.Ident); ok && pkg.Name == "os" &&
+					(sel.Sel.Name == "WriteFile" || sel.Sel.Name == "Create") {
 					t.Errorf("%s calls os.%s; use internal/platform/atomicfile", f.path, sel.Sel.Name)
 				}
 			}

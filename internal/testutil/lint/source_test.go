@@ -78,7 +78,8 @@ var parse = sync.OnceValues(func() ([]goFile, error) {
 			return err
 		}
 		name := d.Name()
-		if d.IsDir() && path != root && (strings.HasPrefix(name, ".") && name != ".." || name == "testdata" || name == "bin") {
+		if d.IsDir() && path != root &&
+			(strings.HasPrefix(name, ".") && name != ".." || name == "testdata" || name == "bin") {
 			return filepath.SkipDir
 		}
 		if d.IsDir() || filepath.Ext(name) != ".go" {

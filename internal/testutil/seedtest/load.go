@@ -98,7 +98,8 @@ func (l *loader) state() {
 		id[:], total[:], int64(net.FirstEffectiveGenesis()))
 	for _, y := range l.seed.Layers {
 		if y.Applied != nil {
-			l.exec("INSERT INTO layers (layer, applied_block, state_root) VALUES ($1, $2, $3)", int64(y.Layer), []byte(y.Applied), optional(y.StateHash))
+			l.exec("INSERT INTO layers (layer, applied_block, state_root) VALUES ($1, $2, $3)", int64(y.Layer),
+				[]byte(y.Applied), optional(y.StateHash))
 		}
 	}
 	for _, a := range l.seed.Accounts {
@@ -106,8 +107,10 @@ func (l *loader) state() {
 		if a.Template != "" {
 			template = l.address(a.Template)
 		}
-		l.exec("INSERT INTO accounts (address, layer, balance, next_nonce, template, state) VALUES ($1, $2, $3, $4, $5, $6)",
-			l.address(a.Address), int64(a.Layer), int64(a.Balance), int64(a.Nonce), optional(template), append([]byte{}, a.State...))
+		l.exec("INSERT INTO accounts (address, layer, balance, next_nonce, template, state) VALUES ($1, $2, $3, $4, "+
+			"$5, $6)",
+			l.address(a.Address), int64(a.Layer), int64(a.Balance), int64(a.Nonce), optional(template),
+			append([]byte{}, a.State...))
 	}
 	for _, r := range l.seed.Rewards {
 		l.exec("INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward) VALUES ($1, $2, $3, $4, $5)",
@@ -122,7 +125,8 @@ func (l *loader) blocks() {
 		l.exec("INSERT INTO blocks (id, seq, layer, height, blob) VALUES ($1, $2, $3, $4, $5)",
 			[]byte(b.ID), int64(i+1), int64(b.Layer), int64(b.Height), []byte(b.Encoded))
 		for _, id := range b.Txs {
-			l.exec("INSERT INTO block_transactions (id, layer, block) VALUES ($1, $2, $3)", []byte(id), int64(b.Layer), []byte(b.ID))
+			l.exec("INSERT INTO block_transactions (id, layer, block) VALUES ($1, $2, $3)", []byte(id), int64(b.Layer),
+				[]byte(b.ID))
 		}
 	}
 }
@@ -159,7 +163,8 @@ func (l *loader) transactions() {
 	machine, accounts := vm.New(vm.ParamsOf(&net), signing.NewVerifier(id[:])), l.latest()
 	for i, tx := range l.seed.Transactions {
 		if !tx.HasHeader {
-			l.exec("INSERT INTO transactions (id, raw, received) VALUES ($1, $2, $3)", []byte(tx.ID), []byte(tx.Raw), int64(i+1))
+			l.exec("INSERT INTO transactions (id, raw, received) VALUES ($1, $2, $3)", []byte(tx.ID), []byte(tx.Raw),
+				int64(i+1))
 			continue
 		}
 		var parsed vm.Transaction
@@ -171,7 +176,8 @@ func (l *loader) transactions() {
 			continue
 		}
 		result := wire.TransactionResult{
-			Status: tx.Result.Status, Message: tx.Result.Message, Gas: uint64(tx.Result.Gas), Fee: uint64(tx.Result.Fee),
+			Status: tx.Result.Status, Message: tx.Result.Message,
+			Gas: uint64(tx.Result.Gas), Fee: uint64(tx.Result.Fee),
 			Block: wire.BlockID(tx.Result.Block), Layer: wire.LayerID(tx.Result.Layer),
 		}
 		touched := make([][]byte, len(tx.Result.Addresses))
@@ -187,11 +193,13 @@ func (l *loader) transactions() {
 func (l *loader) consensus() {
 	l.exec("INSERT INTO network (genesis_id) VALUES ($1)", []byte(l.seed.GenesisID))
 	for _, y := range l.seed.Layers {
-		l.exec("INSERT INTO layers (layer, processed, aggregated_hash) VALUES ($1, $2, $3)", int64(y.Layer), y.Processed, optional(y.Aggregated))
+		l.exec("INSERT INTO layers (layer, processed, aggregated_hash) VALUES ($1, $2, $3)", int64(y.Layer),
+			y.Processed, optional(y.Aggregated))
 	}
 	for _, b := range l.seed.Blocks {
 		if b.Valid != nil {
-			l.exec("INSERT INTO block_validity (block, layer, valid) VALUES ($1, $2, $3)", []byte(b.ID), int64(b.Layer), *b.Valid)
+			l.exec("INSERT INTO block_validity (block, layer, valid) VALUES ($1, $2, $3)", []byte(b.ID),
+				int64(b.Layer), *b.Valid)
 		}
 	}
 	// A ballot of the latest layer. Its content is not used.
@@ -201,15 +209,20 @@ func (l *loader) consensus() {
 
 func (l *loader) activation() {
 	for i, a := range l.seed.ATXs {
-		l.exec(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce,
-			effective_units, commitment, received, validity, version) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, 0, 1)`,
-			int64(i+1), []byte(a.ID), int64(a.PublishEpoch), []byte(a.Smesher), l.address(a.Coinbase), int64(a.Weight), int64(a.BaseHeight),
-			int64(a.Ticks), int64(a.Sequence), int64(a.VRFNonce), int64(a.Units), optional(a.Commitment), int64(a.Received))
+		l.exec(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce,
+			effective_units, commitment, received, validity, version) VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10,
+			$11, $12, $13, 0, 1)`,
+			int64(i+1), []byte(a.ID), int64(a.PublishEpoch), []byte(a.Smesher), l.address(a.Coinbase), int64(a.Weight),
+			int64(a.BaseHeight),
+			int64(a.Ticks), int64(a.Sequence), int64(a.VRFNonce), int64(a.Units), optional(a.Commitment),
+			int64(a.Received))
 		var previous []byte
 		if wire.Hash32(a.Previous) != (wire.Hash32{}) {
 			previous = a.Previous
 		}
-		l.exec(`INSERT INTO posts (atx, node_id, previous, prev_index, units, publish_epoch, seq, place) VALUES ($1, $2, $3, 0, $4, $5, $6, 0)`,
+		l.exec(`INSERT INTO posts (atx, node_id, previous, prev_index, units, publish_epoch, seq, place)
+			VALUES ($1, $2, $3, 0, $4, $5, $6, 0)`,
 			[]byte(a.ID), []byte(a.Smesher), optional(previous), int64(a.Units), int64(a.PublishEpoch), int64(i+1))
 	}
 	for i, m := range l.seed.Malfeasance {

@@ -147,7 +147,9 @@ func (s *Seed) Network() network.Params {
 	p.Genesis = network.Genesis{Time: time.Unix(s.GenesisTime, 0).UTC(), ExtraData: s.ExtraData}
 	for _, a := range s.Accounts {
 		if a.Layer == 0 {
-			p.Genesis.Accounts = append(p.Genesis.Accounts, network.GenesisAccount{Address: a.Address, Balance: uint64(a.Balance)})
+			p.Genesis.Accounts = append(p.Genesis.Accounts, network.GenesisAccount{
+				Address: a.Address, Balance: uint64(a.Balance),
+			})
 		}
 	}
 	slices.SortFunc(p.Genesis.Accounts, func(a, b network.GenesisAccount) int {

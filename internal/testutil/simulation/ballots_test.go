@@ -95,7 +95,8 @@ func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 		c.db.addBallot(v.ID, v.Ballot)
 	}
 	c.mesh.Seen(v.Ballot.Layer)
-	if err := c.tortoise.Store(c.decoded, stored.Malicious); err != nil && !errors.Is(err, &tortoise.RuleError{Rule: tortoise.RuleBallotExists}) {
+	if err := c.tortoise.Store(c.decoded, stored.Malicious); err != nil &&
+		!errors.Is(err, &tortoise.RuleError{Rule: tortoise.RuleBallotExists}) {
 		return stored, err
 	}
 	c.doBeacon(c.beacon.ReportBallot(c.net.params.Epoch(v.Ballot.Layer), beacon.BallotReport{
@@ -116,7 +117,10 @@ func (c *ballotCase) equivocates(v *proposal.Valid) bool {
 			continue
 		}
 		half := func(b *wire.Ballot) wire.BallotProofMsg {
-			return wire.BallotProofMsg{InnerMsg: wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, SmesherID: b.SmesherID, Signature: b.Signature}
+			return wire.BallotProofMsg{
+				InnerMsg:  wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()},
+				SmesherID: b.SmesherID, Signature: b.Signature,
+			}
 		}
 		c.report(&wire.MalfeasanceProof{
 			Layer: v.Ballot.Layer, Type: wire.MultipleBallots,

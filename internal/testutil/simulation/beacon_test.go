@@ -35,7 +35,8 @@ func (n *node) reportBallots() {
 				continue
 			}
 			n.doBeacon(n.beacon.ReportBallot(epoch, beacon.BallotReport{
-				Ballot: b.ID(), Beacon: ref.Beacon, Proofs: uint32(len(b.EligibilityProofs)), Per: beacon.EligibilityWeight(atx.Weight, ref.Slots),
+				Ballot: b.ID(), Beacon: ref.Beacon,
+				Proofs: uint32(len(b.EligibilityProofs)), Per: beacon.EligibilityWeight(atx.Weight, ref.Slots),
 			}))
 		}
 	}
@@ -113,7 +114,8 @@ func (t beaconTables) ATXs(target wire.EpochID) (out []beacon.ATX, err error) {
 
 func (n *node) beaconATX(r received) beacon.ATX {
 	return beacon.ATX{
-		ID: r.id, Node: r.owner.id, Weight: r.weight, Units: r.owner.units, Received: r.at, Malicious: n.index.Malicious(r.owner.id),
+		ID: r.id, Node: r.owner.id, Weight: r.weight, Units: r.owner.units,
+		Received: r.at, Malicious: n.index.Malicious(r.owner.id),
 	}
 }
 

@@ -28,7 +28,8 @@ func (n *node) makeBlock(layer wire.LayerID, ids []wire.ProposalID) {
 		return
 	}
 	p, err := n.planBlock(layer, ids)
-	n.net.log(n, "hare agreed on %d proposals in layer %v: optimistic %v, error %v", len(ids), layer, p != nil && p.Optimistic, err)
+	n.net.log(n, "hare agreed on %d proposals in layer %v: optimistic %v, error %v",
+		len(ids), layer, p != nil && p.Optimistic, err)
 	switch {
 	case err != nil:
 		n.handled.Remove(layer) // votes or a certificate decide
@@ -176,7 +177,8 @@ func (n *node) certify(layer wire.LayerID, id wire.BlockID) {
 // that were collected before a restart are lost.
 func (n *node) certifyAgain() {
 	current := n.layer()
-	for layer := max(n.net.genesis+1, current-min(current, wire.LayerID(n.net.params.Tortoise.Zdist))); layer <= current; layer++ {
+	for layer := max(n.net.genesis+1,
+		current-min(current, wire.LayerID(n.net.params.Tortoise.Zdist))); layer <= current; layer++ {
 		for _, r := range slices.Clone(n.db.layer(layer).outputs) {
 			if r.Valid && r.Certificate == nil {
 				n.register(layer, r.Block)

@@ -29,7 +29,8 @@ func (w *network) explain() {
 	for _, r := range behind.tortoise.Results(next, next) {
 		for _, b := range r.Blocks {
 			for layer := r.Layer + 1; layer <= w.layer; layer++ {
-				w.t.Logf("votes of layer %v on block %v of layer %v:%s", layer, b.Header.ID, r.Layer, behind.votes(layer, &b.Header))
+				w.t.Logf("votes of layer %v on block %v of layer %v:%s",
+					layer, b.Header.ID, r.Layer, behind.votes(layer, &b.Header))
 			}
 		}
 	}

@@ -47,7 +47,8 @@ func (n *node) proposeTwice(d *draft) bool {
 	}
 	second := *d
 	second.Reference, second.Epoch = wire.BallotID{}, first.EpochData
-	n.publishBoth(d.author, topicProposal, codec.MustEncode(d.sign((*identity).forge)), codec.MustEncode(second.sign((*identity).forge)))
+	n.publishBoth(d.author, topicProposal, codec.MustEncode(d.sign((*identity).forge)),
+		codec.MustEncode(second.sign((*identity).forge)))
 	return true
 }
 

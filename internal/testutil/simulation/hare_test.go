@@ -14,7 +14,8 @@ import (
 func (n *node) startHare() {
 	w := n.net
 	n.oracle = eligibility.NewOracle(eligibility.Params{
-		LayersPerEpoch: w.params.LayersPerEpoch, Confidence: w.params.EligibilityConfidence, EffectiveGenesis: w.genesis,
+		LayersPerEpoch: w.params.LayersPerEpoch,
+		Confidence:     w.params.EligibilityConfidence, EffectiveGenesis: w.genesis,
 	}, records{n}, w.verifyVRF)
 	h, err := hare.New(w.hareParams(), n.oracle, surroundings{n})
 	w.check(err == nil, n, "hare: %v", err)
@@ -141,7 +142,9 @@ func (s surroundings) Selection(layer wire.LayerID, identities []wire.NodeID) (o
 		}
 	}
 	for _, p := range s.proposals.Layer(layer) {
-		c := hare.Candidate{ID: p.ID, ATX: p.ATX, Malicious: p.Flagged || s.index.Malicious(p.Smesher), Beacon: p.Beacon}
+		c := hare.Candidate{
+			ID: p.ID, ATX: p.ATX, Malicious: p.Flagged || s.index.Malicious(p.Smesher), Beacon: p.Beacon,
+		}
 		if entry := s.index.Epoch(epoch).Get(&p.ATX); entry != nil {
 			c.Indexed, c.BaseHeight = true, entry.BaseHeight
 		}

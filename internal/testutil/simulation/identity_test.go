@@ -38,7 +38,8 @@ func (i *identity) sign(r signing.Request) wire.EdSignature {
 	hash, err := signing.SigningHash(i.net.prefix, r)
 	i.net.check(err == nil, nil, "signing failed: %v", err)
 	before, again := i.signed[r.Slot()]
-	i.net.check(!again || before == hash, i.net.host(i.id), "identity %v is asked for a second signature in slot %v", i.id, r.Slot())
+	i.net.check(!again || before == hash, i.net.host(i.id), "identity %v is asked for a second signature in slot %v",
+		i.id, r.Slot())
 	i.signed[r.Slot()] = hash
 	return i.forge(r)
 }

@@ -66,14 +66,16 @@ func (w *network) compare(a, b *node) *dispute {
 	for layer := max(w.genesis, end-min(end, maxLag)); layer <= end; layer++ {
 		one, other := a.db.ledger.applied[layer], b.db.ledger.applied[layer]
 		if one != other {
-			return disputed(b, "layer %v has block %v and root %v, that of %v %v and %v", layer, other.block, other.root, a, one.block, one.root)
+			return disputed(b, "layer %v has block %v and root %v, that of %v %v and %v",
+				layer, other.block, other.root, a, one.block, one.root)
 		}
 		theirs, _ := a.db.aggregated(layer)
 		if mine, _ := b.db.aggregated(layer); mine != theirs {
 			return disputed(b, "layer %v has hash %v, that of %v %v", layer, mine, a, theirs)
 		}
 		// Both parts of a split network may certify a block.
-		if x, y := a.db.certified(layer), b.db.certified(layer); layer > w.faulty && x != nil && y != nil && x.Block != y.Block {
+		if x, y := a.db.certified(layer), b.db.certified(layer); layer > w.faulty && x != nil && y != nil &&
+			x.Block != y.Block {
 			return disputed(b, "layer %v has a certificate for block %v, that of %v for %v", layer, y.Block, a, x.Block)
 		}
 	}

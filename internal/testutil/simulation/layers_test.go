@@ -68,7 +68,8 @@ func (n *node) process(layer wire.LayerID) []wire.BlockID {
 			missing = append(missing, id)
 		}
 	}
-	n.net.log(n, "processed %v: verified %v, state %v, missing %d, error %v", layer, n.tortoise.Verified(), n.db.ledger.last, len(missing), err)
+	n.net.log(n, "processed %v: verified %v, state %v, missing %d, error %v",
+		layer, n.tortoise.Verified(), n.db.ledger.last, len(missing), err)
 	return missing
 }
 
@@ -106,7 +107,9 @@ func updates(results []tortoise.LayerResult) []mesh.Update {
 		out[i] = mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}
 		for _, b := range r.Blocks {
 			var flags mesh.Flags
-			for flag, set := range map[mesh.Flags]bool{mesh.Valid: b.Valid, mesh.Invalid: b.Invalid, mesh.Hare: b.Hare, mesh.Data: b.Data, mesh.Local: b.Local} {
+			for flag, set := range map[mesh.Flags]bool{
+				mesh.Valid: b.Valid, mesh.Invalid: b.Invalid, mesh.Hare: b.Hare, mesh.Data: b.Data, mesh.Local: b.Local,
+			} {
 				if set {
 					flags |= flag
 				}

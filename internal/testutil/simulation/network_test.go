@@ -64,7 +64,8 @@ func networkParams() params.Params {
 	p.Hare3.PreroundDelay, p.Hare3.RoundDuration = 10*time.Second, 3*time.Second
 	p.Certificate.CommitteeSize = 200
 	p.Beacon.GracePeriod, p.Beacon.ProposalDuration = 10*time.Second, 20*time.Second
-	p.Beacon.FirstVotingRoundDuration, p.Beacon.VotingRoundDuration, p.Beacon.WeakCoinRoundDuration = 30*time.Second, 20*time.Second, 20*time.Second
+	p.Beacon.FirstVotingRoundDuration, p.Beacon.VotingRoundDuration, p.Beacon.WeakCoinRoundDuration =
+		30*time.Second, 20*time.Second, 20*time.Second
 	return p
 }
 
@@ -92,7 +93,8 @@ type note struct {
 
 func (w *network) text(n *note) string {
 	layer := w.calendar.LayerAt(n.at)
-	return fmt.Sprintf("%v+%v %v: %s", layer, n.at.Sub(w.calendar.Start(layer)).Round(time.Millisecond), n.node, fmt.Sprintf(n.format, n.args...))
+	return fmt.Sprintf("%v+%v %v: %s", layer, n.at.Sub(w.calendar.Start(layer)).Round(time.Millisecond), n.node,
+		fmt.Sprintf(n.format, n.args...))
 }
 
 // maxNotes is the number of events that are printed with a failure.
@@ -118,7 +120,8 @@ func (w *network) fail(n *node, format string, args ...any) {
 		w.t.Log(w.text(&w.notes[i]))
 	}
 	w.explain()
-	w.t.Fatalf("seed %d, layer %v, %v: %s\nrepeat with: go test ./internal/testutil/simulation -run TestSimulation -first %d -seeds 1 -trace",
+	w.t.Fatalf("seed %d, layer %v, %v: %s\nrepeat with: go test ./internal/testutil/simulation -run TestSimulation "+
+		"-first %d -seeds 1 -trace",
 		w.seed, w.calendar.LayerAt(w.now), n, fmt.Sprintf(format, args...), w.seed)
 }
 
@@ -154,7 +157,8 @@ func (w *network) dishonest(id wire.NodeID) bool { return w.identities[id].fault
 
 func (w *network) hareParams() hare.Params {
 	return hare.Params{
-		HareParams: w.params.Hare3, Hare4: w.hare4, LayersPerEpoch: w.params.LayersPerEpoch, EffectiveGenesis: w.genesis,
+		HareParams: w.params.Hare3, Hare4: w.hare4,
+		LayersPerEpoch: w.params.LayersPerEpoch, EffectiveGenesis: w.genesis,
 		LayerDuration: w.params.LayerDuration, Zdist: w.params.Tortoise.Zdist,
 	}
 }
@@ -170,13 +174,15 @@ func (w *network) proposalParams() proposal.Params {
 func (w *network) certifierParams() block.CertifierParams {
 	zdist := w.params.Tortoise.Zdist
 	return block.CertifierParams{
-		EffectiveGenesis: w.genesis, Threshold: int(w.params.Certificate.CommitteeSize)/2 + 1, LayerBuffer: zdist, LayersToKeep: 2 * zdist,
+		EffectiveGenesis: w.genesis, Threshold: int(w.params.Certificate.CommitteeSize)/2 + 1,
+		LayerBuffer: zdist, LayersToKeep: 2 * zdist,
 	}
 }
 
 func (w *network) certifierSeat(m *wire.CertifyMessage) eligibility.Seat {
 	return eligibility.Seat{
-		Layer: m.LayerID, Round: block.Round, Committee: int(w.params.Certificate.CommitteeSize), Node: m.SmesherID, Proof: m.Proof,
+		Layer: m.LayerID, Round: block.Round, Committee: int(w.params.Certificate.CommitteeSize),
+		Node: m.SmesherID, Proof: m.Proof,
 	}
 }
 
@@ -191,17 +197,20 @@ func newWallet(number byte) *wallet {
 	key := signing.NewWalletKey([32]byte{number})
 	public, template := key.PublicKey(), vm.Wallet.Address()
 	return &wallet{key: key, nonce: 1, account: wire.Account{
-		Address: vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: public}), Balance: 1e12, NextNonce: 1, TemplateAddress: &template, State: public[:],
+		Address: vm.Principal(vm.Wallet, &vm.WalletArgs{PublicKey: public}), Balance: 1e12, NextNonce: 1,
+		TemplateAddress: &template, State: public[:],
 	}}
 }
 
 // spend publishes a transaction between two random wallets from a random node.
 func (w *network) spend() {
-	n, from, to := w.nodes[w.rng.IntN(len(w.nodes))], w.wallets[w.rng.IntN(len(w.wallets))], w.wallets[w.rng.IntN(len(w.wallets))]
+	n, from, to := w.nodes[w.rng.IntN(len(w.nodes))], w.wallets[w.rng.IntN(len(w.wallets))],
+		w.wallets[w.rng.IntN(len(w.wallets))]
 	if !n.online() {
 		return
 	}
-	unsigned := vm.Spend(from.account.Address, vm.SpendArgs{To: to.account.Address, Amount: 1 + w.rng.Uint64N(1000)}, vm.Payload{Nonce: from.nonce, GasPrice: 1})
+	unsigned := vm.Spend(from.account.Address, vm.SpendArgs{To: to.account.Address, Amount: 1 + w.rng.Uint64N(1000)},
+		vm.Payload{Nonce: from.nonce, GasPrice: 1})
 	from.nonce++
 	signature := from.key.SignTransaction(w.prefix, unsigned)
 	raw := slices.Concat(unsigned, signature[:])

@@ -96,18 +96,23 @@ func (n *node) start() {
 		validator: proposal.Validator{Params: w.proposalParams()},
 		forks:     catchup.NewForkFinder(w.genesis), complete: w.genesis,
 		sync: catchup.NewState(catchup.Params{
-			EffectiveGenesis: w.genesis, LayersPerEpoch: w.params.LayersPerEpoch, Threshold: syncThreshold, GossipDuration: w.params.LayerDuration,
+			EffectiveGenesis: w.genesis, LayersPerEpoch: w.params.LayersPerEpoch,
+			Threshold: syncThreshold, GossipDuration: w.params.LayerDuration,
 		}),
-		seen: make(map[wire.Hash32]wire.LayerID), schedules: make(map[schedule]map[wire.LayerID][]wire.VotingEligibility),
-		first: current + 1,
+		seen:      make(map[wire.Hash32]wire.LayerID),
+		schedules: make(map[schedule]map[wire.LayerID][]wire.VotingEligibility),
+		first:     current + 1,
 	}
-	n.review = catchup.Review{Hdist: n.net.params.Tortoise.Hdist, Zdist: n.net.params.Tortoise.Zdist, Layers: reviewLayers}
+	n.review = catchup.Review{
+		Hdist: n.net.params.Tortoise.Hdist, Zdist: n.net.params.Tortoise.Zdist, Layers: reviewLayers,
+	}
 	n.restore()
 	n.startBeacon()
 	n.startHare()
 	n.certifier = block.NewCertifier(w.certifierParams(), certifiers{n})
 	n.reportBallots()
-	n.onLayer.do, n.onHare.do, n.onBeacon.do, n.onSync.do, n.onPlans.do = n.tick, n.tickHare, n.tickBeacon, n.tickSync, n.executePlans
+	n.onLayer.do, n.onHare.do, n.onBeacon.do, n.onSync.do, n.onPlans.do = n.tick, n.tickHare, n.tickBeacon, n.tickSync,
+		n.executePlans
 	n.tickSync()
 	n.adoptSync()
 	n.certifyAgain()

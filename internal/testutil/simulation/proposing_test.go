@@ -58,7 +58,8 @@ func (d *draft) sign(sign func(*identity, signing.Request) wire.EdSignature) *wi
 	var request signing.SignBallot
 	d.author.net.check(codec.Decode(b.BallotBytes(), &request.Meta) == nil, nil, "ballot's signed bytes are malformed")
 	var second signing.SignProposal
-	d.author.net.check(codec.Decode(b.SignBallot(sign(d.author, request)), &second.Meta) == nil, nil, "proposal's signed bytes are malformed")
+	d.author.net.check(codec.Decode(b.SignBallot(sign(d.author, request)), &second.Meta) == nil, nil,
+		"proposal's signed bytes are malformed")
 	return b.Sign(sign(d.author, second))
 }
 
@@ -82,12 +83,14 @@ func (n *node) drafts(layer wire.LayerID) (out []draft) {
 			return nil
 		} else {
 			weight := n.index.Epoch(epoch).Weigh(n.db.sets[data.ActiveSetHash].Set).Weight
-			slots, err := proposal.Slots(atx.Weight, n.net.params.MinimalActiveSetWeight(epoch), weight, n.net.params.LayerAverageSize, n.net.params.LayersPerEpoch)
+			slots, err := proposal.Slots(atx.Weight, n.net.params.MinimalActiveSetWeight(epoch), weight,
+				n.net.params.LayerAverageSize, n.net.params.LayersPerEpoch)
 			n.net.check(err == nil, n, "slots in epoch %v: %v", epoch, err)
 			data.EligibilityCount = slots
 			d.Epoch = &data
 		}
-		if d.Slots = n.slots(schedule{i.id, epoch, data.Beacon, data.EligibilityCount}, i, atx.Nonce)[layer]; len(d.Slots) > 0 {
+		if d.Slots = n.slots(schedule{i.id, epoch, data.Beacon, data.EligibilityCount}, i, atx.Nonce)[layer]; len(
+			d.Slots) > 0 {
 			out = append(out, d)
 		}
 	}
@@ -129,11 +132,13 @@ func (n *node) activeSet(epoch wire.EpochID, layer wire.LayerID) wire.Hash32 {
 	}
 	first := n.net.params.FirstLayer(epoch)
 	in := proposal.ActiveSetInput{
-		Start: n.net.calendar.Start(first).UnixNano(), Delay: n.net.params.ATXGradeDelay, GoodPercent: n.net.params.MinerGoodATXsPercent,
+		Start: n.net.calendar.Start(first).UnixNano(),
+		Delay: n.net.params.ATXGradeDelay, GoodPercent: n.net.params.MinerGoodATXsPercent,
 	}
 	for _, r := range n.db.atxs[epoch] {
 		in.Candidates = append(in.Candidates, proposal.Candidate{
-			ID: r.id, Weight: r.weight, Received: r.at.UnixNano(), ProofReceived: nanoseconds(n.db.malicious[r.owner.id].at),
+			ID: r.id, Weight: r.weight,
+			Received: r.at.UnixNano(), ProofReceived: nanoseconds(n.db.malicious[r.owner.id].at),
 		})
 	}
 	if layer > first {

@@ -22,7 +22,10 @@ func (n *node) restore() {
 		}
 	}
 	genesis := n.net.genesis
-	h := history{node: n, ballot: last(n.db.voted, genesis, func(b []*wire.Ballot) bool { return len(b) > 0 }), processed: genesis}
+	h := history{
+		node: n, ballot: last(n.db.voted, genesis, func(b []*wire.Ballot) bool { return len(b) > 0 }),
+		processed: genesis,
+	}
 	for row := n.db.layers[h.processed+1]; row != nil && row.processed; row = n.db.layers[h.processed+1] {
 		h.processed++
 	}
@@ -60,7 +63,9 @@ func (h history) LastValid() wire.LayerID {
 
 // LastLayer implements tortoise.Reader.
 func (h history) LastLayer() wire.LayerID {
-	return max(h.ballot, last(h.db.layers, h.net.genesis, func(r *layerRow) bool { return len(r.outputs) > 0 || len(r.blocks) > 0 || r.hash != nil }))
+	return max(h.ballot, last(h.db.layers, h.net.genesis, func(r *layerRow) bool {
+		return len(r.outputs) > 0 || len(r.blocks) > 0 || r.hash != nil
+	}))
 }
 
 // LastEpoch implements tortoise.Reader.
@@ -101,7 +106,9 @@ func (h history) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBlock) {
 	}
 	for _, id := range row.blocks {
 		valid, decided := row.valid[id]
-		out = append(out, tortoise.RecoveredBlock{Header: header(h.db.blocks[id]), Valid: valid, Invalid: decided && !valid})
+		out = append(out, tortoise.RecoveredBlock{
+			Header: header(h.db.blocks[id]), Valid: valid, Invalid: decided && !valid,
+		})
 	}
 	return out
 }

@@ -13,8 +13,9 @@ func (w *network) draw(low, high int) int { return low + w.rng.IntN(high-low+1) 
 func (w *network) populate() {
 	w.hare4 = w.rng.IntN(2) == 0
 	w.links = links{
-		latency: time.Duration(w.draw(5, 150)) * time.Millisecond, jitter: time.Duration(w.draw(1, 150)) * time.Millisecond,
-		loss: float64(w.draw(0, 10)) / 100, repeats: float64(w.draw(0, 10)) / 100,
+		latency: time.Duration(w.draw(5, 150)) * time.Millisecond,
+		jitter:  time.Duration(w.draw(1, 150)) * time.Millisecond,
+		loss:    float64(w.draw(0, 10)) / 100, repeats: float64(w.draw(0, 10)) / 100,
 	}
 	for i := range w.draw(2, 4) {
 		w.wallets = append(w.wallets, newWallet(byte(i+1)))
@@ -38,7 +39,9 @@ func (w *network) found(founders []*node) {
 		for _, i := range n.identities {
 			a := i.activate(publish)
 			for _, to := range founders {
-				to.db.atxs[a.target] = append(to.db.atxs[a.target], received{a, w.calendar.Start(w.params.FirstLayer(publish))})
+				to.db.atxs[a.target] = append(to.db.atxs[a.target], received{
+					a, w.calendar.Start(w.params.FirstLayer(publish)),
+				})
 			}
 		}
 	}
@@ -58,7 +61,9 @@ func (w *network) simulate() {
 	}
 	if len(founders) > 4 && w.draw(1, 3) == 1 {
 		from := w.genesis + wire.LayerID(w.draw(1, epoch))
-		w.nodes[0].identities[0].faults = faults{from: from, to: from + wire.LayerID(epoch/2), inHare: w.draw(0, 1) == 1}
+		w.nodes[0].identities[0].faults = faults{
+			from: from, to: from + wire.LayerID(epoch/2), inHare: w.draw(0, 1) == 1,
+		}
 	}
 	w.found(founders)
 	w.agree(w.draw(epoch, 3*epoch))
@@ -73,7 +78,8 @@ func (w *network) simulate() {
 		}
 		w.agree(epoch / 2)
 	}
-	w.t.Logf("%d nodes, %d identities, %d layers, %d sessions of hare, %d failed", len(w.nodes), len(w.identities), w.layer-w.genesis, w.sessions, w.failed)
+	w.t.Logf("%d nodes, %d identities, %d layers, %d sessions of hare, %d failed",
+		len(w.nodes), len(w.identities), w.layer-w.genesis, w.sessions, w.failed)
 }
 
 // next runs the network to the end of the next layer.

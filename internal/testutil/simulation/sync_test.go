@@ -31,7 +31,10 @@ func (n *node) tickSync() {
 
 func (n *node) progress() catchup.Progress {
 	n.complete = max(n.complete, n.mesh.Processed())
-	return catchup.Progress{Current: n.layer(), LastSynced: n.complete, Processed: n.mesh.Processed(), Verified: max(n.tortoise.Verified(), n.net.genesis)}
+	return catchup.Progress{
+		Current: n.layer(), LastSynced: n.complete,
+		Processed: n.mesh.Processed(), Verified: max(n.tortoise.Verified(), n.net.genesis),
+	}
 }
 
 // syncData completes ATXs, malfeasance proofs, ballots and layers, in this order. It returns false
@@ -41,7 +44,8 @@ func (n *node) syncData(p catchup.Progress) bool {
 	if len(peers) == 0 {
 		return false
 	}
-	for target := n.net.params.Epoch(max(p.Processed, n.net.genesis+1)); target <= n.net.params.Epoch(p.Current)+1; target++ {
+	for target := n.net.params.Epoch(max(p.Processed, n.net.genesis+1)); target <= n.net.params.Epoch(p.Current)+
+		1; target++ {
 		for _, from := range peers {
 			for _, r := range from.db.atxs[target] {
 				n.storeATX(r.activation)

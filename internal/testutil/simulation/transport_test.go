@@ -73,12 +73,14 @@ func (w *network) deliver(from, to *node, m *message) {
 
 // receive validates a new message, and relays it if it is valid.
 func (n *node) receive(from *node, m *message) {
-	n.net.digest = wire.Sum(n.net.digest[:], m.id[:], binary.BigEndian.AppendUint64([]byte{byte(n.number)}, uint64(n.net.now.UnixNano())))
+	n.net.digest = wire.Sum(n.net.digest[:], m.id[:],
+		binary.BigEndian.AppendUint64([]byte{byte(n.number)}, uint64(n.net.now.UnixNano())))
 	if _, known := n.seen[m.id]; known {
 		return
 	}
 	n.seen[m.id] = n.layer()
-	if next := n.net.calendar.Start(n.layer() + 1); m.topic == topicProposal && m.layer() > n.layer() && next.Sub(n.now()) < maxEarly {
+	if next := n.net.calendar.Start(n.layer() + 1); m.topic == topicProposal && m.layer() > n.layer() &&
+		next.Sub(n.now()) < maxEarly {
 		n.set(&timer{do: func() { n.relay(from, m) }}, next) // the peer's clock is ahead
 		return
 	}

@@ -67,7 +67,9 @@ func (p *Plan) CopyMissing(ctx context.Context, known func(wire.ATXID) bool) (in
 	})
 	chain := new(activation.RecordsChain)
 	for _, id := range found.ATXs {
-		chain.ATXs = append(chain.ATXs, activation.RecordsChainATX{ID: id, Received: rows[id].Received.UnixNano(), Blob: rows[id].Blob})
+		chain.ATXs = append(chain.ATXs, activation.RecordsChainATX{
+			ID: id, Received: rows[id].Received.UnixNano(), Blob: rows[id].Blob,
+		})
 	}
 	for _, ref := range found.PoetProofs {
 		proof, err := node.PoetProof(ctx, ref)

@@ -74,7 +74,8 @@ func (o *old) publish(epoch wire.EpochID, previous ...wire.ATXID) *wire.Activati
 	a.Signature = o.sign(signing.SignATXv1{ATX: a})
 	id := a.ID()
 	o.state("atxs", map[string]any{
-		"id": id[:], "epoch": epoch, "effective_num_units": 2, "nonce": 1, "pubkey": o.id[:], "received": int(epoch), "base_tick_height": 0,
+		"id": id[:], "epoch": epoch, "effective_num_units": 2, "nonce": 1, "pubkey": o.id[:],
+		"received": int(epoch), "base_tick_height": 0,
 		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0, "weight": 2,
 	})
 	o.state("atx_blobs", map[string]any{"id": id[:], "atx": codec.MustEncode(a), "version": 0})
@@ -83,7 +84,8 @@ func (o *old) publish(epoch wire.EpochID, previous ...wire.ATXID) *wire.Activati
 
 func (o *old) read(at time.Duration, older bool) (*importer.Plan, error) {
 	return importer.Read(o.t.Context(), importer.Options{
-		Dir: o.dir, Network: o.params, Coinbase: wire.Address{99}, PoETs: []string{"http://other.example"}, Now: o.params.Genesis.Time.Add(at), Older: older,
+		Dir: o.dir, Network: o.params, Coinbase: wire.Address{99}, PoETs: []string{"http://other.example"},
+		Now: o.params.Genesis.Time.Add(at), Older: older,
 	})
 }
 
@@ -106,23 +108,29 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Equal(t, &activation.RecordsProgress{}, i.Records.Progress)
 
 	o.local("post", map[string]any{
-		"post_nonce": 3, "post_indices": []byte{1, 2}, "post_pow": -4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": int64(math.MinInt64),
+		"post_nonce": 3, "post_indices": []byte{1, 2}, "post_pow": -4, "num_units": 2,
+		"commit_atx": b32(5), "vrf_nonce": int64(math.MinInt64),
 	})
 	want := &activation.RecordsProgress{InitialPost: &activation.RecordsInitialPost{
-		Nonce: 3, Indices: []byte{1, 2}, Pow: -4, Challenge: make([]byte, 32), Units: 2, Commitment: b32(5), VRFNonce: math.MinInt64,
+		Nonce: 3, Indices: []byte{1, 2}, Pow: -4, Challenge: make([]byte, 32), Units: 2,
+		Commitment: b32(5), VRFNonce: math.MinInt64,
 	}, Data: &activation.RecordsData{Commitment: b32(5), Units: 2, Complete: true}}
 	require.Equal(t, want, o.plan(now, false).Records.Progress)
 
 	last := o.publish(4)
 	previous := last.ID()
 	o.local("challenge", map[string]any{"epoch": 5, "sequence": 8, "prev_atx": previous[:], "pos_atx": b32(6)})
-	want.Challenge = &activation.RecordsChallenge{PublishEpoch: 5, Sequence: 8, Previous: previous[:], Positioning: b32(6)}
+	want.Challenge = &activation.RecordsChallenge{
+		PublishEpoch: 5, Sequence: 8, Previous: previous[:], Positioning: b32(6),
+	}
 	i = o.plan(now, false)
 	require.Equal(t, want, i.Records.Progress)
 	require.Equal(t, "challenge built", i.Step)
 	require.Equal(t, &activation.RecordsLastATX{ID: previous, PublishEpoch: 4}, i.Records.LastATX)
 
-	o.local("poet_registration", map[string]any{"hash": b32(7), "address": "poet.example:80", "round_id": "5", "round_end": 1_700_000_300})
+	o.local("poet_registration", map[string]any{
+		"hash": b32(7), "address": "poet.example:80", "round_id": "5", "round_end": 1_700_000_300,
+	})
 	want.Registrations = []activation.RecordsRegistration{{
 		Poet: "http://poet.example:80", Challenge: b32(7), Round: "5", RoundEnd: 1_700_000_300e9,
 	}}
@@ -130,10 +138,12 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Equal(t, want, i.Records.Progress)
 	require.Equal(t, "registered with http://poet.example:80", i.Step)
 
-	require.Equal(t, []string{"PoET http://poet.example:80 in main.poet-servers: its proof cannot be fetched"}, i.Missing)
+	require.Equal(t, []string{"PoET http://poet.example:80 in main.poet-servers: its proof cannot be fetched"},
+		i.Missing)
 
 	membership := codec.MustEncode(&wire.MerkleProofV1{Nodes: []wire.Hash32{{1}, {2}}, LeafIndex: 9})
-	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile), "UPDATE challenge SET poet_proof_ref = zeroblob(31) || x'08'")
+	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile),
+		"UPDATE challenge SET poet_proof_ref = zeroblob(31) || x'08'")
 	ref := append(make([]byte, 31), 8)
 	put := "UPDATE challenge SET poet_proof_membership = x'" + hex.EncodeToString(membership) + "'"
 	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile), put)
@@ -146,10 +156,13 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Equal(t, "PoET proof selected", i.Step)
 
 	o.local("nipost", map[string]any{
-		"post_nonce": 4, "post_indices": []byte{3}, "post_pow": 5, "num_units": 2, "vrf_nonce": 6, "labels_per_unit": 128,
+		"post_nonce": 4, "post_indices": []byte{3}, "post_pow": 5, "num_units": 2,
+		"vrf_nonce": 6, "labels_per_unit": 128,
 		"poet_proof_membership": membership, "poet_proof_ref": ref,
 	})
-	want.NIPoST = &activation.RecordsNIPoST{Nonce: 4, Indices: []byte{3}, Pow: 5, LabelsPerUnit: 128, Units: 2, VRFNonce: 6, Coinbase: last.Coinbase[:]}
+	want.NIPoST = &activation.RecordsNIPoST{
+		Nonce: 4, Indices: []byte{3}, Pow: 5, LabelsPerUnit: 128, Units: 2, VRFNonce: 6, Coinbase: last.Coinbase[:],
+	}
 	i = o.plan(now, false)
 	require.Equal(t, want, i.Records.Progress)
 	require.Equal(t, "NIPoST stored", i.Step)
@@ -163,7 +176,8 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Equal(t, published.ID(), i.Records.LastATX.ID)
 
 	require.Nil(t, o.plan(now+2*time.Minute, false).Records.Progress.Challenge, "its epoch has passed")
-	require.Nil(t, o.plan(now+time.Minute, true).Records.Progress.Challenge, "another ATX may have been published since")
+	require.Nil(t, o.plan(now+time.Minute, true).Records.Progress.Challenge,
+		"another ATX may have been published since")
 	sourcetest.Exec(t, filepath.Join(o.dir, source.LocalFile), "DELETE FROM nipost")
 	require.Nil(t, o.plan(now, false).Records.Progress.Challenge, "the node was clearing its rows")
 }
@@ -179,22 +193,32 @@ func TestRead_Slots(t *testing.T) {
 	meta := signing.SignBallot{Meta: wire.BallotMetadata{Layer: 17, MsgHash: ballot.Hash()}}
 	ballot.Signature = o.sign(meta)
 	ballotID := ballot.ID()
-	o.state("ballots", map[string]any{"id": ballotID[:], "atx": id[:], "layer": 17, "pubkey": o.id[:], "ballot": codec.MustEncode(ballot)})
-	word := wire.CertifyMessage{CertifyContent: wire.CertifyContent{LayerID: 16, BlockID: wire.BlockID{1}}, SmesherID: o.id}
+	o.state("ballots", map[string]any{
+		"id": ballotID[:], "atx": id[:], "layer": 17, "pubkey": o.id[:], "ballot": codec.MustEncode(ballot),
+	})
+	word := wire.CertifyMessage{
+		CertifyContent: wire.CertifyContent{LayerID: 16, BlockID: wire.BlockID{1}}, SmesherID: o.id,
+	}
 	word.Signature = o.sign(signing.SignCertify{Content: word.CertifyContent})
 	o.state("certificates", map[string]any{
 		"layer": 16, "block": make([]byte, 20), "valid": true,
-		"cert": codec.MustEncode(&wire.Certificate{Signatures: []wire.CertifyMessage{{SmesherID: wire.NodeID{1}}, word}}),
+		"cert": codec.MustEncode(&wire.Certificate{
+			Signatures: []wire.CertifyMessage{{SmesherID: wire.NodeID{1}}, word},
+		}),
 	})
 	husband := wire.NodeID{5}
-	o.state("marriages", map[string]any{"id": 1, "pubkey": o.id[:], "marriage_atx": id[:], "marriage_idx": 1, "marriage_target": husband[:]})
+	o.state("marriages", map[string]any{
+		"id": 1, "pubkey": o.id[:], "marriage_atx": id[:], "marriage_idx": 1, "marriage_target": husband[:],
+	})
 
 	p, err := o.read(4*time.Minute+35*time.Second, false) // layer 18, epoch 4
 	require.NoError(t, err)
 	require.EqualValues(t, 17, p.Recorded)
 	records := p.Identities[0].Records
 	require.ElementsMatch(t, []activation.RecordsSlot{
-		{Kind: "atx", Major: 3, Hash: o.hash(signing.SignATXv1{ATX: a})}, {Kind: "ballot", Major: 17, Hash: o.hash(meta)},
+		{Kind: "atx", Major: 3, Hash: o.hash(signing.SignATXv1{ATX: a})}, {
+			Kind: "ballot", Major: 17, Hash: o.hash(meta),
+		},
 		{Kind: "certify", Major: 16, Hash: o.hash(signing.SignCertify{Content: word.CertifyContent})},
 		{Kind: "marriage", Hash: o.hash(signing.SignMarriage{Publisher: husband})},
 	}, records.Signed)
@@ -209,7 +233,9 @@ func TestRead_Slots(t *testing.T) {
 	// An ATX from a checkpoint, without its bytes, quarantines the epoch.
 	sourcetest.Exec(t, filepath.Join(o.dir, source.StateFile), "UPDATE atx_blobs SET atx = NULL")
 	records = o.plan(0, false).Records
-	require.Contains(t, records.Quarantine, activation.RecordsQuarantine{Kind: "atx", Through: 3, Reason: "published according to a checkpoint"})
+	require.Contains(t, records.Quarantine, activation.RecordsQuarantine{
+		Kind: "atx", Through: 3, Reason: "published according to a checkpoint",
+	})
 	require.Equal(t, id, records.LastATX.ID)
 }
 
@@ -241,24 +267,35 @@ func TestCopyMissing_OnlyUnknownATXs(t *testing.T) {
 
 func TestRead_ReturnsErrors(t *testing.T) {
 	for text, spoil := range map[string]func(*old){
-		"another network":         func(o *old) { o.params.Genesis.ExtraData = "other" },
-		"every data directory":    func(o *old) { require.NoError(o.t, os.Remove(filepath.Join(o.dir, "genesis.json"))) },
-		"local.sql: no such file": func(o *old) { require.NoError(o.t, os.Remove(filepath.Join(o.dir, source.LocalFile))) },
+		"another network": func(o *old) { o.params.Genesis.ExtraData = "other" },
+		"every data directory": func(o *old) {
+			require.NoError(o.t, os.Remove(filepath.Join(o.dir, "genesis.json")))
+		},
+		"local.sql: no such file": func(o *old) {
+			require.NoError(o.t, os.Remove(filepath.Join(o.dir, source.LocalFile)))
+		},
 		"state.sql: not a readable SQLite": func(o *old) {
 			require.NoError(o.t, os.WriteFile(filepath.Join(o.dir, source.StateFile), make([]byte, 5000), 0o600))
 		},
 		"table challenge has no column pos_atx": func(o *old) {
-			sourcetest.Exec(o.t, filepath.Join(o.dir, source.LocalFile), "ALTER TABLE challenge RENAME COLUMN pos_atx TO positioning")
+			sourcetest.Exec(o.t, filepath.Join(o.dir, source.LocalFile),
+				"ALTER TABLE challenge RENAME COLUMN pos_atx TO positioning")
 		},
 		"invalid signature": func(o *old) {
 			o.key = signing.NewKey([32]byte{8})
 			o.publish(3)
 		},
 		"post_indices is empty": func(o *old) {
-			o.local("post", map[string]any{"post_nonce": 3, "post_indices": []byte{}, "post_pow": 4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": 1})
+			o.local("post", map[string]any{
+				"post_nonce": 3, "post_indices": []byte{}, "post_pow": 4, "num_units": 2,
+				"commit_atx": b32(5), "vrf_nonce": 1,
+			})
 		},
 		"too big": func(o *old) {
-			o.local("post", map[string]any{"post_nonce": 3, "post_indices": make([]byte, 17<<20), "post_pow": 4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": 1})
+			o.local("post", map[string]any{
+				"post_nonce": 3, "post_indices": make([]byte, 17<<20), "post_pow": 4, "num_units": 2,
+				"commit_atx": b32(5), "vrf_nonce": 1,
+			})
 		},
 		"they were imported already": func(o *old) {
 			for _, i := range []*importer.Identity{o.plan(0, false)} {
@@ -277,8 +314,11 @@ func TestRead_ReturnsErrors(t *testing.T) {
 func TestRead_OtherSchemas(t *testing.T) {
 	o := newOld(t)
 	local := filepath.Join(o.dir, source.LocalFile)
-	sourcetest.Exec(t, local, "CREATE TABLE of_the_next_release (a); ALTER TABLE post DROP COLUMN challenge; ALTER TABLE post ADD COLUMN more; DROP TABLE poet_certificates; PRAGMA user_version = 12")
-	o.local("post", map[string]any{"post_nonce": 3, "post_indices": []byte{1}, "post_pow": 4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": 1})
+	sourcetest.Exec(t, local, "CREATE TABLE of_the_next_release (a); ALTER TABLE post DROP COLUMN challenge; "+
+		"ALTER TABLE post ADD COLUMN more; DROP TABLE poet_certificates; PRAGMA user_version = 12")
+	o.local("post", map[string]any{
+		"post_nonce": 3, "post_indices": []byte{1}, "post_pow": 4, "num_units": 2, "commit_atx": b32(5), "vrf_nonce": 1,
+	})
 	sourcetest.Exec(t, local, "PRAGMA journal_mode = WAL")
 	p, err := o.read(0, false)
 	require.NoError(t, err)
@@ -317,17 +357,21 @@ func FuzzRead(f *testing.F) {
 	o := newOld(f)
 	previous, membership := o.publish(4).ID(), codec.MustEncode(&wire.MerkleProofV1{LeafIndex: 9})
 	proof := map[string]any{
-		"post_nonce": 4, "post_indices": []byte{3}, "post_pow": 5, "num_units": 2, "vrf_nonce": 6, "labels_per_unit": 128,
+		"post_nonce": 4, "post_indices": []byte{3}, "post_pow": 5, "num_units": 2,
+		"vrf_nonce": 6, "labels_per_unit": 128,
 		"poet_proof_membership": membership, "poet_proof_ref": b32(8),
 	}
 	o.local("nipost", proof)
 	o.local("challenge", map[string]any{
-		"epoch": 5, "sequence": 8, "prev_atx": previous[:], "pos_atx": b32(6), "poet_proof_ref": b32(8), "poet_proof_membership": membership,
+		"epoch": 5, "sequence": 8, "prev_atx": previous[:], "pos_atx": b32(6),
+		"poet_proof_ref": b32(8), "poet_proof_membership": membership,
 	})
 	o.local("poet_registration", map[string]any{"hash": b32(7), "address": "poet", "round_id": "5", "round_end": 1})
 	columns := []string{
-		"nipost.post_nonce", "nipost.post_indices", "nipost.vrf_nonce", "nipost.poet_proof_membership", "nipost.poet_proof_ref",
-		"challenge.epoch", "challenge.prev_atx", "challenge.pos_atx", "challenge.poet_proof_ref", "challenge.poet_proof_membership",
+		"nipost.post_nonce", "nipost.post_indices", "nipost.vrf_nonce",
+		"nipost.poet_proof_membership", "nipost.poet_proof_ref",
+		"challenge.epoch", "challenge.prev_atx", "challenge.pos_atx",
+		"challenge.poet_proof_ref", "challenge.poet_proof_membership",
 		"poet_registration.hash", "poet_registration.address", "poet_registration.round_end",
 	}
 	path := filepath.Join(o.dir, source.LocalFile)

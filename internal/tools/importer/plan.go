@@ -98,7 +98,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	}
 	keys, err := keyfile.Load(filepath.Join(o.Dir, keyfile.Dir))
 	if err != nil {
-		if moved, _ := filepath.Glob(filepath.Join(o.Dir, keyfile.Dir, "*.key"+movedSuffix)); len(moved) > 0 && errors.Is(err, keyfile.ErrNoKeys) {
+		if moved, _ := filepath.Glob(filepath.Join(o.Dir, keyfile.Dir, "*.key"+movedSuffix)); len(moved) > 0 &&
+			errors.Is(err, keyfile.ErrNoKeys) {
 			err = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", err, movedSuffix)
 		}
 		return nil, fmt.Errorf("%s: %w", o.Dir, err)
@@ -120,7 +121,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		return nil, err
 	}
 	r := &reader{
-		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)), verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
+		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),
+		verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
 		proofs: make(map[wire.PoetProofRef]*source.PoetProof),
 	}
 	of := make(map[wire.NodeID]*signed)
@@ -148,7 +150,8 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 	}
 	for k := range atxs {
 		a := &atxs[k]
-		if i.Last == nil || a.PublishEpoch > i.Last.PublishEpoch || a.PublishEpoch == i.Last.PublishEpoch && a.Received.After(i.Last.Received) {
+		if i.Last == nil || a.PublishEpoch > i.Last.PublishEpoch || a.PublishEpoch == i.Last.PublishEpoch &&
+			a.Received.After(i.Last.Received) {
 			i.Last = a
 		}
 		if a.Commitment != nil {
@@ -192,7 +195,9 @@ func (i *Identity) noteData() {
 		m := i.Data.Metadata
 		p.Data = &activation.RecordsData{Commitment: m.CommitmentATX[:], Units: int64(m.NumUnits), Complete: true}
 	case p.InitialPost != nil:
-		p.Data = &activation.RecordsData{Commitment: p.InitialPost.Commitment, Units: p.InitialPost.Units, Complete: true}
+		p.Data = &activation.RecordsData{
+			Commitment: p.InitialPost.Commitment, Units: p.InitialPost.Units, Complete: true,
+		}
 	case i.first != nil:
 		p.Data = &activation.RecordsData{Commitment: i.first.Commitment[:], Units: int64(i.Last.Units), Complete: true}
 	}
@@ -201,7 +206,9 @@ func (i *Identity) noteData() {
 // quarantine quarantines the slots that may have been signed without a record.
 func (r *reader) quarantine(p *Plan, s *signed, i *Identity) {
 	const reason = "may have been signed by the previous node"
-	for _, kind := range []signing.SlotKind{signing.SlotProposal, signing.SlotBallot, signing.SlotHare, signing.SlotCertify} {
+	for _, kind := range []signing.SlotKind{
+		signing.SlotProposal, signing.SlotBallot, signing.SlotHare, signing.SlotCertify,
+	} {
 		s.quarantine(kind, uint32(p.Layer), reason)
 	}
 	for _, kind := range []signing.SlotKind{signing.SlotBeaconFirst, signing.SlotBeaconFollowup} {

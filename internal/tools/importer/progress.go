@@ -24,7 +24,8 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	}
 	if post != nil {
 		p.InitialPost = &activation.RecordsInitialPost{
-			Nonce: int64(post.Post.Nonce), Indices: post.Post.Indices, Pow: int64(post.Post.Pow), Challenge: post.Challenge[:],
+			Nonce: int64(post.Post.Nonce), Indices: post.Post.Indices,
+			Pow: int64(post.Post.Pow), Challenge: post.Challenge[:],
 			Units: int64(post.Units), Commitment: post.Commitment[:], VRFNonce: int64(post.VRFNonce),
 		}
 	}
@@ -33,7 +34,9 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 		return err
 	}
 	for _, c := range certificates {
-		p.Certificates = append(p.Certificates, activation.RecordsCertificate{Certifier: c.Certifier, Data: c.Data, Signature: c.Signature})
+		p.Certificates = append(p.Certificates, activation.RecordsCertificate{
+			Certifier: c.Certifier, Data: c.Data, Signature: c.Signature,
+		})
 	}
 	c, err := r.node.Challenge(ctx, id)
 	if err != nil || c == nil {
@@ -65,14 +68,17 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	}
 	for _, g := range p.Registrations {
 		if r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
-			i.Missing = append(i.Missing, fmt.Sprintf("PoET %s in main.poet-servers: its proof cannot be fetched", g.Poet))
+			i.Missing = append(i.Missing, fmt.Sprintf("PoET %s in main.poet-servers: its proof cannot be fetched",
+				g.Poet))
 		}
 	}
 	return nil
 }
 
 func challenge(c *source.Challenge) *activation.RecordsChallenge {
-	out := &activation.RecordsChallenge{PublishEpoch: uint32(c.Publish), Sequence: int64(c.Sequence), Positioning: c.Positioning[:]}
+	out := &activation.RecordsChallenge{
+		PublishEpoch: uint32(c.Publish), Sequence: int64(c.Sequence), Positioning: c.Positioning[:],
+	}
 	if c.Previous != nil {
 		out.Previous = c.Previous[:]
 		return out
@@ -140,7 +146,8 @@ func (r *reader) proved(ctx context.Context, i *Identity, at *source.PoetMembers
 	}
 	i.Step, i.Coinbase = "NIPoST stored", &coinbase
 	p.NIPoST = &activation.RecordsNIPoST{
-		Nonce: int64(n.Post.Nonce), Indices: n.Post.Indices, Pow: int64(n.Post.Pow), LabelsPerUnit: int64(n.LabelsPerUnit),
+		Nonce: int64(n.Post.Nonce), Indices: n.Post.Indices,
+		Pow: int64(n.Post.Pow), LabelsPerUnit: int64(n.LabelsPerUnit),
 		Units: int64(n.Units), VRFNonce: int64(n.VRFNonce), Coinbase: append([]byte{}, coinbase[:]...),
 	}
 	if i.Last != nil && i.Last.PublishEpoch == wire.EpochID(p.Challenge.PublishEpoch) {

@@ -29,13 +29,17 @@ func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, sign
 		return err
 	}
 	rule, _ := signing.RuleOf(slot.Kind)
-	s.doc.Signed = append(s.doc.Signed, activation.RecordsSlot{Kind: rule.Name, Major: slot.Major, Minor: slot.Minor, Hash: hash})
+	s.doc.Signed = append(s.doc.Signed, activation.RecordsSlot{
+		Kind: rule.Name, Major: slot.Major, Minor: slot.Minor, Hash: hash,
+	})
 	return nil
 }
 
 func (s *signed) quarantine(kind signing.SlotKind, through uint32, reason string) {
 	rule, _ := signing.RuleOf(kind)
-	s.doc.Quarantine = append(s.doc.Quarantine, activation.RecordsQuarantine{Kind: rule.Name, Through: through, Reason: reason})
+	s.doc.Quarantine = append(s.doc.Quarantine, activation.RecordsQuarantine{
+		Kind: rule.Name, Through: through, Reason: reason,
+	})
 }
 
 // atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
@@ -67,7 +71,8 @@ func (s *signed) ballot(b *source.Ballot) error {
 	if m.SmesherID != s.doc.Identity {
 		return nil
 	}
-	return s.add(signing.SignBallot{Meta: wire.BallotMetadata{Layer: m.Layer, MsgHash: m.Hash()}}, signing.Ballot, m.SignedBytes(), m.Signature)
+	return s.add(signing.SignBallot{Meta: wire.BallotMetadata{Layer: m.Layer, MsgHash: m.Hash()}}, signing.Ballot,
+		m.SignedBytes(), m.Signature)
 }
 
 // marriage records the identity's marriage, of which there can only be one.
@@ -98,7 +103,8 @@ func certifications(ctx context.Context, n *source.Node, of map[wire.NodeID]*sig
 		for i := range m.Signatures {
 			w := &m.Signatures[i]
 			if s := of[w.SmesherID]; s != nil {
-				if err := s.add(signing.SignCertify{Content: w.CertifyContent}, signing.Hare, w.SignedBytes(), w.Signature); err != nil {
+				if err := s.add(signing.SignCertify{Content: w.CertifyContent}, signing.Hare, w.SignedBytes(),
+					w.Signature); err != nil {
 					problem = err
 				}
 			}

@@ -14,7 +14,10 @@ import (
 )
 
 func TestProcess_RestartsAfterExit(t *testing.T) {
-	p := &Process{Name: "sleeper", Path: "/bin/sh", Args: []string{"-c", "echo begins; exec sleep 600"}, Log: filepath.Join(t.TempDir(), "sleeper.log")}
+	p := &Process{
+		Name: "sleeper", Path: "/bin/sh",
+		Args: []string{"-c", "echo begins; exec sleep 600"}, Log: filepath.Join(t.TempDir(), "sleeper.log"),
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	notified := make(chan string, 8)
 	ended := make(chan struct{})
@@ -30,7 +33,8 @@ func TestProcess_RestartsAfterExit(t *testing.T) {
 	first := p.PID()
 	require.NoError(t, syscall.Kill(first, syscall.SIGKILL))
 	require.Contains(t, <-notified, "sleeper exited (signal: killed)")
-	require.Eventually(t, func() bool { return p.PID() != 0 && p.PID() != first && begins() == 2 }, 10*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return p.PID() != 0 && p.PID() != first && begins() == 2 }, 10*time.Second,
+		10*time.Millisecond)
 	last := p.PID()
 	cancel()
 	<-ended

@@ -73,12 +73,14 @@ func (r *run) once(ctx context.Context, request func(context.Context) error) err
 
 // pause waits for the backoff, or returns if the node fails. It reports long waits to the user.
 func (r *run) pause(ctx context.Context, w *wait, what string, why error) error {
-	if now := time.Now(); !errors.Is(why, bus.Busy) && now.Sub(w.began) > noticeAfter && now.Sub(w.noticed) > noticeAfter && r.mayNotice(now) {
+	if now := time.Now(); !errors.Is(why, bus.Busy) && now.Sub(w.began) > noticeAfter &&
+		now.Sub(w.noticed) > noticeAfter && r.mayNotice(now) {
 		w.noticed = now
 		r.progress.Notice("waiting since %s: %s: %v", time.Since(w.began).Round(time.Second), what, why)
 	}
 	w.failures++
-	timer := time.NewTimer(max(w.least, actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}.Pause(w.failures)))
+	timer := time.NewTimer(max(w.least,
+		actor.Backoff{Initial: time.Millisecond, Max: 2 * time.Second}.Pause(w.failures)))
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():

@@ -62,7 +62,9 @@ func checks(g prometheus.Gatherers) []Check {
 			out = append(out, *c)
 		}
 	}
-	slices.SortFunc(out, func(a, b Check) int { return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(out, func(a, b Check) int {
+		return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), cmp.Compare(a.Name, b.Name))
+	})
 	return out
 }
 

@@ -94,10 +94,11 @@ func (f *follower) compareLayers(ctx context.Context, from, to wire.LayerID) err
 	if err != nil {
 		return err
 	}
-	here, err := index(ctx, f.r, "layers", compareLayersSQL, func(rows pgx.CollectableRow) (layer int64, v row, err error) {
-		err = rows.Scan(&layer, &v.coin, &v.processed, &v.aggregated, &v.block, &v.root)
-		return layer, v, err
-	}, int64(from), int64(to))
+	here, err := index(ctx, f.r, "layers", compareLayersSQL,
+		func(rows pgx.CollectableRow) (layer int64, v row, err error) {
+			err = rows.Scan(&layer, &v.coin, &v.processed, &v.aggregated, &v.block, &v.root)
+			return layer, v, err
+		}, int64(from), int64(to))
 	if err != nil {
 		return err
 	}
@@ -162,22 +163,26 @@ func (f *follower) compareCertificates(ctx context.Context, from, to wire.LayerI
 	if err != nil {
 		return err
 	}
-	here, err := index(ctx, f.r, "certificates", compareCertificatesSQL, func(rows pgx.CollectableRow) (k key, v row, err error) {
-		var block []byte
-		err = rows.Scan(&k.layer, &block, &v.certified, &v.valid)
-		copy(k.block[:], block)
-		return k, v, err
-	}, int64(from), int64(to))
+	here, err := index(ctx, f.r, "certificates", compareCertificatesSQL,
+		func(rows pgx.CollectableRow) (k key, v row, err error) {
+			var block []byte
+			err = rows.Scan(&k.layer, &block, &v.certified, &v.valid)
+			copy(k.block[:], block)
+			return k, v, err
+		}, int64(from), int64(to))
 	if err != nil {
 		return err
 	}
 	for _, s := range there {
-		c := f.r.compare(source.Certificates, fmt.Sprintf("certificate of block %s in layer %d", s.Block, s.Layer), s.Place)
+		c := f.r.compare(source.Certificates, fmt.Sprintf("certificate of block %s in layer %d", s.Block, s.Layer),
+			s.Place)
 		v, ok := here[key{int64(s.Layer), s.Block}]
 		if same(c, "stored", ok, true); ok {
 			same(c, "valid", v.valid, s.Valid)
 			if s.Blob != nil && !v.certified {
-				j, err := f.r.importLayer(ctx, source.Certificates, c.name, contract.LayerData{Layer: s.Layer, Certificate: s.Blob})
+				j, err := f.r.importLayer(ctx, source.Certificates, c.name, contract.LayerData{
+					Layer: s.Layer, Certificate: s.Blob,
+				})
 				if err != nil {
 					return err
 				}

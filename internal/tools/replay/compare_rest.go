@@ -40,12 +40,13 @@ func (r *run) compareRest(ctx context.Context) error {
 // compareBeacons compares the beacons of epochs with ballots. Later ones come from the beacon
 // protocol, in which a replay does not participate.
 func (r *run) compareBeacons(ctx context.Context) error {
-	here, err := index(ctx, r, "beacons", compareBeaconsSQL, func(rows pgx.CollectableRow) (epoch int64, b wire.Beacon, err error) {
-		var raw []byte
-		err = rows.Scan(&epoch, &raw)
-		copy(b[:], raw)
-		return epoch, b, err
-	})
+	here, err := index(ctx, r, "beacons", compareBeaconsSQL,
+		func(rows pgx.CollectableRow) (epoch int64, b wire.Beacon, err error) {
+			var raw []byte
+			err = rows.Scan(&epoch, &raw)
+			copy(b[:], raw)
+			return epoch, b, err
+		})
 	if err != nil {
 		return err
 	}
@@ -116,13 +117,16 @@ func (r *run) compareMalicious(ctx context.Context) error {
 		r.tally(source.Identities).Compared++
 	}
 	for node := range here {
-		r.compare(source.Identities, "identity "+node.String(), source.Place{File: string(source.Identities)}).differ("malicious", true, false)
+		r.compare(source.Identities, "identity "+node.String(), source.Place{File: string(source.Identities)}).
+			differ("malicious", true, false)
 	}
 	return nil
 }
 
 func (r *run) compareMarriages(ctx context.Context) error {
-	here, err := byID[wire.NodeID](ctx, r, "marriages", compareMarriagesSQL, func(atx *[]byte) []any { return []any{atx} })
+	here, err := byID[wire.NodeID](ctx, r, "marriages", compareMarriagesSQL, func(atx *[]byte) []any {
+		return []any{atx}
+	})
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,8 @@ func (r *run) openFeeds(ctx context.Context) (err error) {
 
 func (f *feeds) close() {
 	for _, stop := range []func(){
-		f.atxs.stop, f.activeSets.stop, f.transactions.stop, f.ballots.stop, f.blocks.stop, f.certificates.stop, f.layers.stop,
+		f.atxs.stop, f.activeSets.stop, f.transactions.stop, f.ballots.stop, f.blocks.stop,
+		f.certificates.stop, f.layers.stop,
 	} {
 		stop()
 	}
@@ -56,7 +57,10 @@ func collect[T any](rows iter.Seq2[T, error]) (out []T, err error) {
 
 // feed submits the rows of a cursor, in batches, up to the first one for which match returns
 // false. after is called with each batch; it may be nil.
-func feed[T any](ctx context.Context, r *run, k source.Kind, c *cursor[T], match func(*T) bool, as func(*T) object, after func([]T) error) error {
+func feed[T any](
+	ctx context.Context, r *run, k source.Kind, c *cursor[T], match func(*T) bool, as func(*T) object,
+	after func([]T) error,
+) error {
 	for {
 		batch, err := c.read(batchSize, match)
 		if err != nil || len(batch) == 0 {
@@ -81,7 +85,10 @@ func (r *run) feedPoets(ctx context.Context) error {
 	c := newCursor(r.src.PoetProofs(ctx))
 	defer c.stop()
 	return feed(ctx, r, source.PoetProofs, c, anyRow[source.PoetProof], func(p *source.PoetProof) object {
-		return object{kind: wire.HintPoet, hash: wire.Hash32(p.Ref), body: p.Blob, name: "poet proof " + p.Ref.String(), place: p.Place}
+		return object{
+			kind: wire.HintPoet, hash: wire.Hash32(p.Ref), body: p.Blob,
+			name: "poet proof " + p.Ref.String(), place: p.Place,
+		}
 	}, func(batch []source.PoetProof) error { return r.comparePoets(ctx, batch) })
 }
 
@@ -128,20 +135,28 @@ func (r *run) feedMalfeasance(ctx context.Context, now time.Time) error {
 }
 
 func (r *run) feedActiveSets(ctx context.Context, epoch wire.EpochID) error {
-	return feed(ctx, r, source.ActiveSets, r.feeds.activeSets, func(s *source.ActiveSet) bool { return s.Epoch <= epoch },
+	return feed(ctx, r, source.ActiveSets, r.feeds.activeSets, func(s *source.ActiveSet) bool {
+		return s.Epoch <= epoch
+	},
 		func(s *source.ActiveSet) object {
-			return object{kind: wire.HintActiveSet, hash: s.ID, body: s.Blob, name: "active set " + s.ID.String(), place: s.Place}
+			return object{
+				kind: wire.HintActiveSet, hash: s.ID, body: s.Blob, name: "active set " + s.ID.String(), place: s.Place,
+			}
 		}, nil)
 }
 
 // feedTransactions submits the transactions that were applied up to a layer.
 func (r *run) feedTransactions(ctx context.Context, layer int64) error {
-	return feed(ctx, r, source.Transactions, r.feeds.transactions, func(t *source.Transaction) bool { return int64(*t.Layer) <= layer },
+	return feed(ctx, r, source.Transactions, r.feeds.transactions, func(t *source.Transaction) bool {
+		return int64(*t.Layer) <= layer
+	},
 		transaction, nil)
 }
 
 func transaction(t *source.Transaction) object {
-	return object{kind: wire.HintTX, hash: wire.Hash32(t.ID), body: t.Raw, name: "transaction " + t.ID.String(), place: t.Place}
+	return object{
+		kind: wire.HintTX, hash: wire.Hash32(t.ID), body: t.Raw, name: "transaction " + t.ID.String(), place: t.Place,
+	}
 }
 
 func pending(t *source.Transaction) bool { return t.Layer == nil }
@@ -168,7 +183,10 @@ func (r *run) feedPending(ctx context.Context) error {
 func (r *run) feedBallots(ctx context.Context, layer wire.LayerID) error {
 	return feed(ctx, r, source.Ballots, r.feeds.ballots, func(b *source.Ballot) bool { return b.Layer <= layer },
 		func(b *source.Ballot) object {
-			return object{kind: wire.HintBallot, hash: wire.Pad32(b.ID), body: b.Blob, name: fmt.Sprintf("ballot %s of layer %d", b.ID, b.Layer), place: b.Place}
+			return object{
+				kind: wire.HintBallot, hash: wire.Pad32(b.ID), body: b.Blob,
+				name: fmt.Sprintf("ballot %s of layer %d", b.ID, b.Layer), place: b.Place,
+			}
 		}, func(batch []source.Ballot) error {
 			r.voted = batch[len(batch)-1].Layer
 			return r.compareBallots(ctx, batch)
@@ -178,7 +196,10 @@ func (r *run) feedBallots(ctx context.Context, layer wire.LayerID) error {
 func (r *run) feedBlocks(ctx context.Context, layer wire.LayerID) error {
 	return feed(ctx, r, source.Blocks, r.feeds.blocks, func(b *source.Block) bool { return b.Layer <= layer },
 		func(b *source.Block) object {
-			return object{kind: wire.HintBlock, hash: wire.Pad32(b.ID), body: b.Blob, name: fmt.Sprintf("block %s of layer %d", b.ID, b.Layer), place: b.Place}
+			return object{
+				kind: wire.HintBlock, hash: wire.Pad32(b.ID), body: b.Blob,
+				name: fmt.Sprintf("block %s of layer %d", b.ID, b.Layer), place: b.Place,
+			}
 		}, nil)
 }
 

@@ -33,7 +33,8 @@ func (r *run) feedLayer(ctx context.Context, layer wire.LayerID) error {
 	for _, l := range layers {
 		if l.WeakCoin != nil && l.Layer > r.genesis {
 			name := fmt.Sprintf("weak coin of layer %d", l.Layer)
-			if err := r.submitLayer(ctx, source.Layers, name, l.Place, contract.LayerData{Layer: l.Layer, Coin: l.WeakCoin}); err != nil {
+			if err := r.submitLayer(ctx, source.Layers, name, l.Place,
+				contract.LayerData{Layer: l.Layer, Coin: l.WeakCoin}); err != nil {
 				return err
 			}
 		}
@@ -62,7 +63,9 @@ func (r *run) feedOutput(ctx context.Context, c *source.Certificate) error {
 // pruned the active set of its committee.
 func committeeUnknown(j *validation.Result) bool { return j.Action == validation.Ignore }
 
-func (r *run) submitLayer(ctx context.Context, k source.Kind, name string, place source.Place, data contract.LayerData) error {
+func (r *run) submitLayer(
+	ctx context.Context, k source.Kind, name string, place source.Place, data contract.LayerData,
+) error {
 	j, err := r.importLayer(ctx, k, name, data)
 	if err == nil {
 		r.accepted(k, name, place, &j)
@@ -70,7 +73,9 @@ func (r *run) submitLayer(ctx context.Context, k source.Kind, name string, place
 	return err
 }
 
-func (r *run) importLayer(ctx context.Context, k source.Kind, name string, data contract.LayerData) (j validation.Result, err error) {
+func (r *run) importLayer(
+	ctx context.Context, k source.Kind, name string, data contract.LayerData,
+) (j validation.Result, err error) {
 	began := time.Now()
 	defer func() { r.tally(k).Seconds += time.Since(began).Seconds() }()
 	err = r.retry(ctx, name, func(ctx context.Context) (err error) {
@@ -128,7 +133,8 @@ func (r *run) processWith(ctx context.Context, layer wire.LayerID) (verified wir
 	for range maxMissing {
 		var reply contract.ProcessReply
 		err := r.retry(ctx, fmt.Sprintf("process layer %d", layer), func(ctx context.Context) (err error) {
-			reply, err = bus.Request(ctx, r.target.Bus(), contract.ProcessLayer(), contract.ProcessRequest{Layer: layer})
+			reply, err = bus.Request(ctx, r.target.Bus(), contract.ProcessLayer(),
+				contract.ProcessRequest{Layer: layer})
 			return err
 		})
 		if err != nil || len(reply.Missing) == 0 {

@@ -24,7 +24,9 @@ var (
 )
 
 // index reads rows into a map. scan returns the key and the value of a row.
-func index[K comparable, V any](ctx context.Context, r *run, what, sql string, scan func(pgx.CollectableRow) (K, V, error), args ...any) (map[K]V, error) {
+func index[K comparable, V any](
+	ctx context.Context, r *run, what, sql string, scan func(pgx.CollectableRow) (K, V, error), args ...any,
+) (map[K]V, error) {
 	var out map[K]V
 	err := r.query(ctx, "compare "+what, func(ctx context.Context) error {
 		rows, err := r.target.DB().Query(ctx, sql, args...)
@@ -49,7 +51,9 @@ func index[K comparable, V any](ctx context.Context, r *run, what, sql string, s
 }
 
 // byID reads rows whose first column is an id; columns returns the targets of the others.
-func byID[K ~[20]byte | ~[32]byte, V any](ctx context.Context, r *run, what, sql string, columns func(*V) []any, args ...any) (map[K]V, error) {
+func byID[K ~[20]byte | ~[32]byte, V any](
+	ctx context.Context, r *run, what, sql string, columns func(*V) []any, args ...any,
+) (map[K]V, error) {
 	return index(ctx, r, what, sql, func(rows pgx.CollectableRow) (id K, v V, err error) {
 		var key []byte
 		if err := rows.Scan(append([]any{&key}, columns(&v)...)...); err != nil {

@@ -71,7 +71,8 @@ func (r *run) tally(k source.Kind) *Tally {
 
 // finishReport adds the differences and the final state of the target.
 func (r *run) finishReport(ctx context.Context) {
-	r.report.Differences, r.report.First, r.report.ByField = r.differences.count, r.differences.first, r.differences.byField
+	r.report.Differences, r.report.First, r.report.ByField = r.differences.count, r.differences.first,
+		r.differences.byField
 	if gatherers, err := r.target.Gather(); err == nil {
 		r.report.Checks = checks(gatherers)
 	}

@@ -124,7 +124,9 @@ func (r *run) round(ctx context.Context, k source.Kind, objects []object) (waiti
 
 func (r *run) validate(ctx context.Context, o *object) (j validation.Result, err error) {
 	err = r.retry(ctx, fmt.Sprintf("%s (%s)", o.name, o.place), func(ctx context.Context) (err error) {
-		j, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), contract.FetchedObject{Hash: o.hash, Body: o.body, Current: o.current})
+		j, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), contract.FetchedObject{
+			Hash: o.hash, Body: o.body, Current: o.current,
+		})
 		return err
 	})
 	return j, err
@@ -183,7 +185,8 @@ func (r *run) supply(ctx context.Context, waiting []object, depth int) (supplied
 				continue
 			}
 			byKind[m.Hint] = append(byKind[m.Hint], object{
-				kind: m.Hint, hash: m.Hash, body: body, name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: source.Place{File: "dependency"},
+				kind: m.Hint, hash: m.Hash, body: body,
+				name: fmt.Sprintf("%s %s", m.Hint, m.Hash), place: source.Place{File: "dependency"},
 			})
 		}
 	}

@@ -73,7 +73,8 @@ func openDatabase(ctx context.Context, path string, params network.Params) (_ So
 }
 
 // LogHint is the advice for a database for which LacksLog is true.
-const LogHint = "its -wal file is missing: if the node was running when the database was copied, the newest rows are lost; copy both files, or stop the node first"
+const LogHint = "its -wal file is missing: if the node was running when the database was copied, " +
+	"the newest rows are lost; copy both files, or stop the node first"
 
 // LacksLog reports whether a database uses a write-ahead log, but its -wal file is missing.
 // That is the case after a graceful stop of the node, and for an incomplete copy. Bytes 18 and
@@ -85,7 +86,8 @@ func LacksLog(path string) bool {
 	}
 	defer f.Close()
 	var header [20]byte
-	if _, err := io.ReadFull(f, header[:]); err != nil || string(header[:16]) != "SQLite format 3\x00" || header[18] != 2 {
+	if _, err := io.ReadFull(f, header[:]); err != nil || string(header[:16]) != "SQLite format 3\x00" ||
+		header[18] != 2 {
 		return false
 	}
 	_, err = os.Stat(path + "-wal")
@@ -108,7 +110,8 @@ func readOnly(path string) string {
 
 // columns reads the names of all tables' columns.
 func (d *database) columns(ctx context.Context) (map[string][]string, error) {
-	rows, err := d.db.QueryContext(ctx, `SELECT m.name, c.name FROM sqlite_master m JOIN pragma_table_info(m.name) c WHERE m.type = 'table' ORDER BY m.name, c.cid`)
+	rows, err := d.db.QueryContext(ctx, `SELECT m.name, c.name FROM sqlite_master m JOIN pragma_table_info(m.name) c
+		WHERE m.type = 'table' ORDER BY m.name, c.cid`)
 	if err != nil {
 		return nil, fmt.Errorf("not a readable SQLite database: %w", err)
 	}
@@ -138,7 +141,10 @@ func (d *database) checkpointed(ctx context.Context, columns map[string][]string
 		return &Error{Path: d.path, Err: fmt.Errorf("recovery: %w", err)}
 	}
 	if n > 0 {
-		return &Error{Path: d.path, Err: errors.New("the node was recovered from a checkpoint; only a history from genesis can be replayed")}
+		return &Error{
+			Path: d.path, Err: errors.New(
+				"the node was recovered from a checkpoint; only a history from genesis can be replayed"),
+		}
 	}
 	return nil
 }

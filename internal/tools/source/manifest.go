@@ -49,7 +49,9 @@ func IsManifest(raw []byte) bool {
 	if json.Unmarshal(raw, &top) != nil {
 		return false
 	}
-	for _, key := range []string{"network", "overrides", "genesis_time", "genesis_extra_data", "genesis_accounts", "files"} {
+	for _, key := range []string{
+		"network", "overrides", "genesis_time", "genesis_extra_data", "genesis_accounts", "files",
+	} {
 		if _, ok := top[key]; ok {
 			return true
 		}
@@ -149,7 +151,8 @@ func validate(p *network.Params) error {
 		problems = append(problems, errors.New("main.tick-size must be more than zero"))
 	}
 	if p.LayersPerEpoch > 0 && p.EligibilityConfidence >= p.LayersPerEpoch {
-		problems = append(problems, errors.New("hare-eligibility.eligibility-confidence-param must be smaller than main.layers-per-epoch"))
+		problems = append(problems,
+			errors.New("hare-eligibility.eligibility-confidence-param must be smaller than main.layers-per-epoch"))
 	}
 	if err := p.Genesis.Validate(); err != nil {
 		problems = append(problems, err)

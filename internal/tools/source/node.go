@@ -44,21 +44,26 @@ const localVersion = 9
 
 // unused are tables of local.sql without data of identities: prepared active sets and the state
 // of syncing.
-var unused = []string{"prepared_activeset", "atx_sync_state", "atx_sync_requests", "malfeasance_sync_state", "schema_migrations"}
+var unused = []string{
+	"prepared_activeset", "atx_sync_state", "atx_sync_requests", "malfeasance_sync_state", "schema_migrations",
+}
 
 func localTables() map[Kind]table {
 	return map[Kind]table{
 		initialPosts: {names: []string{"post"}, optional: true, columns: []column{
-			col("id"), col("post_nonce"), col("post_indices"), col("post_pow"), col("num_units"), col("commit_atx"), col("vrf_nonce"),
+			col("id"), col("post_nonce"), col("post_indices"), col("post_pow"), col("num_units"),
+			col("commit_atx"), col("vrf_nonce"),
 			maybe("zeroblob(32)", col("challenge")),
 		}},
 		challenges: {names: []string{"challenge"}, optional: true, columns: []column{
 			col("id"), col("epoch"), col("sequence"), col("prev_atx"), col("pos_atx"), col("commit_atx"),
-			col("post_nonce"), col("post_indices"), col("post_pow"), col("poet_proof_ref"), col("poet_proof_membership"),
+			col("post_nonce"), col("post_indices"), col("post_pow"),
+			col("poet_proof_ref"), col("poet_proof_membership"),
 		}},
-		registrations: {names: []string{"poet_registration"}, optional: true, order: []string{"address"}, columns: []column{
-			col("id"), col("hash"), col("address"), col("round_id"), col("round_end"),
-		}},
+		registrations: {names: []string{"poet_registration"}, optional: true, order: []string{"address"},
+			columns: []column{
+				col("id"), col("hash"), col("address"), col("round_id"), col("round_end"),
+			}},
 		niposts: {names: []string{"nipost"}, optional: true, columns: []column{
 			col("id"), col("post_nonce"), col("post_indices"), col("post_pow"), col("num_units"), col("vrf_nonce"),
 			col("poet_proof_membership"), col("poet_proof_ref"), col("labels_per_unit"),
@@ -141,7 +146,8 @@ func (n *Node) open(ctx context.Context, path string, tables map[Kind]table, oth
 			return nil, &Error{Path: path, Err: err}
 		}
 		if version > localVersion {
-			n.Notes = append(n.Notes, fmt.Sprintf("%s has schema version %d, but the last known version is %d: check that nothing is missing below",
+			n.Notes = append(n.Notes, fmt.Sprintf(
+				"%s has schema version %d, but the last known version is %d: check that nothing is missing below",
 				filepath.Base(path), version, localVersion))
 		}
 	}
@@ -178,7 +184,8 @@ func (n *Node) addNotes(path string, columns map[string][]string, known []string
 		}
 	}
 	if slices.Sort(unknown); len(unknown) > 0 {
-		n.Notes = append(n.Notes, fmt.Sprintf("%s has unknown tables, which are not imported: %s", name, strings.Join(unknown, ", ")))
+		n.Notes = append(n.Notes, fmt.Sprintf("%s has unknown tables, which are not imported: %s",
+			name, strings.Join(unknown, ", ")))
 	}
 }
 
@@ -186,12 +193,15 @@ func (n *Node) addNotes(path string, columns map[string][]string, known []string
 const maxRows = 1 << 20
 
 // where returns the rows of a kind with a value in a column.
-func where[T any](ctx context.Context, d *database, k Kind, column string, value any, read func(*fields) T) ([]T, error) {
+func where[T any](
+	ctx context.Context, d *database, k Kind, column string, value any, read func(*fields) T,
+) ([]T, error) {
 	q := d.queries[k]
 	if q.unordered == "" {
 		return nil, nil
 	}
-	rows, err := d.db.QueryContext(ctx, fmt.Sprintf("%s WHERE %s = ? LIMIT %d", q.unordered, q.exprs[column], maxRows+1), value)
+	rows, err := d.db.QueryContext(ctx, fmt.Sprintf("%s WHERE %s = ? LIMIT %d",
+		q.unordered, q.exprs[column], maxRows+1), value)
 	if err != nil {
 		return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
 	}
@@ -234,7 +244,8 @@ func (n *Node) LastLayer(ctx context.Context) (wire.LayerID, error) {
 		q := n.state.queries[k]
 		var last sql.NullInt64
 		_, from, _ := strings.Cut(q.count, " FROM ")
-		if err := n.state.db.QueryRowContext(ctx, "SELECT max("+q.exprs["layer"]+") FROM "+from).Scan(&last); err != nil {
+		if err := n.state.db.QueryRowContext(ctx, "SELECT max("+q.exprs["layer"]+") FROM "+from).
+			Scan(&last); err != nil {
 			return 0, &Error{Path: n.state.path, Err: fmt.Errorf("%s: %w", k, err)}
 		}
 		newest = max(newest, last.Int64)

@@ -77,8 +77,10 @@ func (n *Node) InitialPost(ctx context.Context, id wire.NodeID) (*InitialPost, e
 func (n *Node) Challenge(ctx context.Context, id wire.NodeID) (*Challenge, error) {
 	return one(ctx, n.local, challenges, "id", id[:], func(f *fields) Challenge {
 		c := Challenge{
-			Publish: wire.EpochID(f.u32("epoch")), Sequence: f.u64("sequence"), Previous: optionalID[wire.ATXID](f, "prev_atx"),
-			Positioning: wire.ATXID(f.bytes(32, "pos_atx")), Commitment: optionalID[wire.ATXID](f, "commit_atx"), Poet: f.membership(),
+			Publish:  wire.EpochID(f.u32("epoch")),
+			Sequence: f.u64("sequence"), Previous: optionalID[wire.ATXID](f, "prev_atx"),
+			Positioning: wire.ATXID(f.bytes(32, "pos_atx")), Commitment: optionalID[wire.ATXID](f, "commit_atx"),
+			Poet: f.membership(),
 		}
 		if c.Previous != nil && wire.IsZero(*c.Previous) {
 			c.Previous = nil
@@ -104,7 +106,8 @@ func (n *Node) Registrations(ctx context.Context, id wire.NodeID) ([]Registratio
 func (n *Node) NIPoST(ctx context.Context, id wire.NodeID) (*NIPoST, error) {
 	return one(ctx, n.local, niposts, "id", id[:], func(f *fields) NIPoST {
 		return NIPoST{
-			Post: f.post(), Units: f.u32("num_units"), VRFNonce: f.u64("vrf_nonce"), LabelsPerUnit: f.u64("labels_per_unit"), Poet: f.membership(),
+			Post: f.post(), Units: f.u32("num_units"), VRFNonce: f.u64("vrf_nonce"),
+			LabelsPerUnit: f.u64("labels_per_unit"), Poet: f.membership(),
 		}
 	})
 }
@@ -112,7 +115,9 @@ func (n *Node) NIPoST(ctx context.Context, id wire.NodeID) (*NIPoST, error) {
 // PoetCertificates returns the identity's certificates for PoETs.
 func (n *Node) PoetCertificates(ctx context.Context, id wire.NodeID) ([]PoetCertificate, error) {
 	return where(ctx, n.local, certified, "id", id[:], func(f *fields) PoetCertificate {
-		return PoetCertificate{f.bytes(anyLength, "certifier_id"), f.bytes(anyLength, "certificate"), f.bytes(anyLength, "signature")}
+		return PoetCertificate{
+			f.bytes(anyLength, "certifier_id"), f.bytes(anyLength, "certificate"), f.bytes(anyLength, "signature"),
+		}
 	})
 }
 

@@ -29,7 +29,10 @@ func openRecording(ctx context.Context, dir string) (Source, error) {
 		return nil, err
 	}
 	if m.Files == nil {
-		return nil, &Error{Path: filepath.Join(dir, manifestFile), Err: errors.New("files is missing: it has the number of rows of each file")}
+		return nil, &Error{
+			Path: filepath.Join(dir, manifestFile),
+			Err:  errors.New("files is missing: it has the number of rows of each file"),
+		}
 	}
 	r := &recording{dir: dir, manifest: m, unsorted: make(map[Kind]bool)}
 	if r.params, err = m.Params(); err != nil {
@@ -116,7 +119,9 @@ func lines[T any](ctx context.Context, path string, read func(*fields) T) iter.S
 }
 
 // sorted yields the rows of a file in sorted order.
-func sorted[T any](ctx context.Context, r *recording, k Kind, read func(*fields) T, order func(a, b T) int) iter.Seq2[T, error] {
+func sorted[T any](
+	ctx context.Context, r *recording, k Kind, read func(*fields) T, order func(a, b T) int,
+) iter.Seq2[T, error] {
 	if !r.unsorted[k] {
 		return lines(ctx, r.path(k), read)
 	}
@@ -222,9 +227,13 @@ func (r *recording) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) (
 	case wire.HintATX:
 		return search(r.ATXs(ctx), func(a *ATX) (wire.Hash32, []byte) { return wire.Hash32(a.ID), a.Blob }, hash)
 	case wire.HintPoet:
-		return search(r.PoetProofs(ctx), func(p *PoetProof) (wire.Hash32, []byte) { return wire.Hash32(p.Ref), p.Blob }, hash)
+		return search(r.PoetProofs(ctx), func(p *PoetProof) (wire.Hash32, []byte) {
+			return wire.Hash32(p.Ref), p.Blob
+		}, hash)
 	case wire.HintMalfeasance:
-		return search(r.Identities(ctx), func(i *Identity) (wire.Hash32, []byte) { return wire.Hash32(i.NodeID), i.Proof }, hash)
+		return search(r.Identities(ctx), func(i *Identity) (wire.Hash32, []byte) {
+			return wire.Hash32(i.NodeID), i.Proof
+		}, hash)
 	case wire.HintActiveSet:
 		return search(r.ActiveSets(ctx), func(s *ActiveSet) (wire.Hash32, []byte) { return s.ID, s.Blob }, hash)
 	case wire.HintBallot:
@@ -232,7 +241,9 @@ func (r *recording) Object(ctx context.Context, k wire.Hint, hash wire.Hash32) (
 	case wire.HintBlock:
 		return search(r.Blocks(ctx), func(b *Block) (wire.Hash32, []byte) { return wire.Pad32(b.ID), b.Blob }, hash)
 	case wire.HintTX:
-		return search(r.Transactions(ctx), func(t *Transaction) (wire.Hash32, []byte) { return wire.Hash32(t.ID), t.Raw }, hash)
+		return search(r.Transactions(ctx), func(t *Transaction) (wire.Hash32, []byte) {
+			return wire.Hash32(t.ID), t.Raw
+		}, hash)
 	}
 	return nil, nil
 }

@@ -153,7 +153,8 @@ type Marriage struct {
 func readPoetProof(f *fields) PoetProof {
 	return PoetProof{
 		Place: f.place, Ref: wire.PoetProofRef(f.bytes(32, "ref")),
-		ServiceID: f.bytes(anyLength, "service_id"), RoundID: string(f.optionalBytes("round_id")), Blob: f.bytes(anyLength, "blob"),
+		ServiceID: f.bytes(anyLength, "service_id"),
+		RoundID:   string(f.optionalBytes("round_id")), Blob: f.bytes(anyLength, "blob"),
 	}
 }
 
@@ -173,7 +174,8 @@ func readATX(f *fields) ATX {
 
 func readActiveSet(f *fields) ActiveSet {
 	return ActiveSet{
-		Place: f.place, ID: wire.Hash32(f.bytes(32, "id")), Epoch: wire.EpochID(f.u32("epoch")), Blob: f.bytes(anyLength, "blob"),
+		Place: f.place, ID: wire.Hash32(f.bytes(32, "id")),
+		Epoch: wire.EpochID(f.u32("epoch")), Blob: f.bytes(anyLength, "blob"),
 	}
 }
 
@@ -184,13 +186,15 @@ func readBeacon(f *fields) Beacon {
 func readBallot(f *fields) Ballot {
 	return Ballot{
 		Place: f.place, ID: wire.BallotID(f.id20("id")), Layer: wire.LayerID(f.u32("layer")),
-		ATX: wire.ATXID(f.bytes(32, "atx")), NodeID: wire.NodeID(f.bytes(32, "node_id")), Blob: f.bytes(anyLength, "blob"),
+		ATX:    wire.ATXID(f.bytes(32, "atx")),
+		NodeID: wire.NodeID(f.bytes(32, "node_id")), Blob: f.bytes(anyLength, "blob"),
 	}
 }
 
 func readBlock(f *fields) Block {
 	b := Block{
-		Place: f.place, ID: wire.BlockID(f.id20("id")), Layer: wire.LayerID(f.u32("layer")), Blob: f.bytes(anyLength, "blob"),
+		Place: f.place, ID: wire.BlockID(f.id20("id")),
+		Layer: wire.LayerID(f.u32("layer")), Blob: f.bytes(anyLength, "blob"),
 	}
 	if v, ok := f.optional64("validity"); ok && int64(v) != 0 {
 		b.Validity = new(int64(v) > 0)

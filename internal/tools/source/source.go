@@ -116,7 +116,10 @@ func Open(ctx context.Context, path string, params *network.Params) (Source, err
 	}
 	if st.IsDir() {
 		if params != nil {
-			return nil, &Error{Path: path, Err: fmt.Errorf("the network of a recording is in its %s; omit the flags for it", manifestFile)}
+			return nil, &Error{
+				Path: path, Err: fmt.Errorf("the network of a recording is in its %s; omit the flags for it",
+					manifestFile),
+			}
 		}
 		return openRecording(ctx, path)
 	}
@@ -124,7 +127,9 @@ func Open(ctx context.Context, path string, params *network.Params) (Source, err
 		return nil, &Error{Path: path, Err: fmt.Errorf("expected the recording's directory, not its %s", manifestFile)}
 	}
 	if params == nil {
-		return nil, &Error{Path: path, Err: errors.New("unknown network: a database does not name it; use --preset or --config")}
+		return nil, &Error{
+			Path: path, Err: errors.New("unknown network: a database does not name it; use --preset or --config"),
+		}
 	}
 	return openDatabase(ctx, path, *params)
 }

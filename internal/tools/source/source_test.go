@@ -91,8 +91,12 @@ func TestDatabase_HasRowsOfRecording(t *testing.T) {
 	sameRows(t, want.Layers(ctx), got.Layers(ctx), func(l *source.Layer) *source.Place { return &l.Place })
 	sameRows(t, want.Ballots(ctx), got.Ballots(ctx), func(b *source.Ballot) *source.Place { return &b.Place })
 	sameRows(t, want.Blocks(ctx), got.Blocks(ctx), func(b *source.Block) *source.Place { return &b.Place })
-	sameRows(t, want.Transactions(ctx), got.Transactions(ctx), func(x *source.Transaction) *source.Place { return &x.Place })
-	sameRows(t, want.Certificates(ctx), got.Certificates(ctx), func(c *source.Certificate) *source.Place { return &c.Place })
+	sameRows(t, want.Transactions(ctx), got.Transactions(ctx), func(x *source.Transaction) *source.Place {
+		return &x.Place
+	})
+	sameRows(t, want.Certificates(ctx), got.Certificates(ctx), func(c *source.Certificate) *source.Place {
+		return &c.Place
+	})
 	sameRows(t, want.Rewards(ctx), got.Rewards(ctx), func(r *source.Reward) *source.Place { return &r.Place })
 	sameRows(t, want.Accounts(ctx), got.Accounts(ctx), func(a *source.Account) *source.Place { return &a.Place })
 	for _, s := range []source.Source{want, got} {
@@ -158,15 +162,32 @@ func TestOpen_ReportsFileAndLine(t *testing.T) {
 			raw[len(raw)-6] ^= 1
 			require.NoError(t, os.WriteFile(sourcetest.File(dir, "blocks"), raw, 0o600))
 		}, `blocks\.jsonl\.gz:\d+: the file was altered`},
-		"line cut":        {edit("ballots", 7, func(l []byte) []byte { return l[:len(l)/2] }), `ballots\.jsonl\.gz:7: not a JSON object`},
-		"line is a list":  {edit("ballots", 7, func([]byte) []byte { return []byte("[1]") }), `ballots\.jsonl\.gz:7: not a JSON object`},
-		"two objects":     {edit("ballots", 7, func(l []byte) []byte { return append(l, "{}"...) }), `ballots\.jsonl\.gz:7: more than one`},
-		"field lost":      {edit("atxs", 2, replace(`"weight"`, `"wait"`)), `atxs\.jsonl\.gz:2: weight is missing`},
-		"no hex":          {edit("atxs", 2, replace(`"id":"`, `"id":"zz`)), `atxs\.jsonl\.gz:2: id is not hex`},
-		"id too long":     {edit("atxs", 2, replace(`"id":"`, `"id":"00`)), `atxs\.jsonl\.gz:2: id has 33 bytes, expected 32`},
-		"text for number": {edit("layers", 3, replace(`"layer":9`, `"layer":"nine"`)), `layers\.jsonl\.gz:3: layer is not a number`},
-		"fraction":        {edit("layers", 3, replace(`"layer":9`, `"layer":9.5`)), `layers\.jsonl\.gz:3: layer is 9\.5, expected an integer`},
-		"layer too large": {edit("layers", 3, replace(`"layer":9`, `"layer":4294967296`)), `layers\.jsonl\.gz:3: layer is 4294967296`},
+		"line cut": {
+			edit("ballots", 7, func(l []byte) []byte { return l[:len(l)/2] }),
+			`ballots\.jsonl\.gz:7: not a JSON object`,
+		},
+		"line is a list": {
+			edit("ballots", 7, func([]byte) []byte { return []byte("[1]") }), `ballots\.jsonl\.gz:7: not a JSON object`,
+		},
+		"two objects": {
+			edit("ballots", 7, func(l []byte) []byte { return append(l, "{}"...) }),
+			`ballots\.jsonl\.gz:7: more than one`,
+		},
+		"field lost": {edit("atxs", 2, replace(`"weight"`, `"wait"`)), `atxs\.jsonl\.gz:2: weight is missing`},
+		"no hex":     {edit("atxs", 2, replace(`"id":"`, `"id":"zz`)), `atxs\.jsonl\.gz:2: id is not hex`},
+		"id too long": {
+			edit("atxs", 2, replace(`"id":"`, `"id":"00`)), `atxs\.jsonl\.gz:2: id has 33 bytes, expected 32`,
+		},
+		"text for number": {
+			edit("layers", 3, replace(`"layer":9`, `"layer":"nine"`)), `layers\.jsonl\.gz:3: layer is not a number`,
+		},
+		"fraction": {
+			edit("layers", 3, replace(`"layer":9`, `"layer":9.5`)),
+			`layers\.jsonl\.gz:3: layer is 9\.5, expected an integer`,
+		},
+		"layer too large": {
+			edit("layers", 3, replace(`"layer":9`, `"layer":4294967296`)), `layers\.jsonl\.gz:3: layer is 4294967296`,
+		},
 		"row lost": {func(t *testing.T, dir string) {
 			lines := sourcetest.Lines(t, sourcetest.File(dir, "rewards"))
 			sourcetest.Rewrite(t, sourcetest.File(dir, "rewards"), lines[:len(lines)-1])
@@ -220,7 +241,9 @@ func editManifest(t *testing.T, dir, old, new string) {
 func TestDatabase_ReportsMissingTablesAndColumns(t *testing.T) {
 	m := &source.Manifest{Preset: "mainnet"}
 	path := filepath.Join(t.TempDir(), "state.sql")
-	require.NoError(t, os.WriteFile(path, []byte("this is no database, but long enough to look like one ......................................................................"), 0o600))
+	require.NoError(t,
+		os.WriteFile(path, []byte("this is no database, but long enough to look like one "+
+			"......................................................................"), 0o600))
 	_, err := source.Open(context.Background(), path, of(t, m))
 	require.ErrorContains(t, err, "not a readable SQLite database")
 
@@ -284,7 +307,8 @@ func FuzzManifest(f *testing.F) {
 	raw, err := os.ReadFile(filepath.Join(recording(atx2), "manifest.json"))
 	require.NoError(f, err)
 	f.Add(raw)
-	f.Add([]byte(`{"preset":"mainnet","overrides":{"tortoise":{"historicalwindowsize":[{"start":1}]},"main":{"atx-versions":{"1":2,"2":1}}}}`))
+	f.Add([]byte(`{"preset":"mainnet","overrides":{"tortoise":{"historicalwindowsize":[{"start":1}]},` +
+		`"main":{"atx-versions":{"1":2,"2":1}}}}`))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		path := filepath.Join(t.TempDir(), "manifest.json")
 		require.NoError(t, os.WriteFile(path, raw, 0o600))

@@ -47,22 +47,27 @@ func tables() map[Kind]table {
 		PoetProofs: {names: []string{"poets"}, key: "ref", body: "blob", columns: []column{
 			col("ref"), col("blob", "poet"), col("service_id"), col("round_id"),
 		}},
-		ATXs: {names: []string{"atxs"}, joined: "atx_blobs", key: "id", body: "blob", order: []string{"publish_epoch", "received_ns"}, columns: []column{
-			col("id"), col("publish_epoch", "epoch"), col("node_id", "pubkey"), col("received_ns", "received"),
-			col("effective_num_units"), col("weight"), col("base_tick_height"), col("tick_count"), col("sequence"),
-			col("vrf_nonce", "nonce"), col("coinbase"), col("commitment_atx"), col("validity"),
-			maybe("NULL", col("marriage_atx")), inJoined(maybe("1", col("version"))), inJoined(col("blob", "atx")),
-		}},
-		ActiveSets: {names: []string{"activesets"}, key: "id", body: "blob", order: []string{"epoch"}, columns: []column{
-			col("id", "hash"), col("epoch"), col("blob", "active_set"),
-		}},
+		ATXs: {names: []string{"atxs"}, joined: "atx_blobs", key: "id", body: "blob",
+			order: []string{"publish_epoch", "received_ns"}, columns: []column{
+				col("id"), col("publish_epoch", "epoch"), col("node_id", "pubkey"), col("received_ns", "received"),
+				col("effective_num_units"), col("weight"), col("base_tick_height"), col("tick_count"), col("sequence"),
+				col("vrf_nonce", "nonce"), col("coinbase"), col("commitment_atx"), col("validity"),
+				maybe("NULL", col("marriage_atx")), inJoined(maybe("1", col("version"))), inJoined(col("blob", "atx")),
+			}},
+		ActiveSets: {names: []string{"activesets"}, key: "id", body: "blob", order: []string{"epoch"},
+			columns: []column{
+				col("id", "hash"), col("epoch"), col("blob", "active_set"),
+			}},
 		Beacons: {names: []string{"beacons"}, order: []string{"epoch"}, columns: []column{col("epoch"), col("beacon")}},
-		Transactions: {names: []string{"transactions"}, key: "id", body: "raw", order: []string{"layer"}, columns: []column{
-			col("id"), col("raw", "tx"), col("header"), col("result"), col("layer"), col("block"), col("principal"), col("nonce"),
-		}},
-		Ballots: {names: []string{"ballots"}, key: "id", body: "blob", order: []string{"layer", "id"}, columns: []column{
-			col("id"), col("layer"), col("atx"), col("node_id", "pubkey"), col("blob", "ballot"),
-		}},
+		Transactions: {names: []string{"transactions"}, key: "id", body: "raw", order: []string{"layer"},
+			columns: []column{
+				col("id"), col("raw", "tx"), col("header"), col("result"), col("layer"), col("block"),
+				col("principal"), col("nonce"),
+			}},
+		Ballots: {names: []string{"ballots"}, key: "id", body: "blob", order: []string{"layer", "id"},
+			columns: []column{
+				col("id"), col("layer"), col("atx"), col("node_id", "pubkey"), col("blob", "ballot"),
+			}},
 		Blocks: {names: []string{"blocks"}, key: "id", body: "blob", order: []string{"layer", "id"}, columns: []column{
 			col("id"), col("layer"), col("validity"), col("blob", "block"),
 		}},
@@ -70,7 +75,8 @@ func tables() map[Kind]table {
 			col("layer"), col("block"), col("blob", "cert"), col("valid"),
 		}},
 		Layers: {names: []string{"layers"}, order: []string{"layer"}, columns: []column{
-			col("layer", "id"), col("weak_coin"), col("processed"), col("applied_block"), col("state_hash"), col("aggregated_hash"),
+			col("layer", "id"), col("weak_coin"), col("processed"), col("applied_block"),
+			col("state_hash"), col("aggregated_hash"),
 		}},
 		Accounts: {names: []string{"accounts"}, order: []string{"layer_updated", "address"}, columns: []column{
 			col("address"), col("balance"), col("next_nonce"), col("layer_updated"), col("template"), col("state"),
@@ -151,7 +157,8 @@ func (c column) expression(name, joined string, found map[string][]string) (stri
 	if c.missing != "" {
 		return c.missing, nil
 	}
-	return "", fmt.Errorf("table %s has no column %s (it has %s)", of, strings.Join(c.accepted, " or "), strings.Join(found[of], ", "))
+	return "", fmt.Errorf("table %s has no column %s (it has %s)",
+		of, strings.Join(c.accepted, " or "), strings.Join(found[of], ", "))
 }
 
 func quote(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }

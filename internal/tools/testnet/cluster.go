@@ -33,7 +33,9 @@ func clusterSettings() map[string]section {
 		"hare3": {"preround-delay": "4s", "round-duration": "1s"},
 		"poet":  {"phase-shift": "50s", "cycle-gap": "50s", "grace-period": "20s"},
 		// It ends before the first graceful shutdown of an epoch: a new leader could not continue it.
-		"beacon": {"beacon-proposal-duration": "3s", "beacon-first-voting-round-duration": "4s", "beacon-rounds-number": 2},
+		"beacon": {
+			"beacon-proposal-duration": "3s", "beacon-first-voting-round-duration": "4s", "beacon-rounds-number": 2,
+		},
 	}
 }
 
@@ -43,10 +45,15 @@ var errAttached = errors.New("the nodes of this network run in Kubernetes; use k
 // NODE/values.json for each node, and the bootnode's key. A directory with a wallet is refused.
 func WriteCluster(dir string, nodes int) error {
 	now := time.Now()
-	p := &Plan{Preset: "fastnet", Genesis: now.Add(clusterDelay).UTC().Truncate(time.Second), PoET: clusterPoET, Bootstrap: clusterBootstrap}
+	p := &Plan{
+		Preset: "fastnet", Genesis: now.Add(clusterDelay).UTC().Truncate(time.Second),
+		PoET: clusterPoET, Bootstrap: clusterBootstrap,
+	}
 	for i := range nodes {
 		name := fmt.Sprintf("node-%d", i)
-		p.Nodes = append(p.Nodes, Node{Name: name, Identities: 1, Public: name + "-api:9092", Listen: "/ip4/0.0.0.0/tcp/7513"})
+		p.Nodes = append(p.Nodes, Node{
+			Name: name, Identities: 1, Public: name + "-api:9092", Listen: "/ip4/0.0.0.0/tcp/7513",
+		})
 		if err := os.MkdirAll(filepath.Join(dir, name), 0o700); err != nil {
 			return err
 		}

@@ -14,7 +14,9 @@ type atxCounts struct {
 	byEpoch map[uint32]uint32
 }
 
-func (c atxCounts) ActivationsCount(_ context.Context, r *pb.ActivationsCountRequest, _ ...grpc.CallOption) (*pb.ActivationsCountResponse, error) {
+func (c atxCounts) ActivationsCount(
+	_ context.Context, r *pb.ActivationsCountRequest, _ ...grpc.CallOption,
+) (*pb.ActivationsCountResponse, error) {
 	return &pb.ActivationsCountResponse{Count: c.byEpoch[r.GetEpoch()]}, nil
 }
 

@@ -133,9 +133,10 @@ func ComparisonOf(ctx context.Context, dir string) (c *Comparison, err error) {
 }
 
 func call(ctx context.Context, dir, method, path string, out any) error {
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dir, socketFile))
-	}}}
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(dir, socketFile))
+		}}}
 	r, err := http.NewRequestWithContext(ctx, method, "http://testnet/"+path, http.NoBody)
 	if err != nil {
 		return err

@@ -17,10 +17,11 @@ import (
 // The document is available when the ATXs for its epoch are published, and never changes.
 func TestDocuments_AboutTheFirstBallots(t *testing.T) {
 	stored := []wire.ATXID{{1}, {2}}
-	d := &documents{dir: t.TempDir(), params: network.Fastnet(), last: 2, activations: func(_ context.Context, publish wire.EpochID) ([]wire.ATXID, error) {
-		require.Equal(t, wire.EpochID(1), publish)
-		return stored, nil
-	}}
+	d := &documents{dir: t.TempDir(), params: network.Fastnet(), last: 2,
+		activations: func(_ context.Context, publish wire.EpochID) ([]wire.ATXID, error) {
+			require.Equal(t, wire.EpochID(1), publish)
+			return stored, nil
+		}}
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		d.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))
@@ -47,7 +48,8 @@ func TestDocuments_AboutTheFirstBallots(t *testing.T) {
 func TestDocuments_AfterAnEpochWithoutBlocks(t *testing.T) {
 	d := &documents{dir: t.TempDir(), params: network.Fastnet(), last: 2}
 	d.activations = func(context.Context, wire.EpochID) ([]wire.ATXID, error) { return []wire.ATXID{{1}}, nil }
-	d.params.Genesis.Time = time.Now().Add(d.params.LayerDuration/2 - time.Duration(d.params.FirstLayer(9))*d.params.LayerDuration)
+	d.params.Genesis.Time = time.Now().
+		Add(d.params.LayerDuration/2 - time.Duration(d.params.FirstLayer(9))*d.params.LayerDuration)
 	get := func(path string) *httptest.ResponseRecorder {
 		w := httptest.NewRecorder()
 		d.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, http.NoBody))

@@ -46,7 +46,9 @@ type member struct {
 }
 
 // Start starts all nodes of a plan. program is the path of the smeshery binary.
-func Start(ctx context.Context, dir, program string, plan *Plan, notify func(format string, args ...any)) (*Network, error) {
+func Start(
+	ctx context.Context, dir, program string, plan *Plan, notify func(format string, args ...any),
+) (*Network, error) {
 	n := &Network{Plan: plan, dir: dir, program: program, notify: notify}
 	for i := range plan.Nodes {
 		m, err := n.prepare(i)
@@ -84,7 +86,8 @@ func (n *Network) prepare(i int) (*member, error) {
 		return nil, err
 	}
 	return &member{Node: node, notify: n.notify, process: &process.Process{
-		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home}, Log: filepath.Join(home, "output.log"),
+		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home},
+		Log: filepath.Join(home, "output.log"),
 	}}, nil
 }
 

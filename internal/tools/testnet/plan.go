@@ -261,7 +261,8 @@ func publicServices() []string {
 func (p *Plan) settings(i int) ([]byte, error) {
 	n := &p.Nodes[i]
 	peers := section{
-		"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10), "p2p-private-network": true, "disable-natport": true,
+		"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10),
+		"p2p-private-network": true, "disable-natport": true,
 	}
 	smeshery := section{
 		"identities": n.Identities, "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,

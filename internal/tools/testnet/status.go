@@ -135,7 +135,8 @@ func compare(all []Status) {
 	for i := range all {
 		for _, other := range all {
 			a := &all[i]
-			a.Differs = a.Differs || a.Root != "" && other.Root != "" && a.Applied == other.Applied && a.Root != other.Root
+			a.Differs = a.Differs || a.Root != "" && other.Root != "" && a.Applied == other.Applied &&
+				a.Root != other.Root
 		}
 	}
 }
@@ -164,7 +165,8 @@ func usage(pid int) (memory int64, cpu float64) {
 func Table(all []Status) string {
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast reward\tproblems\tmemory\tCPU")
+	fmt.Fprintln(w, "node\tstate\tlayer\tapplied\tstate root\tpeers\tsynced\tidentities\tbalance\tlast "+
+		"reward\tproblems\tmemory\tCPU")
 	for _, s := range all {
 		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
 		if strings.Trim(root, "0") == "" { // before the first layer with a state

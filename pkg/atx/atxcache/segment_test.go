@@ -19,7 +19,8 @@ func TestSegment_Size(t *testing.T) {
 func TestTags_MatchBytes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		// Few values, some of them adjacent, to detect carries.
-		held := rapid.SliceOfN(rapid.SampledFrom([]byte{2, 3, 4, 5, 0x7f, 0x80, 0x81, 0xfe, 0xff}), 0, bucketSlots).Draw(t, "tags")
+		held := rapid.SliceOfN(rapid.SampledFrom([]byte{2, 3, 4, 5, 0x7f, 0x80, 0x81, 0xfe, 0xff}), 0, bucketSlots).
+			Draw(t, "tags")
 		var packed tags
 		for slot, tag := range held {
 			require.Equal(t, slot, packed.used())

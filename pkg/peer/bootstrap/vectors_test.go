@@ -67,7 +67,8 @@ func outcome(err error) string {
 
 func TestIsWhole_Notations(t *testing.T) {
 	for text, whole := range map[string]bool{
-		"0": true, "-0": true, "7": true, "7.0": true, "70e-1": true, "7e0": true, "1E3": true, "-1": false, "0.5": false,
+		"0": true, "-0": true, "7": true, "7.0": true, "70e-1": true, "7e0": true, "1E3": true,
+		"-1": false, "0.5": false,
 		"7e-1": false, "1e999999999": true, "1e-999999999": false, "0e999999999": true, "-1e999999999": false,
 		"1e99999999999999999999": true,
 	} {
@@ -86,7 +87,9 @@ func FuzzParse(f *testing.F) {
 }
 
 func TestUpdate_EncodedIsParsed(t *testing.T) {
-	for _, u := range []Update{{Epoch: 2, Beacon: wire.Beacon{1, 2, 3, 4}, ActiveSet: []wire.ATXID{{9}, {31: 7}}}, {Epoch: 3}} {
+	for _, u := range []Update{
+		{Epoch: 2, Beacon: wire.Beacon{1, 2, 3, 4}, ActiveSet: []wire.ATXID{{9}, {31: 7}}}, {Epoch: 3},
+	} {
 		parsed, err := Parse(u.Encode(), Version)
 		require.NoError(t, err)
 		require.Equal(t, &u, parsed)

@@ -52,7 +52,8 @@ type Download struct {
 // by id. until is the time from which on lists are complete.
 func NewDownload(params DownloadParams, until time.Time, row *DownloadRow, tries map[wire.ATXID]int) *Download {
 	d := &Download{
-		params: params, until: until, ids: make(map[wire.ATXID]progress, len(tries)), changed: map[wire.ATXID]struct{}{},
+		params: params, until: until,
+		ids: make(map[wire.ATXID]progress, len(tries)), changed: map[wire.ATXID]struct{}{},
 	}
 	for id, n := range tries {
 		d.ids[id] = progress{tries: n}

@@ -352,7 +352,9 @@ func (v *wireValue) coded(t *testing.T, kind string, filled bool) (value, empty 
 	case "OpinionRequest":
 		return &wire.OpinionRequest{Layer: v.Layer, Block: block(v.Block)}, new(wire.OpinionRequest)
 	case "LayerOpinion":
-		return &wire.LayerOpinion{PrevAggHash: wire.Hash32(v.Hash0), Certified: block(v.Certified)}, new(wire.LayerOpinion)
+		return &wire.LayerOpinion{
+			PrevAggHash: wire.Hash32(v.Hash0), Certified: block(v.Certified),
+		}, new(wire.LayerOpinion)
 	}
 	t.Fatalf("unknown type %q", kind)
 	return nil, nil
@@ -549,7 +551,8 @@ func FuzzServe(f *testing.F) {
 	f.Fuzz(func(t *testing.T, protocol uint8, request []byte) {
 		for _, streaming := range []bool{true, false} {
 			var out bytes.Buffer
-			outcome, err := (&Server{Store: store, Streaming: streaming}).Serve(&out, protocols[int(protocol)%len(protocols)], request)
+			outcome, err := (&Server{Store: store, Streaming: streaming}).Serve(&out,
+				protocols[int(protocol)%len(protocols)], request)
 			require.Equal(t, outcome == Answered, err == nil)
 			if outcome == Dropped {
 				require.Empty(t, out.Bytes())
@@ -577,8 +580,12 @@ func FuzzReadIDs(f *testing.F) {
 
 // FuzzReadBatch compares with decoding the whole response at once.
 func FuzzReadBatch(f *testing.F) {
-	batch := wire.RequestBatch{Requests: []wire.RequestMessage{{Hint: wire.HintTX}, {Hint: wire.HintTX, Hash: wire.Hash32{1}}}}
-	reply := wire.ResponseBatch{Responses: []wire.ResponseMessage{{Data: []byte("abc")}, {Hash: wire.Hash32{9}, Data: []byte("z")}}}
+	batch := wire.RequestBatch{
+		Requests: []wire.RequestMessage{{Hint: wire.HintTX}, {Hint: wire.HintTX, Hash: wire.Hash32{1}}},
+	}
+	reply := wire.ResponseBatch{
+		Responses: []wire.ResponseMessage{{Data: []byte("abc")}, {Hash: wire.Hash32{9}, Data: []byte("z")}},
+	}
 	f.Add(codec.MustEncode(&wire.ServerResponse{Data: codec.MustEncode(&reply)}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		items, err := ReadBatch(bytes.NewReader(raw), &batch)
@@ -612,7 +619,9 @@ func BenchmarkServeEpochInfo(b *testing.B) {
 }
 
 func FuzzReadResponse(f *testing.F) {
-	for _, r := range []wire.ServerResponse{{}, {Data: []byte("data")}, {Error: "text"}, {Data: []byte("data"), Error: "text"}} {
+	for _, r := range []wire.ServerResponse{
+		{}, {Data: []byte("data")}, {Error: "text"}, {Data: []byte("data"), Error: "text"},
+	} {
 		f.Add(codec.MustEncode(&r))
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {

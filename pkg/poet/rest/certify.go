@@ -45,7 +45,9 @@ func (r *CertifyRequest) Body() []byte {
 
 // ParseCertified reads a certifier's response. It fails unless the certificate is for
 // the identity, valid at now and signed with the key certifier (spec 03 §15.1).
-func ParseCertified(body []byte, certifier ed25519.PublicKey, node wire.NodeID, now time.Time) (poet.SignedCertificate, error) {
+func ParseCertified(
+	body []byte, certifier ed25519.PublicKey, node wire.NodeID, now time.Time,
+) (poet.SignedCertificate, error) {
 	f, err := parseFields(body)
 	if err != nil {
 		return poet.SignedCertificate{}, err

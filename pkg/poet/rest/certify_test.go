@@ -36,7 +36,8 @@ func TestPostCertificates_Vectors(t *testing.T) {
 			_, err := poet.VerifyCertificate(signed, ed25519.PublicKey(c.PublicKey), c.NodeID, now)
 			requireRule(t, want, err)
 			if c.ResponseJSON != "" {
-				got, err := rest.ParseCertified([]byte(c.ResponseJSON), ed25519.PublicKey(c.PublicKey), c.NodeID.Array32(), now)
+				got, err := rest.ParseCertified([]byte(c.ResponseJSON), ed25519.PublicKey(c.PublicKey),
+					c.NodeID.Array32(), now)
 				requireRule(t, want, err)
 				if want == "" {
 					require.Equal(t, signed, got)

@@ -14,7 +14,8 @@ import (
 // FuzzHandle sends arbitrary requests to a server: every response is JSON with a
 // status, and no unauthorised request is registered.
 func FuzzHandle(f *testing.F) {
-	f.Add("POST", "/v1/submit", []byte(`{"pubkey":"AAAA","nonce":"1e3","deadline":"2024-10-18T13:25:24Z","certificate":{}}`))
+	f.Add("POST", "/v1/submit",
+		[]byte(`{"pubkey":"AAAA","nonce":"1e3","deadline":"2024-10-18T13:25:24Z","certificate":{}}`))
 	f.Add("GET", "/v1/proofs/0", []byte(nil))
 	f.Add("GET", "/v1/proofs//", []byte("{"))
 	f.Add("GET", "/v1/info", []byte("[]"))
@@ -22,8 +23,10 @@ func FuzzHandle(f *testing.F) {
 		rounds := &memory{members: rest.NewMembers(10)}
 		server := rest.Server{
 			Schedule: poet.Schedule{EpochDuration: time.Hour},
-			Gate:     rest.Gate{Certifier: &rest.TrustedKeys{}, Pow: rest.PowRotation{Current: poet.PowParams{Difficulty: 257}}},
-			Rounds:   rounds,
+			Gate: rest.Gate{
+				Certifier: &rest.TrustedKeys{}, Pow: rest.PowRotation{Current: poet.PowParams{Difficulty: 257}},
+			},
+			Rounds: rounds,
 		}
 		got := server.Handle(rest.Request{Method: method, Path: path, Body: body}, 0, time.Unix(0, 0))
 		require.True(t, json.Valid(got.Body), "%s", got.Body)

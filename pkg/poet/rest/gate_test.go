@@ -33,7 +33,9 @@ func TestGate_ChecksChallengeLengthLast(t *testing.T) {
 		{func(*rest.SubmitRequest) {}, "invalid challenge"},
 	} {
 		for _, size := range []int{0, 31, 33} {
-			r := rest.SubmitRequest{Prefix: []byte("prefix"), Challenge: make([]byte, size), Pubkey: key.Public().(ed25519.PublicKey)}
+			r := rest.SubmitRequest{
+				Prefix: []byte("prefix"), Challenge: make([]byte, size), Pubkey: key.Public().(ed25519.PublicKey),
+			}
 			r.Signature = ed25519.Sign(key, slices.Concat(r.Prefix, r.Challenge))
 			c.spoil(&r)
 			status := gate.Check(&r, now, now)

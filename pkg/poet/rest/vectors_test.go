@@ -111,7 +111,8 @@ func TestSubmit_Vectors(t *testing.T) {
 		c.registrationTime = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		server := c.server(t)
 		for _, s := range c.Steps {
-			got := server.Handle(rest.Request{Method: s.Method, Path: s.Path, Body: []byte(s.RequestBody)}, 0, c.registrationTime)
+			got := server.Handle(rest.Request{Method: s.Method, Path: s.Path, Body: []byte(s.RequestBody)}, 0,
+				c.registrationTime)
 			if s.UpstreamQuirk {
 				require.Equal(t, 400, got.Status, s.Name)
 				require.Contains(t, string(got.Body), `"code":3`)
@@ -162,7 +163,9 @@ func TestRoundClose_Vectors(t *testing.T) {
 	vectors.Run(t, "poet/round_close", func(t *testing.T, c closeCase) {
 		open := rest.NewMembers(1 << 32)
 		for _, r := range c.Registrations {
-			_, err := open.Add(poet.Registration{NodeID: wire.NodeID(r.NodeID.Array32()), Challenge: r.Challenge.Array32()})
+			_, err := open.Add(poet.Registration{
+				NodeID: wire.NodeID(r.NodeID.Array32()), Challenge: r.Challenge.Array32(),
+			})
 			require.NoError(t, err)
 		}
 		closed := open.Close()

@@ -81,7 +81,9 @@ func Order(last, layer wire.LayerID) error {
 // Prepare reads the input of a layer. It fails with *Missing if objects are not stored.
 // Before Machine.Apply, the caller may verify signatures on several cores with
 // Machine.Preverify.
-func (x *Executor) Prepare(layer wire.LayerID, shares []wire.AnyReward, txs []wire.TransactionID, reader Reader) (vm.Input, error) {
+func (x *Executor) Prepare(
+	layer wire.LayerID, shares []wire.AnyReward, txs []wire.TransactionID, reader Reader,
+) (vm.Input, error) {
 	in := vm.Input{Layer: layer}
 	var missing Missing
 	if err := prepareTxs(&in, &missing, txs, reader); err != nil {
@@ -139,7 +141,9 @@ func (x *Executor) prepareRewards(in *vm.Input, missing *Missing, shares []wire.
 			Smesher: b.Smesher, Coinbase: b.Coinbase, Num: weight.Num, Denom: weight.Denom,
 		})
 	}
-	slices.SortStableFunc(in.Rewards, func(a, b rewards.Share) int { return bytes.Compare(a.Coinbase[:], b.Coinbase[:]) })
+	slices.SortStableFunc(in.Rewards, func(a, b rewards.Share) int {
+		return bytes.Compare(a.Coinbase[:], b.Coinbase[:])
+	})
 	return nil
 }
 
@@ -166,7 +170,9 @@ func (x *Executor) Execute(last, layer wire.LayerID, block *wire.Block, reader R
 
 // ExecuteOptimistic applies transactions and returns a block with the executed ones,
 // including failed ones (spec 07 §9.3).
-func (x *Executor) ExecuteOptimistic(last wire.LayerID, proposed wire.InnerBlock, reader Reader) (wire.Block, vm.Effects, error) {
+func (x *Executor) ExecuteOptimistic(
+	last wire.LayerID, proposed wire.InnerBlock, reader Reader,
+) (wire.Block, vm.Effects, error) {
 	if err := Order(last, proposed.LayerIndex); err != nil {
 		return wire.Block{}, vm.Effects{}, err
 	}

@@ -142,7 +142,8 @@ func (d *database) write(e vm.Effects) {
 
 func (d *database) revert(to wire.LayerID) {
 	for a, versions := range d.accounts {
-		if d.accounts[a] = slices.DeleteFunc(versions, func(v wire.Account) bool { return v.Layer > to }); len(d.accounts[a]) == 0 {
+		if d.accounts[a] = slices.DeleteFunc(versions,
+			func(v wire.Account) bool { return v.Layer > to }); len(d.accounts[a]) == 0 {
 			delete(d.accounts, a)
 		}
 	}

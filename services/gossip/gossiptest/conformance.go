@@ -78,7 +78,8 @@ func start(t *testing.T, nodes []gossip.Network) *network {
 // publish publishes a message of the first node. Like a service, it retries while the
 // network is not ready.
 func (w *network) publish(t *testing.T, topic contract.GossipTopic, body string) {
-	require.Eventually(t, func() bool { return w.nodes[0].Publish(topic, []byte(body)) == nil }, patience, time.Millisecond)
+	require.Eventually(t, func() bool { return w.nodes[0].Publish(topic, []byte(body)) == nil }, patience,
+		time.Millisecond)
 }
 
 // serve replies with the request. The reply to "slow" never comes; after that to "partial"

@@ -36,7 +36,8 @@ func badLink(t *testing.T) {
 	require.NoError(t, err)
 	link.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
 	require.NoError(t, unix.IoctlIfreq(fd, unix.TUNSETIFF, link))
-	out, err := exec.Command("sh", "-c", "ip link set lo up && ip addr add "+here+"/24 dev link0 && ip link set link0 up").CombinedOutput()
+	out, err := exec.Command("sh", "-c", "ip link set lo up && ip addr add "+here+
+		"/24 dev link0 && ip link set link0 up").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 
 	type packet struct {

@@ -25,7 +25,9 @@ func TestBlocked_PeersAreDisconnectedUntilTheyAreAllowed(t *testing.T) {
 		_ = other.libp2p.Connect(t.Context(), h.libp2p.Peerstore().PeerInfo(h.libp2p.ID())) // may only seem to succeed
 		require.Eventually(t, func() bool { return len(client.Peers())+len(server.Peers()) == 0 }, patience, tick)
 		block(t, h, "")
-		require.Eventually(t, func() bool { return len(client.Peers()) == 1 && len(server.Peers()) == 1 }, patience, tick)
+		require.Eventually(t, func() bool {
+			return len(client.Peers()) == 1 && len(server.Peers()) == 1
+		}, patience, tick)
 	}
 }
 

@@ -56,7 +56,9 @@ func (l *location) get() (udp, tcp contract.NATType, r contract.Reachability) {
 
 // locate returns a function that follows the events about the host's location until ctx ends.
 func (h *Host) locate() (follow func(context.Context), err error) {
-	events, err := h.libp2p.EventBus().Subscribe([]any{new(event.EvtNATDeviceTypeChanged), new(event.EvtLocalReachabilityChanged)})
+	events, err := h.libp2p.EventBus().Subscribe([]any{
+		new(event.EvtNATDeviceTypeChanged), new(event.EvtLocalReachabilityChanged),
+	})
 	if err != nil {
 		return nil, fmt.Errorf("events of libp2p: %w", err)
 	}

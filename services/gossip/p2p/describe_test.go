@@ -28,7 +28,9 @@ func TestHost_AcceptsWhenItServes(t *testing.T) {
 	require.NoError(t, err)
 	go func() { connected <- client.libp2p.Connect(t.Context(), infos[0]) }()
 	require.Never(t, func() bool { return len(connected) > 0 }, 50*time.Millisecond, tick)
-	run(t, server, gossip.Handlers{Serve: map[string]gossip.ServeFunc{"a/1": respondWith(func(r []byte) ([]byte, error) { return r, nil })}})
+	run(t, server, gossip.Handlers{
+		Serve: map[string]gossip.ServeFunc{"a/1": respondWith(func(r []byte) ([]byte, error) { return r, nil })},
+	})
 	require.NoError(t, <-connected)
 	reply, err := ask(client, server, []byte("x"))
 	require.NoError(t, err)
@@ -36,9 +38,10 @@ func TestHost_AcceptsWhenItServes(t *testing.T) {
 }
 
 func TestDescribe(t *testing.T) {
-	client, server := pair(t, func(c *Config) { c.DisableDHT, c.ForceDHTServer = false, true }, map[string]gossip.ServeFunc{
-		"a/1": respondWith(func(r []byte) ([]byte, error) { return make([]byte, 1000), nil }),
-	})
+	client, server := pair(t, func(c *Config) { c.DisableDHT, c.ForceDHTServer = false, true },
+		map[string]gossip.ServeFunc{
+			"a/1": respondWith(func(r []byte) ([]byte, error) { return make([]byte, 1000), nil }),
+		})
 	for _, size := range []int{1, 1, peer.MaxRequest + 1} {
 		_, err := ask(client, server, make([]byte, size))
 		require.Equal(t, size > peer.MaxRequest, err != nil)
@@ -61,7 +64,9 @@ func TestDescribe(t *testing.T) {
 	require.Contains(t, server.Addrs()[0], p.Connections[0].Address)
 	require.Greater(t, of.Traffic["a/1"].Received, uint64(2000))
 	require.Greater(t, of.Traffic[contract.TotalTraffic].Received, of.Traffic["a/1"].Received)
-	require.Eventually(t, func() bool { return client.Describe().Peers[0].Traffic.ReceiveRate.Short > 0 }, patience, tick)
+	require.Eventually(t, func() bool {
+		return client.Describe().Peers[0].Traffic.ReceiveRate.Short > 0
+	}, patience, tick)
 	require.True(t, server.Describe().DHTServer)
 	require.False(t, server.Describe().Peers[0].Connections[0].Outbound)
 
@@ -86,7 +91,8 @@ func TestLocation(t *testing.T) {
 	require.NoError(t, reachable.Emit(event.EvtLocalReachabilityChanged{Reachability: network.ReachabilityPrivate}))
 	require.Eventually(t, func() bool {
 		of := h.Describe()
-		return of.NATUDP == contract.NATCone && of.NATTCP == contract.NATSymmetric && of.Reachability == contract.Private
+		return of.NATUDP == contract.NATCone && of.NATTCP == contract.NATSymmetric &&
+			of.Reachability == contract.Private
 	}, patience, tick)
 	require.False(t, h.needsPeers(), "TCP is the only transport, and no peer can connect through its NAT")
 	require.NoError(t, reachable.Emit(event.EvtLocalReachabilityChanged{Reachability: network.ReachabilityPublic}))
@@ -121,8 +127,12 @@ func TestMetrics(t *testing.T) {
 	run(t, other, gossip.Handlers{})
 	requirePeers(t, other, 1)
 	require.NoError(t, other.Publish(contract.TopicATX, []byte("x")))
-	for _, want := range []string{"connections inbound 1", "mesh_peers atx 1", "peer_messages_total accepted atx 1", "validation_seconds atx 1"} {
-		require.Eventually(t, func() bool { return slices.Contains(samples(t, registry), metricPrefix+want) }, patience, tick, want)
+	for _, want := range []string{
+		"connections inbound 1", "mesh_peers atx 1", "peer_messages_total accepted atx 1", "validation_seconds atx 1",
+	} {
+		require.Eventually(t, func() bool {
+			return slices.Contains(samples(t, registry), metricPrefix+want)
+		}, patience, tick, want)
 	}
 	_, err = Listen(localConfig(t), Deps{Registry: registry})
 	require.ErrorContains(t, err, "duplicate")
@@ -141,7 +151,9 @@ func TestMetrics_OfTheTransport(t *testing.T) {
 	requirePeers(t, other, 1)
 	for _, name := range []string{"tcp_connections_new_total incoming ", "tcp_rtt "} {
 		require.Condition(t, func() bool {
-			return slices.ContainsFunc(samples(t, registry), func(s string) bool { return strings.HasPrefix(s, metricPrefix+name) })
+			return slices.ContainsFunc(samples(t, registry), func(s string) bool {
+				return strings.HasPrefix(s, metricPrefix+name)
+			})
 		}, name)
 	}
 }

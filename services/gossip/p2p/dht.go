@@ -30,7 +30,8 @@ func (h *Host) startDHT(ctx context.Context) (*dht.IpfsDHT, error) {
 		dht.MaxRecordAge(48 * time.Hour),
 	}
 	if !h.cfg.PrivateNetwork {
-		options = append(options, dht.QueryFilter(dht.PublicQueryFilter), dht.RoutingTableFilter(dht.PublicRoutingTableFilter))
+		options = append(options, dht.QueryFilter(dht.PublicQueryFilter),
+			dht.RoutingTableFilter(dht.PublicRoutingTableFilter))
 	}
 	d, err := dht.New(ctx, h.libp2p, options...)
 	if err != nil {

@@ -46,7 +46,8 @@ type Backoff struct{ Min, Max time.Duration }
 
 // strategy returns a random delay of up to 5^n seconds after n attempts.
 func (b Backoff) strategy() backoff.BackoffFactory {
-	return backoff.NewExponentialBackoff(b.Min, b.Max, backoff.FullJitter, time.Second, 5, 0, oldrand.NewSource(rand.Int64()))
+	return backoff.NewExponentialBackoff(b.Min, b.Max, backoff.FullJitter, time.Second, 5, 0,
+		oldrand.NewSource(rand.Int64()))
 }
 
 // dialCache is the number of found peers whose dials are delayed.
@@ -54,7 +55,8 @@ const dialCache = 100
 
 func defaultDiscoveryConfig() DiscoveryConfig {
 	return DiscoveryConfig{
-		AdvertiseDelay: time.Hour, AdvertiseInterval: 2 * time.Hour, AdvertiseSpread: time.Hour, AdvertiseRetry: time.Minute,
+		AdvertiseDelay: time.Hour, AdvertiseInterval: 2 * time.Hour,
+		AdvertiseSpread: time.Hour, AdvertiseRetry: time.Minute,
 		SearchPause: time.Minute, DialTimeout: 2 * time.Minute,
 		SearchBackoff: Backoff{time.Minute, time.Hour}, DialBackoff: Backoff{10 * time.Second, time.Hour},
 	}
@@ -150,5 +152,6 @@ func (h *Host) public() bool {
 func (h *Host) needsPeers() bool {
 	udp, tcp, r := h.location.get()
 	return len(h.Peers()) < h.cfg.LowPeers &&
-		(r == contract.Public || h.cfg.QUIC && udp != contract.NATSymmetric || h.cfg.TCP && tcp != contract.NATSymmetric)
+		(r == contract.Public || h.cfg.QUIC && udp != contract.NATSymmetric ||
+			h.cfg.TCP && tcp != contract.NATSymmetric)
 }

@@ -95,7 +95,11 @@ func attacks() []attack {
 	large, tiny := publish(peer.TopicATX, make([]byte, 1<<20)), publish(peer.TopicATX, make([]byte, 64))
 	burst := framed(slices.Repeat(tiny, 5*maxPart))
 	return []attack{
-		{"garbage", send(func(n int) []byte { return framed(publish(peer.TopicATX, fmt.Append([]byte("garbage"), n))) }), true},
+		{
+			"garbage", send(func(n int) []byte {
+				return framed(publish(peer.TopicATX, fmt.Append([]byte("garbage"), n)))
+			}), true,
+		},
 		{"duplicates", repeat(large), true},
 		{"small duplicates", repeat(slices.Repeat(tiny, 20_000)), true},
 		{"empty messages", repeat(fields(2, nil)), true},
@@ -200,10 +204,13 @@ func (f *flooded) measure(t testing.TB) (p99 time.Duration, memory uint64) {
 	var all []time.Duration
 	for i := range *honestMessages {
 		<-ticker.C
-		require.NoError(t, f.honest.Publish(contract.TopicProposal, binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano()))))
+		require.NoError(t, f.honest.Publish(contract.TopicProposal,
+			binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixNano()))))
 		if i%20 == 0 {
 			used := []runtimemetrics.Sample{ // unlike ReadMemStats, these do not stop the victim
-				{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"},
+				{Name: "/memory/classes/heap/objects:bytes"}, {Name: "/memory/classes/heap/unused:bytes"}, {
+					Name: "/memory/classes/heap/stacks:bytes",
+				},
 			}
 			runtimemetrics.Read(used)
 			memory = max(memory, used[0].Value.Uint64()+used[1].Value.Uint64()+used[2].Value.Uint64())
@@ -229,7 +236,9 @@ func (a *attack) start(t testing.TB, victim *Host) (drops *atomic.Int64, stop fu
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	drops = new(atomic.Int64)
-	attacker.libp2p.Network().Notify(&network.NotifyBundle{DisconnectedF: func(network.Network, network.Conn) { drops.Add(1) }})
+	attacker.libp2p.Network().Notify(&network.NotifyBundle{
+		DisconnectedF: func(network.Network, network.Conn) { drops.Add(1) },
+	})
 	go func() {
 		defer close(ended)
 		for ; ctx.Err() == nil; <-turn {
@@ -251,7 +260,8 @@ func (f *flooded) during(t testing.TB, a *attack) (p99 time.Duration, memory uin
 	drops, stop := a.start(t, f.victim)
 	defer stop()
 	p99, memory = f.measure(t)
-	t.Logf("%-22s p99 %8s, memory %4d MiB, dropped %d times", a.name, p99.Round(time.Microsecond), memory>>20, drops.Load())
+	t.Logf("%-22s p99 %8s, memory %4d MiB, dropped %d times", a.name, p99.Round(time.Microsecond), memory>>20,
+		drops.Load())
 	if a.dropped {
 		require.Eventually(t, func() bool { return drops.Load() > 0 }, patience, tick)
 	} else {

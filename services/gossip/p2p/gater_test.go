@@ -16,7 +16,9 @@ func TestGater_BlockedNetworks(t *testing.T) {
 		c.PrivateNetwork, c.Direct = private, []string{direct}
 		c.Blocklist = []netip.Prefix{netip.MustParsePrefix("198.51.100.0/24")}
 		h := listen(t, c)
-		for address, allowed := range map[string]bool{"/ip4/198.51.100.9/tcp/1": private, "/ip4/127.0.0.1/tcp/1": true} {
+		for address, allowed := range map[string]bool{
+			"/ip4/198.51.100.9/tcp/1": private, "/ip4/127.0.0.1/tcp/1": true,
+		} {
 			a := multiaddr.StringCast(address)
 			require.Equal(t, allowed, h.gate.InterceptAddrDial("other", a))
 			require.True(t, h.gate.InterceptAddrDial(h.direct[0].ID, a))

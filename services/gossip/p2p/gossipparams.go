@@ -27,7 +27,8 @@ func (h *Host) gossipOptions() []pubsub.Option {
 		pubsub.WithMessageIdFn(messageID),
 		pubsub.WithNoAuthor(),
 		pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign),
-		pubsub.WithGossipSubProtocols(protocol.ConvertFromStrings(peer.GossipProtocols()), pubsub.GossipSubDefaultFeatures),
+		pubsub.WithGossipSubProtocols(protocol.ConvertFromStrings(peer.GossipProtocols()),
+			pubsub.GossipSubDefaultFeatures),
 		pubsub.WithMaxMessageSize(c.MaxMessageSize),
 		pubsub.WithPeerOutboundQueueSize(c.OutboundQueue),
 		pubsub.WithValidateQueueSize(c.Queue),
@@ -83,7 +84,8 @@ func gossipParams(p peer.GossipParams) pubsub.GossipSubParams {
 	out.PrunePeers, out.Connectors = p.PrunePeers, p.Connectors
 	out.MaxPendingConnections, out.ConnectionTimeout = p.MaxPendingConnections, p.ConnectionTimeout
 	out.DirectConnectTicks, out.DirectConnectInitialDelay = uint64(p.DirectConnectTicks), p.DirectConnectInitialDelay
-	out.OpportunisticGraftTicks, out.OpportunisticGraftPeers = uint64(p.OpportunisticGraftTicks), p.OpportunisticGraftPeers
+	out.OpportunisticGraftTicks, out.OpportunisticGraftPeers = uint64(p.OpportunisticGraftTicks),
+		p.OpportunisticGraftPeers
 	out.GraftFloodThreshold = p.GraftFloodThreshold
 	out.MaxIHaveLength, out.MaxIHaveMessages = p.MaxIHaveLength, p.MaxIHaveMessages
 	out.IWantFollowupTime = p.IWantFollowupTime
@@ -104,8 +106,10 @@ func (h *Host) scoreParams() (*pubsub.PeerScoreParams, *pubsub.PeerScoreThreshol
 		topics[name] = topicScoreParams(p.Topic)
 	}
 	return &pubsub.PeerScoreParams{
-			Topics:                    topics,
-			AppSpecificScore:          func(id libpeer.ID) float64 { return peer.AppScore(h.cfg.Bootnode, bootnodes[id]) },
+			Topics: topics,
+			AppSpecificScore: func(id libpeer.ID) float64 {
+				return peer.AppScore(h.cfg.Bootnode, bootnodes[id])
+			},
 			AppSpecificWeight:         1,
 			BehaviourPenaltyWeight:    p.BehaviourWeight,
 			BehaviourPenaltyThreshold: p.BehaviourThreshold,

@@ -22,7 +22,10 @@ func (s script) Read(p []byte) (int, error) { return s.in.Read(p) }
 
 // Gossip reads all that a peer sent, in parts that each have whole fields.
 func FuzzGuardedStream(f *testing.F) {
-	for _, rpc := range [][]byte{{}, publish(peer.TopicATX, []byte("x")), bytes.Repeat(publish(peer.TopicATX, nil), 2*maxPart), {3<<3 | 2, 2, 8, 1}, {0xff}} {
+	for _, rpc := range [][]byte{
+		{}, publish(peer.TopicATX, []byte("x")), bytes.Repeat(publish(peer.TopicATX, nil), 2*maxPart),
+		{3<<3 | 2, 2, 8, 1}, {0xff},
+	} {
 		f.Add(rpc)
 	}
 	f.Fuzz(func(t *testing.T, rpc []byte) {

@@ -176,7 +176,8 @@ func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 		if err != nil {
 			return nil, fmt.Errorf("advertised address: %w", err)
 		}
-		options = append(options, libp2p.AddrsFactory(func([]multiaddr.Multiaddr) []multiaddr.Multiaddr { return advertised }))
+		options = append(options,
+			libp2p.AddrsFactory(func([]multiaddr.Multiaddr) []multiaddr.Multiaddr { return advertised }))
 	}
 	return options, nil
 }

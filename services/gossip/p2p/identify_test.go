@@ -15,13 +15,15 @@ import (
 // A peer sees the protocols that it would see of a go-spacemesh node.
 func TestIdentify_Vectors(t *testing.T) {
 	settings := map[string]func(*Config){
-		"default tcp":                        func(*Config) {},
-		"relay enabled":                      func(c *Config) { c.Relay.Enable = true },
-		"relay server":                       func(c *Config) { c.Relay.Enable, c.Relay.Server.Enable = true, true },
-		"reachability private, holepunching": func(c *Config) { c.Relay.Enable, c.Reachability = true, peer.ReachabilityPrivate },
-		"force dht server":                   func(c *Config) { c.ForceDHTServer = true },
-		"bootnode":                           func(c *Config) { c.Bootnode = true },
-		"dht disabled":                       func(c *Config) { c.DisableDHT = true },
+		"default tcp":   func(*Config) {},
+		"relay enabled": func(c *Config) { c.Relay.Enable = true },
+		"relay server":  func(c *Config) { c.Relay.Enable, c.Relay.Server.Enable = true, true },
+		"reachability private, holepunching": func(c *Config) {
+			c.Relay.Enable, c.Reachability = true, peer.ReachabilityPrivate
+		},
+		"force dht server": func(c *Config) { c.ForceDHTServer = true },
+		"bootnode":         func(c *Config) { c.Bootnode = true },
+		"dht disabled":     func(c *Config) { c.DisableDHT = true },
 	}
 	vectors.Run(t, "p2p/identify", func(t *testing.T, c struct {
 		Name      string   `json:"name"`

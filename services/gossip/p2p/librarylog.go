@@ -58,7 +58,9 @@ func (h libraryHandler) WithGroup(name string) slog.Handler {
 // zapHandler passes the records of go-log, which the DHT uses, to a slog.Handler.
 type zapHandler struct{ slog.Handler }
 
-var zapLevels = map[zapcore.Level]slog.Level{zapcore.DebugLevel: slog.LevelDebug, zapcore.InfoLevel: slog.LevelInfo, zapcore.WarnLevel: slog.LevelWarn}
+var zapLevels = map[zapcore.Level]slog.Level{
+	zapcore.DebugLevel: slog.LevelDebug, zapcore.InfoLevel: slog.LevelInfo, zapcore.WarnLevel: slog.LevelWarn,
+}
 
 func slogLevel(level zapcore.Level) slog.Level {
 	if l, ok := zapLevels[level]; ok {

@@ -38,7 +38,9 @@ func TestLogLibraries_FromALevelOn(t *testing.T) {
 	t.Cleanup(func() { logLibraries(slog.New(slog.DiscardHandler), slog.LevelInfo) })
 	logLibraries(log, slog.LevelDebug)
 	table := golog.Logger("level of a table")
-	for level, want := range map[slog.Level]int{slog.LevelDebug: 6, slog.LevelInfo: 4, slog.LevelWarn: 2, slog.LevelError: 0} {
+	for level, want := range map[slog.Level]int{
+		slog.LevelDebug: 6, slog.LevelInfo: 4, slog.LevelWarn: 2, slog.LevelError: 0,
+	} {
 		out.Reset()
 		logLibraries(log, level)
 		host := gologshim.Logger("level " + level.String()) // it has the handler of its first record

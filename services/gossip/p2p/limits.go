@@ -22,13 +22,17 @@ const (
 // machine's (spec 08 §2.6).
 func (c *Config) totalLimits() rcmgr.ConcreteLimitConfig {
 	l, high := rcmgr.DefaultLimits, c.HighPeers
-	for _, base := range []*rcmgr.BaseLimit{&l.SystemBaseLimit, &l.ServiceBaseLimit, &l.ProtocolBaseLimit, &l.StreamBaseLimit} {
+	for _, base := range []*rcmgr.BaseLimit{
+		&l.SystemBaseLimit, &l.ServiceBaseLimit, &l.ProtocolBaseLimit, &l.StreamBaseLimit,
+	} {
 		base.StreamsInbound, base.StreamsOutbound, base.Streams = 8*high, 8*high, 16*high
 	}
 	all := &l.SystemBaseLimit
 	all.ConnsInbound, all.ConnsOutbound, all.Conns, all.FD = high, high, 2*high, 2*high
 	if !c.AutoScale {
-		for _, more := range []*rcmgr.BaseLimitIncrease{&l.SystemLimitIncrease, &l.ServiceLimitIncrease, &l.ProtocolLimitIncrease} {
+		for _, more := range []*rcmgr.BaseLimitIncrease{
+			&l.SystemLimitIncrease, &l.ServiceLimitIncrease, &l.ProtocolLimitIncrease,
+		} {
 			*more = rcmgr.BaseLimitIncrease{Memory: more.Memory}
 		}
 	}
@@ -45,7 +49,9 @@ func (c *Config) connectionManager() (connmgr.ConnManager, error) {
 // resourceManager limits what a single peer can occupy, and, if the settings ask for it, what all
 // peers can.
 func (c *Config) resourceManager() (network.ResourceManager, error) {
-	limits := rcmgr.PartialLimitConfig{PeerDefault: rcmgr.ResourceLimits{Conns: maxPeerConnections, StreamsInbound: maxPeerStreams}}
+	limits := rcmgr.PartialLimitConfig{
+		PeerDefault: rcmgr.ResourceLimits{Conns: maxPeerConnections, StreamsInbound: maxPeerStreams},
+	}
 	defaults := rcmgr.InfiniteLimits
 	if !c.DisableResourceManager {
 		defaults = c.totalLimits()
@@ -53,10 +59,13 @@ func (c *Config) resourceManager() (network.ResourceManager, error) {
 	address := 2 * c.HighPeers
 	few := rate.Limit{RPS: maxConnectionRate, Burst: address}
 	m, err := rcmgr.NewResourceManager(rcmgr.NewFixedLimiter(limits.Build(defaults)), rcmgr.WithMetricsDisabled(),
-		rcmgr.WithNetworkPrefixLimit([]rcmgr.NetworkPrefixLimit{}, []rcmgr.NetworkPrefixLimit{}), // this machine has the same
-		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: address}}, []rcmgr.ConnLimitPerSubnet{{PrefixLength: 64, ConnCount: address}}),
+		// this machine has the same
+		rcmgr.WithNetworkPrefixLimit([]rcmgr.NetworkPrefixLimit{}, []rcmgr.NetworkPrefixLimit{}),
+		rcmgr.WithLimitPerSubnet([]rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: address}},
+			[]rcmgr.ConnLimitPerSubnet{{PrefixLength: 64, ConnCount: address}}),
 		rcmgr.WithConnRateLimiters(&rate.Limiter{SubnetRateLimiter: rate.SubnetLimiter{
-			IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: few}}, IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 64, Limit: few}},
+			IPv4SubnetLimits: []rate.SubnetLimit{{PrefixLength: 32, Limit: few}},
+			IPv6SubnetLimits: []rate.SubnetLimit{{PrefixLength: 64, Limit: few}},
 		}}))
 	if err != nil {
 		return nil, fmt.Errorf("resource limits: %w", err)

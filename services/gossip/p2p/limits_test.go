@@ -19,7 +19,8 @@ func TestResourceManager_Scales(t *testing.T) {
 		require.NoError(t, err)
 		opened := 0
 		for ; opened < enough; opened++ {
-			if _, err := m.OpenConnection(network.DirInbound, true, multiaddr.StringCast(fmt.Sprintf("/ip4/1.2.3.%d/tcp/1", opened))); err != nil {
+			if _, err := m.OpenConnection(network.DirInbound, true,
+				multiaddr.StringCast(fmt.Sprintf("/ip4/1.2.3.%d/tcp/1", opened))); err != nil {
 				break
 			}
 		}

@@ -20,7 +20,10 @@ type mesh struct {
 }
 
 func newMesh(names map[contract.GossipTopic]string, metrics *hostMetrics) *mesh {
-	m := &mesh{metrics: metrics, names: make(map[string]contract.GossipTopic), topics: make(map[string]map[libpeer.ID]struct{})}
+	m := &mesh{
+		metrics: metrics,
+		names:   make(map[string]contract.GossipTopic), topics: make(map[string]map[libpeer.ID]struct{}),
+	}
 	for topic, name := range names {
 		m.names[name] = topic
 	}

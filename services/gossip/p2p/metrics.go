@@ -63,12 +63,14 @@ func newMetrics(h *Host) *hostMetrics {
 		host:     h,
 		messages: counter("peer_messages_total", "Messages of peers, by topic and outcome.", "topic", "outcome"),
 		validate: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: metricPrefix + "validation_seconds", Help: "Time until the owner of a topic has validated a peer's message.",
+			Name:    metricPrefix + "validation_seconds",
+			Help:    "Time until the owner of a topic has validated a peer's message.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
 		}, []string{"topic"}),
 		dropped: counter("dropped_requests_total", "Requests of peers above the limits of their protocol.", "protocol"),
 		unsent: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: metricPrefix + "unsent_messages_total", Help: "Messages that were not sent to a peer, because its queue was full.",
+			Name: metricPrefix + "unsent_messages_total",
+			Help: "Messages that were not sent to a peer, because its queue was full.",
 		}),
 		dials: counter("dials_total", "Dialled peers, by outcome.", "outcome"),
 		pings: counter("pings_total", "Pings of the peers that the settings name, by outcome.", "outcome"),
@@ -76,12 +78,14 @@ func newMetrics(h *Host) *hostMetrics {
 			Name: metricPrefix + "penalised_peers", Help: "Peers whose gossip score is below a threshold.",
 		}, []string{"threshold"}),
 		clock: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: metricPrefix + "clock_offset_seconds", Help: "By how much the peers' clocks are ahead of the local one, as their median.",
+			Name: metricPrefix + "clock_offset_seconds",
+			Help: "By how much the peers' clocks are ahead of the local one, as their median.",
 		}),
 		connections: read("connections", "Connections with peers, by direction.", "direction"),
 		streams:     read("streams", "Open streams, by protocol.", "protocol"),
-		traffic:     read("traffic_bytes_total", "Transferred bytes, by protocol and direction.", "protocol", "direction"),
-		mesh:        read("mesh_peers", "Peers that relay a topic.", "topic"),
+		traffic: read("traffic_bytes_total", "Transferred bytes, by protocol and direction.",
+			"protocol", "direction"),
+		mesh: read("mesh_peers", "Peers that relay a topic.", "topic"),
 	}
 	for topic := range topicNames(&h.cfg.Network) {
 		for _, o := range []string{accepted, duplicate, ignored, rejected, throttled} {
@@ -131,7 +135,8 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 	for protocol, t := range m.host.activity.protocolTraffic() {
 		if protocol != contract.TotalTraffic {
 			to <- prometheus.MustNewConstMetric(m.traffic, prometheus.CounterValue, float64(t.Sent), protocol, "sent")
-			to <- prometheus.MustNewConstMetric(m.traffic, prometheus.CounterValue, float64(t.Received), protocol, "received")
+			to <- prometheus.MustNewConstMetric(m.traffic, prometheus.CounterValue, float64(t.Received), protocol,
+				"received")
 		}
 	}
 	if p := m.host.pubsub.Load(); p != nil {

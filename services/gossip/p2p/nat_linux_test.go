@@ -74,7 +74,8 @@ func TestNAT_Host(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal([]byte(os.Getenv(natVariable)), &n))
 	c := DefaultConfig(network.Fastnet())
-	c.Dir, c.Listen, c.TCP, c.QUIC, c.Bootnodes, c.MinPeers = n.Dir, []string{n.Listen}, !n.QUIC, n.QUIC, n.Bootnodes, len(n.Bootnodes)
+	c.Dir, c.Listen, c.TCP, c.QUIC, c.Bootnodes, c.MinPeers = n.Dir, []string{n.Listen}, !n.QUIC, n.QUIC, n.Bootnodes,
+		len(n.Bootnodes)
 	c.DisableNATPort, c.DisableDHT, c.DisableTimeCheck = true, true, true
 	c.Relay.Enable, c.Relay.Server.Enable, c.Reachability = true, n.Server, peer.ReachabilityPublic
 	if !n.Server {
@@ -136,15 +137,20 @@ func TestNAT_AsRoot(t *testing.T) {
 			relay := natHost{Listen: "/ip4/5.5.5.1" + transport, QUIC: quic, Server: true}.start(t, prefix+"relay")
 			require.Eventually(t, func() bool { return relay().ID != "" }, patience, 10*tick)
 			address := "/ip4/5.5.5.1" + transport + "/p2p/" + relay().ID
-			home := natHost{Listen: "/ip4/0.0.0.0" + transport, QUIC: quic, Relay: address, Bootnodes: []string{address}}
+			home := natHost{
+				Listen: "/ip4/0.0.0.0" + transport, QUIC: quic, Relay: address, Bootnodes: []string{address},
+			}
 			first := home.start(t, prefix+"home1")
 			relayed := func(a string) bool { return strings.HasSuffix(a, "/p2p-circuit") }
-			require.Eventually(t, func() bool { return slices.ContainsFunc(first().Known, relayed) }, 2*patience, 10*tick)
+			require.Eventually(t, func() bool {
+				return slices.ContainsFunc(first().Known, relayed)
+			}, 2*patience, 10*tick)
 			home.Bootnodes = append(home.Bootnodes, address+"/p2p-circuit/p2p/"+first().ID)
 			second := home.start(t, prefix+"home2")
 			require.Eventually(t, func() bool {
 				return slices.ContainsFunc(second().Peers, func(p contract.HostPeer) bool {
-					return p.ID == first().ID && slices.ContainsFunc(p.Connections, func(c contract.HostConnection) bool { return c.Punched && !c.Relayed })
+					return p.ID == first().ID && slices.ContainsFunc(p.Connections,
+						func(c contract.HostConnection) bool { return c.Punched && !c.Relayed })
 				})
 			}, 2*patience, 10*tick)
 		})

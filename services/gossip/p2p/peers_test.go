@@ -23,7 +23,9 @@ func TestPeers_AreFoundInTheDHT(t *testing.T) {
 		c.Dir, c.Bootnodes, c.MinPeers = t.TempDir(), first.Addrs(), 2
 		h := listen(t, c)
 		run(t, h, gossip.Handlers{})
-		require.Eventually(t, func() bool { return len(h.Peers()) == i+1 && first.dht.RoutingTable().Size() == i+1 }, patience, tick)
+		require.Eventually(t, func() bool {
+			return len(h.Peers()) == i+1 && first.dht.RoutingTable().Size() == i+1
+		}, patience, tick)
 	}
 }
 

@@ -21,6 +21,8 @@ func TestPing_FindsPeersInTheDHT(t *testing.T) {
 	c.Dir, c.PingPeers, c.PingInterval = t.TempDir(), []string{"nobody", other.ID()}, 10*time.Millisecond
 	h := listen(t, c)
 	run(t, h, gossip.Handlers{})
-	require.Eventually(t, func() bool { return h.libp2p.Peerstore().LatencyEWMA(other.libp2p.ID()) > 0 }, patience, tick)
+	require.Eventually(t, func() bool {
+		return h.libp2p.Peerstore().LatencyEWMA(other.libp2p.ID()) > 0
+	}, patience, tick)
 	require.True(t, h.libp2p.ConnManager().IsProtected(other.libp2p.ID(), ""))
 }

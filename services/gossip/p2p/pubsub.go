@@ -47,7 +47,8 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	for topic, name := range names {
-		if err := gossip.RegisterTopicValidator(name, h.validator(topic, validate), pubsub.WithValidatorConcurrency(h.concurrency(topic))); err != nil {
+		if err := gossip.RegisterTopicValidator(name, h.validator(topic, validate),
+			pubsub.WithValidatorConcurrency(h.concurrency(topic))); err != nil {
 			return nil, fmt.Errorf("gossip topic %s: %w", topic, err)
 		}
 		joined, err := gossip.Join(name)

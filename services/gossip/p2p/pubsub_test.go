@@ -25,7 +25,9 @@ type received struct {
 }
 
 // line runs three hosts, of which only the middle one is connected to both others.
-func line(t *testing.T, params network.Params, validate func(m received) validation.Result) (hosts []*Host, messages chan received) {
+func line(
+	t *testing.T, params network.Params, validate func(m received) validation.Result,
+) (hosts []*Host, messages chan received) {
 	messages = make(chan received, 64)
 	var before []string
 	for i := range 3 {
@@ -34,11 +36,14 @@ func line(t *testing.T, params network.Params, validate func(m received) validat
 		h := listen(t, c)
 		before = h.Addrs()
 		hosts = append(hosts, h)
-		run(t, h, gossip.Handlers{Validate: func(_ context.Context, _ string, topic contract.GossipTopic, body []byte) validation.Result {
-			m := received{i, topic, string(body)}
-			messages <- m
-			return validate(m)
-		}})
+		run(t, h,
+			gossip.Handlers{Validate: func(
+				_ context.Context, _ string, topic contract.GossipTopic, body []byte,
+			) validation.Result {
+				m := received{i, topic, string(body)}
+				messages <- m
+				return validate(m)
+			}})
 	}
 	for i, n := range []int{1, 2, 1} {
 		requirePeers(t, hosts[i], n)
@@ -61,7 +66,10 @@ func TestGossip_RelaysEveryTopic(t *testing.T) {
 
 // What is not accepted ends at the host that validated it. A rejection costs the connection.
 func TestGossip_RelaysOnlyAccepted(t *testing.T) {
-	actions := map[string]validation.Action{"unknown": validation.Unknown, "ignored": validation.Ignore, "rejected": validation.Reject, "panic": validation.Accept}
+	actions := map[string]validation.Action{
+		"unknown": validation.Unknown, "ignored": validation.Ignore,
+		"rejected": validation.Reject, "panic": validation.Accept,
+	}
 	hosts, messages := line(t, network.Fastnet(), func(m received) validation.Result {
 		if m.body == "panic" {
 			panic("test")
@@ -121,10 +129,13 @@ func TestGossip_IgnoresMessagesAboveItsMemory(t *testing.T) {
 	c := localConfig(t)
 	c.Gossip.MaxBytes = 3
 	h := listen(t, c)
-	validate := h.validator(contract.TopicATX, func(context.Context, string, contract.GossipTopic, []byte) validation.Result {
-		return accept(received{})
-	})
-	for body, want := range map[string]pubsub.ValidationResult{"abc": pubsub.ValidationAccept, "abcd": pubsub.ValidationIgnore} {
+	validate := h.validator(contract.TopicATX,
+		func(context.Context, string, contract.GossipTopic, []byte) validation.Result {
+			return accept(received{})
+		})
+	for body, want := range map[string]pubsub.ValidationResult{
+		"abc": pubsub.ValidationAccept, "abcd": pubsub.ValidationIgnore,
+	} {
 		require.Equal(t, want, validate(t.Context(), "peer", &pubsub.Message{Message: &pb.Message{Data: []byte(body)}}))
 	}
 }
@@ -149,7 +160,9 @@ func TestGossip_DropsWhatAPeersQueueDoesNotHold(t *testing.T) {
 	require.NoError(t, err)
 	_, err = s.Write(append(binary.AppendUvarint(nil, uint64(len(rpc))), rpc...))
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { return len(h.pubsub.Load().topics[contract.TopicATX].ListPeers()) == 1 }, patience, tick)
+	require.Eventually(t, func() bool {
+		return len(h.pubsub.Load().topics[contract.TopicATX].ListPeers()) == 1
+	}, patience, tick)
 	for i := range sent {
 		require.NoError(t, h.Publish(contract.TopicATX, append(make([]byte, 1<<20), byte(i))))
 	}

@@ -38,7 +38,10 @@ func (c *Config) quicOptions(log *slog.Logger) libp2p.Option {
 	if c.Network.Genesis.Time.Equal(spacemesh.Mainnet().Genesis.Time) {
 		return libp2p.Transport(quic.NewTransport) // mainnet has no cookie
 	}
-	return libp2p.Transport(func(key crypto.PrivKey, m *quicreuse.ConnManager, psk pnet.PSK, gater connmgr.ConnectionGater, limits network.ResourceManager) (transport.Transport, error) {
+	return libp2p.Transport(func(
+		key crypto.PrivKey, m *quicreuse.ConnManager, psk pnet.PSK, gater connmgr.ConnectionGater,
+		limits network.ResourceManager,
+	) (transport.Transport, error) {
 		t, err := quic.NewTransport(key, m, psk, gater, limits)
 		return &cookieTransport{t, cookie, log}, err
 	})
@@ -52,7 +55,9 @@ type cookieTransport struct {
 }
 
 // Dial implements transport.Transport.
-func (t *cookieTransport) Dial(ctx context.Context, address multiaddr.Multiaddr, p libpeer.ID) (transport.CapableConn, error) {
+func (t *cookieTransport) Dial(
+	ctx context.Context, address multiaddr.Multiaddr, p libpeer.ID,
+) (transport.CapableConn, error) {
 	c, err := t.Transport.Dial(ctx, address, p)
 	if err != nil {
 		return nil, err
@@ -135,7 +140,9 @@ func (t *cookieTransport) Listen(address multiaddr.Multiaddr) (transport.Listene
 	if err != nil {
 		return nil, err
 	}
-	l := &cookieListener{Listener: inner, transport: t, accepted: make(chan transport.CapableConn), ended: make(chan struct{})}
+	l := &cookieListener{
+		Listener: inner, transport: t, accepted: make(chan transport.CapableConn), ended: make(chan struct{}),
+	}
 	l.accepting.Spawn(func() {
 		defer close(l.ended)
 		l.err = actor.Safely(l.run)

@@ -17,7 +17,9 @@ import (
 )
 
 // Request implements gossip.Network, over a connection that exists (spec 08 §5.1).
-func (h *Host) Request(ctx context.Context, id, protocolID string, request []byte, read func(io.Reader) error) (err error) {
+func (h *Host) Request(
+	ctx context.Context, id, protocolID string, request []byte, read func(io.Reader) error,
+) (err error) {
 	frame, err := peer.AppendRequest(nil, request, peer.MaxRequest)
 	if err != nil {
 		return err
@@ -30,7 +32,8 @@ func (h *Host) Request(ctx context.Context, id, protocolID string, request []byt
 	defer func() { h.activity.requested(p, start, err) }()
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Requests.HardTimeout)
 	defer cancel()
-	s, err := h.libp2p.NewStream(network.WithNoDial(ctx, "requests use existing connections"), p, protocol.ID(protocolID))
+	s, err := h.libp2p.NewStream(network.WithNoDial(ctx, "requests use existing connections"), p,
+		protocol.ID(protocolID))
 	if err != nil {
 		return fmt.Errorf("request %s to %s: %w", protocolID, id, err)
 	}

@@ -55,17 +55,18 @@ func ask(client, server *Host, request []byte) (reply []byte, err error) {
 func TestRequest_Outcomes(t *testing.T) {
 	large := bytes.Repeat([]byte("smesh"), 1<<20)
 	limited := func(c *Config) { c.DisableResourceManager = false }
-	client, server := pair(t, limited, map[string]gossip.ServeFunc{"a/1": respondWith(func(request []byte) ([]byte, error) {
-		switch string(request) {
-		case "large":
-			return large, nil
-		case "nothing":
-			return nil, nil
-		case "panic":
-			panic("test")
-		}
-		return nil, errors.New(strings.Repeat("long ", 1000))
-	})})
+	client, server := pair(t, limited,
+		map[string]gossip.ServeFunc{"a/1": respondWith(func(request []byte) ([]byte, error) {
+			switch string(request) {
+			case "large":
+				return large, nil
+			case "nothing":
+				return nil, nil
+			case "panic":
+				panic("test")
+			}
+			return nil, errors.New(strings.Repeat("long ", 1000))
+		})})
 	reply, err := ask(client, server, []byte("large"))
 	require.NoError(t, err)
 	require.Equal(t, large, reply)
@@ -168,7 +169,8 @@ func TestServer_Vectors(t *testing.T) {
 		}))
 		a.limit = c.Limit
 		a.start(t.Context())
-		s, err := client.libp2p.NewStream(network.WithNoDial(t.Context(), "test"), server.libp2p.ID(), protocol.ID("a/1"))
+		s, err := client.libp2p.NewStream(network.WithNoDial(t.Context(), "test"), server.libp2p.ID(),
+			protocol.ID("a/1"))
 		require.NoError(t, err)
 		_, err = s.Write(append(append(c.StreamIn, c.InPrefix...), make([]byte, c.Zeros)...))
 		require.NoError(t, err)

@@ -18,14 +18,19 @@ import (
 // testDeletions deletes everything but keys and claims, with Kubernetes' own controllers. It ends the world.
 func testDeletions(w *world) {
 	t := w.t
-	user, err := w.env.AddUser(envtest.User{Name: "system:serviceaccount:kube-system:namespace-controller", Groups: []string{"system:masters"}}, nil)
+	user, err := w.env.AddUser(envtest.User{
+		Name: "system:serviceaccount:kube-system:namespace-controller", Groups: []string{"system:masters"},
+	}, nil)
 	require.NoError(t, err)
 	kubeconfig, err := user.KubeConfig()
 	require.NoError(t, err)
-	w.start("kube-controller-manager", "--kubeconfig", w.file("controllers", kubeconfig), "--leader-elect=false", "--secure-port=0", "--controllers=namespace,garbagecollector")
+	w.start("kube-controller-manager", "--kubeconfig", w.file("controllers", kubeconfig),
+		"--leader-elect=false", "--secure-port=0", "--controllers=namespace,garbagecollector")
 
 	var all []*api.Identity
-	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationOrphan, metav1.DeletePropagationForeground, metav1.DeletePropagationBackground} {
+	for _, policy := range []metav1.DeletionPropagation{
+		metav1.DeletePropagationOrphan, metav1.DeletePropagationForeground, metav1.DeletePropagationBackground,
+	} {
 		set := newSet(strings.ToLower(string(policy)), 1)
 		i := newIdentity(set.Name + "-0")
 		w.create(set)
@@ -54,7 +59,10 @@ func testDeletions(w *world) {
 
 	for _, i := range all {
 		require.Equal(t, 1, w.count(retired, i.Status.ID), i.Name)
-		for _, o := range []client.Object{w.secret(i.KeySecret()), w.secret(i.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())}} {
+		for _, o := range []client.Object{
+			w.secret(i.KeySecret()),
+			w.secret(i.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())},
+		} {
 			w.await(o, func() bool { return o.GetDeletionTimestamp() == nil })
 			w.remove(o) // people can
 		}

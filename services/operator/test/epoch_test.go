@@ -20,7 +20,8 @@ func TestEpoch(t *testing.T) {
 	w.startNetwork()
 
 	pool, i := newPool(), newIdentity("one")
-	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8, address.Text("standalone", coinbase)
+	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8,
+		address.Text("standalone", coinbase)
 	w.create(pool)
 	w.create(i)
 	w.awaitReason(pool, "NoKubernetesNode")
@@ -45,7 +46,8 @@ func TestEpoch(t *testing.T) {
 	w.awaitEvent(two.Worker(), "Preempted")
 	w.remove(two)
 	w.await(worker, func() bool { return worker.Spec.NodeName == device.Name })
-	require.WithinRange(t, worker.CreationTimestamp.Time, pool.Status.NextGap.Add(-8*time.Second), pool.Status.NextGap.Add(-time.Second))
+	require.WithinRange(t, worker.CreationTimestamp.Time, pool.Status.NextGap.Add(-8*time.Second),
+		pool.Status.NextGap.Add(-time.Second))
 	w.awaitEvent(i.Name, "ATXPublished")
 	require.Equal(t, 1, w.count("activation.atxs WHERE coinbase = $1 AND effective_units = 2", coinbase[:]))
 	w.awaitGone(worker)

@@ -97,7 +97,8 @@ func (w *world) startStandby() *postgres.Server {
 	programs, err := postgres.FindBinDir(t.Context(), "")
 	require.NoError(t, err)
 	data := filepath.Join(dir, "data")
-	w.run(filepath.Join(programs, "pg_basebackup"), "--dbname", w.postgres.URL("postgres"), "--pgdata", data, "--write-recovery-conf", "--checkpoint=fast", "--no-sync")
+	w.run(filepath.Join(programs, "pg_basebackup"), "--dbname", w.postgres.URL("postgres"), "--pgdata", data,
+		"--write-recovery-conf", "--checkpoint=fast", "--no-sync")
 	w.run("chown", "--recursive", "--reference", w.postgres.SocketDir(), data)
 	standby := storetest.Server(t, dir, nil)
 	for _, sql := range []string{"ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()"} {
@@ -105,7 +106,9 @@ func (w *world) startStandby() *postgres.Server {
 		require.NoError(t, err)
 	}
 	w.awaitRows(1, "pg_stat_replication WHERE sync_state = 'sync'")
-	both := url.Values{"host": {w.postgres.SocketDir() + "," + standby.SocketDir()}, "target_session_attrs": {"primary"}}
+	both := url.Values{
+		"host": {w.postgres.SocketDir() + "," + standby.SocketDir()}, "target_session_attrs": {"primary"},
+	}
 	w.database = "postgres:///" + standby.Database() + "?" + both.Encode()
 	return standby
 }

@@ -52,7 +52,8 @@ func TestIdentities(t *testing.T) {
 		name string
 		test func(*world)
 	}{
-		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes}, {"Permissions", testPermissions}, {"Upgrade", testUpgrade},
+		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes},
+		{"Permissions", testPermissions}, {"Upgrade", testUpgrade},
 		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -77,18 +78,23 @@ func testSet(w *world) {
 
 	w.patch(set, `{"spec": {"coinbase": %q, "units": 1}}`, address.Text("standalone", coinbase))
 	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 2", coinbase[:])
-	_, err := w.db.Exec(t.Context(), "UPDATE activation.identity_options SET coinbase = $1", (&wire.Address{9: 2})[:]) // as the console does
+	// as the console does
+	_, err := w.db.Exec(t.Context(), "UPDATE activation.identity_options SET coinbase = $1", (&wire.Address{9: 2})[:])
 	require.NoError(t, err)
 	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1", coinbase[:])
 
 	scale := func(n int) {
-		require.NoError(t, w.SubResource("scale").Patch(t.Context(), newSet("set", 0), merge(`{"spec": {"replicas": %d}}`, n), client.WithSubResourceBody(new(autoscalingv1.Scale))))
+		require.NoError(t, w.SubResource("scale").Patch(t.Context(), newSet("set", 0),
+			merge(`{"spec": {"replicas": %d}}`, n), client.WithSubResourceBody(new(autoscalingv1.Scale))))
 	}
 	scale(2)
 	w.awaitGone(last)
 	require.Equal(t, 1, w.count(retired, id))
 	require.Contains(t, string(w.secret(last.RecordsSecret()).Data[api.RecordsEntry]), id)
-	for _, o := range []client.Object{w.secret(last.KeySecret()), w.secret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())}} {
+	for _, o := range []client.Object{
+		w.secret(last.KeySecret()),
+		w.secret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())},
+	} {
 		w.await(o, func() bool { return o.GetOwnerReferences() == nil && o.GetDeletionTimestamp() == nil })
 	}
 	w.awaitRows(0, held, id)
@@ -119,7 +125,8 @@ func testBroughtKey(w *world) {
 	secret := &corev1.Secret{ObjectMeta: named(i.KeySecret())}
 	w.create(secret)
 	w.await(i, func() bool { return strings.Contains(i.Status.Conditions[0].Message, "no valid entry") })
-	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`, keyfile.Format(k), api.MovedTo)
+	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`,
+		keyfile.Format(k), api.MovedTo)
 	w.awaitEvent(i.Name, "KeyTransferRequired")
 	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
 	require.Zero(t, w.count(audited, "%brought.key%"), "waiting for a confirmation changes nothing")
@@ -162,7 +169,10 @@ func testStray(w *world) {
 	w.await(later, func() bool { return later.Status.Phase == "WaitingForSync" })
 
 	// With the quarantine, and without.
-	for _, restore := range []string{"UPDATE activation.retired SET reason = '" + read.RetiredRestored + "' WHERE node_id = decode($1, 'hex')", "DELETE FROM " + retired} {
+	for _, restore := range []string{
+		"UPDATE activation.retired SET reason = '" + read.RetiredRestored + "' WHERE node_id = decode($1, 'hex')",
+		"DELETE FROM " + retired,
+	} {
 		require.NoError(t, os.Rename(file+keyfile.RetiredSuffix, file))
 		_, err := w.db.Exec(t.Context(), restore, id)
 		require.NoError(t, err)
@@ -174,7 +184,8 @@ func testStray(w *world) {
 
 func testMistakes(w *world) {
 	t, i, large, foreign := w.t, newIdentity("wrong"), newIdentity("large"), newIdentity("foreign")
-	i.Spec.Coinbase, i.Spec.Pool, large.Spec.Units, foreign.Spec.Release = address.Text("sm", coinbase), "none", 3, "other"
+	i.Spec.Coinbase, i.Spec.Pool, large.Spec.Units, foreign.Spec.Release = address.Text("sm", coinbase),
+		"none", 3, "other"
 	for _, o := range []client.Object{foreign, i, large} {
 		w.create(o)
 	}
@@ -206,14 +217,17 @@ func testPermissions(w *world) {
 	w.create(m)
 	operator, err := client.New(w.operatorUser().Config(), client.Options{})
 	require.NoError(t, err)
-	require.NoError(t, operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/devices": "1"}}}`)))
+	require.NoError(t,
+		operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/devices": "1"}}}`)))
 	for _, change := range []string{
 		`"spec": {"unschedulable": true}`, `"metadata": {"annotations": {"a": "b"}}`,
 		`"metadata": {"labels": {"a": "b"}}`, `"metadata": {"labels": {"kubernetes.io/hostname": null}}`,
 	} {
 		require.ErrorContains(t, operator.Patch(t.Context(), m, merge("{%s}", change)), "only its own labels", change)
 	}
-	for _, o := range []client.Object{&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")}} {
+	for _, o := range []client.Object{
+		&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")},
+	} {
 		require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), o)))
 	}
 }
@@ -221,7 +235,8 @@ func testPermissions(w *world) {
 // What the chart generates stays the same.
 func testUpgrade(w *world) {
 	upgrade := func() map[string][]byte {
-		w.run("helm", "upgrade", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--reuse-values",
+		w.run("helm", "upgrade", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
+			"--reuse-values",
 			"--set", "certificateSecret=tls,postServices.caSecret=tls,postServices.generateFor={node.example}")
 		return w.secret("tls").Data
 	}

@@ -51,12 +51,16 @@ func (f onChange[T]) Reconcile(ctx context.Context, o T) (reconcile.Result, erro
 // runKubernetesNodes provisions local volumes, and calls pods for each change. It returns a cached client.
 func (w *world) runKubernetesNodes(pods onChange[*corev1.Pod]) client.Client {
 	m, err := ctrl.NewManager(w.env.Config, ctrl.Options{
-		Metrics: server.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: new(true), MaxConcurrentReconciles: 8},
+		Metrics: server.Options{BindAddress: "0"}, Controller: config.Controller{
+			SkipNameValidation: new(true), MaxConcurrentReconciles: 8,
+		},
 	})
 	require.NoError(w.t, err)
 	claims := onChange[*corev1.PersistentVolumeClaim](w.provision)
-	require.NoError(w.t, ctrl.NewControllerManagedBy(m).For(&corev1.PersistentVolumeClaim{}).Complete(reconcile.AsReconciler(m.GetClient(), claims)))
-	require.NoError(w.t, ctrl.NewControllerManagedBy(m).For(&corev1.Pod{}).Complete(reconcile.AsReconciler(m.GetClient(), pods)))
+	require.NoError(w.t, ctrl.NewControllerManagedBy(m).For(&corev1.PersistentVolumeClaim{}).
+		Complete(reconcile.AsReconciler(m.GetClient(), claims)))
+	require.NoError(w.t,
+		ctrl.NewControllerManagedBy(m).For(&corev1.Pod{}).Complete(reconcile.AsReconciler(m.GetClient(), pods)))
 	var running sync.WaitGroup
 	running.Go(func() { assert.NoError(w.t, m.Start(w.t.Context())) })
 	w.t.Cleanup(running.Wait)
@@ -70,16 +74,25 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 	if at == "" || claim.Spec.VolumeName != "" {
 		return nil
 	}
-	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name}, Spec: corev1.PersistentVolumeSpec{
-		Capacity: claim.Spec.Resources.Requests, AccessModes: claim.Spec.AccessModes, StorageClassName: "local",
-		ClaimRef:               &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID},
-		PersistentVolumeSource: corev1.PersistentVolumeSource{Local: &corev1.LocalVolumeSource{Path: "/" + claim.Name}},
-		NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
-			MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{at}}},
-		}}}},
-	}}
+	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Name},
+		Spec: corev1.PersistentVolumeSpec{
+			Capacity: claim.Spec.Resources.Requests, AccessModes: claim.Spec.AccessModes, StorageClassName: "local",
+			ClaimRef: &corev1.ObjectReference{Namespace: namespace, Name: claim.Name, UID: claim.UID},
+			PersistentVolumeSource: corev1.PersistentVolumeSource{
+				Local: &corev1.LocalVolumeSource{Path: "/" + claim.Name},
+			},
+			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
+				NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+					MatchExpressions: []corev1.NodeSelectorRequirement{
+						{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{at}},
+					},
+				}},
+			}},
+		}}
 	if claim.Spec.AccessModes[0] == corev1.ReadWriteMany {
-		volume.Spec.Local, volume.Spec.NodeAffinity, volume.Spec.NFS = nil, nil, &corev1.NFSVolumeSource{Server: "example.com", Path: "/" + claim.Name}
+		volume.Spec.Local, volume.Spec.NodeAffinity, volume.Spec.NFS = nil, nil, &corev1.NFSVolumeSource{
+			Server: "example.com", Path: "/" + claim.Name,
+		}
 	}
 	if err := w.Create(ctx, volume); client.IgnoreAlreadyExists(err) != nil {
 		return err
@@ -126,7 +139,9 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 func (w *world) succeed(ctx context.Context, pod *corev1.Pod, message string) error {
 	pod.Status.Phase = corev1.PodSucceeded
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: message}},
+		Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{
+			Terminated: &corev1.ContainerStateTerminated{Message: message},
+		},
 	}}
 	return w.Status().Update(ctx, pod)
 }

@@ -67,7 +67,9 @@ func (w *world) awaitReason(o client.Object, reason string) string {
 
 func (w *world) awaitGone(o client.Object) {
 	w.t.Helper()
-	require.Eventually(w.t, func() bool { return apierrors.IsNotFound(w.Get(w.t.Context(), client.ObjectKeyFromObject(o), o)) }, patience, tick)
+	require.Eventually(w.t, func() bool {
+		return apierrors.IsNotFound(w.Get(w.t.Context(), client.ObjectKeyFromObject(o), o))
+	}, patience, tick)
 }
 
 func (w *world) awaitRows(n int, from string, args ...any) {
@@ -79,7 +81,9 @@ func (w *world) awaitEvent(name, reason string) {
 	w.t.Helper()
 	require.Eventually(w.t, func() bool {
 		var events corev1.EventList
-		return w.List(w.t.Context(), &events, client.MatchingFields{"involvedObject.name": name, "reason": reason}) == nil && len(events.Items) > 0
+		return w.List(w.t.Context(), &events, client.MatchingFields{
+			"involvedObject.name": name, "reason": reason,
+		}) == nil && len(events.Items) > 0
 	}, patience, tick)
 }
 

@@ -49,7 +49,8 @@ type farm struct {
 func BenchmarkScale(b *testing.B) {
 	f := &farm{world: newWorld(b), kubernetesNodes: *identities / 10, gpus: *gpus}
 	f.opens.Store(new(time.Now()))
-	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml", "--node-lease-duration-seconds=0")
+	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml",
+		"--node-lease-duration-seconds=0")
 	f.each(f.kubernetesNodes, func(n int) error {
 		return f.Create(b.Context(), kubernetesNode(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))
 	})
@@ -60,7 +61,9 @@ func BenchmarkScale(b *testing.B) {
 	gateway := f.startGateway("gateway")
 	f.operator = f.startOperator("5s")
 	pool := newPool()
-	pool.Spec.OpenCL, pool.Spec.Initialize.Resources = new(api.OpenCL), &corev1.ResourceRequirements{Limits: corev1.ResourceList{gpu: resource.MustParse("1")}}
+	pool.Spec.OpenCL, pool.Spec.Initialize.Resources = new(api.OpenCL), &corev1.ResourceRequirements{
+		Limits: corev1.ResourceList{gpu: resource.MustParse("1")},
+	}
 	f.create(pool)
 	f.await(pool, func() bool { return int(pool.Status.KubernetesNodes) == f.gpus })
 
@@ -129,9 +132,11 @@ func (f *farm) work(ctx context.Context, pod *corev1.Pod) error {
 		if f.cache.Get(f.t.Context(), key(pod.Name), &now) != nil || now.UID != pod.UID {
 			return // it was stopped too early
 		}
-		f.exec(`WITH t AS (UPDATE activation.tasks SET state = 3, result = '', ended_at = now() WHERE state = 1 AND kind = $2
+		f.exec(`WITH t AS (UPDATE activation.tasks SET state = 3, result = '', ended_at = now() WHERE state = 1
+			AND kind = $2
 				AND node_id = (SELECT node_id FROM activation.identity_options WHERE key_file = $1) RETURNING node_id)
-			UPDATE activation.steps SET step = 'waiting_for_window' WHERE node_id IN (TABLE t)`, pod.Labels[api.LabelIdentity]+".key", int16(kind))
+			UPDATE activation.steps SET step = 'waiting_for_window' WHERE node_id IN (TABLE t)`,
+			pod.Labels[api.LabelIdentity]+".key", int16(kind))
 	})
 	return nil
 }
@@ -140,7 +145,8 @@ func (f *farm) converge() {
 	set, began := newSet("farm", int32(*identities)), time.Now()
 	f.create(set)
 	require.Eventually(f.t, func() bool {
-		return f.Get(f.t.Context(), key(set.Name), set) == nil && set.Status.Ready == set.Spec.Replicas && f.count("activation.steps") == *identities
+		return f.Get(f.t.Context(), key(set.Name), set) == nil && set.Status.Ready == set.Spec.Replicas &&
+			f.count("activation.steps") == *identities
 	}, 20*time.Minute, time.Second)
 	assert.Less(f.t, time.Since(began), 5*time.Minute)
 }
@@ -150,20 +156,23 @@ func (f *farm) initialize() {
 	f.exec(`CREATE INDEX ON activation.identity_options (key_file);
 		INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 1, node_id, '', '' FROM activation.steps;
 		UPDATE activation.steps SET step = 'initializing'; ANALYZE`)
-	require.Eventually(f.t, func() bool { return f.count("activation.tasks WHERE state = 3") > 0 }, 10*time.Minute, time.Second)
+	require.Eventually(f.t, func() bool { return f.count("activation.tasks WHERE state = 3") > 0 }, 10*time.Minute,
+		time.Second)
 	var busy, samples float64
 	ticks := time.Tick(tick)
 	for end := time.Now().Add(*initTakes); (<-ticks).Before(end); samples++ {
 		busy += float64(f.busy.Load()) / float64(f.gpus)
 	}
-	f.t.Logf("GPUs were %.1f %% busy; %d initializations ended", 100*busy/samples, f.count("activation.tasks WHERE state = 3"))
+	f.t.Logf("GPUs were %.1f %% busy; %d initializations ended",
+		100*busy/samples, f.count("activation.tasks WHERE state = 3"))
 	assert.GreaterOrEqual(f.t, busy/samples, 0.9)
 }
 
 // prepareGap spreads the remaining volumes over all Kubernetes nodes, and sets the calendar.
 func (f *farm) prepareGap() {
 	ctx := f.t.Context()
-	require.NoError(f.t, f.DeleteAllOf(ctx, new(corev1.Pod), client.InNamespace(namespace), client.GracePeriodSeconds(0)))
+	require.NoError(f.t,
+		f.DeleteAllOf(ctx, new(corev1.Pod), client.InNamespace(namespace), client.GracePeriodSeconds(0)))
 	var claims corev1.PersistentVolumeClaimList
 	require.NoError(f.t, f.List(ctx, &claims, client.HasLabels{api.LabelIdentity}))
 	f.each(len(claims.Items), func(n int) error {
@@ -174,7 +183,8 @@ func (f *farm) prepareGap() {
 		claim.Annotations[selectedNode] = fmt.Sprint("m", n%f.kubernetesNodes)
 		return f.provision(ctx, claim)
 	})
-	f.exec(`UPDATE activation.tasks SET kind = 2, state = 3, result = '', ended_at = now(), taken_at = now() - $1::interval`, *proofTakes)
+	f.exec(`UPDATE activation.tasks SET kind = 2, state = 3, result = '', ended_at = now(),
+		taken_at = now() - $1::interval`, *proofTakes)
 	f.exec(`UPDATE activation.steps SET step = 'waiting_for_poet', publish_epoch = 1`)
 	f.t.Log("volumes are bound")
 
@@ -207,6 +217,9 @@ func (f *farm) prove() {
 		most = max(most, f.pods(corev1.PodRunning))
 		return f.count("activation.tasks WHERE state = 1") == 0
 	}, time.Until(opens.Add(cycleGap)), time.Second)
-	f.t.Logf("all proofs were done after %s of %s; %d workers were warm, at most %d ran", time.Since(opens).Round(time.Second), cycleGap, warm, most)
-	require.Eventually(f.t, func() bool { return f.pods(corev1.PodRunning)+f.pods(corev1.PodPending) == 0 }, patience, time.Second)
+	f.t.Logf("all proofs were done after %s of %s; %d workers were warm, at most %d ran",
+		time.Since(opens).Round(time.Second), cycleGap, warm, most)
+	require.Eventually(f.t, func() bool {
+		return f.pods(corev1.PodRunning)+f.pods(corev1.PodPending) == 0
+	}, patience, time.Second)
 }

@@ -33,7 +33,9 @@ func TestVolumes_AsRoot(t *testing.T) {
 	require.NoError(t, err)
 	w.create(shared)
 	w.confirm(shared, api.MovedTo)
-	w.await(shared, func() bool { return shared.Status.Initialized == api.Complete && shared.Status.KubernetesNode == "a" })
+	w.await(shared, func() bool {
+		return shared.Status.Initialized == api.Complete && shared.Status.KubernetesNode == "a"
+	})
 	after, err := os.Stat(labels)
 	require.NoError(t, err)
 	require.Equal(t, before.ModTime(), after.ModTime())
@@ -52,7 +54,8 @@ func TestVolumes_AsRoot(t *testing.T) {
 	w.await(local, func() bool { return local.Status.Initialized == api.Complete })
 
 	for _, c := range [][2]string{{"Unknown", "KubernetesNodeLost"}, {"True", api.Ready}} {
-		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("a", 0, 0), merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
+		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("a", 0, 0),
+			merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
 		w.awaitReason(local, c[1])
 	}
 }
@@ -65,6 +68,7 @@ func (w *world) bringData(i *api.Identity, genesis network.Genesis) string {
 	k := signing.NewKey([32]byte{2})
 	w.create(&corev1.Secret{ObjectMeta: named(i.KeySecret()), Data: map[string][]byte{api.KeyEntry: keyfile.Format(k)}})
 	dir := filepath.Join(w.dir, i.Claim(), "post", k.NodeID().String())
-	w.run(bin+"smeshery", "post", "init", "--preset=standalone", "--num-units=2", "--dir", dir, "--id", k.NodeID().String(), "--commitment", genesis.GoldenATX().String())
+	w.run(bin+"smeshery", "post", "init", "--preset=standalone", "--num-units=2", "--dir", dir,
+		"--id", k.NodeID().String(), "--commitment", genesis.GoldenATX().String())
 	return filepath.Join(dir, "postdata_0.bin")
 }

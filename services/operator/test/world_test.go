@@ -67,12 +67,19 @@ func key(name string) client.ObjectKey { return client.ObjectKey{Namespace: name
 func newWorld(t testing.TB) *world {
 	w := &world{t: t, dir: t.TempDir()}
 	w.startControlPlane()
-	w.create(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"}}})
+	w.create(&corev1.Namespace{
+		ObjectMeta: metav1.ObjectMeta{
+			Name: namespace, Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
+		},
+	})
 	w.create(&storagev1.StorageClass{
-		ObjectMeta:  metav1.ObjectMeta{Name: "local", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"}},
+		ObjectMeta: metav1.ObjectMeta{
+			Name: "local", Annotations: map[string]string{"storageclass.kubernetes.io/is-default-class": "true"},
+		},
 		Provisioner: "example.com/local", VolumeBindingMode: new(storagev1.VolumeBindingWaitForFirstConsumer),
 	})
-	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace, "--values", chart+"/examples/standalone.yaml",
+	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
+		"--values", chart+"/examples/standalone.yaml",
 		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
 
 	w.api = strings.Replace(w.freeAddress(), "127.0.0.1", "localhost", 1)
@@ -98,7 +105,9 @@ func (w *world) describeFailure() {
 		return
 	}
 	ctx := context.Background()
-	for _, list := range []client.ObjectList{new(api.WorkerPoolList), new(corev1.PodList), new(corev1.PersistentVolumeClaimList)} {
+	for _, list := range []client.ObjectList{
+		new(api.WorkerPoolList), new(corev1.PodList), new(corev1.PersistentVolumeClaimList),
+	} {
 		err := w.List(ctx, list, client.Limit(5))
 		text, _ := json.Marshal(list)
 		w.t.Logf("%T: %s %v", list, text, err)
@@ -108,14 +117,17 @@ func (w *world) describeFailure() {
 func (w *world) startControlPlane() {
 	ctrl.SetLogger(logr.Discard())
 	api.AddToScheme(scheme.Scheme)
-	for variable, program := range map[string]string{"TEST_ASSET_ETCD": "etcd", "TEST_ASSET_KUBE_APISERVER": "kube-apiserver"} {
+	for variable, program := range map[string]string{
+		"TEST_ASSET_ETCD": "etcd", "TEST_ASSET_KUBE_APISERVER": "kube-apiserver",
+	} {
 		path, err := exec.LookPath(program)
 		require.NoError(w.t, err, "make operator-test installs it")
 		w.t.Setenv(variable, path)
 	}
 	w.env = &envtest.Environment{ControlPlaneStartTimeout: 3 * time.Minute, ControlPlaneStopTimeout: 2 * time.Minute}
 	// No controller would remove the taint of new Kubernetes nodes.
-	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").Set("bind-address", "127.0.0.1")
+	w.env.ControlPlane.GetAPIServer().Configure().Append("disable-admission-plugins", "TaintNodesByCondition").
+		Set("bind-address", "127.0.0.1")
 	cfg, err := w.env.Start()
 	require.NoError(w.t, err)
 	w.t.Cleanup(func() { require.NoError(w.t, w.env.Stop()) })
@@ -148,7 +160,9 @@ func (w *world) configure(genesis time.Time, more string) {
 
 // startServices starts a process of the node with a data directory of that name.
 func (w *world) startServices(targets, dir string, flags ...string) *process {
-	return w.start(bin+"smeshery", append([]string{"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir)}, flags...)...)
+	return w.start(bin+"smeshery", append([]string{
+		"run", "--config", w.config, "--target", targets, "--data-dir", filepath.Join(w.dir, dir),
+	}, flags...)...)
 }
 
 // startGateway serves only the private API, with the certificates that the chart has generated.
@@ -180,7 +194,9 @@ func (w *world) freeAddress() string {
 }
 
 func (w *world) operatorUser() *envtest.AuthenticatedUser {
-	user, err := w.env.AddUser(envtest.User{Name: "system:serviceaccount:" + namespace + ":" + release + "-operator"}, nil)
+	user, err := w.env.AddUser(envtest.User{
+		Name: "system:serviceaccount:" + namespace + ":" + release + "-operator",
+	}, nil)
 	require.NoError(w.t, err)
 	return user
 }
@@ -193,7 +209,8 @@ func (w *world) startOperator(interval string, flags ...string) *process {
 	require.NoError(w.t, err)
 	args := d.Spec.Template.Spec.Containers[0].Args
 	args = append(args, "--kubeconfig", w.file("operator", kubeconfig),
-		"--api", w.api, "--ca-cert", w.dir+"/api-ca.crt", "--cert", w.dir+"/operator.crt", "--key", w.dir+"/operator.key",
+		"--api", w.api, "--ca-cert", w.dir+"/api-ca.crt", "--cert", w.dir+"/operator.crt",
+		"--key", w.dir+"/operator.key",
 		"--key-transfer-secret-file", w.dir+"/key-transfer", "--metrics-listener=127.0.0.1:0", "--interval", interval)
 	return w.start(bin+"smeshery-operator", append(args, flags...)...)
 }

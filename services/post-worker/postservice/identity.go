@@ -42,8 +42,9 @@ func newIdentity(dir postdata.Dir, cfg postdata.ProveConfig, log *slog.Logger) (
 		return nil, err
 	}
 	if p := &cfg.Params; meta.NumUnits < p.MinNumUnits || meta.NumUnits > p.MaxNumUnits {
-		return nil, fmt.Errorf("the data has %d units, expected %d to %d; smeshery post flags prints a network's parameters",
-			meta.NumUnits, p.MinNumUnits, p.MaxNumUnits)
+		return nil,
+			fmt.Errorf("the data has %d units, expected %d to %d; smeshery post flags prints a network's parameters",
+				meta.NumUnits, p.MinNumUnits, p.MaxNumUnits)
 	}
 	log = log.With(telemetry.KeySmesher, meta.NodeID, "dir", dir.String())
 	if err := postdata.Inspect(dir, meta); err != nil {
@@ -58,7 +59,9 @@ func newIdentity(dir postdata.Dir, cfg postdata.ProveConfig, log *slog.Logger) (
 // reply returns at once. A proof that it starts runs until ctx ends.
 func (id *identity) reply(ctx context.Context, r *pb.NodeRequest) *pb.ServiceResponse {
 	if r.GetMetadata() != nil {
-		return &pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: metadataOf(id.meta)}}}
+		return &pb.ServiceResponse{
+			Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: metadataOf(id.meta)}},
+		}
 	}
 	response, err := id.poll(ctx, r.GetGenProof().GetChallenge())
 	if err != nil {
@@ -134,6 +137,7 @@ func failed() *pb.GenProofResponse {
 
 func metadataOf(m *post.Metadata) *pb.Metadata {
 	return &pb.Metadata{
-		NodeId: m.NodeID[:], CommitmentAtxId: m.CommitmentATX[:], Nonce: m.Nonce, NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
+		NodeId: m.NodeID[:], CommitmentAtxId: m.CommitmentATX[:], Nonce: m.Nonce,
+		NumUnits: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
 	}
 }

@@ -30,6 +30,7 @@ func (id *identity) status() string {
 	case a.result != nil:
 		return `"DoneProving"`
 	default:
-		return fmt.Sprintf(`{"Proving":{"nonces":{"start":%d,"end":%d},"position":%d}}`, a.pass.Start, a.pass.End, a.pass.Scanned)
+		return fmt.Sprintf(`{"Proving":{"nonces":{"start":%d,"end":%d},"position":%d}}`,
+			a.pass.Start, a.pass.End, a.pass.Scanned)
 	}
 }

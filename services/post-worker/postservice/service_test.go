@@ -29,7 +29,8 @@ var (
 	pow    = randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey)}, 0)
 	quiet  = slog.New(slog.DiscardHandler)
 	params = post.Params{
-		MinNumUnits: 1, MaxNumUnits: 2, LabelsPerUnit: 256, K1: 12, K2: 4, PowDifficulty: [32]byte{0xff}, Scrypt: post.Scrypt{N: 2, R: 1, P: 1},
+		MinNumUnits: 1, MaxNumUnits: 2, LabelsPerUnit: 256, K1: 12, K2: 4,
+		PowDifficulty: [32]byte{0xff}, Scrypt: post.Scrypt{N: 2, R: 1, P: 1},
 	}
 )
 
@@ -70,7 +71,11 @@ func newWorld(t *testing.T, identities byte) *world {
 	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	w := &world{streams: make(chan stream, identities), maySolve: make(chan struct{})}
-	w.cfg = Config{Address: "https://" + l.Addr().String(), TLS: files, Prove: postdata.ProveConfig{Params: params, Nonces: 16, Solver: w, Pow: pow}}
+	w.cfg = Config{
+		Address: "https://" + l.Addr().String(), TLS: files, Prove: postdata.ProveConfig{
+			Params: params, Nonces: 16, Solver: w, Pow: pow,
+		},
+	}
 	server := grpc.NewServer(grpc.Creds(credentials.NewTLS(secure)))
 	pb.RegisterPostServiceServer(server, w)
 	go func() { _ = server.Serve(l) }()
@@ -78,7 +83,8 @@ func newWorld(t *testing.T, identities byte) *world {
 	for id := range identities {
 		w.cfg.Dirs = append(w.cfg.Dirs, t.TempDir())
 		s, err := postdata.Open(postdata.Options{
-			Dir: postdata.At(w.cfg.Dirs[id]), NodeID: wire.NodeID{id}, NumUnits: 1, MaxFileSize: 4096, BatchSize: 256, Params: params, Engine: cpu.New(1),
+			Dir: postdata.At(w.cfg.Dirs[id]), NodeID: wire.NodeID{id}, NumUnits: 1, MaxFileSize: 4096, BatchSize: 256,
+			Params: params, Engine: cpu.New(1),
 		})
 		require.NoError(t, err)
 		require.NoError(t, s.Run(t.Context()))
@@ -115,7 +121,9 @@ func (s stream) ask(t *testing.T, request *pb.NodeRequest) *pb.ServiceResponse {
 
 func (s stream) prove(t *testing.T, challenge wire.Hash32, status pb.GenProofStatus) *pb.GenProofResponse {
 	t.Helper()
-	r := s.ask(t, &pb.NodeRequest{Kind: &pb.NodeRequest_GenProof{GenProof: &pb.GenProofRequest{Challenge: challenge[:]}}}).GetGenProof()
+	r := s.ask(t, &pb.NodeRequest{
+		Kind: &pb.NodeRequest_GenProof{GenProof: &pb.GenProofRequest{Challenge: challenge[:]}},
+	}).GetGenProof()
 	require.Equal(t, status, r.GetStatus())
 	return r
 }
@@ -139,7 +147,9 @@ func TestService_ProofSurvivesConnection(t *testing.T) {
 	v, err := post.NewVerifier(params, pow, 1)
 	require.NoError(t, err)
 	require.NoError(t, v.Verify(&post.Task{
-		Proof:     post.Proof{Nonce: r.GetProof().GetNonce(), Indices: r.GetProof().GetIndices(), Pow: r.GetProof().GetPow()},
+		Proof: post.Proof{
+			Nonce: r.GetProof().GetNonce(), Indices: r.GetProof().GetIndices(), Pow: r.GetProof().GetPow(),
+		},
 		Statement: post.Statement{Challenge: challenge, NumUnits: 1}, Select: post.All(),
 	}))
 	w.await(t, "/status", `"Idle"`)
@@ -150,7 +160,8 @@ func TestService_EachIdentityRecoversFromFailure(t *testing.T) {
 	close(w.maySolve)
 	for range 2 {
 		s := <-w.streams
-		id := wire.NodeID(s.ask(t, &pb.NodeRequest{Kind: &pb.NodeRequest_Metadata{Metadata: &pb.MetadataRequest{}}}).GetMetadata().GetMeta().GetNodeId())
+		id := wire.NodeID(s.ask(t, &pb.NodeRequest{Kind: &pb.NodeRequest_Metadata{Metadata: &pb.MetadataRequest{}}}).
+			GetMetadata().GetMeta().GetNodeId())
 		finish := func(status pb.GenProofStatus) *pb.GenProofResponse {
 			s.prove(t, wire.Hash32{}, statusOK)
 			w.await(t, "/status/"+id.String(), `"DoneProving"`)

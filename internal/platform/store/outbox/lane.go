@@ -43,7 +43,8 @@ func (l *lane) run(ctx context.Context) {
 	defer poll.Stop()
 	for {
 		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
-			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(), telemetry.KeyErr, err)
+			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(),
+				telemetry.KeyErr, err)
 		}
 		select {
 		case <-ctx.Done():
@@ -119,11 +120,13 @@ func (l *lane) publish(ctx context.Context, rows []row) (int, error) {
 		}
 		l.published.Add(float64(len(sent)))
 	}
-	if len(sent) == 0 && (ctx.Err() != nil || errors.Is(errs[0], bus.Unavailable) || errors.Is(errs[0], bus.DeadlineExceeded)) {
+	if len(sent) == 0 &&
+		(ctx.Err() != nil || errors.Is(errs[0], bus.Unavailable) || errors.Is(errs[0], bus.DeadlineExceeded)) {
 		return 0, errs[0] // later rows would fail, too
 	}
 	if err := errors.Join(errs...); err != nil {
-		l.log.Warn("outbox messages rejected; they stay", telemetry.KeySchema, l.db.Schema(), "count", len(rows)-len(sent), telemetry.KeyErr, err)
+		l.log.Warn("outbox messages rejected; they stay", telemetry.KeySchema, l.db.Schema(),
+			"count", len(rows)-len(sent), telemetry.KeyErr, err)
 	}
 	return len(sent), nil
 }

@@ -173,10 +173,14 @@ func TestRelay_EventsDelayNoOtherLane(t *testing.T) {
 	db := storetest.DB(t, schema)
 	to := &events{stream: stream{got: make(chan string, 8)}, release: make(chan struct{})}
 	event := contract.Outgoing{Subject: contract.Events(contract.StateService, "x").Subject(), Body: []byte("event")}
-	proposal := contract.Outgoing{Subject: contract.GossipOut(contract.TopicProposal).Subject(), Body: []byte("proposal")}
+	proposal := contract.Outgoing{
+		Subject: contract.GossipOut(contract.TopicProposal).Subject(), Body: []byte("proposal"),
+	}
 	atx := contract.Outgoing{Subject: contract.GossipOut(contract.TopicATX).Subject(), Body: []byte("atx")}
 	put := func(m contract.Outgoing) {
-		require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error { return outbox.AddTx(t.Context(), tx, event, m) }))
+		require.NoError(t, store.InTx(t.Context(), db, func(tx pgx.Tx) error {
+			return outbox.AddTx(t.Context(), tx, event, m)
+		}))
 	}
 	put(proposal)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -247,7 +251,8 @@ func TestRelay_CrashBeforeMark(t *testing.T) {
 
 	ctx, cancel := context.WithCancel(t.Context())
 	var got []string
-	require.NoError(t, bus.Consume(ctx, connect(contract.GossipService), contract.GossipOut(contract.TopicATX), bus.ConsumerConfig{Durable: "gossip"},
+	require.NoError(t, bus.Consume(ctx, connect(contract.GossipService), contract.GossipOut(contract.TopicATX),
+		bus.ConsumerConfig{Durable: "gossip"},
 		func(_ context.Context, d bus.Delivery[[]byte]) error {
 			if got = append(got, string(d.Message)); slices.Contains(got, "end") {
 				cancel()

@@ -69,14 +69,20 @@ func (r *Relay) register(registry prometheus.Registerer) error {
 	gauge := func(name, help string, f func() float64) prometheus.Collector {
 		return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + name, Help: help}, f)
 	}
-	r.published = prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "published_total", Help: "Messages that a stream has stored."})
-	r.failed = prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "failed_total", Help: "Attempts to publish that failed."})
+	r.published = prometheus.NewCounter(prometheus.CounterOpts{
+		Name: prefix + "published_total", Help: "Messages that a stream has stored.",
+	})
+	r.failed = prometheus.NewCounter(prometheus.CounterOpts{
+		Name: prefix + "failed_total", Help: "Attempts to publish that failed.",
+	})
 	if registry == nil {
 		return nil
 	}
 	for _, c := range []prometheus.Collector{
 		r.published, r.failed,
-		gauge("pending_rows", "Rows that are not published yet.", func() float64 { return float64(r.pending.rows.Load()) }),
+		gauge("pending_rows", "Rows that are not published yet.", func() float64 {
+			return float64(r.pending.rows.Load())
+		}),
 		gauge("oldest_seconds", "Age of the oldest row that is not published yet.", r.pending.age),
 	} {
 		if err := registry.Register(c); err != nil {
@@ -132,6 +138,7 @@ func (r *Relay) Flush(ctx context.Context) (int, error) {
 }
 
 func (r *Relay) prune(ctx context.Context) error {
-	_, err := r.db.Exec(ctx, "DELETE FROM outbox WHERE sent_at < now() - make_interval(secs => $1)", r.cfg.Retention.Seconds())
+	_, err := r.db.Exec(ctx, "DELETE FROM outbox WHERE sent_at < now() - make_interval(secs => $1)",
+		r.cfg.Retention.Seconds())
 	return err
 }

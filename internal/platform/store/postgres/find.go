@@ -13,7 +13,8 @@ import (
 )
 
 // ErrNotInstalled is returned if the PostgreSQL server programs are not found.
-var ErrNotInstalled = errors.New("no PostgreSQL server programs found; install the Debian package postgresql (apt-get install postgresql), or name their directory in the configuration")
+var ErrNotInstalled = errors.New("no PostgreSQL server programs found; install the Debian package postgresql " +
+	"(apt-get install postgresql), or name their directory in the configuration")
 
 // programs are required in a directory of server programs.
 var programs = []string{"postgres", "initdb"}
@@ -47,7 +48,8 @@ func FindBinDir(ctx context.Context, major string) (string, error) {
 			return d, nil
 		}
 	}
-	return "", fmt.Errorf("the data requires PostgreSQL %s, which is not installed; install the Debian package postgresql-%s (found only %s)",
+	return "", fmt.Errorf("the data requires PostgreSQL %s, which is not installed; install the Debian package "+
+		"postgresql-%s (found only %s)",
 		major, major, strings.Join(dirs, ", "))
 }
 

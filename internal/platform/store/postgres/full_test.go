@@ -54,7 +54,8 @@ func TestSupervised_FullDisk_AsRoot(t *testing.T) {
 	case <-time.After(3 * time.Second): // long enough for a few attempts
 	}
 	disk.Free()
-	require.Eventually(t, func() bool { return exec("INSERT INTO t VALUES (3)") == nil }, 30*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return exec("INSERT INTO t VALUES (3)") == nil }, 30*time.Second,
+		10*time.Millisecond)
 	require.Equal(t, 1, query[int](t, url, "", "SELECT count(*) FROM t WHERE n = 1"))
 	require.Empty(t, failed)
 }

@@ -197,7 +197,9 @@ func TestStart_NotInstalled(t *testing.T) {
 }
 
 func TestStart_ErrorHasServerLog(t *testing.T) {
-	_, err := postgres.Start(t.Context(), postgres.Config{Dir: t.TempDir(), Settings: map[string]string{"shared_buffers": "lots"}})
+	_, err := postgres.Start(t.Context(), postgres.Config{
+		Dir: t.TempDir(), Settings: map[string]string{"shared_buffers": "lots"},
+	})
 	require.ErrorContains(t, err, "shared_buffers")
 }
 

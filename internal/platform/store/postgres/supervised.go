@@ -48,21 +48,22 @@ func (s *Supervised) URL() string {
 // Supervise restarts the server whenever it exits, until ctx ends. fail is called once if
 // that is not possible.
 func (s *Supervised) Supervise(ctx context.Context, fail func(error)) {
-	actor.NewSupervisor(actor.DefaultBackoff(), s.cfg.Log, nil).Supervise(ctx, "postgres", func(ctx context.Context) error {
-		if err := s.restart(ctx); errors.Is(err, errGivenUp) && ctx.Err() == nil {
-			fail(fmt.Errorf("restarting the database failed: %w", err))
-			return nil
-		} else if err != nil {
-			return err
-		}
-		server := s.current()
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-server.Done():
-			return fmt.Errorf("database exited unexpectedly: %w", server.Err())
-		}
-	})
+	actor.NewSupervisor(actor.DefaultBackoff(), s.cfg.Log, nil).Supervise(ctx,
+		"postgres", func(ctx context.Context) error {
+			if err := s.restart(ctx); errors.Is(err, errGivenUp) && ctx.Err() == nil {
+				fail(fmt.Errorf("restarting the database failed: %w", err))
+				return nil
+			} else if err != nil {
+				return err
+			}
+			server := s.current()
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-server.Done():
+				return fmt.Errorf("database exited unexpectedly: %w", server.Err())
+			}
+		})
 }
 
 // restarts is how often a restart is tried, over about two minutes. A full disk has no

@@ -13,7 +13,8 @@ import (
 
 // A syncing node stores many epochs between two analyses of its tables.
 func TestLoadLast_SkipsOldEpochsWithStaleStatistics(t *testing.T) {
-	conn, err := pgx.Connect(t.Context(), storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}}))
+	conn, err := pgx.Connect(t.Context(),
+		storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}}))
 	require.NoError(t, err)
 	defer conn.Close(t.Context())
 	const insert = `INSERT INTO posts (atx, node_id, prev_index, units, publish_epoch, seq, place)
@@ -24,7 +25,8 @@ func TestLoadLast_SkipsOldEpochsWithStaleStatistics(t *testing.T) {
 	var node []byte
 	require.NoError(t, conn.QueryRow(t.Context(), "SELECT node_id FROM posts LIMIT 1").Scan(&node))
 
-	rows, _ := conn.Query(t.Context(), "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF)\n"+statement("load_last"), [][]byte{node}, []int64{30})
+	rows, _ := conn.Query(t.Context(), "EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF)\n"+statement("load_last"),
+		[][]byte{node}, []int64{30})
 	plan, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(t, err)
 	require.Regexp(t, `on posts \(actual rows=2\b`, strings.Join(plan, "\n"))

@@ -42,7 +42,9 @@ func LocalTx(ctx context.Context, tx pgx.Tx) ([]checkpoint.Local, error) {
 var ErrNoATX = errors.New("ATX not stored")
 
 // LinksTx reads what an ATX refers to.
-func LinksTx(ctx context.Context, tx pgx.Tx, id wire.ATXID, golden wire.ATXID, versions atx.Versions) (checkpoint.Links, error) {
+func LinksTx(
+	ctx context.Context, tx pgx.Tx, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
+) (checkpoint.Links, error) {
 	var blob []byte
 	err := tx.QueryRow(ctx, "SELECT blob FROM atxs WHERE id = $1", id[:]).Scan(&blob)
 	if store.NotFound(err) {
@@ -67,7 +69,8 @@ func LinksTx(ctx context.Context, tx pgx.Tx, id wire.ATXID, golden wire.ATXID, v
 func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Preserved) error {
 	from := pgx.Identifier{aside}.Sanitize()
 	if _, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
-		SELECT a.id, a.received, a.blob FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n) JOIN `+from+`.atxs a ON a.id = w.id ORDER BY w.n`,
+		SELECT a.id, a.received, a.blob FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n) JOIN `+from+
+		`.atxs a ON a.id = w.id ORDER BY w.n`,
 		keys(p.ATXs)); err != nil {
 		return fmt.Errorf("preserve ATXs: %w", err)
 	}
@@ -104,7 +107,8 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Snapshot, version f
 			return fmt.Errorf("%w: marriage %d has an index of %d", checkpoint.ErrStore, m.ID, m.Index)
 		}
 		change.Insert = append(change.Insert, atx.Marriage{
-			ID: atx.MarriageID(m.ID), NodeID: m.Smesher, ATX: m.ATX, Index: m.Index, Target: m.MarriedTo, Signature: m.Signature,
+			ID: atx.MarriageID(m.ID), NodeID: m.Smesher, ATX: m.ATX, Index: m.Index,
+			Target: m.MarriedTo, Signature: m.Signature,
 		})
 	}
 	_, err := WriteTx(ctx, tx, &Changes{Marriage: change})
@@ -116,7 +120,8 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Snapshot, version f
 func restored(a *checkpoint.ATX) ATX {
 	row := &atx.Row{
 		ID: a.ID, PublishEpoch: a.PublishEpoch, NodeID: a.Smesher, EffectiveUnits: a.NumUnits,
-		VRFNonce: a.VRFNonce, Coinbase: a.Coinbase, BaseHeight: a.BaseTickHeight, Ticks: a.TickCount, Weight: a.Weight(), Sequence: a.Sequence,
+		VRFNonce: a.VRFNonce, Coinbase: a.Coinbase, BaseHeight: a.BaseTickHeight, Ticks: a.TickCount,
+		Weight: a.Weight(), Sequence: a.Sequence,
 	}
 	if !wire.IsZero(a.Commitment) {
 		row.Commitment = &a.Commitment

@@ -29,7 +29,8 @@ func (k *Keyring) RetireCopied(ctx context.Context, m *atx.Message, gossiped boo
 		if copied, err = k.guard.RetireCopied(ctx, tx, id, request, gossiped); err != nil || !copied {
 			return err
 		}
-		event, err := events.New(contract.ActivationService, k.deps.Now(), fmt.Sprintf("%s/%s", id, m.ID), &events.IdentityCopied{Node: id})
+		event, err := events.New(contract.ActivationService, k.deps.Now(), fmt.Sprintf("%s/%s", id, m.ID),
+			&events.IdentityCopied{Node: id})
 		if err != nil {
 			return err
 		}
@@ -37,7 +38,8 @@ func (k *Keyring) RetireCopied(ctx context.Context, m *atx.Message, gossiped boo
 	})
 	if copied && err == nil {
 		k.deps.Metrics.Retired.WithLabelValues(metrics.Copied).Inc()
-		k.deps.Log.Error("identity retired: another node signs with its key", telemetry.KeySmesher, id, telemetry.KeyATX, m.ID)
+		k.deps.Log.Error("identity retired: another node signs with its key", telemetry.KeySmesher, id,
+			telemetry.KeyATX, m.ID)
 	}
 	return err
 }

@@ -68,7 +68,8 @@ func (h *Holder) Serve(ctx context.Context) error {
 
 // Close leaves the identities to other processes. Call it after Run has returned.
 func (h *Holder) Close(ctx context.Context) error {
-	err := errors.Join(h.member.Leave(ctx), h.leases.Resign(ctx), h.guard.AuditLeases(ctx, h.deps.DB, h.changes.drain()))
+	err := errors.Join(h.member.Leave(ctx), h.leases.Resign(ctx),
+		h.guard.AuditLeases(ctx, h.deps.DB, h.changes.drain()))
 	if h.installation != nil {
 		h.installation.Close(ctx)
 	}

@@ -74,7 +74,9 @@ func (h *Holder) createKey(dir, name string) error {
 }
 
 // exportIdentity retires the identity before it reads the records. A repeat returns the same.
-func (h *Holder) exportIdentity(ctx context.Context, r contract.ExportIdentityRequest) (contract.IdentityDocument, error) {
+func (h *Holder) exportIdentity(
+	ctx context.Context, r contract.ExportIdentityRequest,
+) (contract.IdentityDocument, error) {
 	id := h.cfg.Network.Genesis.ID()
 	doc, err := records.Export(ctx, h.deps.DB, id[:], r.Node, h.deps.Now())
 	if err != nil {

@@ -26,7 +26,9 @@ func (h *Holder) serveImports(ctx context.Context) error {
 }
 
 // importKey leaves leases to runRebalancing, which acquires those of many identities at once.
-func (h *Holder) importKey(ctx context.Context, r contract.ImportKeyRequest) (reply contract.ImportKeyReply, err error) {
+func (h *Holder) importKey(
+	ctx context.Context, r contract.ImportKeyRequest,
+) (reply contract.ImportKeyReply, err error) {
 	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(&r.Options)); err != nil {
 		return reply, err
 	}
@@ -74,7 +76,8 @@ func (h *Holder) keyFile(id contract.NamedIdentity, history *records.History) (*
 	case err != nil:
 		return nil, err
 	case file.Key.NodeID() != id.Node:
-		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name", file.Name, file.Key.NodeID())
+		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name",
+			file.Name, file.Key.NodeID())
 	}
 	return &file, nil
 }
@@ -95,9 +98,13 @@ func (h *Holder) ticket(ctx context.Context, history *records.History) (string, 
 }
 
 // accept writes the key file last: a process that finds it signs.
-func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, history *records.History, old *keyfile.Identity) error {
+func (h *Holder) accept(
+	ctx context.Context, r *contract.ImportKeyRequest, history *records.History, old *keyfile.Identity,
+) error {
 	t := r.KeyTransfer
-	key, err := h.cfg.TransferSecret.Open(t.Key, keyfile.Statement{Ticket: t.Ticket, Records: t.Records, Complete: t.Complete})
+	key, err := h.cfg.TransferSecret.Open(t.Key, keyfile.Statement{
+		Ticket: t.Ticket, Records: t.Records, Complete: t.Complete,
+	})
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}

@@ -16,8 +16,10 @@ func FuzzRequestOf(f *testing.F) {
 	f.Add(uint8(signing.Ballot), codec.MustEncode(&wire.BallotMetadata{Layer: 1 << 20}))
 	f.Add(uint8(signing.Hare), codec.MustEncode(&wire.HareMetadata{Layer: 7, Round: 1 << 30}))
 	f.Add(uint8(signing.Hare), codec.MustEncode(&wire.CertifyContent{LayerID: 7, EligibilityCnt: 300}))
-	f.Add(uint8(signing.BeaconFirst), codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4, ValidProposals: make([]wire.BeaconProposal, 2)}))
-	f.Add(uint8(signing.BeaconFollowup), codec.MustEncode(&wire.FollowingVotingMessageBody{EpochID: 4, VotesBitVector: []byte{1, 2}}))
+	f.Add(uint8(signing.BeaconFirst),
+		codec.MustEncode(&wire.FirstVotingMessageBody{EpochID: 4, ValidProposals: make([]wire.BeaconProposal, 2)}))
+	f.Add(uint8(signing.BeaconFollowup),
+		codec.MustEncode(&wire.FollowingVotingMessageBody{EpochID: 4, VotesBitVector: []byte{1, 2}}))
 	f.Add(uint8(signing.ATX), make([]byte, 32))
 	key, prefix := signing.NewKey([32]byte{1}), []byte("net")
 	verifier := signing.NewVerifier(prefix)

@@ -55,19 +55,26 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		seconds: counter("verify_seconds_total", "CPU time spent on verification, by kind.", "kind"),
 		checks:  counter("verify_total", "Verifications, by kind.", "kind"),
 		waits:   counter("verify_wait_seconds_total", "Time that batches waited for verification, by kind.", "kind"),
-		objects: counter("objects_total", "Objects validated, by kind, result and reason.", "object", "result", "reason"),
+		objects: counter("objects_total", "Objects validated, by kind, result and reason.",
+			"object", "result", "reason"),
 		batches: prometheus.NewHistogramVec(prometheus.HistogramOpts{
 			Name: prefix + "batch_objects", Help: "Objects validated together.",
 			Buckets: prometheus.ExponentialBuckets(1, 4, 7),
 		}, []string{"object"}),
 		conflicts: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: prefix + "batch_conflicts_total", Help: "Batches validated again because another one was stored first.",
+			Name: prefix + "batch_conflicts_total",
+			Help: "Batches validated again because another one was stored first.",
 		}),
 		Signing: counter("signatures_total", "Signatures requested, by kind of slot and outcome.", "slot", "outcome"),
-		Audited: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "audit_total", Help: "Audit events written."}),
-		Held:    prometheus.NewGauge(prometheus.GaugeOpts{Name: prefix + "identities", Help: "Identities held under a lease."}),
+		Audited: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "audit_total", Help: "Audit events written.",
+		}),
+		Held: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: prefix + "identities", Help: "Identities held under a lease.",
+		}),
 		Suspended: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "signing_suspended", Help: "1 while nothing is signed because the node may be a copy of another.",
+			Name: prefix + "signing_suspended",
+			Help: "1 while nothing is signed because the node may be a copy of another.",
 		}),
 		Retired: counter("identities_retired_total", "Local identities for which signing ended, by reason.", "reason"),
 		GuardRun: prometheus.NewHistogram(prometheus.HistogramOpts{
@@ -85,7 +92,8 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{
-		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.Suspended, m.Retired, m.GuardRun,
+		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.Suspended,
+		m.Retired, m.GuardRun,
 	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("activation metrics: %w", err)

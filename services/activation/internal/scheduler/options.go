@@ -30,13 +30,16 @@ func (s *Scheduler) CheckOptions(o *contract.IdentityOptions) error {
 	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
 		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
 	case !contract.ValidVolume(o.Volume):
-		return bus.Errorf(bus.BadRequest, "volume %q, expected a name of lower-case letters, digits, dots and dashes", o.Volume)
+		return bus.Errorf(bus.BadRequest, "volume %q, expected a name of lower-case letters, digits, dots and dashes",
+			o.Volume)
 	}
 	return s.checkData(&contract.DataOptions{Units: o.Units})
 }
 
 // SaveOptions implements keys.Scheduler.
-func (s *Scheduler) SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error {
+func (s *Scheduler) SaveOptions(
+	ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions,
+) error {
 	if o == nil {
 		return nil
 	}

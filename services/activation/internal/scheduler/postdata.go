@@ -26,7 +26,8 @@ func (s *Scheduler) checkData(o *contract.DataOptions) error {
 	case o.Dir != "" && !filepath.IsAbs(o.Dir):
 		return bus.Errorf(bus.BadRequest, "data directory %q is not an absolute path", o.Dir)
 	case len(o.Dir) > contract.MaxDataDir:
-		return bus.Errorf(bus.BadRequest, "data directory path has %d bytes, expected at most %d", len(o.Dir), contract.MaxDataDir)
+		return bus.Errorf(bus.BadRequest, "data directory path has %d bytes, expected at most %d",
+			len(o.Dir), contract.MaxDataDir)
 	case o.MaxFileSize != 0 && o.MaxFileSize < minFileSize:
 		return bus.Errorf(bus.BadRequest, "max file size is %d bytes, expected at least %d", o.MaxFileSize, minFileSize)
 	}
@@ -45,7 +46,9 @@ func (s *Scheduler) cancelInits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	remote := slices.DeleteFunc(s.deps.Keys.All(), func(id wire.NodeID) bool { return local[id] || s.cfg.InitKeys.Match(s.deps.Keys.Name(id)) })
+	remote := slices.DeleteFunc(s.deps.Keys.All(), func(id wire.NodeID) bool {
+		return local[id] || s.cfg.InitKeys.Match(s.deps.Keys.Name(id))
+	})
 	return s.tasks.CancelInit(ctx, remote...)
 }
 

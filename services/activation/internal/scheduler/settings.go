@@ -15,7 +15,9 @@ import (
 // configured returns the settings that hold unless an operator sets others.
 func (s *Scheduler) configured() contract.SmeshingRequest {
 	on := !s.cfg.Off
-	return contract.SmeshingRequest{Smeshing: &on, Coinbase: &s.cfg.Coinbase, Data: &contract.DataOptions{Units: s.cfg.Units}}
+	return contract.SmeshingRequest{
+		Smeshing: &on, Coinbase: &s.cfg.Coinbase, Data: &contract.DataOptions{Units: s.cfg.Units},
+	}
 }
 
 // restoreSettings applies what operators set before this start, unless the configuration was
@@ -76,7 +78,8 @@ func (s *Scheduler) applySettingsLocked(ctx context.Context) error {
 	s.smesher.SetCoinbase(*cmp.Or(set.Coinbase, byDefault.Coinbase))
 	s.smesher.SetDataOptions(*cmp.Or(set.Data, new(contract.DataOptions)))
 	// The configuration concerns the supervised identity only, an operator's setting all.
-	if on := *cmp.Or(set.Smeshing, byDefault.Smeshing); on != s.smesher.Smeshing() || set.Smeshing != nil && s.smesher.Waiting() {
+	if on := *cmp.Or(set.Smeshing, byDefault.Smeshing); on != s.smesher.Smeshing() || set.Smeshing != nil &&
+		s.smesher.Waiting() {
 		return s.setSmeshing(ctx, on)
 	}
 	return nil
@@ -105,7 +108,9 @@ func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (c
 			return contract.SmeshingReply{}, err
 		}
 	}
-	reply := contract.SmeshingReply{Smeshing: s.smesher.Smeshing(), Coinbase: s.smesher.Coinbase(), Supervised: s.supervised()}
+	reply := contract.SmeshingReply{
+		Smeshing: s.smesher.Smeshing(), Coinbase: s.smesher.Coinbase(), Supervised: s.supervised(),
+	}
 	if o := s.smesher.DataOptions(); o != (contract.DataOptions{}) {
 		reply.Data = &o
 	}

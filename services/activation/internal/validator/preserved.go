@@ -26,7 +26,8 @@ func (v *Validator) Recover(ctx context.Context) error {
 		items := make([]intake.Item, len(rows))
 		for i := range rows {
 			items[i] = intake.Item{
-				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)}, Received: time.Unix(0, rows[i].Received),
+				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)},
+				Received: time.Unix(0, rows[i].Received),
 			}
 		}
 		results, err := v.intake.Handle(ctx, items, v.calendar.EpochAt(v.deps.Now()))

@@ -53,7 +53,9 @@ func fetchedATX(o contract.FetchedObject, at time.Time) intake.Item {
 }
 
 // validateATXs handles a batch. A repeat finds the ATX stored, or validates it again.
-func validateATXs[Req any](v *Validator, item func(Req, time.Time) intake.Item) bus.BatchHandler[Req, validation.Result] {
+func validateATXs[Req any](
+	v *Validator, item func(Req, time.Time) intake.Item,
+) bus.BatchHandler[Req, validation.Result] {
 	pipeline := v.intake.Pipeline()
 	return func(ctx context.Context, calls []*bus.Call[Req, validation.Result]) {
 		now := v.deps.Now()
@@ -141,7 +143,8 @@ func gossipedProof(m contract.PeerMessage, at time.Time) intake.ProofItem {
 // §15.4).
 func reportedProof(p wire.MalfeasanceProof, at time.Time) intake.ProofItem {
 	return intake.ProofItem{
-		Body: codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: p}), Reported: true, Publish: p.Type != wire.HareEquivocation, Received: at,
+		Body: codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: p}), Reported: true,
+		Publish: p.Type != wire.HareEquivocation, Received: at,
 	}
 }
 
@@ -150,7 +153,9 @@ func fetchedProof(o contract.FetchedObject, at time.Time) intake.ProofItem {
 }
 
 // validateProofs handles a batch of malfeasance proofs. A repeat finds the identity malicious.
-func validateProofs[Req any](v *Validator, item func(Req, time.Time) intake.ProofItem) bus.BatchHandler[Req, validation.Result] {
+func validateProofs[Req any](
+	v *Validator, item func(Req, time.Time) intake.ProofItem,
+) bus.BatchHandler[Req, validation.Result] {
 	return func(ctx context.Context, calls []*bus.Call[Req, validation.Result]) {
 		now := v.deps.Now()
 		items := make([]intake.ProofItem, len(calls))

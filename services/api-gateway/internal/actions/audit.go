@@ -81,17 +81,24 @@ func (s *Server) audited(ctx context.Context, description string, do func(contex
 // record does an action between its two entries in the audit.
 func (s *Server) record(ctx context.Context, description string, do func(context.Context) error) (*pb.Action, error) {
 	ctx = context.WithoutCancel(ctx)
-	action := &pb.Action{Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)), Description: description, Ended: true}
-	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{Actor: action.Actor, Description: description})
+	action := &pb.Action{
+		Time: timestamppb.New(s.Node.Now()), Actor: fmt.Sprintf("%.500s", actorOf(ctx)),
+		Description: description, Ended: true,
+	}
+	entry, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{
+		Actor: action.Actor, Description: description,
+	})
 	if err != nil {
-		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation did not write the audit: %v", err)
+		return nil, status.Errorf(codes.Unavailable, "nothing was done, because activation did not write the audit: %v",
+			err)
 	}
 	acting, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	failure := statusOf(do(acting))
 	action.Id, action.Error = entry.ID, fmt.Sprintf("%.1000s", failure.Message())
 	s.Log.Info("action ended", "actor", action.Actor, "action", description, "code", failure.Code().String())
-	if _, err := request(ctx, s.Node, contract.Audit(), contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
+	if _, err := request(ctx, s.Node, contract.Audit(),
+		contract.AuditRequest{ID: action.Id, Error: action.Error}); err != nil {
 		s.Log.Error("result of action not stored in the audit", "action", description, telemetry.KeyErr, err)
 	}
 	return action, failure.Err()
@@ -111,7 +118,8 @@ func request[Req, Rep any](ctx context.Context, n *node.Node, e contract.Endpoin
 
 // statusOf returns a service's refusal without the subject of the request.
 func statusOf(err error) *status.Status {
-	if e, ok := errors.AsType[*bus.Error](err); ok && (e.Code == bus.BadRequest || e.Code == bus.Conflict || e.Code == bus.NotFound) {
+	if e, ok := errors.AsType[*bus.Error](err); ok &&
+		(e.Code == bus.BadRequest || e.Code == bus.Conflict || e.Code == bus.NotFound) {
 		return status.New(codes.FailedPrecondition, e.Text)
 	}
 	return status.Convert(node.Failed(err))
@@ -127,7 +135,9 @@ func (s *Server) ListActions(ctx context.Context, r *pb.ListActionsRequest) (*pb
 	defer cancel()
 	rows, err := activation.Actions(ctx, s.Node.DB, cmp.Or(r.Before, math.MaxInt64), PageSize)
 	return &pb.ListActionsResponse{Actions: store.Column(rows, func(a *activation.Action) *pb.Action {
-		out := &pb.Action{Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description}
+		out := &pb.Action{
+			Id: a.ID, Time: timestamppb.New(a.At), Actor: a.Request.Actor, Description: a.Request.Description,
+		}
 		if a.Result != nil {
 			out.Ended, out.Error = true, a.Result.Error
 		}

@@ -40,7 +40,8 @@ func (s *Server) CheckData(ctx context.Context, r *pb.CheckDataRequest) (*pb.Act
 		return nil, err
 	}
 	check := &contract.PostCheckInput{PerMillion: uint32(math.Round(r.Percent * 1e4))}
-	return s.requestData(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)), contract.DataRequest{Node: identity.Node, Check: check})
+	return s.requestData(ctx, fmt.Sprintf("Check %v%% of the PoST data of %s", r.Percent, nameOf(identity)),
+		contract.DataRequest{Node: identity.Node, Check: check})
 }
 
 func (s *Server) requestData(ctx context.Context, description string, r contract.DataRequest) (*pb.Action, error) {

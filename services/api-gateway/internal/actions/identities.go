@@ -49,8 +49,10 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	}
 	return s.audited(ctx, description, func(ctx context.Context) error {
 		for i, name := range names {
-			if failure := statusOf(s.add(ctx, name, &contract.IdentityOptions{Units: r.Units, Coinbase: coinbase})); failure != nil {
-				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s", i, len(names), name, failure.Message())
+			if failure := statusOf(s.add(ctx, name,
+				&contract.IdentityOptions{Units: r.Units, Coinbase: coinbase})); failure != nil {
+				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
+					i, len(names), name, failure.Message())
 			}
 		}
 		return nil
@@ -97,12 +99,16 @@ func (s *Server) add(ctx context.Context, name string, options *contract.Identit
 	if err != nil || len(replicas) == 0 {
 		return cmp.Or(err, status.Error(codes.Unavailable, node.ErrNoActivation.Error()))
 	}
-	if _, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{Name: name, Create: true, Options: options}); err != nil {
+	if _, err := request(ctx, s.Node, contract.AddIdentity(replicas[0]), contract.AddIdentityRequest{
+		Name: name, Create: true, Options: options,
+	}); err != nil {
 		return err
 	}
 	for _, replica := range replicas[1:] {
-		if _, err := request(ctx, s.Node, contract.AddIdentity(replica), contract.AddIdentityRequest{Name: name}); err != nil {
-			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err) // it may have another directory
+		if _, err := request(ctx, s.Node, contract.AddIdentity(replica),
+			contract.AddIdentityRequest{Name: name}); err != nil {
+			// it may have another directory
+			s.Log.Warn("new key not loaded by replica", "replica", replica, "file", name, telemetry.KeyErr, err)
 		}
 	}
 	return nil
@@ -137,7 +143,8 @@ func (s *Server) configure(ctx context.Context, id wire.NodeID, change func(*con
 	change(&options)
 	failure := status.Error(codes.Unavailable, "no activation with the identity's key runs")
 	for _, replica := range replicas {
-		_, err := request(ctx, s.Node, contract.ConfigureIdentity(replica), contract.ConfigureIdentityRequest{Node: id, Options: options})
+		_, err := request(ctx, s.Node, contract.ConfigureIdentity(replica),
+			contract.ConfigureIdentityRequest{Node: id, Options: options})
 		if failure != nil && !errors.Is(err, bus.NotFound) {
 			failure = err // nil from the first that stores them
 		}

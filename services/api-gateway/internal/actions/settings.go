@@ -22,7 +22,8 @@ import (
 // StartSmeshing implements ActionService.
 func (s *Server) StartSmeshing(ctx context.Context, _ *pb.StartSmeshingRequest) (*pb.Action, error) {
 	if _, err := s.coinbase(s.Monitor.Fresh(ctx).Status.Coinbase); err != nil {
-		return nil, status.Error(codes.FailedPrecondition, "the node has no coinbase, so rewards would be lost; set one first")
+		return nil, status.Error(codes.FailedPrecondition,
+			"the node has no coinbase, so rewards would be lost; set one first")
 	}
 	return s.set(ctx, "Start smeshing", contract.SmeshingRequest{Smeshing: new(true)})
 }
@@ -55,7 +56,8 @@ func (s *Server) SetCoinbase(ctx context.Context, r *pb.SetCoinbaseRequest) (*pb
 	if err != nil {
 		return nil, err
 	}
-	return s.audited(ctx, fmt.Sprintf("Set the coinbase of %s to %s", nameOf(identity), cmp.Or(r.Coinbase, "the node's")), func(ctx context.Context) error {
+	return s.audited(ctx, fmt.Sprintf("Set the coinbase of %s to %s",
+		nameOf(identity), cmp.Or(r.Coinbase, "the node's")), func(ctx context.Context) error {
 		return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Coinbase = coinbase })
 	})
 }
@@ -68,7 +70,8 @@ func (s *Server) coinbase(text string) (*wire.Address, error) {
 	a, err := address.Parse(s.Node.Network.HRP, text)
 	switch {
 	case err != nil:
-		return nil, invalid("coinbase is %.80q, expected an address that starts with %s1: %v", text, s.Node.Network.HRP, err)
+		return nil, invalid("coinbase is %.80q, expected an address that starts with %s1: %v",
+			text, s.Node.Network.HRP, err)
 	case address.IsEmpty(a):
 		return nil, invalid("coinbase is the empty address, whose rewards are lost")
 	}
@@ -87,7 +90,8 @@ func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb
 		return nil, invalid("level is %.40q, expected one of %s", r.Level, strings.Join(LogLevels(), ", "))
 	}
 	return s.audited(ctx, fmt.Sprintf("Set the log level of %s to %s", r.Module, r.Level), func(context.Context) error {
-		return errors.Join(s.Levels.Set(r.Module, r.Level), bus.Notify(s.Node.Bus, contract.LogLevels(), contract.LogLevel{Module: r.Module, Level: r.Level}))
+		return errors.Join(s.Levels.Set(r.Module, r.Level),
+			bus.Notify(s.Node.Bus, contract.LogLevels(), contract.LogLevel{Module: r.Module, Level: r.Level}))
 	})
 }
 

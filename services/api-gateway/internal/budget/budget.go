@@ -74,7 +74,10 @@ type key struct{}
 // Unary starts a call with a request of some bytes and waits for its turn. Its handler
 // must use the returned context. Call End if there is no error.
 func (b *Budget) Unary(ctx context.Context, from net.Addr, method string, request int) (context.Context, *Call, error) {
-	c := &Call{budget: b, kind: kind{client: ClientAt(from), method: method}, arrived: time.Now(), held: make(map[string]int64, 1)}
+	c := &Call{
+		budget: b, kind: kind{client: ClientAt(from), method: method},
+		arrived: time.Now(), held: make(map[string]int64, 1),
+	}
 	if err := c.hold(reasonRequests, int64(request)+callCost); err != nil {
 		return nil, nil, err
 	}

@@ -19,7 +19,9 @@ type Limits struct {
 // DefaultLimits leave half of the cores to other services, and limit memory to some 150
 // MB.
 func DefaultLimits() Limits {
-	return Limits{Cores: max(1, runtime.GOMAXPROCS(0)/2), Requests: 16 << 20, Answers: 64 << 20, Streams: 2048, IDs: 500_000}
+	return Limits{
+		Cores: max(1, runtime.GOMAXPROCS(0)/2), Requests: 16 << 20, Answers: 64 << 20, Streams: 2048, IDs: 500_000,
+	}
 }
 
 // Validate requires positive limits.

@@ -47,7 +47,9 @@ func (c *Console) wallet(ctx context.Context, r *request) (any, error) {
 		return nil, err
 	}
 	account, err := c.readAccount(ctx, first, 0)
-	return walletView{pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < all.Total), all.Coinbases, account}, err
+	return walletView{
+		pagerOf(r.offset(), monitor.PageSize, r.offset()+monitor.PageSize < all.Total), all.Coinbases, account,
+	}, err
 }
 
 func (c *Console) accounts(ctx context.Context, r *request) (any, error) {
@@ -66,10 +68,15 @@ type history struct {
 	Transactions []transactionView
 }
 
-func (c *Console) readHistory(ctx context.Context, paid state.RewardFilter, sent state.TransactionFilter, offset uint32) (history, error) {
+func (c *Console) readHistory(
+	ctx context.Context, paid state.RewardFilter, sent state.TransactionFilter, offset uint32,
+) (history, error) {
 	rows, e1 := state.ListRewards(ctx, c.Node.DB, paid, newest(offset))
 	transactions, e2 := c.readTransactions(ctx, sent, newest(offset))
-	return history{pagerOf(offset, listRows, len(rows) > listRows || transactions.Next > 0), listOf(offset, rows).Rows, transactions.Rows}, cmp.Or(e1, e2)
+	return history{
+		pagerOf(offset, listRows, len(rows) > listRows || transactions.Next > 0),
+		listOf(offset, rows).Rows, transactions.Rows,
+	}, cmp.Or(e1, e2)
 }
 
 type accountView struct {
@@ -84,7 +91,8 @@ func (c *Console) account(ctx context.Context, r *request) (any, error) {
 
 func (c *Console) readAccount(ctx context.Context, a wire.Address, offset uint32) (*accountView, error) {
 	found, e1 := state.AccountsAt(ctx, c.Node.DB, []wire.Address{a}, state.Latest)
-	h, e2 := c.readHistory(ctx, state.RewardFilter{Layers: state.Everything(), Coinbase: a[:]}, state.TransactionFilter{Address: &a}, offset)
+	h, e2 := c.readHistory(ctx, state.RewardFilter{Layers: state.Everything(), Coinbase: a[:]},
+		state.TransactionFilter{Address: &a}, offset)
 	v := &accountView{history: h, Account: wire.Account{Address: a}, Known: len(found) > 0}
 	if v.Known {
 		v.Account = found[0]

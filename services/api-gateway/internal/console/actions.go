@@ -22,7 +22,9 @@ type auditView struct {
 
 func (c *Console) audit(ctx context.Context, r *request) (any, error) {
 	found, err := c.Actions.ListActions(ctx, &pb.ListActionsRequest{Before: int64(r.upTo("before", math.MaxInt64))})
-	v := auditView{Forms: c.forms(r.now.Status), Actions: found.GetActions(), Done: int64(r.upTo("done", math.MaxInt64))}
+	v := auditView{
+		Forms: c.forms(r.now.Status), Actions: found.GetActions(), Done: int64(r.upTo("done", math.MaxInt64)),
+	}
 	if len(v.Actions) == actions.PageSize {
 		v.Older = v.Actions[len(v.Actions)-1].Id
 	}

@@ -49,7 +49,8 @@ func (c *Console) parseTemplates() error {
 	c.templates = make(map[string]*template.Template)
 	for _, path := range pages {
 		name := strings.TrimSuffix(filepath.Base(path), ".html")
-		if c.templates[name], err = template.New(name).Funcs(c.functions()).ParseFS(files, "templates/*.html", path); err != nil {
+		if c.templates[name], err = template.New(name).Funcs(c.functions()).ParseFS(files,
+			"templates/*.html", path); err != nil {
 			return err
 		}
 	}

@@ -62,7 +62,8 @@ func newGate(cfg *Config) (g *gate, err error) {
 			return nil, fmt.Errorf("console-%s-token-file: %w", role, err)
 		}
 		if g.tokens[role] = strings.TrimSpace(string(raw)); len(g.tokens[role]) < minToken {
-			return nil, fmt.Errorf("console-%s-token-file: %s must have at least %d characters; generate them with openssl rand -hex 32", role, file, minToken)
+			return nil, fmt.Errorf("console-%s-token-file: %s must have at least %d characters; "+
+				"generate them with openssl rand -hex 32", role, file, minToken)
 		}
 	}
 	if g.tokens[viewer] == g.tokens[operator] {
@@ -89,7 +90,8 @@ func (g *gate) roleOfSession(value string, now time.Time) string {
 	role, rest, _ := strings.Cut(value, ".")
 	text, _, _ := strings.Cut(rest, ".")
 	expires, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || g.tokens[role] == "" || now.Unix() >= expires || !hmac.Equal([]byte(value), []byte(g.session(role, expires))) {
+	if err != nil || g.tokens[role] == "" || now.Unix() >= expires ||
+		!hmac.Equal([]byte(value), []byte(g.session(role, expires))) {
 		return ""
 	}
 	return role
@@ -123,14 +125,18 @@ func (g *gate) user(r *http.Request) user {
 func (g *gate) proxied(r *http.Request) user {
 	from, names := remote(r), r.Header.Values(g.cfg.UserHeader)
 	// Of two headers, one is the client's.
-	if len(names) != 1 || names[0] == "" || !slices.ContainsFunc(g.proxies, func(p netip.Prefix) bool { return p.Contains(from) }) {
+	if len(names) != 1 || names[0] == "" || !slices.ContainsFunc(g.proxies, func(p netip.Prefix) bool {
+		return p.Contains(from)
+	}) {
 		return user{}
 	}
 	u := user{Name: names[0], Role: viewer}
 	groups := strings.Split(strings.Join(r.Header.Values(g.cfg.GroupsHeader), ","), ",")
 	for _, entry := range g.cfg.Operators {
 		group, isGroup := strings.CutPrefix(entry, "group:")
-		member := slices.ContainsFunc(groups, func(g string) bool { return group != "" && strings.TrimSpace(g) == group })
+		member := slices.ContainsFunc(groups, func(g string) bool {
+			return group != "" && strings.TrimSpace(g) == group
+		})
 		if isGroup && member || !isGroup && entry == u.Name {
 			u.Role = operator
 		}
@@ -146,7 +152,8 @@ func remote(r *http.Request) netip.Addr {
 // setCookie deletes the cookie if ttl is negative.
 func (g *gate) setCookie(w http.ResponseWriter, r *http.Request, value string, ttl time.Duration) {
 	http.SetCookie(w, &http.Cookie{
-		Name: g.cookie, Value: value, Path: "/", MaxAge: int(ttl.Seconds()), HttpOnly: true, SameSite: http.SameSiteLaxMode,
+		Name: g.cookie, Value: value, Path: "/", MaxAge: int(ttl.Seconds()),
+		HttpOnly: true, SameSite: http.SameSiteLaxMode,
 		Secure: strings.HasPrefix(r.Header.Get("Origin"), "https:"),
 	})
 }

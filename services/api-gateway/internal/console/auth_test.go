@@ -26,7 +26,9 @@ func FuzzGate_Session(f *testing.F) {
 
 func TestGate_RefusesWeakTokens(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "token")
-	for token, expected := range map[string]string{"\n": "at least 32 characters", strings.Repeat("a", minToken): "has the operator's token"} {
+	for token, expected := range map[string]string{
+		"\n": "at least 32 characters", strings.Repeat("a", minToken): "has the operator's token",
+	} {
 		require.NoError(t, os.WriteFile(file, []byte(token), 0o600))
 		_, err := newGate(&Config{Auth: AuthSession, OperatorTokenFile: file, ViewerTokenFile: file})
 		require.ErrorContains(t, err, expected)

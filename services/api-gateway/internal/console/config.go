@@ -47,14 +47,16 @@ func (c *Config) Validate() error {
 		return nil
 	case c.Auth == AuthProxy:
 		if len(c.Proxies) == 0 || c.UserHeader == "" {
-			return errors.New("console-auth=proxy needs console-user-header and console-proxies, the networks that may send it")
+			return errors.New(
+				"console-auth=proxy needs console-user-header and console-proxies, the networks that may send it")
 		}
 		_, err := c.proxies()
 		return err
 	case c.Auth != AuthLocal:
 		return fmt.Errorf("console-auth is local, session or proxy, not %q", c.Auth)
 	case !isLoopback(c.Listener):
-		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, --console-auth=session or --console-auth=proxy", c.Listener)
+		return fmt.Errorf("console-listener: everyone who reaches %s could read the console; use a loopback address, "+
+			"--console-auth=session or --console-auth=proxy", c.Listener)
 	}
 	return nil
 }

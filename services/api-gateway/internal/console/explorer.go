@@ -16,7 +16,8 @@ import (
 )
 
 func unknown(kind string) error {
-	return notFound("This node has no %s with this id. It may belong to another network, or may not have arrived yet: this page shows it when it does.", kind)
+	return notFound("This node has no %s with this id. It may belong to another network, "+
+		"or may not have arrived yet: this page shows it when it does.", kind)
 }
 
 type layerRow struct {
@@ -59,7 +60,8 @@ func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	}
 	rows, e1 := c.readLayers(ctx, id, id)
 	blocks, e2 := state.BlocksBetween(ctx, c.Node.DB, id, id)
-	h, e3 := c.readHistory(ctx, state.RewardFilter{Layers: state.Range{From: id, To: id}}, state.TransactionFilter{From: &id, To: &id}, r.offset())
+	h, e3 := c.readHistory(ctx, state.RewardFilter{Layers: state.Range{From: id, To: id}},
+		state.TransactionFilter{From: &id, To: &id}, r.offset())
 	if err := cmp.Or(e1, e2, e3); err != nil {
 		return nil, err
 	}

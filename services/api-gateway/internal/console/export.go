@@ -72,10 +72,14 @@ func exportIdentities(r *request, s *sheet) error {
 	if err != nil {
 		return err
 	}
-	s.header = []string{"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "used", "missed", "last_reward_layer", "last_reward_smh", "note"}
+	s.header = []string{
+		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "used", "missed",
+		"last_reward_layer", "last_reward_smh", "note",
+	}
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
 		i, e := *row, (*row).Eligibilities
-		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(), e.GetUsed(), e.GetMissed(),
+		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(), e.GetUsed(),
+			e.GetMissed(),
 			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note)
 	}))
 }
@@ -101,7 +105,8 @@ func (c *Console) exportRewards(r *request, s *sheet) error {
 			return err
 		}
 		err = s.write(store.Column(rows, func(p *wire.Reward) []string {
-			return cells(c.startOf(p.Layer), p.Layer, c.Node.Network.Epoch(p.Layer), hexOf(p.SmesherID), c.Node.Text(p.Coinbase), decimal(p.TotalReward), decimal(p.LayerReward))
+			return cells(c.startOf(p.Layer), p.Layer, c.Node.Network.Epoch(p.Layer), hexOf(p.SmesherID),
+				c.Node.Text(p.Coinbase), decimal(p.TotalReward), decimal(p.LayerReward))
 		}))
 		if err != nil || len(rows) < exportRows {
 			return err
@@ -127,7 +132,8 @@ func (c *Console) exportTransactions(r *request, s *sheet) error {
 		}
 		err = s.write(store.Column(rows, func(t *state.Transaction) []string {
 			v := c.describeTransaction(t, false)
-			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To, decimal(v.Amount), decimal(t.Result.Fee), t.Result.Message)
+			return cells(c.startOf(t.Result.Layer), t.Result.Layer, hexOf(t.ID), v.Kind, v.State, v.From, v.To,
+				decimal(v.Amount), decimal(t.Result.Fee), t.Result.Message)
 		}))
 		if err != nil || len(rows) < exportRows {
 			return err

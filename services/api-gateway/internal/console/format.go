@@ -37,11 +37,13 @@ func (c *Console) functions() template.FuncMap {
 			return humanize.IBytes(uint64(units) * c.Node.Network.Post.LabelsPerUnit * post.LabelSize)
 		},
 		"when": func(t *timestamppb.Timestamp) template.HTML {
-			return timeElement(t, "") + template.HTML(` <span class="layer">layer `+count(clock.LayerAt(t.AsTime()))+`</span>`)
+			return timeElement(t,
+				"") + template.HTML(` <span class="layer">layer `+count(clock.LayerAt(t.AsTime()))+`</span>`)
 		},
 		"time":     func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, "") },
 		"relative": func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, ` class="relative"`) },
-		"count":    count, "coins": rewards.Coins, "smh": roundedCoins, "bytes": humanize.IBytes, "duration": duration, "speed": speed,
+		"count":    count, "coins": rewards.Coins, "smh": roundedCoins, "bytes": humanize.IBytes,
+		"duration": duration, "speed": speed,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
 		"list":  func(all ...any) []any { return all },
 		"spans": func(text string) []string { return strings.Split(text, "`") },
@@ -52,7 +54,8 @@ func (c *Console) functions() template.FuncMap {
 // timeElement shows UTC; the browser's script replaces that by the user's zone.
 func timeElement(t *timestamppb.Timestamp, class string) template.HTML {
 	at := t.AsTime()
-	return template.HTML(`<time` + class + ` datetime="` + at.Format(time.RFC3339) + `">` + at.Format("Jan 2 15:04 MST") + `</time>`)
+	return template.HTML(`<time` + class + ` datetime="` + at.Format(time.RFC3339) + `">` +
+		at.Format("Jan 2 15:04 MST") + `</time>`)
 }
 
 // unsigned converts an integer of any type that is not negative.
@@ -120,8 +123,10 @@ func short(text string) string {
 }
 
 var wording = map[string]string{
-	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register", "no_key": "key not loaded", monitor.Attention: "needs attention",
-	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof", "PostDelete": "Delete data", "PostCheck": "Check data",
+	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register",
+	"no_key": "key not loaded", monitor.Attention: "needs attention",
+	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof",
+	"PostDelete": "Delete data", "PostCheck": "Check data",
 }
 
 // words returns the name of a state or a kind for people.

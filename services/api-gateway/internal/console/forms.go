@@ -32,7 +32,9 @@ type field struct {
 }
 
 // submit calls a method of ActionService, unless a field does not parse.
-func submit[T any](call func(context.Context, *T) (*pb.Action, error), parse func(*request, *T)) func(context.Context, *request) (*pb.Action, error) {
+func submit[T any](
+	call func(context.Context, *T) (*pb.Action, error), parse func(*request, *T),
+) func(context.Context, *request) (*pb.Action, error) {
 	return func(ctx context.Context, r *request) (*pb.Action, error) {
 		in := new(T)
 		if parse != nil {
@@ -53,24 +55,37 @@ func (c *Console) smeshingForms(now *pb.Status) []form {
 	all := "All identities (" + count(now.Totals.Identities) + ")"
 	return []form{{
 		Name: "start", Title: "Start smeshing", Summary: "Resume the work on ATXs.",
-		Effects: []string{all + " resume where they stopped: they initialize data, register and prove.", "Rewards go to `" + now.Coinbase + "`, unless an identity has its own coinbase."},
-		do:      submit(c.Actions.StartSmeshing, nil),
+		Effects: []string{
+			all + " resume where they stopped: they initialize data, register and prove.",
+			"Rewards go to `" + now.Coinbase + "`, unless an identity has its own coinbase.",
+		},
+		do: submit(c.Actions.StartSmeshing, nil),
 	}, {
 		Name: "stop", Title: "Stop smeshing", Summary: "Pause the work on ATXs; nothing is deleted.", Risky: true,
 		Effects: []string{
-			all + " stop initializing data, registering and proving, also after a restart. Running tasks are cancelled.",
-			"An identity that misses a deadline earns nothing for an epoch.", "Keys and data are retained. Published ATXs still earn their rewards.",
+			all +
+				" stop initializing data, registering and proving, also after a restart. Running tasks are cancelled.",
+			"An identity that misses a deadline earns nothing for an epoch.",
+			"Keys and data are retained. Published ATXs still earn their rewards.",
 		},
 		do: submit(c.Actions.StopSmeshing, nil),
 	}, {
 		Name: "coinbase", Title: "Change coinbase", Summary: "Send future rewards to another account.", Risky: true,
 		Effects: []string{
-			"Rewards go to this account from the next ATX whose proof is not made yet. Published ATXs retain their coinbase.",
-			"Rewards for a wrong address cannot be recovered.", "The node's coinbase is `" + now.Coinbase + "` at present.",
+			"Rewards go to this account from the next ATX whose proof is not made yet. Published ATXs retain their " +
+				"coinbase.",
+			"Rewards for a wrong address cannot be recovered.",
+			"The node's coinbase is `" + now.Coinbase + "` at present.",
 		},
 		Fields: []field{
-			{Name: "coinbase", Label: "New coinbase", Help: "Empty returns an identity to the node's coinbase.", Optional: true},
-			{Name: "identity", Label: "Identity", Help: "A name or an id. Empty changes all identities without their own coinbase.", Optional: true},
+			{
+				Name: "coinbase", Label: "New coinbase", Help: "Empty returns an identity to the node's coinbase.",
+				Optional: true,
+			},
+			{
+				Name: "identity", Label: "Identity",
+				Help: "A name or an id. Empty changes all identities without their own coinbase.", Optional: true,
+			},
 		},
 		do: submit(c.Actions.SetCoinbase, func(r *request, in *pb.SetCoinbaseRequest) {
 			in.Coinbase, in.Identity = r.text("coinbase"), r.text("identity")
@@ -84,27 +99,54 @@ func (c *Console) dataForms() []form {
 	units := fmt.Sprintf("At least %d, of %s each. ", p.MinNumUnits, humanize.IBytes(p.LabelsPerUnit*post.LabelSize))
 	return []form{{
 		Name: "add-identities", Title: "Add identities", Summary: "Create keys, and initialize their PoST data.",
-		Effects: []string{"The node creates key files in its directory `identities`. They never reach this page: back them up there.", "Post-workers start to fill their disks with the PoST data."},
+		Effects: []string{
+			"The node creates key files in its directory `identities`. They never reach this page: back them up there.",
+			"Post-workers start to fill their disks with the PoST data.",
+		},
 		Fields: []field{
 			{Name: "count", Label: "Number", Help: "1 to 100.", Value: "1"},
-			{Name: "prefix", Label: "Name", Help: "A number is appended: rack7 becomes rack7-0001.key.", Value: "identity"},
-			{Name: "units", Label: "Units of each", Help: units + "Empty follows the node's post-init-keys, for post-services.", Value: fmt.Sprint(p.MinNumUnits), Optional: true},
+			{
+				Name: "prefix", Label: "Name", Help: "A number is appended: rack7 becomes rack7-0001.key.",
+				Value: "identity",
+			},
+			{
+				Name: "units", Label: "Units of each",
+				Help:  units + "Empty follows the node's post-init-keys, for post-services.",
+				Value: fmt.Sprint(p.MinNumUnits), Optional: true,
+			},
 			{Name: "coinbase", Label: "Coinbase", Help: "Empty is the node's.", Optional: true},
 		},
 		do: submit(c.Actions.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
-			in.Count, in.Prefix, in.Units, in.Coinbase = r.number("count"), r.text("prefix"), r.number("units"), r.text("coinbase")
+			in.Count, in.Prefix, in.Units, in.Coinbase = r.number("count"), r.text("prefix"), r.number("units"),
+				r.text("coinbase")
 		}),
 	}, {
 		Name: "initialize", Title: "Initialize", Summary: "Initialize PoST data that is missing.",
-		Effects: []string{"A post-worker computes the labels that are missing, which can take days. Labels on disk are retained.", "If the disk is only not mounted, mount it instead: otherwise all data is made again on another disk."},
-		Fields:  []field{identity, {Name: "units", Label: "Units", Help: units + "Only for an identity that has waited for a post-service so far.", Optional: true}},
+		Effects: []string{
+			"A post-worker computes the labels that are missing, which can take days. Labels on disk are retained.",
+			"If the disk is only not mounted, mount it instead: otherwise all data is made again on another disk.",
+		},
+		Fields: []field{
+			identity, {
+				Name: "units", Label: "Units",
+				Help: units + "Only for an identity that has waited for a post-service so far.", Optional: true,
+			},
+		},
 		do: submit(c.Actions.InitializeData, func(r *request, in *pb.InitializeDataRequest) {
 			in.Identity, in.Units = r.text("identity"), r.number("units")
 		}),
 	}, {
 		Name: "check-data", Title: "Check data", Summary: "Find damaged PoST data before a proof does.",
-		Effects: []string{"A post-worker computes a random sample of the labels again, on one core, and compares it with the disk. No file is changed.", "The result appears among the identity's tasks; damage also on the overview."},
-		Fields:  []field{identity, {Name: "percent", Label: "Percent of the labels", Help: "0.0001 to 100.", Value: fmt.Sprintf("%.3g", max(0.0001, min(100, 1e6/float64(p.LabelsPerUnit))))}},
+		Effects: []string{
+			"A post-worker computes a random sample of the labels again, on one core, and compares it with the disk. " +
+				"No file is changed.", "The result appears among the identity's tasks; damage also on the overview.",
+		},
+		Fields: []field{
+			identity, {
+				Name: "percent", Label: "Percent of the labels", Help: "0.0001 to 100.",
+				Value: fmt.Sprintf("%.3g", max(0.0001, min(100, 1e6/float64(p.LabelsPerUnit)))),
+			},
+		},
 		do: submit(c.Actions.CheckData, func(r *request, in *pb.CheckDataRequest) {
 			in.Identity, in.Percent = r.text("identity"), r.decimal("percent")
 		}),
@@ -121,11 +163,18 @@ func (c *Console) logForm() form {
 	}
 	return form{
 		Name: "log-level", Title: "Set log level", Summary: "Log more or less, without a restart.",
-		Effects: []string{"All running processes of the node use this level for the module, until they restart.", present + "."},
+		Effects: []string{
+			"All running processes of the node use this level for the module, until they restart.", present + ".",
+		},
 		Fields: []field{
 			{Name: "module", Label: "Module", Help: "* is all modules.", Choices: c.Actions.LogModules()},
-			{Name: "level", Label: "Level", Help: "debug can fill a disk.", Value: "info", Choices: actions.LogLevels()},
+			{
+				Name: "level", Label: "Level", Help: "debug can fill a disk.",
+				Value: "info", Choices: actions.LogLevels(),
+			},
 		},
-		do: submit(c.Actions.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) { in.Module, in.Level = r.text("module"), r.text("level") }),
+		do: submit(c.Actions.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) {
+			in.Module, in.Level = r.text("module"), r.text("level")
+		}),
 	}
 }

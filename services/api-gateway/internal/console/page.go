@@ -78,7 +78,10 @@ func (f *frame) Verdict() string {
 func (c *Console) load(r *request, p page) *frame {
 	ctx, cancel := c.bound(r)
 	defer cancel()
-	f := &frame{template: p.template, code: http.StatusOK, Title: p.title, Section: p.section, URL: r.URL, User: r.user, Snapshot: r.now}
+	f := &frame{
+		template: p.template, code: http.StatusOK, Title: p.title, Section: p.section, URL: r.URL,
+		User: r.user, Snapshot: r.now,
+	}
 	data, err := p.load(ctx, r)
 	if f.Data, err = data, cmp.Or(r.invalid, err); err != nil {
 		f.template, f.Data = "error", status.Convert(err).Message()
@@ -134,5 +137,6 @@ func (c *Console) write(w http.ResponseWriter, f *frame) {
 
 // extendDeadline gives the client time for the next write.
 func extendDeadline(w http.ResponseWriter) {
-	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(ioTimeout)) // the write reports a closed connection
+	// the write reports a closed connection
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(ioTimeout))
 }

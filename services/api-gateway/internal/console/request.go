@@ -39,7 +39,8 @@ func (r *request) text(name string) string {
 }
 
 func (r *request) reject(name, expected string) {
-	r.invalid = cmp.Or(r.invalid, status.Errorf(codes.InvalidArgument, "%s is %.100q, expected %s", name, r.text(name), expected))
+	r.invalid = cmp.Or(r.invalid, status.Errorf(codes.InvalidArgument, "%s is %.100q, expected %s",
+		name, r.text(name), expected))
 }
 
 // upTo returns 0 for a missing number.
@@ -77,7 +78,8 @@ func (r *request) id(name string, size int) []byte {
 func (r *request) address(name string, n *node.Node) *wire.Address {
 	a, err := n.Address(r.text(name))
 	if err != nil {
-		r.reject(name, fmt.Sprintf("an address of this network, which starts with %s1 and has a valid checksum", n.Network.HRP))
+		r.reject(name, fmt.Sprintf("an address of this network, which starts with %s1 and has a valid checksum",
+			n.Network.HRP))
 	}
 	return &a
 }

@@ -73,11 +73,15 @@ func Listen(ctx context.Context, o Options) (c *Console, err error) {
 
 func (c *Console) registerMetrics() error {
 	const prefix = "smeshery_api_gateway_console_"
-	c.seconds = prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: prefix + "page_seconds", Help: "Time to read, render and send a page."}, []string{"page"})
+	c.seconds = prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name: prefix + "page_seconds", Help: "Time to read, render and send a page.",
+	}, []string{"page"})
 	c.refused = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: prefix + "refused_total", Help: "Refused requests, by reason: host, origin, token, role.",
 	}, []string{"reason"})
-	open := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "open_pages", Help: "Pages that receive updates."},
+	open := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: prefix + "open_pages", Help: "Pages that receive updates.",
+	},
 		func() float64 { return float64(c.streams.Load()) })
 	return errors.Join(c.Registry.Register(c.seconds), c.Registry.Register(c.refused), c.Registry.Register(open))
 }
@@ -91,7 +95,8 @@ func (c *Console) Close() { _ = c.listener.Close() }
 // Run serves requests until ctx ends.
 func (c *Console) Run(ctx context.Context) error {
 	server := c.listener.HTTP(&http.Server{
-		Handler: c.protect(c.routes()), ReadTimeout: ioTimeout, WriteTimeout: ioTimeout, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxRequest,
+		Handler: c.protect(c.routes()), ReadTimeout: ioTimeout, WriteTimeout: ioTimeout,
+		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxRequest,
 		ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
 	})
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })() // open pages reconnect
@@ -115,7 +120,8 @@ func (c *Console) protect(next http.Handler) http.Handler {
 		switch {
 		case c.Config.Auth == AuthLocal && !isLoopback(r.Host): // DNS rebinding
 			c.refused.WithLabelValues("host").Inc()
-			http.Error(w, "Open the console as localhost. Other names need --console-auth=session or proxy.", http.StatusForbidden)
+			http.Error(w, "Open the console as localhost. Other names need --console-auth=session or proxy.",
+				http.StatusForbidden)
 		case origins.Check(r) != nil:
 			c.refused.WithLabelValues("origin").Inc()
 			http.Error(w, "Nothing was done: the request came from another site.", http.StatusForbidden)

@@ -79,7 +79,8 @@ func identities(_ context.Context, r *request) (any, error) {
 	from := min(r.offset(), total-min(total, windowRows)) // the list may have become shorter
 	to := min(total, from+windowRows)
 	return identitiesView{
-		pager: pagerOf(from, windowRows, to < total), Request: filter, States: monitor.States(), Rows: all[from:to], Total: total,
+		pager: pagerOf(from, windowRows, to < total), Request: filter, States: monitor.States(),
+		Rows: all[from:to], Total: total,
 		Above: from * rowHeight, Below: (total - to) * rowHeight, RowHeight: rowHeight,
 	}, err
 }

@@ -37,21 +37,26 @@ func (c *Console) describeTransaction(t *state.Transaction, overtaken bool) tran
 		v.From = c.Node.Text(t.Header.Principal)
 	}
 	if kind, contents, err := v2.Contents(c.Node.Text, t.Raw); err == nil {
-		v.Kind = words(strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(kind.String()), "transaction_type_"), "single_sig_"))
+		v.Kind = words(strings.TrimPrefix(strings.TrimPrefix(strings.ToLower(kind.String()), "transaction_type_"),
+			"single_sig_"))
 		v.To = cmp.Or(contents.GetSend().GetDestination(), contents.GetDrainVault().GetDestination())
 		v.Amount = cmp.Or(contents.GetSend().GetAmount(), contents.GetDrainVault().GetAmount())
 	}
 	return v
 }
 
-func (c *Console) readTransactions(ctx context.Context, f state.TransactionFilter, p state.Page) (out list[transactionView], err error) {
+func (c *Console) readTransactions(
+	ctx context.Context, f state.TransactionFilter, p state.Page,
+) (out list[transactionView], err error) {
 	err = c.Node.Snapshot(ctx, func(q store.Querier) error {
 		rows, err := state.ListTransactions(ctx, q, f, p)
 		if err != nil {
 			return err
 		}
 		overtaken, err := v2.Overtaken(ctx, q, rows)
-		out = listOf(uint32(p.Offset), store.Column(rows, func(t *state.Transaction) transactionView { return c.describeTransaction(t, overtaken[t.ID]) }))
+		out = listOf(uint32(p.Offset), store.Column(rows, func(t *state.Transaction) transactionView {
+			return c.describeTransaction(t, overtaken[t.ID])
+		}))
 		return err
 	})
 	return out, err
@@ -64,14 +69,19 @@ type transactionsView struct {
 
 // transactions reads both ends of the list, which starts with those that are not executed.
 func (c *Console) transactions(ctx context.Context, r *request) (any, error) {
-	first, e1 := c.readTransactions(ctx, state.TransactionFilter{}, state.Page{Limit: listRows, Offset: int64(r.offset())})
+	first, e1 := c.readTransactions(ctx, state.TransactionFilter{}, state.Page{
+		Limit: listRows, Offset: int64(r.offset()),
+	})
 	last, e2 := c.readTransactions(ctx, state.TransactionFilter{From: new(wire.LayerID)}, newest(r.offset()))
 	waiting := slices.DeleteFunc(first.Rows, func(t transactionView) bool { return t.Result != nil })
-	return transactionsView{pagerOf(r.offset(), listRows, last.Next > 0 || len(waiting) == listRows), waiting, last.Rows}, cmp.Or(e1, e2)
+	return transactionsView{
+		pagerOf(r.offset(), listRows, last.Next > 0 || len(waiting) == listRows), waiting, last.Rows,
+	}, cmp.Or(e1, e2)
 }
 
 func (c *Console) transaction(ctx context.Context, r *request) (any, error) {
-	found, err := c.readTransactions(ctx, state.TransactionFilter{IDs: [][]byte{r.id("id", len(wire.TransactionID{}))}}, newest(0))
+	found, err := c.readTransactions(ctx, state.TransactionFilter{IDs: [][]byte{r.id("id", len(wire.TransactionID{}))}},
+		newest(0))
 	if err != nil || len(found.Rows) == 0 {
 		return nil, cmp.Or(err, unknown("transaction"))
 	}

@@ -30,7 +30,8 @@ func withBudget(mux *runtime.ServeMux, o Options) http.Handler {
 			return
 		}
 		defer call.End()
-		mux.ServeHTTP(&writer{ResponseWriter: w, call: call, fail: func(err error) { fail(mux, w, r, err) }}, r.WithContext(ctx))
+		mux.ServeHTTP(&writer{ResponseWriter: w, call: call, fail: func(err error) { fail(mux, w, r, err) }},
+			r.WithContext(ctx))
 	})
 }
 
@@ -97,7 +98,8 @@ func newMarshaler(largest int) *marshaler {
 // Marshal implements runtime.Marshaler.
 func (m *marshaler) Marshal(v any) ([]byte, error) {
 	if p, ok := v.(proto.Message); ok && proto.Size(p) > m.largest {
-		return nil, status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)", proto.Size(p), m.largest)
+		return nil, status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)",
+			proto.Size(p), m.largest)
 	}
 	return m.HTTPBodyMarshaler.Marshal(v)
 }

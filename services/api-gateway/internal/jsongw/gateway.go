@@ -90,10 +90,11 @@ func Handler(ctx context.Context, o Options, services []serve.Service) (http.Han
 			return nil, fmt.Errorf("json of %s: %w", s.Name, err)
 		}
 	}
-	err := mux.HandlePath(http.MethodPost, removedPath, func(w http.ResponseWriter, r *http.Request, _ map[string]string) {
-		_, out := runtime.MarshalerForRequest(mux, r)
-		runtime.HTTPError(r.Context(), mux, out, w, r, status.Error(codes.Unimplemented, "DEPRECATED"))
-	})
+	err := mux.HandlePath(http.MethodPost, removedPath,
+		func(w http.ResponseWriter, r *http.Request, _ map[string]string) {
+			_, out := runtime.MarshalerForRequest(mux, r)
+			runtime.HTTPError(r.Context(), mux, out, w, r, status.Error(codes.Unimplemented, "DEPRECATED"))
+		})
 	if err != nil {
 		return nil, fmt.Errorf("json of %s: %w", removedPath, err)
 	}

@@ -48,15 +48,16 @@ func (h *Hub) follow(ctx context.Context) error {
 	h.ready.Store(span.Last == 0 || from > span.Last)
 	late := time.AfterFunc(readyLimit, func() { h.ready.Store(true) })
 	defer late.Stop()
-	return bus.Follow(ctx, h.deps.Bus, contract.AllEvents(), from, func(ctx context.Context, d bus.Delivery[contract.Event]) error {
-		old := d.Sequence <= span.Last
-		h.retry(ctx, "event not processed; retrying", func() error { return h.Handle(ctx, d, old) })
-		h.seen.Store(d.Sequence)
-		if d.Sequence >= span.Last {
-			h.ready.Store(true)
-		}
-		return nil
-	})
+	return bus.Follow(ctx, h.deps.Bus, contract.AllEvents(), from,
+		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
+			old := d.Sequence <= span.Last
+			h.retry(ctx, "event not processed; retrying", func() error { return h.Handle(ctx, d, old) })
+			h.seen.Store(d.Sequence)
+			if d.Sequence >= span.Last {
+				h.ready.Store(true)
+			}
+			return nil
+		})
 }
 
 // retry repeats f until it succeeds; it returns false if ctx ended first. message is
@@ -79,7 +80,8 @@ func (h *Hub) retry(ctx context.Context, message string, f func() error) bool {
 // listen emits a status event for each tick of the layer clock.
 func (h *Hub) listen(ctx context.Context) error {
 	q := bus.Queue{Length: 16, Full: actor.DropOldest}
-	sub, err := bus.Subscribe(ctx, h.deps.Bus, contract.LayerTick(), false, q, func(context.Context, contract.Tick) { h.Emit(Status{}) })
+	sub, err := bus.Subscribe(ctx, h.deps.Bus, contract.LayerTick(), false, q,
+		func(context.Context, contract.Tick) { h.Emit(Status{}) })
 	if err != nil {
 		return err
 	}

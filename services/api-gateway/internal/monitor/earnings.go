@@ -55,8 +55,10 @@ type epochEarnings struct {
 func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities int) (*earnings, error) {
 	layer := n.CurrentLayer()
 	e := &earnings{
-		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities), lastRewards: make(map[wire.NodeID]*pb.Reward, identities),
-		eligibilities: make(map[wire.NodeID]*pb.Eligibilities, identities), lastMissed: make(map[wire.NodeID]wire.LayerID),
+		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities),
+		lastRewards:   make(map[wire.NodeID]*pb.Reward, identities),
+		eligibilities: make(map[wire.NodeID]*pb.Eligibilities, identities),
+		lastMissed:    make(map[wire.NodeID]wire.LayerID),
 	}
 	weights, e1 := activation.LocalWeights(ctx, n.DB, e.epoch)
 	schedules, e2 := consensus.Schedules(ctx, n.DB, e.epoch, nil)
@@ -115,7 +117,9 @@ func layersOf(n *network.Params, epoch wire.EpochID) state.Range {
 }
 
 // eligibilitiesOf counts the slots of a schedule, and returns the last layer that was missed.
-func eligibilitiesOf(s *consensus.Schedule, epoch wire.EpochID, layersPerEpoch uint32, now wire.LayerID) (out *pb.Eligibilities, missed wire.LayerID) {
+func eligibilitiesOf(
+	s *consensus.Schedule, epoch wire.EpochID, layersPerEpoch uint32, now wire.LayerID,
+) (out *pb.Eligibilities, missed wire.LayerID) {
 	out = new(pb.Eligibilities)
 	for proof := range slices.Chunk(s.Proofs, len(wire.VrfSignature{})) {
 		out.Total++

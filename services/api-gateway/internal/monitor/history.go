@@ -37,7 +37,8 @@ func (m *Monitor) History(ctx context.Context, s *Snapshot, r *pb.GetIdentityReq
 		last = min(last, max(2, wire.EpochID(r.Epoch)))
 	}
 	h := &pb.IdentityHistory{Identity: s.Identity(step.Node), Coinbase: s.Status.Coinbase}
-	return h, cmp.Or(m.readSetup(ctx, h, step), m.readEpochs(ctx, h, step.Node, last), m.readRecords(ctx, h, step.Node, s.Inventory))
+	return h, cmp.Or(m.readSetup(ctx, h, step), m.readEpochs(ctx, h, step.Node, last),
+		m.readRecords(ctx, h, step.Node, s.Inventory))
 }
 
 func (m *Monitor) readSetup(ctx context.Context, h *pb.IdentityHistory, step *activation.IdentityStep) error {
@@ -70,7 +71,9 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 			e.Eligibilities, _ = eligibilitiesOf(&schedules[0], epoch, n.Network.LayersPerEpoch, n.CurrentLayer())
 		}
 	}
-	atxs, e1 := activation.ListATXs(ctx, n.DB, activation.ATXFilter{From: first - 1, To: last - 1, Nodes: [][]byte{id[:]}}, nil, 2*HistoryEpochs, 0)
+	atxs, e1 := activation.ListATXs(ctx, n.DB, activation.ATXFilter{
+		From: first - 1, To: last - 1, Nodes: [][]byte{id[:]},
+	}, nil, 2*HistoryEpochs, 0)
 	for _, a := range atxs {
 		e := h.Epochs[a.PublishEpoch+1-first]
 		e.Atx, e.Weight = hex.EncodeToString(a.ID[:]), a.Weight
@@ -89,7 +92,8 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wire.NodeID, v *Inventory) error {
 	rows, e1 := activation.TasksOf(ctx, m.node.DB, id)
 	h.Tasks = store.Column(rows, func(t *activation.Task) *pb.Task {
-		if i := slices.IndexFunc(v.queue, func(open *pb.Task) bool { return open.Id == t.ID }); i >= 0 && t.Ended == nil {
+		if i := slices.IndexFunc(v.queue, func(open *pb.Task) bool { return open.Id == t.ID }); i >= 0 &&
+			t.Ended == nil {
 			return v.queue[i] // with its forecast
 		}
 		return v.task(t)
@@ -98,10 +102,12 @@ func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wir
 	h.Signatures = store.Column(signed, func(s *activation.Signature) *pb.Signature {
 		rule, _ := signing.RuleOf(s.Slot.Kind)
 		return &pb.Signature{
-			Time: timestamppb.New(s.At), Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor, Hash: hex.EncodeToString(s.Hash), Refusal: s.Refusal,
+			Time: timestamppb.New(s.At), Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor,
+			Hash: hex.EncodeToString(s.Hash), Refusal: s.Refusal,
 		}
 	})
-	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]}, state.Page{Limit: historyRewards, Descending: true})
+	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]},
+		state.Page{Limit: historyRewards, Descending: true})
 	h.Rewards = store.Column(paid, func(r *wire.Reward) *pb.Reward { return rewardOf(&m.node.Network, r) })
 	return cmp.Or(e1, e2, e3)
 }

@@ -26,8 +26,10 @@ const noKey activation.Step = "no_key"
 // states are the states of identities, in the order of their steps.
 var states = []activation.Step{
 	pending,
-	activation.StepWaitData, activation.StepInit, activation.StepInitialPost, activation.StepWaitSync, activation.StepWaitWindow,
-	activation.StepRegister, activation.StepWaitPoet, activation.StepProve, activation.StepWaitPublish, activation.StepPublish,
+	activation.StepWaitData, activation.StepInit, activation.StepInitialPost,
+	activation.StepWaitSync, activation.StepWaitWindow,
+	activation.StepRegister, activation.StepWaitPoet, activation.StepProve,
+	activation.StepWaitPublish, activation.StepPublish,
 	activation.StepPublished, activation.StepStopped, activation.StepRetired, noKey,
 }
 
@@ -82,7 +84,9 @@ type Inventory struct {
 
 // newInventory does no I/O.
 func newInventory(f *facts) *Inventory {
-	v := &Inventory{facts: f, identities: make([]*pb.Identity, len(f.steps)), index: make(map[wire.NodeID]int, len(f.steps))}
+	v := &Inventory{
+		facts: f, identities: make([]*pb.Identity, len(f.steps)), index: make(map[wire.NodeID]int, len(f.steps)),
+	}
 	for i := range f.steps {
 		s := &f.steps[i]
 		// Without any key, activation is unavailable or suspended.
@@ -91,8 +95,10 @@ func newInventory(f *facts) *Inventory {
 		}
 		labels := f.labels(uint64(s.Units))
 		v.index[s.Node], v.identities[i] = i, &pb.Identity{
-			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: string(s.Step), Since: timestamppb.New(s.Since), Units: s.Units,
-			Data: &pb.Progress{Done: labels, Total: labels}, Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.eligibilities[s.Node],
+			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: string(s.Step),
+			Since: timestamppb.New(s.Since), Units: s.Units,
+			Data:   &pb.Progress{Done: labels, Total: labels},
+			Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.eligibilities[s.Node],
 			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendar, s, f.now),
 		}
 	}
@@ -119,5 +125,6 @@ func (v *Inventory) Find(text string) (*activation.IdentityStep, error) {
 			return &v.facts.steps[i], nil
 		}
 	}
-	return nil, status.Errorf(codes.NotFound, "identity %.80q is not on this node; expected the name of a key file, or an id", text)
+	return nil, status.Errorf(codes.NotFound,
+		"identity %.80q is not on this node; expected the name of a key file, or an id", text)
 }

@@ -61,7 +61,8 @@ func (v *Inventory) List(r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesRespons
 // Matching is List without offset and limit.
 func (v *Inventory) Matching(r *pb.ListIdentitiesRequest) (out []*pb.Identity, err error) {
 	if r.State != "" && !slices.Contains(States(), r.State) {
-		return nil, status.Errorf(codes.InvalidArgument, "state is %.40q, expected one of %s", r.State, strings.Join(States(), ", "))
+		return nil, status.Errorf(codes.InvalidArgument, "state is %.40q, expected one of %s",
+			r.State, strings.Join(States(), ", "))
 	}
 	all, err := v.sortedBy(cmp.Or(r.Sort, "name"))
 	query := strings.ToLower(strings.TrimSpace(r.Query))
@@ -84,7 +85,8 @@ func (v *Inventory) sortedBy(order string) ([]*pb.Identity, error) {
 	name, reverse := strings.CutPrefix(order, "-")
 	keyOf, ok := orders[name]
 	if !ok {
-		return nil, status.Errorf(codes.InvalidArgument, "sort is %.40q, expected one of %s", order, strings.Join(slices.Sorted(maps.Keys(orders)), ", "))
+		return nil, status.Errorf(codes.InvalidArgument, "sort is %.40q, expected one of %s",
+			order, strings.Join(slices.Sorted(maps.Keys(orders)), ", "))
 	}
 	keys, positions := make([]float64, len(v.identities)), make([]int, len(v.identities))
 	for i, identity := range v.identities {

@@ -27,12 +27,18 @@ import (
 // cycle gap. Each proof takes four hours.
 func healthy() *facts {
 	n := network.Mainnet()
-	f := &facts{network: &n, calendar: atx.CalendarOf(&n), earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true}}
+	f := &facts{
+		network: &n, calendar: atx.CalendarOf(&n),
+		earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true},
+	}
 	f.now = f.calendar.RoundStart(31).Add(-10 * time.Hour)
 	for i := range byte(2) {
-		f.steps = append(f.steps, activation.IdentityStep{Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4})
+		f.steps = append(f.steps, activation.IdentityStep{
+			Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4,
+		})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i}, Disk: "disk", Units: 4,
+			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
+			Disk: "disk", Units: 4,
 			Created: f.now.Add(-time.Hour), Deadline: new(f.calendar.PublishEnds(30)),
 		})
 	}
@@ -53,7 +59,8 @@ func TestForecast(t *testing.T) {
 	require.EqualValues(t, 1, v.work.Late)
 	require.Equal(t, "1.key", v.queue[0].IdentityName)
 
-	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond = contract.PostInit, contract.PostInit, "", 1e-9
+	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond =
+		contract.PostInit, contract.PostInit, "", 1e-9
 	v = newInventory(f)
 	require.EqualValues(t, 2, v.work.Late)
 	require.Empty(t, v.problems, "new data only joins a later round")
@@ -70,9 +77,13 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck failed":            incident(activation.IncidentTask, uint8(contract.PostCheck)),
 
-		"signs nothing any more: copied": func(f *facts) { f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "copied" },
-		"of 2 identities is missing":     func(f *facts) { f.steps[0].Unavailable, f.steps[1].Unavailable = true, true },
-		"without weight are missing":     func(f *facts) { delete(f.keys, wire.NodeID{1}) },
+		"signs nothing any more: copied": func(f *facts) {
+			f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "copied"
+		},
+		"of 2 identities is missing": func(f *facts) {
+			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
+		},
+		"without weight are missing": func(f *facts) { delete(f.keys, wire.NodeID{1}) },
 		"Keys are missing": func(f *facts) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})
@@ -81,14 +92,21 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Disk = "another" },
 		"has 9h0m0s left to publish":     func(f *facts) { f.now = f.calendar.PublishEnds(30).Add(-9 * time.Hour) },
-		"A worker was lost":              func(f *facts) { f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}} },
-		"longer than the cycle gap":      func(f *facts) { f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}} },
-		"make no progress":               func(f *facts) { f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created },
+		"A worker was lost": func(f *facts) {
+			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
+		},
+		"longer than the cycle gap": func(f *facts) {
+			f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}}
+		},
+		"make no progress": func(f *facts) {
+			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
+		},
 		"made no proposal": func(f *facts) {
 			f.earnings.lastMissed = map[wire.NodeID]wire.LayerID{{}: f.calendar.Clock.LayerAt(f.now) - 1}
 		},
 		"its round begins in 1m0s": func(f *facts) {
-			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, f.calendar.RoundStart(31).Add(-time.Minute), activation.StepRegister, 31
+			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, f.calendar.RoundStart(31).Add(-time.Minute),
+				activation.StepRegister, 31
 		},
 	} {
 		f := healthy()
@@ -108,7 +126,9 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"GossipUnavailable": func(v *vitals) { v.gossip = io.EOF },
 		"NATSDown":          func(v *vitals) { v.bus = io.EOF },
 		"NoLeaseHeld":       func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
-		"SigningSuspended":  func(v *vitals) { v.settings = &contract.SmeshingReply{Smeshing: true, Suspended: "copied"} },
+		"SigningSuspended": func(v *vitals) {
+			v.settings = &contract.SmeshingReply{Smeshing: true, Suspended: "copied"}
+		},
 		"NotSynced":         func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
 		"LayerNotProcessed": func(v *vitals) { v.layers.Processed -= 5 },
 		"LayerNotApplied":   func(v *vitals) { v.layers.Applied -= 5 },
@@ -118,12 +138,14 @@ func TestProblems_OfTheNode(t *testing.T) {
 	} {
 		m := New(&node.Node{Network: *f.network})
 		m.vitals = vitals{
-			signs:  health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
-			layers: node.Status{Current: 9000, Processed: 9000, Applied: 9000}, lastBlock: 9000, peers: contract.GossipReply{Synced: true},
+			signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
+			layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
+			lastBlock: 9000, peers: contract.GossipReply{Synced: true},
 		}
 		change(&m.vitals)
 		first, later := m.status(f.now), m.status(f.now.Add(time.Hour))
-		require.Equal(t, name, strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
+		require.Equal(t, name,
+			strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
 		require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")
 		require.Equal(t, len(first.Problems), exported(m), "%s is an alert after an hour", name)
 	}

@@ -27,7 +27,9 @@ func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) {
 }
 
 // withSnapshot runs a call on a complete snapshot.
-func withSnapshot[T any](ctx context.Context, m *Monitor, call func(context.Context, *Snapshot) (*T, error)) (*T, error) {
+func withSnapshot[T any](
+	ctx context.Context, m *Monitor, call func(context.Context, *Snapshot) (*T, error),
+) (*T, error) {
 	s, err := m.Complete(ctx)
 	if err != nil {
 		return nil, err
@@ -56,7 +58,9 @@ func (s Server) WatchStatus(_ *pb.WatchStatusRequest, stream grpc.ServerStreamin
 
 // ListIdentities implements NodeService.
 func (s Server) ListIdentities(ctx context.Context, r *pb.ListIdentitiesRequest) (*pb.ListIdentitiesResponse, error) {
-	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.ListIdentitiesResponse, error) { return now.List(r) })
+	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.ListIdentitiesResponse, error) {
+		return now.List(r)
+	})
 }
 
 // GetIdentity implements NodeService.
@@ -68,7 +72,9 @@ func (s Server) GetIdentity(ctx context.Context, r *pb.GetIdentityRequest) (*pb.
 
 // GetWork implements NodeService.
 func (s Server) GetWork(ctx context.Context, r *pb.GetWorkRequest) (*pb.Work, error) {
-	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.Work, error) { return now.Work(r.Offset), nil })
+	return withSnapshot(ctx, s.Monitor, func(_ context.Context, now *Snapshot) (*pb.Work, error) {
+		return now.Work(r.Offset), nil
+	})
 }
 
 // ListCoinbases implements NodeService.

@@ -96,8 +96,10 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 	s := &pb.Status{
 		Time: timestamppb.New(now), Network: m.node.Network.Name,
 		Epoch: uint32(m.calendar.EpochAt(now)), Layer: uint32(m.calendar.Clock.LayerAt(now)),
-		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied), Synced: v.peers.Synced, Peers: v.peers.Peers,
-		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now), Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
+		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied),
+		Synced: v.peers.Synced, Peers: v.peers.Peers,
+		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now),
+		Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
 		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
 		Identities: m.inventory.steps,
 	}
@@ -134,22 +136,28 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	if v.database != nil {
 		return out
 	}
-	add(contract.ActivationService, within(signs.Activation, leaseGrace), signs.Activation, "Identities and tasks do not advance; actions fail.")
-	add(contract.ConsensusService, within(signs.Consensus, leaseGrace), signs.Consensus, "There are no proposals, votes and new layers.")
-	add(contract.StateService, within(signs.State, leaseGrace), signs.State, "Balances, rewards and transactions do not advance.")
+	add(contract.ActivationService, within(signs.Activation, leaseGrace), signs.Activation,
+		"Identities and tasks do not advance; actions fail.")
+	add(contract.ConsensusService, within(signs.Consensus, leaseGrace), signs.Consensus,
+		"There are no proposals, votes and new layers.")
+	add(contract.StateService, within(signs.State, leaseGrace), signs.State,
+		"Balances, rewards and transactions do not advance.")
 	// A node needs neither of these two.
 	if within(signs.PoET, 24*time.Hour) {
 		add(contract.PoetService, within(signs.PoET, leaseGrace), signs.PoET, "The node's PoET works on no round.")
 	}
 	if signs.Worker != nil {
-		add(contract.PostWorkerService, within(signs.Worker, workerTimeout), signs.Worker, "No PoST data and no proofs are made.")
+		add(contract.PostWorkerService, within(signs.Worker, workerTimeout), signs.Worker,
+			"No PoST data and no proofs are made.")
 	}
 	return out
 }
 
 // Available reports whether a service is known to be available.
 func (s *Snapshot) Available(name string) bool {
-	return slices.ContainsFunc(s.Status.Services, func(s *pb.Service) bool { return s.Name == name && s.UnavailableSince == nil })
+	return slices.ContainsFunc(s.Status.Services, func(s *pb.Service) bool {
+		return s.Name == name && s.UnavailableSince == nil
+	})
 }
 
 // textOf returns an error as a text for protobuf; empty for nil.

@@ -70,7 +70,8 @@ func atRisk(t *pb.Task) bool { return t.Late && t.Kind != contract.PostInit.Stri
 func (v *Inventory) task(t *activation.Task) *pb.Task {
 	f := v.facts
 	out := &pb.Task{
-		Id: t.ID, Kind: t.Kind.String(), State: f.stateOf(t), Identity: hex.EncodeToString(t.Node[:]), IdentityName: v.Identity(t.Node).GetName(),
+		Id: t.ID, Kind: t.Kind.String(), State: f.stateOf(t),
+		Identity: hex.EncodeToString(t.Node[:]), IdentityName: v.Identity(t.Node).GetName(),
 		Progress: &pb.Progress{Done: t.Done, Total: t.Total}, Deadline: stamp(t.Deadline), Ended: stamp(t.Ended),
 	}
 	if !t.Cancelled() {

@@ -92,7 +92,8 @@ func (n *Node) Bound(ctx context.Context) (context.Context, context.CancelFunc) 
 
 // Snapshot runs several queries in one snapshot of the database.
 func (n *Node) Snapshot(ctx context.Context, read func(q store.Querier) error) error {
-	return pgx.BeginTxFunc(ctx, n.DB, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}, func(tx pgx.Tx) error { return read(tx) })
+	return pgx.BeginTxFunc(ctx, n.DB, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly},
+		func(tx pgx.Tx) error { return read(tx) })
 }
 
 // Status is the progress of the node (spec 09 §3.6).

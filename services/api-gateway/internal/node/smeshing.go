@@ -16,7 +16,9 @@ var ErrNoActivation = errors.New("no activation runs")
 
 // Smeshing sends a request to every replica of the activation service. It succeeds if one
 // replies.
-func (n *Node) Smeshing(ctx context.Context, request contract.SmeshingRequest, receive func(contract.SmeshingReply)) error {
+func (n *Node) Smeshing(
+	ctx context.Context, request contract.SmeshingRequest, receive func(contract.SmeshingReply),
+) error {
 	replicas, err := activation.Replicas(ctx, n.DB)
 	if err != nil {
 		return err

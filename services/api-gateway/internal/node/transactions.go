@@ -24,7 +24,8 @@ import (
 // Errors of a client's transaction (spec 09 §3.8).
 var (
 	errEmpty     = status.Error(codes.InvalidArgument, "transaction is empty")
-	errNotSynced = status.Error(codes.FailedPrecondition, "Cannot submit transaction, node is not in sync yet, try again later")
+	errNotSynced = status.Error(codes.FailedPrecondition,
+		"Cannot submit transaction, node is not in sync yet, try again later")
 	errSpawned   = status.Error(codes.NotFound, "account is not spawned")
 	errSignature = status.Error(codes.InvalidArgument, "signature is invalid")
 )

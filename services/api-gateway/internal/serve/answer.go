@@ -29,7 +29,8 @@ func encode(call *budget.Call, m any, largest int) (any, error) {
 	}
 	size := proto.Size(message)
 	if size > largest {
-		return nil, status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)", size, largest)
+		return nil, status.Errorf(codes.ResourceExhausted, "trying to send message larger than max (%d vs. %d)",
+			size, largest)
 	}
 	pool := mem.DefaultBufferPool()
 	buffer := pool.Get(max(size, smallest))

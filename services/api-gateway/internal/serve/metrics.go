@@ -32,7 +32,8 @@ func NewMetrics(r prometheus.Registerer) (*Metrics, error) {
 			Namespace: namespace, Name: "panics_total", Help: "Handlers that panicked.",
 		}),
 		rejected: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Namespace: namespace, Name: "rejected_calls_total", Help: "Calls rejected by the budget, by the exhausted resource.",
+			Namespace: namespace,
+			Name:      "rejected_calls_total", Help: "Calls rejected by the budget, by the exhausted resource.",
 		}, []string{"reason"}),
 	}
 	for _, c := range []prometheus.Collector{m.calls, m.seconds, m.streams, m.panics, m.rejected} {

@@ -18,7 +18,9 @@ import (
 func observe(o Options) []grpc.ServerOption {
 	return []grpc.ServerOption{
 		grpc.ForceServerCodecV2(newCodec()),
-		grpc.ChainUnaryInterceptor(func(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (resp any, err error) {
+		grpc.ChainUnaryInterceptor(func(
+			ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler,
+		) (resp any, err error) {
 			done := begin(ctx, o, info.FullMethod)
 			defer func() { err = done(recover(), err) }()
 			request, _ := req.(proto.Message)
@@ -32,7 +34,9 @@ func observe(o Options) []grpc.ServerOption {
 			}
 			return encode(call, resp, o.Limits.Send)
 		}),
-		grpc.ChainStreamInterceptor(func(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) (err error) {
+		grpc.ChainStreamInterceptor(func(
+			srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler,
+		) (err error) {
 			done := begin(stream.Context(), o, info.FullMethod)
 			o.Metrics.streams.Inc()
 			defer o.Metrics.streams.Dec()
@@ -72,7 +76,8 @@ func begin(ctx context.Context, o Options, method string) func(panicked any, err
 		if code == codes.Internal || code == codes.Unknown {
 			level = slog.LevelWarn
 		}
-		o.Log.Log(ctx, level, "call finished", "method", method, "listener", o.Name, "code", code.String(), "took", took, "err", err)
+		o.Log.Log(ctx, level, "call finished", "method", method, "listener", o.Name, "code", code.String(),
+			"took", took, "err", err)
 		return err
 	}
 }

@@ -21,7 +21,9 @@ type Token struct {
 
 // open has the services that need no token: they neither return information about the
 // node nor change it.
-var open = []string{"/grpc.health.v1.Health/", "/grpc.reflection.v1.ServerReflection/", "/grpc.reflection.v1alpha.ServerReflection/"}
+var open = []string{
+	"/grpc.health.v1.Health/", "/grpc.reflection.v1.ServerReflection/", "/grpc.reflection.v1alpha.ServerReflection/",
+}
 
 // requireToken rejects calls by their headers, before any of their messages is read.
 func requireToken(o Options) tap.ServerInHandle {

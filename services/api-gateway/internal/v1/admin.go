@@ -36,7 +36,9 @@ const chunkSize = 1024
 const minATXs = 4
 
 // CheckpointStream writes a checkpoint and sends it.
-func (s *adminService) CheckpointStream(in *pb.CheckpointStreamRequest, stream grpc.ServerStreamingServer[pb.CheckpointStreamResponse]) error {
+func (s *adminService) CheckpointStream(
+	in *pb.CheckpointStreamRequest, stream grpc.ServerStreamingServer[pb.CheckpointStreamResponse],
+) error {
 	file, err := s.checkpoint(stream.Context(), wire.LayerID(in.GetSnapshotLayer()), max(minATXs, in.GetNumAtxs()))
 	if err != nil {
 		return internal("failed to create checkpoint: " + err.Error())
@@ -65,7 +67,8 @@ const recoverDelay = time.Second
 // request are ignored.
 func (s *adminService) Recover(ctx context.Context, _ *pb.RecoverRequest) (*emptypb.Empty, error) {
 	if s.Stop == nil {
-		return nil, status.Error(codes.FailedPrecondition, "this process does not stop by request: start the node again with the recovery configured")
+		return nil, status.Error(codes.FailedPrecondition,
+			"this process does not stop by request: start the node again with the recovery configured")
 	}
 	return &emptypb.Empty{}, s.change(ctx, "Stop the process for a recovery", func(context.Context) error {
 		time.AfterFunc(recoverDelay, s.Stop)
@@ -151,22 +154,23 @@ func (s *adminService) replay(from uint64, stream grpc.ServerStreamingServer[pb.
 		return err
 	}
 	translate := UserEvents(s.Node.DB)
-	return bus.Follow(stream.Context(), s.Node.Bus, contract.AllEvents(), from, func(ctx context.Context, d bus.Delivery[contract.Event]) error {
-		body, err := events.Decode(d.Message)
-		if err != nil || body == nil {
-			return nil //nolint:nilerr // unknown events are skipped
-		}
-		userEvents, err := translate(ctx, d.Message, body)
-		if err != nil {
-			return node.Failed(err)
-		}
-		for _, e := range userEvents {
-			if err := stream.Send(numbered(e, d.Sequence)); err != nil {
-				return err
+	return bus.Follow(stream.Context(), s.Node.Bus, contract.AllEvents(), from,
+		func(ctx context.Context, d bus.Delivery[contract.Event]) error {
+			body, err := events.Decode(d.Message)
+			if err != nil || body == nil {
+				return nil //nolint:nilerr // unknown events are skipped
 			}
-		}
-		return nil
-	})
+			userEvents, err := translate(ctx, d.Message, body)
+			if err != nil {
+				return node.Failed(err)
+			}
+			for _, e := range userEvents {
+				if err := stream.Send(numbered(e, d.Sequence)); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 }
 
 // numbered adds the sequence to an event, in a field that ordinary clients skip.

@@ -42,7 +42,8 @@ func describe(node wire.NodeID, p *wire.MalfeasanceProof) string {
 		pair(&b, m[0].InnerMsg.MsgHash, m[0].Signature, m[1].InnerMsg.MsgHash, m[1].Signature)
 	case *wire.HareProof:
 		m := &d.Messages
-		_, _ = fmt.Fprintf(&b, "cause: smesher published multiple hare messages in layer %d round %d\n", m[0].InnerMsg.Layer, m[0].InnerMsg.Round)
+		_, _ = fmt.Fprintf(&b, "cause: smesher published multiple hare messages in layer %d round %d\n",
+			m[0].InnerMsg.Layer, m[0].InnerMsg.Round)
 		pair(&b, m[0].InnerMsg.MsgHash, m[0].Signature, m[1].InnerMsg.MsgHash, m[1].Signature)
 	case *wire.InvalidPostIndexProof:
 		_, _ = fmt.Fprintf(&b, "cause: smesher published ATX %s with invalid post index %d in epoch %d\n",

@@ -26,7 +26,9 @@ const (
 )
 
 // GlobalStateHash returns the state root of the last applied layer.
-func (s *globalService) GlobalStateHash(ctx context.Context, _ *pb.GlobalStateHashRequest) (*pb.GlobalStateHashResponse, error) {
+func (s *globalService) GlobalStateHash(
+	ctx context.Context, _ *pb.GlobalStateHashRequest,
+) (*pb.GlobalStateHashResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	last, _, err := state.LastApplied(ctx, s.Node.DB)
@@ -101,10 +103,13 @@ func (a *api) accountsNow(ctx context.Context, addresses []wire.Address) ([]*pb.
 }
 
 // AccountDataQuery lists an account's rewards, and the account.
-func (s *globalService) AccountDataQuery(ctx context.Context, in *pb.AccountDataQueryRequest) (*pb.AccountDataQueryResponse, error) {
+func (s *globalService) AccountDataQuery(
+	ctx context.Context, in *pb.AccountDataQueryRequest,
+) (*pb.AccountDataQueryResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
-	address, flags, err := s.dataFilter(in.GetFilter(), "Filter.AccountId.Address", "`Filter.AccountMeshDataFlags` must set at least one bitfield")
+	address, flags, err := s.dataFilter(in.GetFilter(),
+		"Filter.AccountId.Address", "`Filter.AccountMeshDataFlags` must set at least one bitfield")
 	if err != nil {
 		return nil, err
 	}
@@ -131,7 +136,9 @@ func (s *globalService) AccountDataQuery(ctx context.Context, in *pb.AccountData
 		if err != nil {
 			return nil, err
 		}
-		out.AccountItem = append(out.AccountItem, &pb.AccountData{Datum: &pb.AccountData_AccountWrapper{AccountWrapper: accounts[0]}})
+		out.AccountItem = append(out.AccountItem, &pb.AccountData{
+			Datum: &pb.AccountData_AccountWrapper{AccountWrapper: accounts[0]},
+		})
 	}
 	return out, nil
 }
@@ -139,7 +146,9 @@ func (s *globalService) AccountDataQuery(ctx context.Context, in *pb.AccountData
 // minRewardSize is the smallest size of a reward in a response, in bytes.
 const minRewardSize = 90
 
-func (s *globalService) rewardItems(ctx context.Context, address wire.Address, from, to int64) ([]*pb.AccountData, error) {
+func (s *globalService) rewardItems(
+	ctx context.Context, address wire.Address, from, to int64,
+) ([]*pb.AccountData, error) {
 	if from >= to {
 		return nil, nil
 	}

@@ -35,8 +35,11 @@ func bufferText(err error) string {
 }
 
 // AccountDataStream sends changes of an account, and its rewards.
-func (s *globalService) AccountDataStream(in *pb.AccountDataStreamRequest, stream grpc.ServerStreamingServer[pb.AccountDataStreamResponse]) error {
-	account, flags, err := s.dataFilter(in.GetFilter(), "in.Filter.AccountId.Address", "`Filter.AccountDataFlags` must set at least one bitfield")
+func (s *globalService) AccountDataStream(
+	in *pb.AccountDataStreamRequest, stream grpc.ServerStreamingServer[pb.AccountDataStreamResponse],
+) error {
+	account, flags, err := s.dataFilter(in.GetFilter(),
+		"in.Filter.AccountId.Address", "`Filter.AccountDataFlags` must set at least one bitfield")
 	if err != nil {
 		return err
 	}
@@ -54,7 +57,9 @@ func (s *globalService) AccountDataStream(in *pb.AccountDataStreamRequest, strea
 			if r.Coinbase != account {
 				return nil
 			}
-			return stream.Send(&pb.AccountDataStreamResponse{Datum: &pb.AccountData{Datum: &pb.AccountData_Reward{Reward: s.reward(r)}}})
+			return stream.Send(&pb.AccountDataStreamResponse{
+				Datum: &pb.AccountData{Datum: &pb.AccountData_Reward{Reward: s.reward(r)}},
+			})
 		}); err != nil {
 			return err
 		}
@@ -122,7 +127,9 @@ func (a *api) eachReward(e live.Event, f func(*wire.Reward) error) error {
 }
 
 // GlobalStateStream sends rewards, accounts and state hashes.
-func (s *globalService) GlobalStateStream(in *pb.GlobalStateStreamRequest, stream grpc.ServerStreamingServer[pb.GlobalStateStreamResponse]) error {
+func (s *globalService) GlobalStateStream(
+	in *pb.GlobalStateStreamRequest, stream grpc.ServerStreamingServer[pb.GlobalStateStreamResponse],
+) error {
 	flags := in.GetGlobalStateDataFlags()
 	if flags == 0 {
 		return invalid("`GlobalStateDataFlags` must set at least one bitfield")
@@ -170,7 +177,9 @@ func (s *globalService) globalData(ctx context.Context, e live.Event, send func(
 				return err
 			}
 			for _, account := range now {
-				if err := send(&pb.GlobalStateData{Datum: &pb.GlobalStateData_AccountWrapper{AccountWrapper: account}}); err != nil {
+				if err := send(&pb.GlobalStateData{
+					Datum: &pb.GlobalStateData_AccountWrapper{AccountWrapper: account},
+				}); err != nil {
 					return err
 				}
 			}

@@ -63,7 +63,9 @@ func (s *meshService) layerSeconds() uint64 {
 }
 
 // MaxTransactionsPerSecond returns the capacity of proposals, computed with 32 bits.
-func (s *meshService) MaxTransactionsPerSecond(context.Context, *pb.MaxTransactionsPerSecondRequest) (*pb.MaxTransactionsPerSecondResponse, error) {
+func (s *meshService) MaxTransactionsPerSecond(
+	context.Context, *pb.MaxTransactionsPerSecondRequest,
+) (*pb.MaxTransactionsPerSecondResponse, error) {
 	p := &s.Node.Network
 	perLayer := uint32(p.TxsPerProposal) * p.LayerAverageSize
 	perSecond := uint32(0)
@@ -74,7 +76,9 @@ func (s *meshService) MaxTransactionsPerSecond(context.Context, *pb.MaxTransacti
 }
 
 // AccountMeshDataQuery lists the transactions of a principal.
-func (s *meshService) AccountMeshDataQuery(ctx context.Context, in *pb.AccountMeshDataQueryRequest) (*pb.AccountMeshDataQueryResponse, error) {
+func (s *meshService) AccountMeshDataQuery(
+	ctx context.Context, in *pb.AccountMeshDataQueryRequest,
+) (*pb.AccountMeshDataQueryResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	now, err := s.Node.Progress(ctx)
@@ -89,7 +93,8 @@ func (s *meshService) AccountMeshDataQuery(ctx context.Context, in *pb.AccountMe
 	if err != nil {
 		return nil, err
 	}
-	if in.GetFilter().GetAccountMeshDataFlags()&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) == 0 {
+	if in.GetFilter().
+		GetAccountMeshDataFlags()&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) == 0 {
 		return &pb.AccountMeshDataQueryResponse{}, nil
 	}
 	var all []state.PrincipalTransaction
@@ -136,7 +141,9 @@ func page(n int, offset, limit uint32) (from, to int, ok bool) {
 	return from, to, true
 }
 
-func (s *meshService) meshTransactions(ctx context.Context, some []state.PrincipalTransaction) ([]*pb.AccountMeshData, error) {
+func (s *meshService) meshTransactions(
+	ctx context.Context, some []state.PrincipalTransaction,
+) ([]*pb.AccountMeshData, error) {
 	size := 0
 	data := make([]*pb.AccountMeshData, 0, min(len(some), txChunk))
 	for len(some) > 0 {
@@ -177,7 +184,9 @@ func (a *api) tooLarge() error {
 }
 
 // transactions returns transactions by their ids; those that are not stored are left out.
-func (a *api) transactions(ctx context.Context, ids []wire.TransactionID) (map[wire.TransactionID]*state.Transaction, error) {
+func (a *api) transactions(
+	ctx context.Context, ids []wire.TransactionID,
+) (map[wire.TransactionID]*state.Transaction, error) {
 	defer budget.Turn(ctx)()
 	found, err := state.TransactionsByID(ctx, a.Node.DB, ids)
 	if err != nil {
@@ -191,7 +200,9 @@ func (a *api) transactions(ctx context.Context, ids []wire.TransactionID) (map[w
 }
 
 // MalfeasanceQuery returns the malfeasance proof against an identity.
-func (s *meshService) MalfeasanceQuery(ctx context.Context, in *pb.MalfeasanceRequest) (*pb.MalfeasanceResponse, error) {
+func (s *meshService) MalfeasanceQuery(
+	ctx context.Context, in *pb.MalfeasanceRequest,
+) (*pb.MalfeasanceResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	id, err := hex.DecodeString(in.GetSmesherHex())

@@ -15,7 +15,9 @@ import (
 )
 
 // LayerStream sends a complete layer at each change of its status.
-func (s *meshService) LayerStream(_ *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.LayerStreamResponse]) error {
+func (s *meshService) LayerStream(
+	_ *pb.LayerStreamRequest, stream grpc.ServerStreamingServer[pb.LayerStreamResponse],
+) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindLayers)
 	defer sub.Close()
 	for {
@@ -39,7 +41,9 @@ func (s *meshService) LayerStream(_ *pb.LayerStreamRequest, stream grpc.ServerSt
 }
 
 // EpochStream sends the ids of an epoch's ATXs, without those of malicious identities.
-func (s *meshService) EpochStream(in *pb.EpochStreamRequest, stream grpc.ServerStreamingServer[pb.EpochStreamResponse]) error {
+func (s *meshService) EpochStream(
+	in *pb.EpochStreamRequest, stream grpc.ServerStreamingServer[pb.EpochStreamResponse],
+) error {
 	for after := []byte(nil); ; {
 		end := budget.Turn(stream.Context())
 		ids, err := activation.HonestIDs(stream.Context(), s.Node.DB, wire.EpochID(in.GetEpoch()), after, idPage)
@@ -66,7 +70,9 @@ const idPage = 5000
 const proofPage = 200
 
 // MalfeasanceStream sends all malfeasance proofs, and then new ones.
-func (s *meshService) MalfeasanceStream(in *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceStreamResponse]) error {
+func (s *meshService) MalfeasanceStream(
+	in *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceStreamResponse],
+) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindMalfeasance)
 	defer sub.Close()
 	if err := stream.SendHeader(metadata.MD{}); err != nil {
@@ -114,16 +120,20 @@ func (a *api) eachProof(ctx context.Context, f func(wire.NodeID, []byte) error) 
 
 // AccountMeshDataStream sends an account's new transactions, and ATXs with it as
 // coinbase.
-func (s *meshService) AccountMeshDataStream(in *pb.AccountMeshDataStreamRequest, stream grpc.ServerStreamingServer[pb.AccountMeshDataStreamResponse]) error {
+func (s *meshService) AccountMeshDataStream(
+	in *pb.AccountMeshDataStreamRequest, stream grpc.ServerStreamingServer[pb.AccountMeshDataStreamResponse],
+) error {
 	account, err := s.meshFilter(in.GetFilter(), "in.Filter.AccountId.Address")
 	if err != nil {
 		return err
 	}
 	var of []live.Kind
-	if flags := in.GetFilter().GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) != 0 {
+	if flags := in.GetFilter().
+		GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_TRANSACTIONS) != 0 {
 		of = append(of, live.KindTransactions)
 	}
-	if flags := in.GetFilter().GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_ACTIVATIONS) != 0 {
+	if flags := in.GetFilter().
+		GetAccountMeshDataFlags(); flags&uint32(pb.AccountMeshDataFlag_ACCOUNT_MESH_DATA_FLAG_ACTIVATIONS) != 0 {
 		of = append(of, live.KindActivations)
 	}
 	sub := s.Live.Subscribe(live.BufferV1, meshMatch(account), of...)

@@ -74,7 +74,9 @@ func (s *nodeService) NodeInfo(context.Context, *emptypb.Empty) (*pb.NodeInfoRes
 }
 
 // StatusStream sends the status whenever it may have changed.
-func (s *nodeService) StatusStream(_ *pb.StatusStreamRequest, stream grpc.ServerStreamingServer[pb.StatusStreamResponse]) error {
+func (s *nodeService) StatusStream(
+	_ *pb.StatusStreamRequest, stream grpc.ServerStreamingServer[pb.StatusStreamResponse],
+) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindStatus)
 	defer sub.Close()
 	for {
@@ -92,7 +94,9 @@ func (s *nodeService) StatusStream(_ *pb.StatusStreamRequest, stream grpc.Server
 }
 
 // ErrorStream sends errors that the node logs.
-func (s *nodeService) ErrorStream(_ *pb.ErrorStreamRequest, stream grpc.ServerStreamingServer[pb.ErrorStreamResponse]) error {
+func (s *nodeService) ErrorStream(
+	_ *pb.ErrorStreamRequest, stream grpc.ServerStreamingServer[pb.ErrorStreamResponse],
+) error {
 	sub := s.Live.Subscribe(live.BufferV1, nil, live.KindErrors)
 	defer sub.Close()
 	if err := stream.SendHeader(metadata.MD{}); err != nil {

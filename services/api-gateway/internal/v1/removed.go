@@ -42,14 +42,20 @@ func withRemoved(desc *grpc.ServiceDesc, old []removed) {
 			})
 			continue
 		}
-		desc.Methods = append(desc.Methods, grpc.MethodDesc{MethodName: m.method, Handler: refuse("/"+desc.ServiceName+"/"+m.method, refusal)})
+		desc.Methods = append(desc.Methods, grpc.MethodDesc{
+			MethodName: m.method, Handler: refuse("/"+desc.ServiceName+"/"+m.method, refusal),
+		})
 	}
 }
 
 // refuse returns a handler that decodes any request, for its size limit, and returns an
 // error.
-func refuse(method string, refusal error) func(any, context.Context, func(any) error, grpc.UnaryServerInterceptor) (any, error) {
-	return func(srv any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor) (any, error) {
+func refuse(
+	method string, refusal error,
+) func(any, context.Context, func(any) error, grpc.UnaryServerInterceptor) (any, error) {
+	return func(srv any, ctx context.Context, decode func(
+		any,
+	) error, intercept grpc.UnaryServerInterceptor) (any, error) {
 		in := &emptypb.Empty{}
 		if err := decode(in); err != nil {
 			return nil, err

@@ -102,13 +102,15 @@ func setupState(d *activation.Data) pb.PostSetupStatus_State {
 // Start implements Smeshing.
 func (r Requests) Start(ctx context.Context, coinbase wire.Address, o contract.DataOptions) error {
 	on := true
-	return r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &on, Coinbase: &coinbase, Data: &o}, func(contract.SmeshingReply) {})
+	return r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &on, Coinbase: &coinbase, Data: &o},
+		func(contract.SmeshingReply) {})
 }
 
 // Stop implements Smeshing. It deletes only the data of a supervised identity.
 func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
 	off := false
-	if err := r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &off}, func(contract.SmeshingReply) {}); err != nil || !deleteFiles {
+	if err := r.Smeshing(ctx, contract.SmeshingRequest{Smeshing: &off}, func(contract.SmeshingReply) {}); err != nil ||
+		!deleteFiles {
 		return err
 	}
 	now, err := r.Status(ctx)
@@ -121,7 +123,8 @@ func (r Requests) Stop(ctx context.Context, deleteFiles bool) error {
 	return r.Smeshing(ctx, contract.SmeshingRequest{Delete: now.Supervised}, func(contract.SmeshingReply) {})
 }
 
-var errFilesRetained = errors.New("smeshing stopped, but no data is deleted: that is for the identity named " + keyfile.LocalName)
+var errFilesRetained = errors.New("smeshing stopped, but no data is deleted: that is for the identity named " +
+	keyfile.LocalName)
 
 // SetCoinbase implements Smeshing.
 func (r Requests) SetCoinbase(ctx context.Context, coinbase wire.Address) error {

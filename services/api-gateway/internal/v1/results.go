@@ -36,7 +36,8 @@ func (s *transactionService) TransactionsStateStream(
 	}
 	include := in.GetIncludeTransactions()
 	in.TransactionId = nil // the stream may last for hours
-	sub := s.Live.Subscribe(live.BufferV1, func(e live.Event) bool { return len(w.among(e)) > 0 }, live.KindTransactions, live.KindMembers)
+	sub := s.Live.Subscribe(live.BufferV1, func(e live.Event) bool { return len(w.among(e)) > 0 },
+		live.KindTransactions, live.KindMembers)
 	defer sub.Close()
 	if err := stream.SendHeader(metadata.MD{}); err != nil {
 		return err
@@ -92,7 +93,9 @@ func (w watched) among(e live.Event) (some []wire.TransactionID) {
 	return some
 }
 
-func (s *transactionService) changed(ctx context.Context, e live.Event, w watched) ([]*pb.TransactionsStateStreamResponse, error) {
+func (s *transactionService) changed(
+	ctx context.Context, e live.Event, w watched,
+) ([]*pb.TransactionsStateStreamResponse, error) {
 	of := stateOf
 	if m, ok := e.(live.Members); ok {
 		of = func(*state.Transaction) pb.TransactionState_TransactionState { return stateIn(m.Status) }
@@ -176,7 +179,9 @@ func (s *transactionService) resultFilter(in *pb.TransactionResultsRequest) (*re
 }
 
 // StreamResults sends past results, and then new ones (spec 09 §6.1).
-func (s *transactionService) StreamResults(in *pb.TransactionResultsRequest, stream grpc.ServerStreamingServer[pb.TransactionResult]) error {
+func (s *transactionService) StreamResults(
+	in *pb.TransactionResultsRequest, stream grpc.ServerStreamingServer[pb.TransactionResult],
+) error {
 	if in.GetWatch() && in.GetEnd() != 0 {
 		return invalid("watch stream should have an empty End argument")
 	}
@@ -226,7 +231,9 @@ func resultsMatch(f *resultFilter) func(live.Event) bool {
 const resultPage = 500
 
 // pastResults sends stored results and returns the last layer of them.
-func (s *transactionService) pastResults(ctx context.Context, f *resultFilter, send func(*pb.TransactionResult) error) (wire.LayerID, error) {
+func (s *transactionService) pastResults(
+	ctx context.Context, f *resultFilter, send func(*pb.TransactionResult) error,
+) (wire.LayerID, error) {
 	from, after, last := f.start, wire.TransactionID{}, wire.LayerID(0)
 	for {
 		page, more, err := s.resultsAfter(ctx, f, from, after)
@@ -251,7 +258,9 @@ func (s *transactionService) pastResults(ctx context.Context, f *resultFilter, s
 	}
 }
 
-func (s *transactionService) resultsAfter(ctx context.Context, f *resultFilter, from wire.LayerID, after wire.TransactionID) ([]state.Transaction, bool, error) {
+func (s *transactionService) resultsAfter(
+	ctx context.Context, f *resultFilter, from wire.LayerID, after wire.TransactionID,
+) ([]state.Transaction, bool, error) {
 	defer budget.Turn(ctx)()
 	if f.id != nil {
 		one, err := state.TransactionsByID(ctx, s.Node.DB, []wire.TransactionID{*f.id})
@@ -266,7 +275,9 @@ func (s *transactionService) resultsAfter(ctx context.Context, f *resultFilter, 
 }
 
 // newResults sends the results of an event that are newer than the past ones.
-func (s *transactionService) newResults(ctx context.Context, e live.Event, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error) error {
+func (s *transactionService) newResults(
+	ctx context.Context, e live.Event, f *resultFilter, last wire.LayerID, send func(*pb.TransactionResult) error,
+) error {
 	results, ok := e.(live.Results)
 	if !ok {
 		return nil

@@ -59,15 +59,24 @@ type api struct {
 func Services(cfg Config, deps Deps) serve.Catalogue {
 	a := &api{Config: cfg, Deps: deps, golden: deps.Node.Network.Genesis.GoldenATX()}
 	return serve.Catalogue{
-		service[pb.NodeServiceServer]("node", &nodeService{api: a}, pb.NodeService_ServiceDesc, pb.RegisterNodeServiceHandlerServer, nil),
-		service[pb.MeshServiceServer]("mesh", &meshService{api: a}, pb.MeshService_ServiceDesc, pb.RegisterMeshServiceHandlerServer, nil),
-		service[pb.GlobalStateServiceServer]("global", &globalService{api: a}, pb.GlobalStateService_ServiceDesc, pb.RegisterGlobalStateServiceHandlerServer, globalRemoved),
-		service[pb.TransactionServiceServer]("transaction", &transactionService{api: a}, pb.TransactionService_ServiceDesc, pb.RegisterTransactionServiceHandlerServer, nil),
-		service[pb.ActivationServiceServer]("activation", &activationService{api: a}, pb.ActivationService_ServiceDesc, pb.RegisterActivationServiceHandlerServer, nil),
-		service[pb.SmesherServiceServer]("smesher", &smesherService{api: a}, pb.SmesherService_ServiceDesc, pb.RegisterSmesherServiceHandlerServer, smesherRemoved),
-		service[pb.AdminServiceServer]("admin", &adminService{api: a}, pb.AdminService_ServiceDesc, pb.RegisterAdminServiceHandlerServer, nil),
-		service[pb.DebugServiceServer]("debug", &debugService{api: a}, pb.DebugService_ServiceDesc, pb.RegisterDebugServiceHandlerServer, nil),
-		service[pb.PostInfoServiceServer]("postInfo", &postInfoService{api: a}, pb.PostInfoService_ServiceDesc, pb.RegisterPostInfoServiceHandlerServer, nil),
+		service[pb.NodeServiceServer]("node", &nodeService{api: a}, pb.NodeService_ServiceDesc,
+			pb.RegisterNodeServiceHandlerServer, nil),
+		service[pb.MeshServiceServer]("mesh", &meshService{api: a}, pb.MeshService_ServiceDesc,
+			pb.RegisterMeshServiceHandlerServer, nil),
+		service[pb.GlobalStateServiceServer]("global", &globalService{api: a}, pb.GlobalStateService_ServiceDesc,
+			pb.RegisterGlobalStateServiceHandlerServer, globalRemoved),
+		service[pb.TransactionServiceServer]("transaction", &transactionService{api: a},
+			pb.TransactionService_ServiceDesc, pb.RegisterTransactionServiceHandlerServer, nil),
+		service[pb.ActivationServiceServer]("activation", &activationService{api: a}, pb.ActivationService_ServiceDesc,
+			pb.RegisterActivationServiceHandlerServer, nil),
+		service[pb.SmesherServiceServer]("smesher", &smesherService{api: a}, pb.SmesherService_ServiceDesc,
+			pb.RegisterSmesherServiceHandlerServer, smesherRemoved),
+		service[pb.AdminServiceServer]("admin", &adminService{api: a}, pb.AdminService_ServiceDesc,
+			pb.RegisterAdminServiceHandlerServer, nil),
+		service[pb.DebugServiceServer]("debug", &debugService{api: a}, pb.DebugService_ServiceDesc,
+			pb.RegisterDebugServiceHandlerServer, nil),
+		service[pb.PostInfoServiceServer]("postInfo", &postInfoService{api: a}, pb.PostInfoService_ServiceDesc,
+			pb.RegisterPostInfoServiceHandlerServer, nil),
 	}
 }
 

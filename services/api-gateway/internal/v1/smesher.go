@@ -62,11 +62,14 @@ func (s *smesherService) IsSmeshing(ctx context.Context, _ *emptypb.Empty) (*pb.
 
 // StartSmeshing creates the identity's data and then its ATXs. Incomplete options are
 // ignored, as in go-spacemesh.
-func (s *smesherService) StartSmeshing(ctx context.Context, in *pb.StartSmeshingRequest) (*pb.StartSmeshingResponse, error) {
+func (s *smesherService) StartSmeshing(
+	ctx context.Context, in *pb.StartSmeshingRequest,
+) (*pb.StartSmeshingResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	now, err := s.supervised(ctx)
-	if err != nil && !(now.Stopped && errors.Is(err, errNotSupervised)) { // StopSmeshing works without a supervised identity, and persists
+	// StopSmeshing works without a supervised identity, and persists
+	if err != nil && !(now.Stopped && errors.Is(err, errNotSupervised)) {
 		return nil, err
 	}
 	if !now.Listens {
@@ -86,12 +89,13 @@ func (s *smesherService) StartSmeshing(ctx context.Context, in *pb.StartSmeshing
 	if o.Units > 0 {
 		description += fmt.Sprintf(", units: %d, directory: %.200q", o.Units, o.Dir)
 	}
-	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description, func(ctx context.Context) error {
-		if err := s.Smeshing.Start(ctx, coinbase, o); err != nil {
-			return internal("failed to start smeshing: " + err.Error())
-		}
-		return nil
-	})
+	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description,
+		func(ctx context.Context) error {
+			if err := s.Smeshing.Start(ctx, coinbase, o); err != nil {
+				return internal("failed to start smeshing: " + err.Error())
+			}
+			return nil
+		})
 }
 
 func options(o *pb.PostSetupOpts) contract.DataOptions {
@@ -104,7 +108,9 @@ func options(o *pb.PostSetupOpts) contract.DataOptions {
 }
 
 // StopSmeshing stops smeshing, and deletes the data if requested.
-func (s *smesherService) StopSmeshing(ctx context.Context, in *pb.StopSmeshingRequest) (*pb.StopSmeshingResponse, error) {
+func (s *smesherService) StopSmeshing(
+	ctx context.Context, in *pb.StopSmeshingRequest,
+) (*pb.StopSmeshingResponse, error) {
 	description := "Stop smeshing"
 	if in.GetDeleteFiles() {
 		description += ", and delete the PoST data"
@@ -182,14 +188,17 @@ func (s *smesherService) setup(ctx context.Context) (*pb.PostSetupStatus, error)
 	out := &pb.PostSetupStatus{State: now.State, NumLabelsWritten: now.Labels}
 	if o := now.Options; o != nil {
 		out.Opts = &pb.PostSetupOpts{
-			DataDir: o.Dir, NumUnits: o.Units, MaxFileSize: o.MaxFileSize, ProviderId: now.Provider, Throttle: o.Throttle,
+			DataDir: o.Dir, NumUnits: o.Units, MaxFileSize: o.MaxFileSize,
+			ProviderId: now.Provider, Throttle: o.Throttle,
 		}
 	}
 	return out, nil
 }
 
 // PostSetupStatusStream sends the progress of the PoST data periodically.
-func (s *smesherService) PostSetupStatusStream(_ *emptypb.Empty, stream grpc.ServerStreamingServer[pb.PostSetupStatusStreamResponse]) error {
+func (s *smesherService) PostSetupStatusStream(
+	_ *emptypb.Empty, stream grpc.ServerStreamingServer[pb.PostSetupStatusStreamResponse],
+) error {
 	ticker := time.NewTicker(s.StatusInterval)
 	defer ticker.Stop()
 	for {
@@ -209,7 +218,9 @@ func (s *smesherService) PostSetupStatusStream(_ *emptypb.Empty, stream grpc.Ser
 }
 
 // PostSetupProviders lists the devices that create PoST data.
-func (s *smesherService) PostSetupProviders(ctx context.Context, in *pb.PostSetupProvidersRequest) (*pb.PostSetupProvidersResponse, error) {
+func (s *smesherService) PostSetupProviders(
+	ctx context.Context, in *pb.PostSetupProvidersRequest,
+) (*pb.PostSetupProvidersResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	providers, err := s.Smeshing.Providers(ctx, in.GetBenchmark())

@@ -17,7 +17,9 @@ type transactionService struct {
 }
 
 // SubmitTransaction submits a transaction to the mempool, which publishes it.
-func (s *transactionService) SubmitTransaction(ctx context.Context, in *pb.SubmitTransactionRequest) (*pb.SubmitTransactionResponse, error) {
+func (s *transactionService) SubmitTransaction(
+	ctx context.Context, in *pb.SubmitTransactionRequest,
+) (*pb.SubmitTransactionResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	if len(in.GetTransaction()) == 0 {
@@ -28,13 +30,17 @@ func (s *transactionService) SubmitTransaction(ctx context.Context, in *pb.Submi
 		return nil, err
 	}
 	return &pb.SubmitTransactionResponse{
-		Status:  &rpc.Status{},
-		Txstate: &pb.TransactionState{Id: &pb.TransactionId{Id: id[:]}, State: pb.TransactionState_TRANSACTION_STATE_MEMPOOL},
+		Status: &rpc.Status{},
+		Txstate: &pb.TransactionState{
+			Id: &pb.TransactionId{Id: id[:]}, State: pb.TransactionState_TRANSACTION_STATE_MEMPOOL,
+		},
 	}, nil
 }
 
 // ParseTransaction parses a transaction against the current state.
-func (s *transactionService) ParseTransaction(ctx context.Context, in *pb.ParseTransactionRequest) (*pb.ParseTransactionResponse, error) {
+func (s *transactionService) ParseTransaction(
+	ctx context.Context, in *pb.ParseTransactionRequest,
+) (*pb.ParseTransactionResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	if len(in.GetTransaction()) == 0 {
@@ -50,7 +56,9 @@ func (s *transactionService) ParseTransaction(ctx context.Context, in *pb.ParseT
 }
 
 // TransactionsState returns the states of transactions, in the order of the request.
-func (s *transactionService) TransactionsState(ctx context.Context, in *pb.TransactionsStateRequest) (*pb.TransactionsStateResponse, error) {
+func (s *transactionService) TransactionsState(
+	ctx context.Context, in *pb.TransactionsStateRequest,
+) (*pb.TransactionsStateResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
 	if len(in.GetTransactionId()) == 0 {
@@ -67,7 +75,9 @@ func (s *transactionService) TransactionsState(ctx context.Context, in *pb.Trans
 		}
 		for i, id := range chunk {
 			tx := txs[id]
-			out.TransactionsState = append(out.TransactionsState, &pb.TransactionState{Id: in.GetTransactionId()[first+i], State: stateOf(tx)})
+			out.TransactionsState = append(out.TransactionsState, &pb.TransactionState{
+				Id: in.GetTransactionId()[first+i], State: stateOf(tx),
+			})
 			if in.GetIncludeTransactions() {
 				included := s.included(tx)
 				out.Transactions = append(out.Transactions, included)

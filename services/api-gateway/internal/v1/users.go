@@ -19,8 +19,9 @@ import (
 
 // Texts for people, the same for every event of a kind (spec 09 §8).
 const (
-	helpBeacon         = "Node computed randomness beacon, which will be used to determine consensus eligibility."
-	helpInitStart      = "Node started PoST data initialization. Initialization will not be performed again if already completed."
+	helpBeacon    = "Node computed randomness beacon, which will be used to determine consensus eligibility."
+	helpInitStart = "Node started PoST data initialization. Initialization will not be performed again if " +
+		"already completed."
 	helpInitComplete   = "Node successfully completed PoST data initialization."
 	helpInitFailed     = "Node failed PoST data initialization."
 	helpServiceStarted = "Node started local PoST service."
@@ -34,25 +35,30 @@ const (
 	helpRegistered = "Registered in PoET."
 	helpWaitProof  = "Node is waiting for PoET to complete. After it's complete, the node will fetch the PoET proof, " +
 		"generate a PoST proof, and finally publish an ATX to establish eligibility for rewards in the target epoch."
-	helpDownloaded   = "Downloaded proof from PoET."
-	helpBestProof    = "Best PoET proof selected."
-	helpPublished    = "Node published activation for the current epoch. It now needs to wait until the target epoch when it will be eligible for rewards."
-	helpEligibilites = "Node computed eligibilities for the epoch. Rewards will be received after successfully publishing proposals at specified layers. " +
+	helpDownloaded = "Downloaded proof from PoET."
+	helpBestProof  = "Best PoET proof selected."
+	helpPublished  = "Node published activation for the current epoch. It now needs to wait until the target epoch " +
+		"when it will be eligible for rewards."
+	helpEligibilites = "Node computed eligibilities for the epoch. Rewards will be received after successfully " +
+		"publishing proposals at specified layers. " +
 		"The rewards actually received will be based on the number of other participants in each layer."
 	helpProposal    = "Node published proposal. Rewards will be received once proposal is included in the block."
 	helpMalfeasance = "Node committed malicious behavior. Identity will be canceled."
 )
 
 // helpServiceUnknown is not in the specification: other nodes report nothing.
-const helpServiceUnknown = "A PoST service connected for identity %s, but this node does not have its key: nothing is earned with its data. " +
+const helpServiceUnknown = "A PoST service connected for identity %s, but this node does not have its key: " +
+	"nothing is earned with its data. " +
 	"Add the identity's key file to the node, or connect the PoST service to the node that has it."
 
 // helpServiceUnproven is not in the specification either.
-const helpServiceUnproven = "The PoST service of identity %s did not prove when it was asked. The node falls back to other PoST data of the identity: " +
+const helpServiceUnproven = "The PoST service of identity %s did not prove when it was asked. " +
+	"The node falls back to other PoST data of the identity: " +
 	"on its own disks, or of another PoST service that connects. Make sure that the connected one is yours."
 
 // helpCopied is not in the specification either.
-const helpCopied = "Another node signs with the key of identity %s. This node signs nothing for it any more: two nodes with one key cancel the identity. " +
+const helpCopied = "Another node signs with the key of identity %s. This node signs nothing for it any more: " +
+	"two nodes with one key cancel the identity. " +
 	"Stop the other node, then stop this one and run `smeshery identity quarantine`."
 
 // UserEvents translates events for AdminService.EventsStream (spec 09 §8). It reads the
@@ -69,9 +75,11 @@ func UserEvents(db store.Querier) live.Translate {
 			out = proof
 		case *events.IdentityCopied:
 			out = failure(fmt.Sprintf(helpCopied, b.Node), nil)
-		case *events.PoetWaitRound, *events.PoetRegistered, *events.PoetWaitProof, *events.PoetProofDownloaded, *events.PoetBestProof:
+		case *events.PoetWaitRound, *events.PoetRegistered, *events.PoetWaitProof, *events.PoetProofDownloaded,
+			*events.PoetBestProof:
 			out = poetEvents(b)
-		case *events.InitStart, *events.InitComplete, *events.InitFailed, *events.PostServiceStarted, *events.PostServiceStopped,
+		case *events.InitStart, *events.InitComplete, *events.InitFailed, *events.PostServiceStarted,
+			*events.PostServiceStopped,
 			*events.PostServiceUnknown, *events.PostServiceUnproven, *events.PostStart, *events.PostComplete:
 			out = postEvents(b)
 		default:
@@ -109,7 +117,9 @@ func until(t time.Time) *timestamppb.Timestamp { return timestamppb.New(t) }
 func postEvents(body events.Body) []*pb.Event {
 	switch b := body.(type) {
 	case *events.InitStart:
-		return one(helpInitStart, &pb.Event_InitStart{InitStart: &pb.EventInitStart{Smesher: b.Node[:], Commitment: b.Commitment[:]}})
+		return one(helpInitStart, &pb.Event_InitStart{
+			InitStart: &pb.EventInitStart{Smesher: b.Node[:], Commitment: b.Commitment[:]},
+		})
 	case *events.InitComplete:
 		return one(helpInitComplete, &pb.Event_InitComplete{InitComplete: &pb.EventInitComplete{Smesher: b.Node[:]}})
 	case *events.InitFailed:
@@ -125,7 +135,9 @@ func postEvents(body events.Body) []*pb.Event {
 	case *events.PostServiceUnproven:
 		return failure(fmt.Sprintf(helpServiceUnproven, b.Node), nil)
 	case *events.PostStart:
-		return one(helpPostStart, &pb.Event_PostStart{PostStart: &pb.EventPostStart{Smesher: b.Node[:], Challenge: b.Challenge[:]}})
+		return one(helpPostStart, &pb.Event_PostStart{
+			PostStart: &pb.EventPostStart{Smesher: b.Node[:], Challenge: b.Challenge[:]},
+		})
 	case *events.PostComplete:
 		return postComplete(b)
 	}
@@ -148,8 +160,10 @@ func postComplete(b *events.PostComplete) []*pb.Event {
 func poetEvents(body events.Body) []*pb.Event {
 	switch b := body.(type) {
 	case *events.PoetWaitRound:
-		return append(one(helpWaitRound, &pb.Event_PoetWaitRound{PoetWaitRound: &pb.EventPoetWaitRound{ //nolint:staticcheck // old clients read it
-			Current: uint32(b.Current), Publish: uint32(b.Publish), Wait: durationpb.New(b.Wait), Until: until(b.Until), Smesher: b.Node[:],
+		//nolint:staticcheck // old clients read it
+		return append(one(helpWaitRound, &pb.Event_PoetWaitRound{PoetWaitRound: &pb.EventPoetWaitRound{
+			Current: uint32(b.Current), Publish: uint32(b.Publish), Wait: durationpb.New(b.Wait),
+			Until: until(b.Until), Smesher: b.Node[:],
 		}}), one(helpWaitRound, &pb.Event_WaitingForPoetRegistrationWindow{
 			WaitingForPoetRegistrationWindow: &pb.EventWaitingForPoETRegistrationWindow{
 				Current: uint32(b.Current), Publish: uint32(b.Publish), RoundEnd: until(b.Until), Smesher: b.Node[:],
@@ -160,15 +174,19 @@ func poetEvents(body events.Body) []*pb.Event {
 			Url: b.URL, Smesher: b.Node[:], RoundId: b.Round,
 		}})
 	case *events.PoetWaitProof:
-		return append(one(helpWaitProof, &pb.Event_PoetWaitProof{PoetWaitProof: &pb.EventPoetWaitProof{ //nolint:staticcheck // old clients read it
-			Publish: uint32(b.Publish), Target: uint32(b.Target), Wait: durationpb.New(b.Wait), Until: until(b.Until), Smesher: b.Node[:],
-		}}), one(helpWaitProof, &pb.Event_WaitingForPoetRoundEnd{WaitingForPoetRoundEnd: &pb.EventWaitingForPoETRoundEnd{
-			Publish: uint32(b.Publish), Target: uint32(b.Target), RoundEnd: until(b.Until), Smesher: b.Node[:],
-		}})...)
+		//nolint:staticcheck // old clients read it
+		return append(one(helpWaitProof, &pb.Event_PoetWaitProof{PoetWaitProof: &pb.EventPoetWaitProof{
+			Publish: uint32(b.Publish), Target: uint32(b.Target), Wait: durationpb.New(b.Wait),
+			Until: until(b.Until), Smesher: b.Node[:],
+		}}), one(helpWaitProof,
+			&pb.Event_WaitingForPoetRoundEnd{WaitingForPoetRoundEnd: &pb.EventWaitingForPoETRoundEnd{
+				Publish: uint32(b.Publish), Target: uint32(b.Target), RoundEnd: until(b.Until), Smesher: b.Node[:],
+			}})...)
 	case *events.PoetProofDownloaded:
-		return one(helpDownloaded, &pb.Event_ProofDownloadedFromPoet{ProofDownloadedFromPoet: &pb.EventProofDownloadedFromPoet{
-			Url: b.URL, RoundId: b.Round, Ticks: b.Ticks,
-		}})
+		return one(helpDownloaded,
+			&pb.Event_ProofDownloadedFromPoet{ProofDownloadedFromPoet: &pb.EventProofDownloadedFromPoet{
+				Url: b.URL, RoundId: b.Round, Ticks: b.Ticks,
+			}})
 	case *events.PoetBestProof:
 		return one(helpBestProof, &pb.Event_BestProofSelected{BestProofSelected: &pb.EventBestProofSelected{
 			Url: b.URL, RoundId: b.Round, Ticks: b.Ticks, Smesher: b.Node[:],
@@ -188,10 +206,13 @@ func consensusEvents(body events.Body) []*pb.Event {
 		return one(helpBeacon, &pb.Event_Beacon{Beacon: &pb.EventBeacon{Epoch: uint32(b.Epoch), Beacon: b.Beacon[:]}})
 	case *events.Eligibilities:
 		details := &pb.EventEligibilities{
-			Epoch: uint32(b.Epoch), Beacon: b.Beacon[:], Atx: b.ATX[:], ActiveSetSize: b.ActiveSetSize, Smesher: b.Node[:],
+			Epoch: uint32(b.Epoch), Beacon: b.Beacon[:], Atx: b.ATX[:],
+			ActiveSetSize: b.ActiveSetSize, Smesher: b.Node[:],
 		}
 		for _, slot := range b.Slots {
-			details.Eligibilities = append(details.Eligibilities, &pb.ProposalEligibility{Layer: uint32(slot.Layer), Count: slot.Count})
+			details.Eligibilities = append(details.Eligibilities, &pb.ProposalEligibility{
+				Layer: uint32(slot.Layer), Count: slot.Count,
+			})
 		}
 		return one(helpEligibilites, &pb.Event_Eligibilities{Eligibilities: details})
 	case *events.Proposal:

@@ -13,7 +13,9 @@ import (
 
 func TestUserEvents_NamePostServices(t *testing.T) {
 	node := wire.NodeID{0xab}
-	for _, event := range []events.Body{&events.PostServiceUnknown{Node: node, Units: 4}, &events.PostServiceUnproven{Node: node}} {
+	for _, event := range []events.Body{
+		&events.PostServiceUnknown{Node: node, Units: 4}, &events.PostServiceUnproven{Node: node},
+	} {
 		got, err := UserEvents(nil)(t.Context(), contract.Event{At: time.Unix(5, 0)}, event)
 		require.NoError(t, err)
 		require.Len(t, got, 1)

@@ -53,7 +53,9 @@ func (s *accountService) List(ctx context.Context, r *pb.AccountRequest) (*pb.Ac
 	return out, nil
 }
 
-func (s *accountService) read(ctx context.Context, addresses map[wire.Address]struct{}, limit, offset int64) (found []wire.Account, err error) {
+func (s *accountService) read(
+	ctx context.Context, addresses map[wire.Address]struct{}, limit, offset int64,
+) (found []wire.Account, err error) {
 	if len(addresses) == 0 {
 		err = s.n.Snapshot(ctx, func(q store.Querier) error {
 			found, err = state.ListAccounts(ctx, q, state.Page{Limit: limit, Offset: offset, Cursors: s.n.Cursors})

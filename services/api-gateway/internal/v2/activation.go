@@ -40,7 +40,9 @@ func (s *activationService) List(ctx context.Context, r *pb.ActivationRequest) (
 	return out, nil
 }
 
-func atxFilter(n *node.Node, start, end uint32, ids, nodes [][]byte, coinbase string) (f activation.ATXFilter, err error) {
+func atxFilter(
+	n *node.Node, start, end uint32, ids, nodes [][]byte, coinbase string,
+) (f activation.ATXFilter, err error) {
 	f = activation.ATXFilter{From: wire.EpochID(start), To: wire.EpochID(end), IDs: orNil(ids), Nodes: orNil(nodes)}
 	if coinbase != "" {
 		a, err := n.Address(coinbase)
@@ -60,7 +62,9 @@ func activationOf(n *node.Node, a *activation.Listed) *pb.Activation {
 }
 
 // ActivationsCount counts activations, of one publish epoch or all.
-func (s *activationService) ActivationsCount(ctx context.Context, r *pb.ActivationsCountRequest) (*pb.ActivationsCountResponse, error) {
+func (s *activationService) ActivationsCount(
+	ctx context.Context, r *pb.ActivationsCountRequest,
+) (*pb.ActivationsCountResponse, error) {
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
 	var epoch *wire.EpochID

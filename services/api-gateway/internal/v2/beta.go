@@ -76,19 +76,34 @@ func (h *handlers) beta() []serve.Service {
 	transactions := *h.transaction
 	transactions.ineffectual = true
 	return []serve.Service{
-		service[pb.AccountServiceServer]("account_v2beta1", betaAccount{h.account}, pb.RegisterAccountServiceServer, pb.RegisterAccountServiceHandlerServer),
-		service[pb.ActivationServiceServer]("activation_v2beta1", betaActivation{h.activation}, pb.RegisterActivationServiceServer, pb.RegisterActivationServiceHandlerServer),
-		service[pb.ActivationStreamServiceServer]("activation_stream_v2beta1", betaActivationStream{h.activationStream}, pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
-		service[pb.LayerServiceServer]("layer_v2beta1", betaLayer{h.layer}, pb.RegisterLayerServiceServer, pb.RegisterLayerServiceHandlerServer),
-		service[pb.LayerStreamServiceServer]("layer_stream_v2beta1", betaLayerStream{h.layerStream}, pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
-		service[pb.MalfeasanceServiceServer]("malfeasance_v2beta1", betaMalfeasance{h.malfeasance}, pb.RegisterMalfeasanceServiceServer, pb.RegisterMalfeasanceServiceHandlerServer),
-		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2beta1", betaMalfeasanceStream{h.malfeasanceStream}, pb.RegisterMalfeasanceStreamServiceServer, pb.RegisterMalfeasanceStreamServiceHandlerServer),
-		service[pb.NetworkServiceServer]("network_v2beta1", betaNetwork{h.network}, pb.RegisterNetworkServiceServer, pb.RegisterNetworkServiceHandlerServer),
-		service[pb.NodeServiceServer]("node_v2beta1", betaNode{h.node}, pb.RegisterNodeServiceServer, pb.RegisterNodeServiceHandlerServer),
-		service[pb.RewardServiceServer]("reward_v2beta1", betaReward{h.reward}, pb.RegisterRewardServiceServer, pb.RegisterRewardServiceHandlerServer),
-		service[pb.RewardStreamServiceServer]("reward_stream_v2beta1", betaRewardStream{h.rewardStream}, pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
-		service[pb.TransactionServiceServer]("transaction_v2beta1", betaTransaction{&transactions}, pb.RegisterTransactionServiceServer, pb.RegisterTransactionServiceHandlerServer),
-		service[pb.TransactionStreamServiceServer]("transaction_stream_v2beta1", betaTransactionStream{h.transactionStream}, pb.RegisterTransactionStreamServiceServer, pb.RegisterTransactionStreamServiceHandlerServer),
+		service[pb.AccountServiceServer]("account_v2beta1", betaAccount{h.account}, pb.RegisterAccountServiceServer,
+			pb.RegisterAccountServiceHandlerServer),
+		service[pb.ActivationServiceServer]("activation_v2beta1", betaActivation{h.activation},
+			pb.RegisterActivationServiceServer, pb.RegisterActivationServiceHandlerServer),
+		service[pb.ActivationStreamServiceServer]("activation_stream_v2beta1", betaActivationStream{h.activationStream},
+			pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
+		service[pb.LayerServiceServer]("layer_v2beta1", betaLayer{h.layer}, pb.RegisterLayerServiceServer,
+			pb.RegisterLayerServiceHandlerServer),
+		service[pb.LayerStreamServiceServer]("layer_stream_v2beta1", betaLayerStream{h.layerStream},
+			pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
+		service[pb.MalfeasanceServiceServer]("malfeasance_v2beta1", betaMalfeasance{h.malfeasance},
+			pb.RegisterMalfeasanceServiceServer, pb.RegisterMalfeasanceServiceHandlerServer),
+		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2beta1",
+			betaMalfeasanceStream{h.malfeasanceStream}, pb.RegisterMalfeasanceStreamServiceServer,
+			pb.RegisterMalfeasanceStreamServiceHandlerServer),
+		service[pb.NetworkServiceServer]("network_v2beta1", betaNetwork{h.network}, pb.RegisterNetworkServiceServer,
+			pb.RegisterNetworkServiceHandlerServer),
+		service[pb.NodeServiceServer]("node_v2beta1", betaNode{h.node}, pb.RegisterNodeServiceServer,
+			pb.RegisterNodeServiceHandlerServer),
+		service[pb.RewardServiceServer]("reward_v2beta1", betaReward{h.reward}, pb.RegisterRewardServiceServer,
+			pb.RegisterRewardServiceHandlerServer),
+		service[pb.RewardStreamServiceServer]("reward_stream_v2beta1", betaRewardStream{h.rewardStream},
+			pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
+		service[pb.TransactionServiceServer]("transaction_v2beta1", betaTransaction{&transactions},
+			pb.RegisterTransactionServiceServer, pb.RegisterTransactionServiceHandlerServer),
+		service[pb.TransactionStreamServiceServer]("transaction_stream_v2beta1",
+			betaTransactionStream{h.transactionStream}, pb.RegisterTransactionStreamServiceServer,
+			pb.RegisterTransactionStreamServiceHandlerServer),
 	}
 }
 
@@ -107,7 +122,9 @@ func (s betaActivation) List(ctx context.Context, r *pb.ActivationRequest) (*pb.
 }
 
 // ActivationsCount implements the service as in v2alpha1.
-func (s betaActivation) ActivationsCount(ctx context.Context, r *pb.ActivationsCountRequest) (*pb.ActivationsCountResponse, error) {
+func (s betaActivation) ActivationsCount(
+	ctx context.Context, r *pb.ActivationsCountRequest,
+) (*pb.ActivationsCountResponse, error) {
 	return unary[pb.ActivationsCountResponse](ctx, r, s.a.ActivationsCount)
 }
 
@@ -121,7 +138,9 @@ type betaActivationStream struct {
 }
 
 // Stream implements the service as in v2alpha1.
-func (s betaActivationStream) Stream(r *pb.ActivationStreamRequest, out grpc.ServerStreamingServer[pb.Activation]) error {
+func (s betaActivationStream) Stream(
+	r *pb.ActivationStreamRequest, out grpc.ServerStreamingServer[pb.Activation],
+) error {
 	return streaming(r, out, s.a.Stream)
 }
 
@@ -155,7 +174,9 @@ type betaMalfeasanceStream struct {
 }
 
 // Stream implements the service as in v2alpha1.
-func (s betaMalfeasanceStream) Stream(r *pb.MalfeasanceStreamRequest, out grpc.ServerStreamingServer[pb.MalfeasanceProof]) error {
+func (s betaMalfeasanceStream) Stream(
+	r *pb.MalfeasanceStreamRequest, out grpc.ServerStreamingServer[pb.MalfeasanceProof],
+) error {
 	return streaming(r, out, s.a.Stream)
 }
 
@@ -200,12 +221,16 @@ func (s betaTransaction) List(ctx context.Context, r *pb.TransactionRequest) (*p
 }
 
 // ParseTransaction implements the service as in v2alpha1.
-func (s betaTransaction) ParseTransaction(ctx context.Context, r *pb.ParseTransactionRequest) (*pb.ParseTransactionResponse, error) {
+func (s betaTransaction) ParseTransaction(
+	ctx context.Context, r *pb.ParseTransactionRequest,
+) (*pb.ParseTransactionResponse, error) {
 	return unary[pb.ParseTransactionResponse](ctx, r, s.a.ParseTransaction)
 }
 
 // SubmitTransaction implements the service as in v2alpha1.
-func (s betaTransaction) SubmitTransaction(ctx context.Context, r *pb.SubmitTransactionRequest) (*pb.SubmitTransactionResponse, error) {
+func (s betaTransaction) SubmitTransaction(
+	ctx context.Context, r *pb.SubmitTransactionRequest,
+) (*pb.SubmitTransactionResponse, error) {
 	return unary[pb.SubmitTransactionResponse](ctx, r, s.a.SubmitTransaction)
 }
 
@@ -219,6 +244,8 @@ type betaTransactionStream struct {
 }
 
 // Stream implements the service as in v2alpha1.
-func (s betaTransactionStream) Stream(r *pb.TransactionStreamRequest, out grpc.ServerStreamingServer[pb.TransactionResponse]) error {
+func (s betaTransactionStream) Stream(
+	r *pb.TransactionStreamRequest, out grpc.ServerStreamingServer[pb.TransactionResponse],
+) error {
 	return streaming(r, out, s.a.Stream)
 }

@@ -40,7 +40,9 @@ func (p *prelude) Serialize(c *codec.Coder) {
 
 // Contents returns the type and contents of a transaction, from its bytes alone (spec 09
 // §3.8).
-func Contents(text func(wire.Address) string, raw []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
+func Contents(
+	text func(wire.Address) string, raw []byte,
+) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
 	var p prelude
 	n, err := codec.DecodePrefix(raw, &p)
 	if err != nil {
@@ -57,7 +59,9 @@ func Contents(text func(wire.Address) string, raw []byte) (pb.Transaction_Transa
 	return 0, nil, errContents
 }
 
-func send(text func(wire.Address) string, rest []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
+func send(
+	text func(wire.Address) string, rest []byte,
+) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
 	var a vm.SpendArgs
 	n, err := codec.DecodePrefix(rest, &a)
 	if err != nil {
@@ -72,17 +76,22 @@ func send(text func(wire.Address) string, rest []byte) (pb.Transaction_Transacti
 	}}, nil
 }
 
-func drain(text func(wire.Address) string, rest []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
+func drain(
+	text func(wire.Address) string, rest []byte,
+) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
 	var a vm.DrainArgs
 	if _, err := codec.DecodePrefix(rest, &a); err != nil {
 		return 0, nil, err
 	}
-	return pb.Transaction_TRANSACTION_TYPE_DRAIN_VAULT, &pb.TransactionContents{Contents: &pb.TransactionContents_DrainVault{
-		DrainVault: &pb.ContentsDrainVault{Vault: text(a.Vault), Destination: text(a.To), Amount: a.Amount},
-	}}, nil
+	return pb.Transaction_TRANSACTION_TYPE_DRAIN_VAULT,
+		&pb.TransactionContents{Contents: &pb.TransactionContents_DrainVault{
+			DrainVault: &pb.ContentsDrainVault{Vault: text(a.Vault), Destination: text(a.To), Amount: a.Amount},
+		}}, nil
 }
 
-func spawn(text func(wire.Address) string, template wire.Address, rest []byte) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
+func spawn(
+	text func(wire.Address) string, template wire.Address, rest []byte,
+) (pb.Transaction_TransactionType, *pb.TransactionContents, error) {
 	t, ok := vm.TemplateAt(template)
 	if !ok {
 		return 0, nil, errContents
@@ -91,28 +100,32 @@ func spawn(text func(wire.Address) string, template wire.Address, rest []byte) (
 	case vm.Wallet:
 		var a vm.WalletArgs
 		_, err := codec.DecodePrefix(rest, &a)
-		return pb.Transaction_TRANSACTION_TYPE_SINGLE_SIG_SPAWN, &pb.TransactionContents{Contents: &pb.TransactionContents_SingleSigSpawn{
-			SingleSigSpawn: &pb.ContentsSingleSigSpawn{Pubkey: hex.EncodeToString(a.PublicKey[:])},
-		}}, err
+		return pb.Transaction_TRANSACTION_TYPE_SINGLE_SIG_SPAWN,
+			&pb.TransactionContents{Contents: &pb.TransactionContents_SingleSigSpawn{
+				SingleSigSpawn: &pb.ContentsSingleSigSpawn{Pubkey: hex.EncodeToString(a.PublicKey[:])},
+			}}, err
 	case vm.Multisig:
 		keys, err := multisig(rest)
-		return pb.Transaction_TRANSACTION_TYPE_MULTI_SIG_SPAWN, &pb.TransactionContents{Contents: &pb.TransactionContents_MultiSigSpawn{
-			MultiSigSpawn: keys,
-		}}, err
+		return pb.Transaction_TRANSACTION_TYPE_MULTI_SIG_SPAWN,
+			&pb.TransactionContents{Contents: &pb.TransactionContents_MultiSigSpawn{
+				MultiSigSpawn: keys,
+			}}, err
 	case vm.Vesting:
 		keys, err := multisig(rest)
-		return pb.Transaction_TRANSACTION_TYPE_VESTING_SPAWN, &pb.TransactionContents{Contents: &pb.TransactionContents_VestingSpawn{
-			VestingSpawn: keys,
-		}}, err
+		return pb.Transaction_TRANSACTION_TYPE_VESTING_SPAWN,
+			&pb.TransactionContents{Contents: &pb.TransactionContents_VestingSpawn{
+				VestingSpawn: keys,
+			}}, err
 	case vm.Vault:
 		var a vm.VaultArgs
 		_, err := codec.DecodePrefix(rest, &a)
-		return pb.Transaction_TRANSACTION_TYPE_VAULT_SPAWN, &pb.TransactionContents{Contents: &pb.TransactionContents_VaultSpawn{
-			VaultSpawn: &pb.ContentsVaultSpawn{
-				Owner: text(a.Owner), TotalAmount: a.Total, InitialUnlockAmount: a.Initial,
-				VestingStart: uint32(a.Start), VestingEnd: uint32(a.End),
-			},
-		}}, err
+		return pb.Transaction_TRANSACTION_TYPE_VAULT_SPAWN,
+			&pb.TransactionContents{Contents: &pb.TransactionContents_VaultSpawn{
+				VaultSpawn: &pb.ContentsVaultSpawn{
+					Owner: text(a.Owner), TotalAmount: a.Total, InitialUnlockAmount: a.Initial,
+					VestingStart: uint32(a.Start), VestingEnd: uint32(a.End),
+				},
+			}}, err
 	}
 	return 0, nil, errContents
 }

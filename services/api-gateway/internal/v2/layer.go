@@ -23,7 +23,8 @@ func (s *layerService) List(ctx context.Context, r *pb.LayerRequest) (*pb.LayerL
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
 	p := consensus.Page{
-		Limit: int64(r.Limit), Offset: offset(r.Offset), Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.LayerCursors,
+		Limit: int64(r.Limit), Offset: offset(r.Offset),
+		Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.LayerCursors,
 	}
 	var found []consensus.Layer
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {

@@ -74,19 +74,24 @@ func properties(data wire.MalfeasanceData) map[string]string {
 	switch p := data.(type) {
 	case *wire.AtxProof:
 		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
-		return map[string]string{"atx1": full(a.MsgHash), "atx2": full(b.MsgHash), "publish_epoch": decimal(uint32(a.PublishEpoch))}
+		return map[string]string{
+			"atx1": full(a.MsgHash), "atx2": full(b.MsgHash), "publish_epoch": decimal(uint32(a.PublishEpoch)),
+		}
 	case *wire.BallotProof:
 		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
 		return map[string]string{"msg1": full(a.MsgHash), "msg2": full(b.MsgHash), "layer": decimal(uint32(a.Layer))}
 	case *wire.HareProof:
 		a, b := &p.Messages[0].InnerMsg, &p.Messages[1].InnerMsg
 		return map[string]string{
-			"msg1": full(a.MsgHash), "msg2": full(b.MsgHash), "layer": decimal(uint32(a.Layer)), "round": decimal(a.Round),
+			"msg1": full(a.MsgHash), "msg2": full(b.MsgHash),
+			"layer": decimal(uint32(a.Layer)), "round": decimal(a.Round),
 		}
 	case *wire.InvalidPostIndexProof:
 		return map[string]string{"atx": short(p.Atx.ID()), "index": decimal(p.InvalidIdx)}
 	case *wire.InvalidPrevAtxProof:
-		return map[string]string{"atx1": short(p.Atx1.ID()), "atx2": short(p.Atx2.ID()), "prev_atx": short(p.Atx1.PrevATXID)}
+		return map[string]string{
+			"atx1": short(p.Atx1.ID()), "atx2": short(p.Atx2.ID()), "prev_atx": short(p.Atx1.PrevATXID),
+		}
 	}
 	return nil
 }

@@ -17,8 +17,10 @@ type networkService struct{ n *node.Node }
 func (s *networkService) Info(context.Context, *pb.NetworkInfoRequest) (*pb.NetworkInfoResponse, error) {
 	net, id := &s.n.Network, s.n.GenesisID()
 	return &pb.NetworkInfoResponse{
-		GenesisTime: timestamppb.New(net.Genesis.Time), LayerDuration: durationpb.New(net.LayerDuration), GenesisId: id[:], Hrp: net.HRP,
-		EffectiveGenesisLayer: uint32(s.n.EffectiveGenesis()), LayersPerEpoch: net.LayersPerEpoch, LabelsPerUnit: net.Post.LabelsPerUnit,
+		GenesisTime: timestamppb.New(net.Genesis.Time), LayerDuration: durationpb.New(net.LayerDuration),
+		GenesisId: id[:], Hrp: net.HRP,
+		EffectiveGenesisLayer: uint32(s.n.EffectiveGenesis()),
+		LayersPerEpoch:        net.LayersPerEpoch, LabelsPerUnit: net.Post.LabelsPerUnit,
 	}, nil
 }
 

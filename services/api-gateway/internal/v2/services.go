@@ -13,7 +13,9 @@ import (
 )
 
 // service returns a serve.Service for an implementation.
-func service[S any](name string, s S, add func(grpc.ServiceRegistrar, S), json func(context.Context, *runtime.ServeMux, S) error) serve.Service {
+func service[S any](
+	name string, s S, add func(grpc.ServiceRegistrar, S), json func(context.Context, *runtime.ServeMux, S) error,
+) serve.Service {
 	return serve.Service{
 		Name: name,
 		GRPC: func(r grpc.ServiceRegistrar) { add(r, s) },
@@ -52,18 +54,31 @@ func Services(n *node.Node, hub *live.Hub) []serve.Service {
 
 func (h *handlers) alpha() []serve.Service {
 	return []serve.Service{
-		service[pb.AccountServiceServer]("account_v2alpha1", h.account, pb.RegisterAccountServiceServer, pb.RegisterAccountServiceHandlerServer),
-		service[pb.ActivationServiceServer]("activation_v2alpha1", h.activation, pb.RegisterActivationServiceServer, pb.RegisterActivationServiceHandlerServer),
-		service[pb.ActivationStreamServiceServer]("activation_stream_v2alpha1", h.activationStream, pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
-		service[pb.LayerServiceServer]("layer_v2alpha1", h.layer, pb.RegisterLayerServiceServer, pb.RegisterLayerServiceHandlerServer),
-		service[pb.LayerStreamServiceServer]("layer_stream_v2alpha1", h.layerStream, pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
-		service[pb.MalfeasanceServiceServer]("malfeasance_v2alpha1", h.malfeasance, pb.RegisterMalfeasanceServiceServer, pb.RegisterMalfeasanceServiceHandlerServer),
-		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2alpha1", h.malfeasanceStream, pb.RegisterMalfeasanceStreamServiceServer, pb.RegisterMalfeasanceStreamServiceHandlerServer),
-		service[pb.NetworkServiceServer]("network_v2alpha1", h.network, pb.RegisterNetworkServiceServer, pb.RegisterNetworkServiceHandlerServer),
-		service[pb.NodeServiceServer]("node_v2alpha1", h.node, pb.RegisterNodeServiceServer, pb.RegisterNodeServiceHandlerServer),
-		service[pb.RewardServiceServer]("reward_v2alpha1", h.reward, pb.RegisterRewardServiceServer, pb.RegisterRewardServiceHandlerServer),
-		service[pb.RewardStreamServiceServer]("reward_stream_v2alpha1", h.rewardStream, pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
-		service[pb.TransactionServiceServer]("transaction_v2alpha1", h.transaction, pb.RegisterTransactionServiceServer, pb.RegisterTransactionServiceHandlerServer),
-		service[pb.TransactionStreamServiceServer]("transaction_stream_v2alpha1", h.transactionStream, pb.RegisterTransactionStreamServiceServer, pb.RegisterTransactionStreamServiceHandlerServer),
+		service[pb.AccountServiceServer]("account_v2alpha1", h.account, pb.RegisterAccountServiceServer,
+			pb.RegisterAccountServiceHandlerServer),
+		service[pb.ActivationServiceServer]("activation_v2alpha1", h.activation, pb.RegisterActivationServiceServer,
+			pb.RegisterActivationServiceHandlerServer),
+		service[pb.ActivationStreamServiceServer]("activation_stream_v2alpha1", h.activationStream,
+			pb.RegisterActivationStreamServiceServer, pb.RegisterActivationStreamServiceHandlerServer),
+		service[pb.LayerServiceServer]("layer_v2alpha1", h.layer, pb.RegisterLayerServiceServer,
+			pb.RegisterLayerServiceHandlerServer),
+		service[pb.LayerStreamServiceServer]("layer_stream_v2alpha1", h.layerStream,
+			pb.RegisterLayerStreamServiceServer, pb.RegisterLayerStreamServiceHandlerServer),
+		service[pb.MalfeasanceServiceServer]("malfeasance_v2alpha1", h.malfeasance, pb.RegisterMalfeasanceServiceServer,
+			pb.RegisterMalfeasanceServiceHandlerServer),
+		service[pb.MalfeasanceStreamServiceServer]("malfeasance_stream_v2alpha1", h.malfeasanceStream,
+			pb.RegisterMalfeasanceStreamServiceServer, pb.RegisterMalfeasanceStreamServiceHandlerServer),
+		service[pb.NetworkServiceServer]("network_v2alpha1", h.network, pb.RegisterNetworkServiceServer,
+			pb.RegisterNetworkServiceHandlerServer),
+		service[pb.NodeServiceServer]("node_v2alpha1", h.node, pb.RegisterNodeServiceServer,
+			pb.RegisterNodeServiceHandlerServer),
+		service[pb.RewardServiceServer]("reward_v2alpha1", h.reward, pb.RegisterRewardServiceServer,
+			pb.RegisterRewardServiceHandlerServer),
+		service[pb.RewardStreamServiceServer]("reward_stream_v2alpha1", h.rewardStream,
+			pb.RegisterRewardStreamServiceServer, pb.RegisterRewardStreamServiceHandlerServer),
+		service[pb.TransactionServiceServer]("transaction_v2alpha1", h.transaction, pb.RegisterTransactionServiceServer,
+			pb.RegisterTransactionServiceHandlerServer),
+		service[pb.TransactionStreamServiceServer]("transaction_stream_v2alpha1", h.transactionStream,
+			pb.RegisterTransactionStreamServiceServer, pb.RegisterTransactionStreamServiceHandlerServer),
 	}
 }

@@ -136,6 +136,8 @@ func ended(ctx context.Context, err error) error {
 type transactionStream struct{}
 
 // Stream implements pb.TransactionStreamServiceServer.
-func (transactionStream) Stream(*pb.TransactionStreamRequest, grpc.ServerStreamingServer[pb.TransactionResponse]) error {
+func (transactionStream) Stream(
+	*pb.TransactionStreamRequest, grpc.ServerStreamingServer[pb.TransactionResponse],
+) error {
 	return status.Error(codes.Unimplemented, "this endpoint has not yet been implemented")
 }

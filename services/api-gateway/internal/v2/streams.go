@@ -29,11 +29,14 @@ type activationStream struct {
 }
 
 // Stream sends activations.
-func (s *activationStream) Stream(r *pb.ActivationStreamRequest, stream grpc.ServerStreamingServer[pb.Activation]) error {
+func (s *activationStream) Stream(
+	r *pb.ActivationStreamRequest, stream grpc.ServerStreamingServer[pb.Activation],
+) error {
 	var f activation.ATXFilter
 	list := func(a activation.ATXDetails) *activation.Listed {
 		return &activation.Listed{
-			ID: a.ID, Node: a.Node, PublishEpoch: a.PublishEpoch, Coinbase: a.Coinbase, Weight: a.Weight, Height: a.Height(), Units: a.Units,
+			ID: a.ID, Node: a.Node, PublishEpoch: a.PublishEpoch, Coinbase: a.Coinbase, Weight: a.Weight,
+			Height: a.Height(), Units: a.Units,
 		}
 	}
 	flow := flow[pb.Activation]{hub: s.hub, kind: live.KindActivations}
@@ -45,7 +48,8 @@ func (s *activationStream) Stream(r *pb.ActivationStreamRequest, stream grpc.Ser
 		a, ok := e.(live.Activation)
 		epoch := uint32(a.ATX.PublishEpoch)
 		return ok && epoch >= r.StartEpoch && (r.EndEpoch == 0 || epoch <= r.EndEpoch) &&
-			among(r.Id, a.ATX.ID[:]) && among(r.SmesherId, a.ATX.Node[:]) && (r.Coinbase == "" || r.Coinbase == s.n.Text(a.ATX.Coinbase))
+			among(r.Id, a.ATX.ID[:]) && among(r.SmesherId, a.ATX.Node[:]) &&
+			(r.Coinbase == "" || r.Coinbase == s.n.Text(a.ATX.Coinbase))
 	}
 	flow.page = func(ctx context.Context) ([]*pb.Activation, error) {
 		found, err := activation.ListATXs(ctx, s.n.DB, f, nil, historyPage, 0)
@@ -76,7 +80,8 @@ func (s *rewardStream) Stream(r *pb.RewardStreamRequest, stream grpc.ServerStrea
 	coinbase, smesher := r.GetCoinbase(), r.GetSmesher()
 	match := func(w *wire.Reward) bool {
 		return uint32(w.Layer) >= r.StartLayer && w.Layer <= last(r.EndLayer) &&
-			(coinbase == "" || coinbase == s.n.Text(w.Coinbase)) && (len(smesher) == 0 || bytes.Equal(smesher, w.SmesherID[:]))
+			(coinbase == "" || coinbase == s.n.Text(w.Coinbase)) &&
+			(len(smesher) == 0 || bytes.Equal(smesher, w.SmesherID[:]))
 	}
 	flow := flow[pb.Reward]{hub: s.hub, kind: live.KindRewards}
 	flow.check = func() (err error) {
@@ -116,7 +121,9 @@ type malfeasanceStream struct {
 }
 
 // Stream sends malfeasance proofs.
-func (s *malfeasanceStream) Stream(r *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceProof]) error {
+func (s *malfeasanceStream) Stream(
+	r *pb.MalfeasanceStreamRequest, stream grpc.ServerStreamingServer[pb.MalfeasanceProof],
+) error {
 	f := activation.ProofFilter{Nodes: orNil(r.SmesherId)}
 	flow := flow[pb.MalfeasanceProof]{hub: s.hub, kind: live.KindMalfeasance}
 	flow.check = func() error { return nil }

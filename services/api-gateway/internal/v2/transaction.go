@@ -62,9 +62,14 @@ func layer(l *uint32) *wire.LayerID {
 
 // read reads a page in one snapshot and, if the state is requested, which of its
 // transactions can never be executed.
-func (s *transactionService) read(ctx context.Context, r *pb.TransactionRequest, f state.TransactionFilter) (found []state.Transaction, stale map[wire.TransactionID]bool, err error) {
+func (s *transactionService) read(
+	ctx context.Context, r *pb.TransactionRequest, f state.TransactionFilter,
+) (found []state.Transaction, stale map[wire.TransactionID]bool, err error) {
 	err = s.n.Snapshot(ctx, func(q store.Querier) error {
-		page := state.Page{Limit: int64(r.Limit), Offset: offset(r.Offset), Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.Cursors}
+		page := state.Page{
+			Limit: int64(r.Limit), Offset: offset(r.Offset),
+			Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.Cursors,
+		}
 		if found, err = state.ListTransactions(ctx, q, f, page); err != nil {
 			return err
 		}
@@ -106,7 +111,9 @@ func Overtaken(ctx context.Context, q store.Querier, found []state.Transaction) 
 }
 
 // responseOf converts a stored transaction; it is empty if the bytes are unreadable.
-func responseOf(text func(wire.Address) string, t *state.Transaction, withState, withResult bool) *pb.TransactionResponse {
+func responseOf(
+	text func(wire.Address) string, t *state.Transaction, withState, withResult bool,
+) *pb.TransactionResponse {
 	tx := &pb.Transaction{Id: t.ID[:], Raw: t.Raw}
 	if t.Header != nil {
 		if err := fill(text, tx, t.Header); err != nil {
@@ -162,7 +169,9 @@ func resultOf(text func(wire.Address) string, r *wire.TransactionResult) *pb.Tra
 }
 
 // ParseTransaction parses a transaction against the current state.
-func (s *transactionService) ParseTransaction(ctx context.Context, r *pb.ParseTransactionRequest) (*pb.ParseTransactionResponse, error) {
+func (s *transactionService) ParseTransaction(
+	ctx context.Context, r *pb.ParseTransactionRequest,
+) (*pb.ParseTransactionResponse, error) {
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
 	parsed, err := s.n.Parse(ctx, r.Transaction, r.Verify)
@@ -177,7 +186,9 @@ func (s *transactionService) ParseTransaction(ctx context.Context, r *pb.ParseTr
 }
 
 // SubmitTransaction submits a transaction to the mempool, which publishes it.
-func (s *transactionService) SubmitTransaction(ctx context.Context, r *pb.SubmitTransactionRequest) (*pb.SubmitTransactionResponse, error) {
+func (s *transactionService) SubmitTransaction(
+	ctx context.Context, r *pb.SubmitTransactionRequest,
+) (*pb.SubmitTransactionResponse, error) {
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
 	id, err := s.n.Submit(ctx, r.Transaction)
@@ -188,7 +199,9 @@ func (s *transactionService) SubmitTransaction(ctx context.Context, r *pb.Submit
 }
 
 // EstimateGas returns the most gas that a transaction can use.
-func (s *transactionService) EstimateGas(ctx context.Context, r *pb.EstimateGasRequest) (*pb.EstimateGasResponse, error) {
+func (s *transactionService) EstimateGas(
+	ctx context.Context, r *pb.EstimateGasRequest,
+) (*pb.EstimateGasResponse, error) {
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
 	parsed, err := s.n.Parse(ctx, r.Transaction, false)

@@ -142,7 +142,9 @@ func (s *Service) Identities(ids []wire.NodeID) {
 
 // step makes one call to the protocol and stores the beacons that result. The caller
 // carries out the other effects.
-func (s *Service) step(ctx context.Context, call func(*beacon.Protocol) (beacon.Effects, error)) (beacon.Effects, error) {
+func (s *Service) step(
+	ctx context.Context, call func(*beacon.Protocol) (beacon.Effects, error),
+) (beacon.Effects, error) {
 	s.mu.Lock()
 	s.reader.ctx = ctx
 	effects, err := call(s.protocol)
@@ -160,7 +162,8 @@ func (s *Service) step(ctx context.Context, call func(*beacon.Protocol) (beacon.
 		s.notify()
 	}
 	if conflict, ok := errors.AsType[*beacon.ConflictError](err); ok {
-		s.deps.Log.Warn("conflicting beacon ignored", telemetry.KeyEpoch, conflict.Epoch, "known", conflict.Known, "new", conflict.New)
+		s.deps.Log.Warn("conflicting beacon ignored", telemetry.KeyEpoch, conflict.Epoch, "known", conflict.Known,
+			"new", conflict.New)
 		err = nil
 	}
 	return effects, errors.Join(err, s.adopt(ctx, records))

@@ -14,7 +14,8 @@ import (
 // Topics are the topics of Handle.
 func Topics() []contract.GossipTopic {
 	return []contract.GossipTopic{
-		contract.TopicBeaconProposal, contract.TopicBeaconFirstVotes, contract.TopicBeaconFollowVotes, contract.TopicWeakCoin,
+		contract.TopicBeaconProposal, contract.TopicBeaconFirstVotes,
+		contract.TopicBeaconFollowVotes, contract.TopicWeakCoin,
 	}
 }
 
@@ -56,7 +57,8 @@ func (s *Service) Fallbacks(ctx context.Context, genesis wire.Hash20, first, cur
 			}
 			sum := wire.Sum(genesis[:], number[:])
 			value = wire.Beacon(sum[:4])
-			s.deps.Log.Warn("beacon missing after downtime; the standalone network derives one", telemetry.KeyEpoch, epoch)
+			s.deps.Log.Warn("beacon missing after downtime; the standalone network derives one",
+				telemetry.KeyEpoch, epoch)
 		}
 		if err := s.Fallback(ctx, epoch, value); err != nil {
 			return err

@@ -52,8 +52,10 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		return c
 	}
 	return &Metrics{
-		published: counter("messages_published_total", "Beacon messages of this node's identities that were published."),
-		unsigned:  counter("requests_unsigned_total", "Beacon messages that were not signed: refused, or without a reply from activation."),
+		published: counter("messages_published_total",
+			"Beacon messages of this node's identities that were published."),
+		unsigned: counter("requests_unsigned_total",
+			"Beacon messages that were not signed: refused, or without a reply from activation."),
 	}
 }
 

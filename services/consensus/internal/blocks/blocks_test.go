@@ -191,7 +191,8 @@ func TestWorker_ValidatesCertifyMessages(t *testing.T) {
 		require.NoError(t, err)
 		return j.Action
 	}
-	require.Equal(t, validation.Accept, ask("x", raw), "the layer is certified, and the message is relayed without validation")
+	require.Equal(t, validation.Accept, ask("x", raw),
+		"the layer is certified, and the message is relayed without validation")
 	require.Equal(t, validation.Reject, ask("x", raw[1:]))
 	other := c.Signatures[0]
 	other.BlockID = wire.BlockID{1}
@@ -234,7 +235,13 @@ func TestEngine_AdoptsExecutedBlockAfterCrash(t *testing.T) {
 	proposals := w.propose(layer, w.hash(layer-1))
 	w.stop()
 	w.exec("INSERT INTO consensus.executing VALUES ($1)", int64(layer))
-	b := &wire.Block{InnerBlock: wire.InnerBlock{LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{{AtxID: proposals[0].Proposal.AtxID, Weight: wire.RatNum{Num: 1, Denom: 1}}}}}
+	b := &wire.Block{
+		InnerBlock: wire.InnerBlock{
+			LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{
+				{AtxID: proposals[0].Proposal.AtxID, Weight: wire.RatNum{Num: 1, Denom: 1}},
+			},
+		},
+	}
 	id := b.ID()
 	require.NoError(t, w.storeBlock(t.Context(), b))
 	w.exec("INSERT INTO state.layers VALUES ($1, $2, NULL)", int64(layer), id[:])
@@ -244,7 +251,8 @@ func TestEngine_AdoptsExecutedBlockAfterCrash(t *testing.T) {
 	require.Empty(t, w.reverted)
 	require.Equal(t, id, w.applied(layer))
 	require.Zero(t, one[int](w, "SELECT count(*) FROM consensus.executing"))
-	require.Equal(t, id[:], one[[]byte](w, "SELECT block FROM consensus.certificates WHERE layer = $1 AND valid", int64(layer)))
+	require.Equal(t, id[:], one[[]byte](w, "SELECT block FROM consensus.certificates WHERE layer = $1 AND valid",
+		int64(layer)))
 
 	w.at(layer + 1)
 	proposals = w.propose(layer+1, w.hash(layer))
@@ -320,7 +328,9 @@ func TestEngine_LocalOutputOverridesCertificate(t *testing.T) {
 	layer := w.genesis + 1
 	w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, wire.BlockID{})})
 	local := &wire.Block{InnerBlock: wire.InnerBlock{
-		LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}}},
+		LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{
+			{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}},
+		},
 	}}
 	id, err := w.engine.AdoptOutput(t.Context(), layer, local, nil)
 	require.NoError(t, err)
@@ -335,7 +345,9 @@ func TestEngine_CertificateWaitsForItsBlock(t *testing.T) {
 	w := newWorld(t)
 	layer := w.genesis + 1
 	fetched := &wire.Block{InnerBlock: wire.InnerBlock{
-		LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}}},
+		LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{
+			{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}},
+		},
 	}}
 	w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, fetched.ID())})
 	_, err := w.engine.Process(t.Context(), layer)
@@ -377,7 +389,9 @@ func TestEngine_ReportsEquivocatorOnce(t *testing.T) {
 		}}
 		p.Ballot.Signature = w.sign(s, signing.Ballot, p.Ballot.SignedBytes())
 		p.Signature = w.sign(s, signing.Proposal, p.SignedBytes())
-		j, err := w.engine.GossipedProposal(t.Context(), w.proposals, contract.PeerMessage{Peer: "x", Body: codec.MustEncode(p)})
+		j, err := w.engine.GossipedProposal(t.Context(), w.proposals, contract.PeerMessage{
+			Peer: "x", Body: codec.MustEncode(p),
+		})
 		require.NoError(t, err)
 		return j
 	}

@@ -80,8 +80,10 @@ func (w *Worker) certifyOne(ctx context.Context, c engine.Uncertified) error {
 		count, err := w.deps.Engine.Oracle().Count(w.deps.Engine.CertifierSeat(c.Layer, identities[i], r.Proof))
 		if err == nil && count > 0 {
 			messages = append(messages, wire.CertifyMessage{
-				CertifyContent: wire.CertifyContent{LayerID: c.Layer, BlockID: c.Block, EligibilityCnt: count, Proof: r.Proof},
-				SmesherID:      identities[i],
+				CertifyContent: wire.CertifyContent{
+					LayerID: c.Layer, BlockID: c.Block, EligibilityCnt: count, Proof: r.Proof,
+				},
+				SmesherID: identities[i],
 			})
 		}
 	}
@@ -95,12 +97,15 @@ func (w *Worker) sign(ctx context.Context, messages []wire.CertifyMessage) []wir
 	}
 	items := make([]contract.SignItem, len(messages))
 	for i := range messages {
-		items[i] = contract.SignItem{NodeID: messages[i].SmesherID, Domain: uint8(signing.Hare), Body: messages[i].SignedBytes()}
+		items[i] = contract.SignItem{
+			NodeID: messages[i].SmesherID, Domain: uint8(signing.Hare), Body: messages[i].SignedBytes(),
+		}
 	}
 	signed := messages[:0]
 	for i, r := range w.deps.Keys.Sign(ctx, items) {
 		if r.Outcome != contract.Signed {
-			w.deps.Log.Warn("certify message not signed", telemetry.KeySmesher, messages[i].SmesherID, telemetry.KeyLayer, messages[i].LayerID, telemetry.KeyReason, r.Reason)
+			w.deps.Log.Warn("certify message not signed", telemetry.KeySmesher, messages[i].SmesherID,
+				telemetry.KeyLayer, messages[i].LayerID, telemetry.KeyReason, r.Reason)
 			continue
 		}
 		messages[i].Signature = r.Signature
@@ -119,7 +124,8 @@ func (w *Worker) publishCertify(ctx context.Context, messages []wire.CertifyMess
 			return err
 		}
 		if j.Action != validation.Accept {
-			w.deps.Log.Warn("local certify message invalid", telemetry.KeySmesher, messages[i].SmesherID, telemetry.KeyReason, j.Rule, "detail", j.Detail)
+			w.deps.Log.Warn("local certify message invalid", telemetry.KeySmesher, messages[i].SmesherID,
+				telemetry.KeyReason, j.Rule, "detail", j.Detail)
 			continue
 		}
 		out, err := contract.GossipOut(contract.TopicCertify).Outgoing(raw)

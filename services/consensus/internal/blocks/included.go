@@ -16,7 +16,8 @@ func (w *Worker) included(parts []hare.Accepted) (out []*events.Proposal) {
 	for _, part := range parts {
 		if p := part.Proposal; local[p.SmesherID] {
 			out = append(out, &events.Proposal{
-				Status: events.ProposalIncluded, ID: p.ID(), Node: p.SmesherID, Layer: p.Layer, Body: codec.MustEncode(p),
+				Status: events.ProposalIncluded, ID: p.ID(), Node: p.SmesherID,
+				Layer: p.Layer, Body: codec.MustEncode(p),
 			})
 		}
 	}

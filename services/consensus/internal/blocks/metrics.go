@@ -21,10 +21,12 @@ const (
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		layers: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: metricsName + "hare_outputs_total", Help: "Outputs of hare by the kind of block that was made; none if that failed.",
+			Name: metricsName + "hare_outputs_total",
+			Help: "Outputs of hare by the kind of block that was made; none if that failed.",
 		}, []string{"made"}),
 		certified: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: metricsName + "certify_published_total", Help: "Certify messages of this node's identities that were published.",
+			Name: metricsName + "certify_published_total",
+			Help: "Certify messages of this node's identities that were published.",
 		}),
 	}
 	for _, how := range []string{asEmpty, asBlock, asExecuted, asNoOutput} {

@@ -118,7 +118,8 @@ func (w *Worker) Run(ctx context.Context) error {
 			return nil
 		case out := <-w.queue:
 			if err := w.handle(ctx, out); err != nil && ctx.Err() == nil {
-				w.deps.Log.Warn("making a block of hare's output failed", telemetry.KeyLayer, out.layer, telemetry.KeyErr, err)
+				w.deps.Log.Warn("making a block of hare's output failed", telemetry.KeyLayer, out.layer,
+					telemetry.KeyErr, err)
 			}
 		case <-poll.C:
 		case <-w.notify:
@@ -251,7 +252,9 @@ func (w *Worker) candidates(ctx context.Context, layer wire.LayerID, parts []har
 }
 
 // transactions reads the transactions that have a header.
-func (w *Worker) transactions(ctx context.Context, candidates []block.Candidate) (map[wire.TransactionID]mempool.BlockTx, error) {
+func (w *Worker) transactions(
+	ctx context.Context, candidates []block.Candidate,
+) (map[wire.TransactionID]mempool.BlockTx, error) {
 	known := make(map[wire.TransactionID]mempool.BlockTx)
 	var ids []wire.TransactionID
 	for i := range candidates {
@@ -272,7 +275,9 @@ func (w *Worker) transactions(ctx context.Context, candidates []block.Candidate)
 	}
 	for i := range rows {
 		if r := &rows[i]; r.Header != nil {
-			known[r.ID] = mempool.BlockTx{Tx: mempool.Tx{ID: r.ID, Header: *r.Header, Received: r.Received}, Applied: r.Result != nil}
+			known[r.ID] = mempool.BlockTx{
+				Tx: mempool.Tx{ID: r.ID, Header: *r.Header, Received: r.Received}, Applied: r.Result != nil,
+			}
 		}
 	}
 	return known, nil

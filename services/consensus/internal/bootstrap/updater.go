@@ -178,7 +178,9 @@ func (u *Updater) apply(ctx context.Context, name string, raw []byte) error {
 			if err != nil {
 				return err
 			}
-			if err := db.InsertActiveSets(ctx, tx, []db.ActiveSet{{ID: *d.ActiveSet, Epoch: set.Epoch, Blob: blob}}); err != nil {
+			if err := db.InsertActiveSets(ctx, tx, []db.ActiveSet{
+				{ID: *d.ActiveSet, Epoch: set.Epoch, Blob: blob},
+			}); err != nil {
 				return err
 			}
 		}
@@ -187,7 +189,8 @@ func (u *Updater) apply(ctx context.Context, name string, raw []byte) error {
 	if err != nil {
 		return err
 	}
-	u.deps.Log.Info("bootstrap document received", telemetry.KeyEpoch, d.Epoch, "beacon", d.Beacon, "activations", len(set.Set))
+	u.deps.Log.Info("bootstrap document received", telemetry.KeyEpoch, d.Epoch, "beacon", d.Beacon,
+		"activations", len(set.Set))
 	return u.use(ctx, d)
 }
 
@@ -217,7 +220,8 @@ func (u *Updater) fetch(ctx context.Context) {
 			err = u.deps.Fetch(ctx, set)
 		}
 		if err != nil {
-			u.deps.Log.Debug("fetching ATXs of a bootstrap document failed; retrying", telemetry.KeyEpoch, epoch, telemetry.KeyErr, err)
+			u.deps.Log.Debug("fetching ATXs of a bootstrap document failed; retrying", telemetry.KeyEpoch, epoch,
+				telemetry.KeyErr, err)
 			continue
 		}
 		delete(u.missing, epoch)

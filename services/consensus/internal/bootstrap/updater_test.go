@@ -39,7 +39,10 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{documents: make(map[string]string), beacons: make(map[wire.EpochID]wire.Beacon), params: network.Fastnet(), db: storetest.DB(t, db.Schema())}
+	w := &world{
+		documents: make(map[string]string), beacons: make(map[wire.EpochID]wire.Beacon),
+		params: network.Fastnet(), db: storetest.DB(t, db.Schema()),
+	}
 	w.clock = clocktest.At(w.params.Clock().Start(w.params.FirstLayer(1)))
 	w.server = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		name := strings.TrimPrefix(r.URL.Path, "/")
@@ -57,9 +60,12 @@ func newWorld(t *testing.T) *world {
 func (w *world) updater() *Updater {
 	return New(Config{URL: w.server.URL}, w.params, Deps{
 		DB: w.db, Write: func(ctx context.Context, f func(pgx.Tx) error) error { return store.InTx(ctx, w.db, f) },
-		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error { w.beacons[epoch] = b; return nil },
-		Fetch:     func(_ context.Context, ids []wire.ATXID) error { w.fetched = ids; return w.fetchErr },
-		Clock:     w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
+		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
+			w.beacons[epoch] = b
+			return nil
+		},
+		Fetch: func(_ context.Context, ids []wire.ATXID) error { w.fetched = ids; return w.fetchErr },
+		Clock: w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
 	})
 }
 
@@ -128,7 +134,8 @@ func TestUpdater_DeletesOldEpochs(t *testing.T) {
 func TestUpdater_RejectsInvalidDocuments(t *testing.T) {
 	w := newWorld(t)
 	for text, expected := range map[string]error{
-		"nonsense": bootstrap.ErrNotJSON, `{"version":"1"}`: bootstrap.ErrSchema, document(2, "xxxxxxxx", "0a"): bootstrap.ErrInvalidBeacon,
+		"nonsense":        bootstrap.ErrNotJSON,
+		`{"version":"1"}`: bootstrap.ErrSchema, document(2, "xxxxxxxx", "0a"): bootstrap.ErrInvalidBeacon,
 	} {
 		w.documents["epoch-2-update-bs"] = text
 		err := w.updater().Poll(t.Context())

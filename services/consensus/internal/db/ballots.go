@@ -86,7 +86,9 @@ func FirstBallots(ctx context.Context, q store.Querier, from, to wire.LayerID) (
 
 // ReferenceBallot reads an ATX's earliest ballot with epoch data in a range of
 // layers; nil if there is none.
-func ReferenceBallot(ctx context.Context, q store.Querier, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error) {
+func ReferenceBallot(
+	ctx context.Context, q store.Querier, atx wire.ATXID, from, to wire.LayerID,
+) (*wire.Ballot, error) {
 	found, err := ballots(ctx, q, referenceBallotSQL, atx[:], int64(from), int64(to))
 	if err != nil || len(found) == 0 {
 		return nil, err

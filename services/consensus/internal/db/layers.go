@@ -167,7 +167,8 @@ func SaveCertificate(ctx context.Context, tx pgx.Tx, s *block.Save) error {
 		return err
 	}
 	bytes := func(id *wire.BlockID) []byte { return id[:] }
-	if err := exec(ctx, tx, "mark certificates", setCertificatesSQL, layer, store.Column(s.Valid, bytes), true); err != nil {
+	if err := exec(ctx, tx, "mark certificates", setCertificatesSQL, layer, store.Column(s.Valid, bytes),
+		true); err != nil {
 		return err
 	}
 	return exec(ctx, tx, "mark certificates", setCertificatesSQL, layer, store.Column(s.Invalid, bytes), false)

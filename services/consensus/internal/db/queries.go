@@ -18,7 +18,9 @@ func Schema() store.Schema {
 	if err != nil {
 		panic(err) // the directory is embedded above
 	}
-	return store.Schema{Name: "consensus", Parts: []store.Part{{Name: "consensus", Files: files}, lease.Part(), outbox.Part()}}
+	return store.Schema{
+		Name: "consensus", Parts: []store.Part{{Name: "consensus", Files: files}, lease.Part(), outbox.Part()},
+	}
 }
 
 var (

@@ -13,8 +13,11 @@ import (
 )
 
 // References reads the first ballot of each of the ATXs in a range of layers.
-func References(ctx context.Context, q store.Querier, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }), int64(from), int64(to))
+func References(
+	ctx context.Context, q store.Querier, atxs []wire.ATXID, from, to wire.LayerID,
+) ([]*wire.Ballot, error) {
+	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
+		int64(from), int64(to))
 }
 
 // Owner is an identity with its ATX.
@@ -25,7 +28,9 @@ type Owner struct {
 
 // LastBallots reads the last layer in which each identity has a ballot: stored in a range
 // of layers, or built at any time.
-func LastBallots(ctx context.Context, q store.Querier, owners []Owner, from, to wire.LayerID) (map[wire.NodeID]wire.LayerID, error) {
+func LastBallots(
+	ctx context.Context, q store.Querier, owners []Owner, from, to wire.LayerID,
+) (map[wire.NodeID]wire.LayerID, error) {
 	rows, err := q.Query(ctx, lastBallotsSQL,
 		store.Column(owners, func(o *Owner) []byte { return o.Atx[:] }),
 		store.Column(owners, func(o *Owner) []byte { return o.Node[:] }), int64(from), int64(to))
@@ -120,7 +125,8 @@ func InsertSchedules(ctx context.Context, q store.Execer, epoch wire.EpochID, ro
 
 // Schedules reads the schedules of identities in an epoch.
 func Schedules(ctx context.Context, q store.Querier, epoch wire.EpochID, nodes []wire.NodeID) ([]Schedule, error) {
-	rows, err := q.Query(ctx, schedulesSQL, int64(epoch), store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }))
+	rows, err := q.Query(ctx, schedulesSQL, int64(epoch),
+		store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }))
 	if err != nil {
 		return nil, fmt.Errorf("read schedules: %w", err)
 	}
@@ -145,7 +151,8 @@ func Schedules(ctx context.Context, q store.Querier, epoch wire.EpochID, nodes [
 // MarkBuilt records that ballots for the layer will be published, and returns the
 // identities that may have one. The others have one in the layer or above.
 func MarkBuilt(ctx context.Context, tx pgx.Tx, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error) {
-	rows, err := tx.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }), int64(layer))
+	rows, err := tx.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }),
+		int64(layer))
 	if err != nil {
 		return nil, fmt.Errorf("mark built: %w", err)
 	}

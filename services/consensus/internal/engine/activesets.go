@@ -28,7 +28,8 @@ func (e *Engine) ActiveSets(ctx context.Context, objects []contract.FetchedObjec
 			out[i] = validation.Result{Action: validation.Reject, Rule: "active_set", Detail: err.Error()}
 			continue
 		}
-		rows, at = append(rows, db.ActiveSet{ID: objects[i].Hash, Epoch: set.Epoch, Blob: objects[i].Body}), append(at, i)
+		rows, at = append(rows, db.ActiveSet{ID: objects[i].Hash, Epoch: set.Epoch, Blob: objects[i].Body}),
+			append(at, i)
 	}
 	if len(rows) > 0 {
 		if err := db.InsertActiveSets(ctx, e.deps.DB, rows); err != nil {

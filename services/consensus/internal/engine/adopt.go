@@ -21,7 +21,9 @@ import (
 // layer. It stores the block, registers the output with the certifier and the tortoise,
 // and publishes events that the layer is approved and which proposals it includes (spec
 // 06 §10.6, §12.4). A repeat only publishes the events again. Call Process afterwards.
-func (e *Engine) AdoptOutput(ctx context.Context, layer wire.LayerID, b *wire.Block, included []*events.Proposal) (id wire.BlockID, err error) {
+func (e *Engine) AdoptOutput(
+	ctx context.Context, layer wire.LayerID, b *wire.Block, included []*events.Proposal,
+) (id wire.BlockID, err error) {
 	if err := e.checkStarted(layer); err != nil {
 		return id, err
 	}
@@ -43,7 +45,9 @@ func (e *Engine) AdoptOutput(ctx context.Context, layer wire.LayerID, b *wire.Bl
 // AdoptOptimistic executes a layer's plan and adopts the resulting block as the output of
 // local hare. No layer is processed in between: the tortoise would make the state revert
 // a block that it does not know.
-func (e *Engine) AdoptOptimistic(ctx context.Context, plan wire.InnerBlock, included []*events.Proposal) (contract.OptimisticReply, error) {
+func (e *Engine) AdoptOptimistic(
+	ctx context.Context, plan wire.InnerBlock, included []*events.Proposal,
+) (contract.OptimisticReply, error) {
 	if err := e.checkStarted(plan.LayerIndex); err != nil {
 		return contract.OptimisticReply{}, err
 	}
@@ -133,7 +137,8 @@ func (e *Engine) adopt(ctx context.Context, layer wire.LayerID, id wire.BlockID,
 		return err
 	}
 	if err := e.register(ctx, layer, id); err != nil {
-		e.deps.Log.Warn("registering hare output with the certifier failed", telemetry.KeyLayer, layer, telemetry.KeyBlock, id, telemetry.KeyErr, err)
+		e.deps.Log.Warn("registering hare output with the certifier failed", telemetry.KeyLayer, layer,
+			telemetry.KeyBlock, id, telemetry.KeyErr, err)
 	}
 	published := []events.Body{&events.LayerUpdate{Layer: layer, Status: events.LayerApproved}}
 	for _, p := range included {

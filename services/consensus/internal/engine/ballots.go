@@ -21,7 +21,9 @@ import (
 // Nodes drop active sets of epochs before the previous one. So the set that a first
 // ballot names is required for the current and the previous epoch alone, and its number
 // of slots is trusted in epochs before the current one (spec 06 §7.3, §7.6).
-func (e *Engine) SyncedBallot(ctx context.Context, blob []byte, id wire.BallotID, current wire.LayerID) (validation.Result, error) {
+func (e *Engine) SyncedBallot(
+	ctx context.Context, blob []byte, id wire.BallotID, current wire.LayerID,
+) (validation.Result, error) {
 	c := &ballotCase{engine: e, ctx: ctx, blob: blob, current: current}
 	_, err := e.validator.SyncedBallot(c, blob, id)
 	return c.result(err)
@@ -127,7 +129,8 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 		c.missing = c.absent(b)
 	}
 	if len(c.missing) > 0 {
-		return fmt.Errorf("%d dependencies are missing, first %s %s", len(c.missing), c.missing[0].Hint, c.missing[0].Hash)
+		return fmt.Errorf("%d dependencies are missing, first %s %s",
+			len(c.missing), c.missing[0].Hint, c.missing[0].Hash)
 	}
 	return nil
 }
@@ -163,7 +166,9 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 	case set == nil:
 		return c.absentActiveSet(hash)
 	case len(set.Set) == 0:
-		return 0, &proposal.RuleError{Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String()}
+		return 0, &proposal.RuleError{
+			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
+		}
 	}
 	weight, absent := e.weigh(set)
 	if len(absent) > 0 {

@@ -20,7 +20,9 @@ import (
 func (e *Engine) Beacons() *beacons.Service { return e.beacons }
 
 func (e *Engine) openBeacons(stored map[wire.EpochID]wire.Beacon) (err error) {
-	e.beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), beacon.Keys{Signatures: e.validator.Params.Verifier}, stored, beacons.Deps{
+	e.beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), beacon.Keys{
+		Signatures: e.validator.Params.Verifier,
+	}, stored, beacons.Deps{
 		Clock: clock.Clock{Now: e.deps.Now, Timer: e.deps.Timer}, Log: e.deps.Log,
 		Source: beaconSource{e}, Adopt: e.adoptBeacons,
 	})
@@ -77,7 +79,8 @@ func (s beaconSource) ATXs(ctx context.Context, target wire.EpochID) ([]beacon.A
 
 func beaconATX(a *activation.EpochATX) beacon.ATX {
 	return beacon.ATX{
-		ID: a.ID, Node: a.Node, Weight: a.Weight, Units: a.Units, Received: time.Unix(0, a.Received), Malicious: a.Malicious,
+		ID: a.ID, Node: a.Node, Weight: a.Weight, Units: a.Units,
+		Received: time.Unix(0, a.Received), Malicious: a.Malicious,
 	}
 }
 

@@ -55,7 +55,8 @@ type Uncertified struct {
 // messages that were collected before a restart are lost.
 func (e *Engine) Uncertified(ctx context.Context) (out []Uncertified, err error) {
 	current := e.current()
-	for layer := max(e.genesis+1, current-min(current, wire.LayerID(e.params.Tortoise.Zdist))); layer <= current; layer++ {
+	for layer := max(e.genesis+1,
+		current-min(current, wire.LayerID(e.params.Tortoise.Zdist))); layer <= current; layer++ {
 		rows, err := db.Certificates(ctx, e.deps.DB, layer)
 		if err != nil {
 			return nil, err

@@ -131,7 +131,8 @@ func (e *Engine) claim(ctx context.Context) error {
 	case err != nil:
 		return err
 	case stored.Genesis != expected.Genesis:
-		return fmt.Errorf("%w: it has genesis %s, this node is configured for %s", ErrForeignNetwork, stored.Genesis, expected.Genesis)
+		return fmt.Errorf("%w: it has genesis %s, this node is configured for %s",
+			ErrForeignNetwork, stored.Genesis, expected.Genesis)
 	case stored.Restored != expected.Restored:
 		return fmt.Errorf("%w: it was restored at layer %s, not %s", ErrRestored, stored.Restored, expected.Restored)
 	}

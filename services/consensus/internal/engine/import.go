@@ -32,7 +32,9 @@ func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (vali
 		return validation.Result{}, err
 	}
 	if data.Coin != nil {
-		if err := e.write(ctx, func(tx pgx.Tx) error { return db.SetCoin(ctx, tx, data.Layer, *data.Coin) }); err != nil {
+		if err := e.write(ctx, func(tx pgx.Tx) error {
+			return db.SetCoin(ctx, tx, data.Layer, *data.Coin)
+		}); err != nil {
 			return validation.Result{}, err
 		}
 		e.mu.Lock()
@@ -176,7 +178,8 @@ func (v certifyValidator) Eligible(m *wire.CertifyMessage) (bool, error) {
 		return false, fmt.Errorf("committee of layer %d: %w", m.LayerID, err)
 	}
 	if err != nil {
-		v.engine.deps.Log.Debug("validating certify message failed", telemetry.KeyLayer, m.LayerID, telemetry.KeyErr, err)
+		v.engine.deps.Log.Debug("validating certify message failed", telemetry.KeyLayer, m.LayerID,
+			telemetry.KeyErr, err)
 	}
 	return ok && err == nil, nil
 }

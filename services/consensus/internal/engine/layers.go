@@ -64,7 +64,9 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	}
 	e.deps.Costs.Layers.Add(float64(last - first + 1))
 	s := e.Status()
-	return contract.ProcessReply{Processed: s.Processed, Verified: s.Verified, InState: s.InState, Missing: missing}, nil
+	return contract.ProcessReply{
+		Processed: s.Processed, Verified: s.Verified, InState: s.InState, Missing: missing,
+	}, nil
 }
 
 // unknown adds blocks that the tortoise does not report because their layers did not change.
@@ -255,7 +257,10 @@ func meshFlags(b *tortoise.BlockResult) (f mesh.Flags) {
 	for _, flag := range [...]struct {
 		set  bool
 		flag mesh.Flags
-	}{{b.Valid, mesh.Valid}, {b.Invalid, mesh.Invalid}, {b.Hare, mesh.Hare}, {b.Data, mesh.Data}, {b.Local, mesh.Local}} {
+	}{
+		{b.Valid, mesh.Valid}, {b.Invalid, mesh.Invalid}, {b.Hare, mesh.Hare},
+		{b.Data, mesh.Data}, {b.Local, mesh.Local},
+	} {
 		if flag.set {
 			f |= flag.flag
 		}

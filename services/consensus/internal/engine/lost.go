@@ -86,7 +86,8 @@ func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err err
 	}
 	if len(missing) > 0 {
 		e.deps.Log.Error("blocks of lost layers are not stored and have to come from peers; if none has them, "+
-			"restore a newer backup of state or recover from a checkpoint", "count", len(missing), telemetry.KeyBlock, missing[0])
+			"restore a newer backup of state or recover from a checkpoint", "count", len(missing),
+			telemetry.KeyBlock, missing[0])
 		return missing, nil
 	}
 	e.incomplete = false
@@ -131,7 +132,8 @@ func (e *Engine) decided(ctx context.Context, layer wire.LayerID, decisions []db
 
 // applyAgain makes the state apply a layer whose marks are stored.
 func (e *Engine) applyAgain(ctx context.Context, layer wire.LayerID, id wire.BlockID) error {
-	if _, err := bus.Request(ctx, e.deps.Bus, contract.Execute(), contract.ExecuteRequest{Layer: layer, Block: id}); err != nil {
+	if _, err := bus.Request(ctx, e.deps.Bus, contract.Execute(),
+		contract.ExecuteRequest{Layer: layer, Block: id}); err != nil {
 		return err
 	}
 	e.deps.Costs.LayersLost.Inc()

@@ -26,7 +26,8 @@ func (e *Engine) Opinion(ctx context.Context, layer wire.LayerID) (*wire.Opinion
 	}
 	hash, err := e.meshHash(ctx, layer, verified)
 	if err != nil {
-		e.deps.Log.Warn("reading mesh hash failed; proposals have none", telemetry.KeyLayer, layer, telemetry.KeyErr, err)
+		e.deps.Log.Warn("reading mesh hash failed; proposals have none", telemetry.KeyLayer, layer,
+			telemetry.KeyErr, err)
 		hash = wire.Hash32{}
 	}
 	return opinion, hash, nil

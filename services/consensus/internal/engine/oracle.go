@@ -20,7 +20,8 @@ func (e *Engine) Oracle() *Oracle { return e.oracle }
 func (e *Engine) newOracle() *Oracle {
 	known := newProofCache(e.verifyVRF)
 	return &Oracle{oracle: eligibility.NewOracle(eligibility.Params{
-		LayersPerEpoch: e.params.LayersPerEpoch, Confidence: e.params.EligibilityConfidence, EffectiveGenesis: e.genesis,
+		LayersPerEpoch: e.params.LayersPerEpoch,
+		Confidence:     e.params.EligibilityConfidence, EffectiveGenesis: e.genesis,
 	}, history{e}, known.verify)}
 }
 

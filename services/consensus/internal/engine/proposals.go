@@ -26,14 +26,18 @@ type ProposalStore interface {
 
 // GossipedProposal validates and stores a proposal, from gossip or local (spec 06 §7.1).
 // It fetches missing dependencies. An error is internal.
-func (e *Engine) GossipedProposal(ctx context.Context, proposals ProposalStore, m contract.PeerMessage) (validation.Result, error) {
+func (e *Engine) GossipedProposal(
+	ctx context.Context, proposals ProposalStore, m contract.PeerMessage,
+) (validation.Result, error) {
 	c := newProposalCase(ctx, e, proposals, m.Peer, m.Body)
 	_, err := e.validator.Gossip(c, m.Body)
 	return c.result(err)
 }
 
 // SyncedProposal validates and stores a proposal that was fetched.
-func (e *Engine) SyncedProposal(ctx context.Context, proposals ProposalStore, o contract.FetchedObject) (validation.Result, error) {
+func (e *Engine) SyncedProposal(
+	ctx context.Context, proposals ProposalStore, o contract.FetchedObject,
+) (validation.Result, error) {
 	c := newProposalCase(ctx, e, proposals, o.Peer, o.Body)
 	_, err := e.validator.Synced(c, o.Body, o.Hash)
 	return c.result(err)
@@ -84,7 +88,8 @@ func (c *proposalCase) ObtainTxs(ids []wire.TransactionID) error {
 }
 
 func (c *proposalCase) link(ids []wire.TransactionID) ([]wire.TransactionID, error) {
-	reply, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.LinkProposal(), contract.ProposedTransactions{Layer: c.layer, Transactions: ids})
+	reply, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.LinkProposal(),
+		contract.ProposedTransactions{Layer: c.layer, Transactions: ids})
 	if err != nil {
 		c.failure = fmt.Errorf("link transactions: %w", err)
 		return nil, c.failure
@@ -100,7 +105,9 @@ func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
 	} else {
 		ref, ok := c.Reference(a.Proposal.RefBallot)
 		if !ok {
-			return &proposal.RuleError{Rule: proposal.RuleReferenceUnknown, Action: validation.Ignore, Detail: a.Proposal.RefBallot.String()}
+			return &proposal.RuleError{
+				Rule: proposal.RuleReferenceUnknown, Action: validation.Ignore, Detail: a.Proposal.RefBallot.String(),
+			}
 		}
 		accepted.Beacon, accepted.Slots = ref.Beacon, ref.Slots
 	}
@@ -137,7 +144,8 @@ func (c *ballotCase) fetch() error {
 		if len(hashes) == 0 {
 			continue
 		}
-		if _, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.Fetch(kind), contract.FetchRequest{Hashes: hashes, Peers: c.peers}); err != nil {
+		if _, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.Fetch(kind),
+			contract.FetchRequest{Hashes: hashes, Peers: c.peers}); err != nil {
 			return fmt.Errorf("fetch %d of %s: %w", len(hashes), kind, err)
 		}
 	}

@@ -123,10 +123,12 @@ func (w *writer) write(ctx context.Context, batch []*entry) error {
 	for _, en := range batch {
 		// Known ballots too: an earlier commit may have succeeded without a reply.
 		if en.err = e.count(ctx, en); en.err == nil {
-			reports = append(reports, beacons.Report{Epoch: e.params.Epoch(en.row.Layer), BallotReport: beacon.BallotReport{
-				Ballot: en.valid.ID, Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
-				Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
-			}})
+			reports = append(reports,
+				beacons.Report{Epoch: e.params.Epoch(en.row.Layer), BallotReport: beacon.BallotReport{
+					Ballot: en.valid.ID,
+					Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
+					Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
+				}})
 		}
 	}
 	return e.beacons.Report(ctx, reports...)
@@ -246,6 +248,7 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 func (e *Engine) submitProof(ctx context.Context, proof *wire.MalfeasanceProof) {
 	r, err := bus.Request(ctx, e.deps.Bus, contract.ReportMalfeasance(), *proof)
 	if err != nil || r.Action == validation.Reject {
-		e.deps.Log.Error("malfeasance proof not accepted", telemetry.KeySmesher, proof.Data.MaliciousID(), telemetry.KeyReason, r.Rule, telemetry.KeyErr, err)
+		e.deps.Log.Error("malfeasance proof not accepted", telemetry.KeySmesher, proof.Data.MaliciousID(),
+			telemetry.KeyReason, r.Rule, telemetry.KeyErr, err)
 	}
 }

@@ -236,7 +236,9 @@ func (a *ahead) passed(at wire.IterRound) bool {
 }
 
 // proofs requests the identities' proofs of a round.
-func (d *Driver) proofs(ctx context.Context, a *ahead, at wire.IterRound, ids []wire.NodeID) (proofs []protocol.Proof, missing []wire.NodeID) {
+func (d *Driver) proofs(
+	ctx context.Context, a *ahead, at wire.IterRound, ids []wire.NodeID,
+) (proofs []protocol.Proof, missing []wire.NodeID) {
 	if len(ids) == 0 {
 		return nil, nil
 	}
@@ -307,7 +309,8 @@ func (d *Driver) awaitActiveSet(ctx context.Context, a *ahead, p protocol.Proof)
 		return
 	}
 	if _, err := d.count(a, wire.IterRound{}, p); activeSetUnknown(err) {
-		d.deps.Log.Debug("active set unknown at the start of the layer", telemetry.KeyLayer, a.layer, telemetry.KeyErr, err)
+		d.deps.Log.Debug("active set unknown at the start of the layer", telemetry.KeyLayer, a.layer,
+			telemetry.KeyErr, err)
 		_ = clock.Clock{Now: d.deps.Now, Timer: d.deps.Timer}.Until(ctx, due, nil)
 	}
 }

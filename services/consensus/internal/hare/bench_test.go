@@ -74,7 +74,8 @@ func BenchmarkDriver_Round1000(b *testing.B) {
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
 	params.LayersPerEpoch, params.EligibilityConfidence = 10, 2
 	params.Hare3.EnableLayer, params.Hare3.Upgrade = 0, nil
-	params.Hare3.Committee, params.Hare3.Leaders = 16*identities, 16*identities // every identity has a seat in each round
+	// every identity has a seat in each round
+	params.Hare3.Committee, params.Hare3.Leaders = 16*identities, 16*identities
 	c := newCluster(b, params, 1, identities)
 	n := &crowd{node: c.nodes[0], keys: make(map[wire.NodeID]identity), sent: make(chan int)}
 	for _, id := range c.ids {
@@ -109,7 +110,8 @@ func (c *crowd) begin(b *testing.B, start time.Time, layer wire.LayerID) (*hare.
 	c.oracle, c.proposals = c.c.oracle(), hare.NewProposals(2, layer-1)
 	now := func() time.Time { return time.Unix(0, c.now.Load()) }
 	driver, err := hare.New(c.c.params, hare.Deps{
-		Node: c, Oracle: c.oracle, Keys: c, Publisher: c, Results: c, Proposals: c.proposals, HareLayers: new(hare.Layers),
+		Node: c, Oracle: c.oracle, Keys: c, Publisher: c, Results: c,
+		Proposals: c.proposals, HareLayers: new(hare.Layers),
 		Log: slog.New(slog.DiscardHandler), Now: now,
 		Timer: func(time.Duration) (<-chan time.Time, func()) { return nil, func() {} },
 	})
@@ -121,7 +123,9 @@ func (c *crowd) begin(b *testing.B, start time.Time, layer wire.LayerID) (*hare.
 		_ = driver.Run(ctx)
 	}()
 	for _, id := range c.c.ids[:50] {
-		p := &wire.Proposal{Ballot: wire.Ballot{InnerBallot: wire.InnerBallot{Layer: layer, AtxID: id.atx}, SmesherID: id.node}}
+		p := &wire.Proposal{
+			Ballot: wire.Ballot{InnerBallot: wire.InnerBallot{Layer: layer, AtxID: id.atx}, SmesherID: id.node},
+		}
 		require.NoError(b, c.proposals.Add(accepted(p)))
 	}
 	c.now.Store(start.UnixNano())

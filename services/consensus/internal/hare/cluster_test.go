@@ -167,7 +167,8 @@ func newCluster(t testing.TB, params network.Params, nodes, perNode int) *cluste
 	for i := range nodes {
 		n := &node{
 			c: c, identities: c.ids[i*perNode : (i+1)*perNode], oracle: c.oracle(), verifier: c.verifier(),
-			guard: &guard{slots: make(map[slot]string)}, coins: make(map[wire.LayerID]bool), results: make(map[wire.LayerID][]wire.ProposalID),
+			guard: &guard{slots: make(map[slot]string)},
+			coins: make(map[wire.LayerID]bool), results: make(map[wire.LayerID][]wire.ProposalID),
 		}
 		c.nodes = append(c.nodes, n)
 	}
@@ -192,7 +193,8 @@ func (c *cluster) oracle() *lockedOracle {
 		records.ATXs[id.atx] = eligibility.IndexedATX{Node: id.node, Weight: 1000}
 	}
 	return &lockedOracle{oracle: eligibility.NewOracle(eligibility.Params{
-		LayersPerEpoch: c.params.LayersPerEpoch, Confidence: c.params.EligibilityConfidence, EffectiveGenesis: c.genesis,
+		LayersPerEpoch: c.params.LayersPerEpoch,
+		Confidence:     c.params.EligibilityConfidence, EffectiveGenesis: c.genesis,
 	}, records, vrf.Verify)}
 }
 

@@ -173,7 +173,8 @@ func New(params network.Params, deps Deps) (*Driver, error) {
 			return nil, fmt.Errorf("%s: %w", v.topic, err)
 		}
 		d.versions = append(d.versions, &version{
-			core: core, topic: v.topic, pending: make(map[protocol.Ticket]*delivery), ahead: make(map[wire.LayerID]*ahead),
+			core: core, topic: v.topic,
+			pending: make(map[protocol.Ticket]*delivery), ahead: make(map[wire.LayerID]*ahead),
 		})
 	}
 	return d, nil
@@ -267,7 +268,9 @@ func (d *Driver) startLayer(layer wire.LayerID, synced bool) {
 	if layer < d.first {
 		return
 	}
-	in := protocol.LayerStart{Layer: layer, Start: d.layers.Start(layer), Synced: synced, Identities: d.deps.Keys.Identities()}
+	in := protocol.LayerStart{
+		Layer: layer, Start: d.layers.Start(layer), Synced: synced, Identities: d.deps.Keys.Identities(),
+	}
 	if beacon, ok := d.deps.Node.BeaconOf(d.epoch(layer)); ok {
 		in.Beacon = &beacon
 	}
@@ -278,7 +281,8 @@ func (d *Driver) startLayer(layer wire.LayerID, synced bool) {
 			}
 		}
 		if v.core.Params().Runs(layer) {
-			d.deps.Log.Debug("hare layer started", telemetry.KeyLayer, layer, "synced", synced, "beacon", in.Beacon, "identities", len(in.Identities))
+			d.deps.Log.Debug("hare layer started", telemetry.KeyLayer, layer, "synced", synced, "beacon", in.Beacon,
+				"identities", len(in.Identities))
 			d.warm(v, layer)
 		}
 		d.do(v, v.core.StartLayer(in))

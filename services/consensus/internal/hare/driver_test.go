@@ -24,7 +24,8 @@ import (
 func hare4() network.Params {
 	p := network.Standalone()
 	p.Hare4.Enable, p.Hare4.EnableLayer, p.Hare4.DisableLayer = true, 0, 0
-	p.Hare4.Committee, p.Hare4.Leaders, p.Hare4.IterationsLimit = p.Hare3.Committee, p.Hare3.Leaders, p.Hare3.IterationsLimit
+	p.Hare4.Committee, p.Hare4.Leaders, p.Hare4.IterationsLimit = p.Hare3.Committee, p.Hare3.Leaders,
+		p.Hare3.IterationsLimit
 	p.Hare4.PreroundDelay, p.Hare4.RoundDuration = p.Hare3.PreroundDelay, p.Hare3.RoundDuration
 	p.Hare3.Enable = false
 	return p
@@ -236,7 +237,8 @@ func TestDriver_ReportsEquivocationOnce(t *testing.T) {
 		c.propose(layer, c.nodes...)
 		c.at(layer, 1050*time.Millisecond)
 		ask := func(body []byte) validation.Result {
-			j, err := watcher.driver.Handle(t.Context(), contract.TopicHare3, contract.PeerMessage{Peer: "x", Body: body})
+			j, err := watcher.driver.Handle(t.Context(), contract.TopicHare3,
+				contract.PeerMessage{Peer: "x", Body: body})
 			require.NoError(t, err)
 			synctest.Wait()
 			return j
@@ -244,17 +246,21 @@ func TestDriver_ReportsEquivocationOnce(t *testing.T) {
 		id := liar.identities[0]
 		require.Equal(t, validation.Accept, ask(c.hareMessage(id, liar, layer, []wire.ProposalID{{1}})).Action)
 		require.Equal(t, []wire.NodeID{id.node}, watcher.reported)
-		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: string(protocol.GradedGossip)}, short(ask(c.hareMessage(id, liar, layer, []wire.ProposalID{{2}}))))
+		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: string(protocol.GradedGossip)},
+			short(ask(c.hareMessage(id, liar, layer, []wire.ProposalID{{2}}))))
 		require.Len(t, watcher.reported, 1)
 
-		require.Equal(t, validation.Result{Action: validation.Reject, Rule: string(protocol.Decoding)}, short(ask([]byte{1})))
+		require.Equal(t, validation.Result{Action: validation.Reject, Rule: string(protocol.Decoding)},
+			short(ask([]byte{1})))
 		bad := c.hareMessage(id, liar, layer, nil)
 		bad[len(bad)-1] ^= 1
-		require.Equal(t, validation.Result{Action: validation.Reject, Rule: string(protocol.InvalidSignature)}, short(ask(bad)))
+		require.Equal(t, validation.Result{Action: validation.Reject, Rule: string(protocol.InvalidSignature)},
+			short(ask(bad)))
 		early := c.hareMessage(id, liar, layer, nil)
 		c.nodes[2].kill()
 		c.nodes[2].start()
-		j, err := c.nodes[2].driver.Handle(t.Context(), contract.TopicHare3, contract.PeerMessage{Peer: "x", Body: early})
+		j, err := c.nodes[2].driver.Handle(t.Context(), contract.TopicHare3,
+			contract.PeerMessage{Peer: "x", Body: early})
 		require.NoError(t, err)
 		require.Equal(t, validation.Result{Action: validation.Ignore, Rule: string(protocol.NotRegistered)}, short(j))
 	})
@@ -348,7 +354,8 @@ func TestDriver_FullMailboxIsBusy(t *testing.T) {
 		cancel()
 		var err error
 		for range 1 << 13 {
-			if _, err = driver.Handle(gone, contract.TopicHare3, contract.PeerMessage{Peer: "x"}); !errors.Is(err, context.Canceled) {
+			if _, err = driver.Handle(gone, contract.TopicHare3, contract.PeerMessage{Peer: "x"}); !errors.Is(err,
+				context.Canceled) {
 				break
 			}
 		}

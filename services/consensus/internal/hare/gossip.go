@@ -11,10 +11,14 @@ import (
 
 // Handle validates a message of one of hare's topics (spec 05 §4), also while the node is
 // not synced. It returns bus.Busy if the mailbox is full.
-func (d *Driver) Handle(ctx context.Context, topic contract.GossipTopic, m contract.PeerMessage) (validation.Result, error) {
+func (d *Driver) Handle(
+	ctx context.Context, topic contract.GossipTopic, m contract.PeerMessage,
+) (validation.Result, error) {
 	for _, v := range d.versions {
 		if v.topic == topic {
-			return d.deliver(ctx, &delivery{version: v, peer: m.Peer, body: m.Body, done: make(chan validation.Result, 1)})
+			return d.deliver(ctx, &delivery{
+				version: v, peer: m.Peer, body: m.Body, done: make(chan validation.Result, 1),
+			})
 		}
 	}
 	return validation.Result{}, bus.Errorf(bus.BadRequest, "%s is not a topic of hare", topic)

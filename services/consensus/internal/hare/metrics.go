@@ -26,11 +26,19 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		layers: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "layers_total", Help: "Sessions of hare that ended, with an agreement or without.",
 		}, []string{"outcome"}),
-		published: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "published_total", Help: "Hare messages of this node's identities that were published."}),
-		unsigned:  prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "unsigned_total", Help: "Hare messages of this node's identities that were not signed."}),
-		late:      prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "late_total", Help: "Hare messages of this node's identities that were dropped, since their session was over."}),
+		published: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "published_total", Help: "Hare messages of this node's identities that were published.",
+		}),
+		unsigned: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "unsigned_total", Help: "Hare messages of this node's identities that were not signed.",
+		}),
+		late: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "late_total",
+			Help: "Hare messages of this node's identities that were dropped, since their session was over.",
+		}),
 		publishDelay: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: prefix + "publish_delay_seconds", Help: "From the start of a round until the messages of this node's identities are published.",
+			Name:    prefix + "publish_delay_seconds",
+			Help:    "From the start of a round until the messages of this node's identities are published.",
 			Buckets: prometheus.ExponentialBuckets(0.002, 2, 14),
 		}),
 	}

@@ -95,7 +95,8 @@ func (n *node) Publish(_ context.Context, batch []bus.StreamMessage) []error {
 		time.AfterFunc(latency, func() {
 			for _, m := range fresh {
 				if driver := other.running.Load(); driver != nil {
-					_, _ = driver.Handle(context.Background(), m.topic, contract.PeerMessage{Peer: "peer", Body: m.body})
+					_, _ = driver.Handle(context.Background(), m.topic,
+						contract.PeerMessage{Peer: "peer", Body: m.body})
 				}
 			}
 		})

@@ -102,12 +102,15 @@ func (d *Driver) summarise(v *version, of *roundResult) {
 	after := d.deps.Now().Sub(d.layers.Start(of.Layer).Add(v.core.Params().RoundStart(of.At)))
 	d.deps.Metrics.sent(of.published, after)
 	d.deps.Metrics.dropped(of.unsigned, of.late)
-	d.deps.Log.Debug("hare messages published", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At, "messages", of.published, "late", of.late, "after", after)
+	d.deps.Log.Debug("hare messages published", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
+		"messages", of.published, "late", of.late, "after", after)
 	if of.unsigned > 0 {
-		d.deps.Log.Warn("hare messages not signed", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At, "messages", of.unsigned, "one", of.refusal)
+		d.deps.Log.Warn("hare messages not signed", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
+			"messages", of.unsigned, "one", of.refusal)
 	}
 	if of.late > 0 {
-		d.deps.Log.Info("hare messages dropped: session over", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At, "messages", of.late, "after", after, "one", of.err)
+		d.deps.Log.Info("hare messages dropped: session over", telemetry.KeyLayer, of.Layer, telemetry.KeyRound, of.At,
+			"messages", of.late, "after", after, "one", of.err)
 	}
 }
 

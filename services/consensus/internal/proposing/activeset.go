@@ -39,12 +39,14 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	}
 	if layer > b.params.FirstLayer(id) {
 		if in.FirstBlock, err = b.deps.Node.FirstBlockSet(ctx, id); err != nil {
-			b.deps.Log.Warn("reading the active set of the epoch's first block failed", telemetry.KeyEpoch, id, telemetry.KeyErr, err)
+			b.deps.Log.Warn("reading the active set of the epoch's first block failed", telemetry.KeyEpoch, id,
+				telemetry.KeyErr, err)
 		}
 	}
 	set, err := proposal.ChooseActiveSet(in)
 	if errors.Is(err, proposal.ErrNoActiveSet) && b.deps.Standalone && len(in.Candidates) > 0 && b.started(id) {
-		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them", telemetry.KeyEpoch, id, "activations", len(in.Candidates))
+		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
+			telemetry.KeyEpoch, id, "activations", len(in.Candidates))
 		for i := range in.Candidates {
 			in.Trusted = append(in.Trusted, in.Candidates[i].ID)
 		}
@@ -61,7 +63,8 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	if err != nil {
 		return nil, err
 	}
-	b.deps.Log.Info("active set prepared", telemetry.KeyEpoch, id, "activations", len(set.Set), "of", len(rows), "weight", set.Weight)
+	b.deps.Log.Info("active set prepared", telemetry.KeyEpoch, id, "activations", len(set.Set), "of", len(rows),
+		"weight", set.Weight)
 	return prepared, nil
 }
 

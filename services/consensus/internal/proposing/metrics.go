@@ -17,15 +17,23 @@ type Metrics struct {
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	const prefix = "smeshery_consensus_proposals_"
 	m := &Metrics{
-		built:   prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "built_total", Help: "Proposals of this node's identities that were published."}),
-		late:    prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "late_total", Help: "Proposals that were published after the start of hare's preround, too late for a block."}),
-		invalid: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "invalid_total", Help: "Proposals of this node's identities that failed its own validation."}),
+		built: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "built_total", Help: "Proposals of this node's identities that were published.",
+		}),
+		late: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "late_total",
+			Help: "Proposals that were published after the start of hare's preround, too late for a block.",
+		}),
+		invalid: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "invalid_total", Help: "Proposals of this node's identities that failed its own validation.",
+		}),
 		delay: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: prefix + "delay_seconds", Help: "From the start of a layer until its proposals are published.",
 			Buckets: prometheus.ExponentialBuckets(0.005, 2, 14),
 		}),
 		unsigned: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "unsigned_total", Help: "Signatures and proofs for proposals that activation refused or did not return.",
+			Name: prefix + "unsigned_total",
+			Help: "Signatures and proofs for proposals that activation refused or did not return.",
 		}, []string{"what"}),
 	}
 	for _, what := range []string{signing.Proposal.String(), signing.Ballot.String(), "eligibility"} {

@@ -73,7 +73,9 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 }
 
 // sign requests all signatures in one batch, and returns the works that were signed.
-func (b *Builder) sign(ctx context.Context, domain signing.Domain, works []*work, apply func(*work, wire.EdSignature)) []*work {
+func (b *Builder) sign(
+	ctx context.Context, domain signing.Domain, works []*work, apply func(*work, wire.EdSignature),
+) []*work {
 	if len(works) == 0 {
 		return nil
 	}
@@ -84,7 +86,8 @@ func (b *Builder) sign(ctx context.Context, domain signing.Domain, works []*work
 	var signed []*work
 	for i, r := range b.deps.Signer.Sign(ctx, items) {
 		if r.Outcome != contract.Signed {
-			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, works[i].member.node, "outcome", r.Outcome, telemetry.KeyReason, r.Reason)
+			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, works[i].member.node,
+				"outcome", r.Outcome, telemetry.KeyReason, r.Reason)
 			b.deps.Metrics.unsigned.WithLabelValues(domain.String()).Inc()
 			continue
 		}
@@ -198,9 +201,12 @@ func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*m
 	for _, m := range due {
 		least = min(least, count(m))
 	}
-	all, err := b.deps.Select(ctx, contract.SelectRequest{Layer: layer, Count: least + 1, Seed: b.seed(layer, due[0].node)})
+	all, err := b.deps.Select(ctx, contract.SelectRequest{
+		Layer: layer, Count: least + 1, Seed: b.seed(layer, due[0].node),
+	})
 	if err != nil {
-		b.deps.Log.Warn("selecting transactions failed; proposals have none", telemetry.KeyLayer, layer, telemetry.KeyErr, err)
+		b.deps.Log.Warn("selecting transactions failed; proposals have none", telemetry.KeyLayer, layer,
+			telemetry.KeyErr, err)
 		return out
 	}
 	if uint32(len(all.Transactions)) <= least {
@@ -213,9 +219,12 @@ func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*m
 	group.SetLimit(selectors)
 	for i, m := range due {
 		group.Spawn(func() {
-			reply, err := b.deps.Select(ctx, contract.SelectRequest{Layer: layer, Count: count(m), Seed: b.seed(layer, m.node)})
+			reply, err := b.deps.Select(ctx, contract.SelectRequest{
+				Layer: layer, Count: count(m), Seed: b.seed(layer, m.node),
+			})
 			if err != nil {
-				b.deps.Log.Warn("selecting transactions failed; proposal has none", telemetry.KeySmesher, m.node, telemetry.KeyErr, err)
+				b.deps.Log.Warn("selecting transactions failed; proposal has none", telemetry.KeySmesher, m.node,
+					telemetry.KeyErr, err)
 				return
 			}
 			out[i] = reply.Transactions

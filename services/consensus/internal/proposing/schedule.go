@@ -40,7 +40,8 @@ func (b *Builder) addMembers(ctx context.Context, e *epoch, fresh []*member) err
 	for _, m := range fresh {
 		m.last = last[m.node]
 		if err := b.setSlots(e, m, references[m.atx]); err != nil {
-			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node, telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
+			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node,
+				telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
 		}
 	}
 	return b.schedule(ctx, e, fresh)
@@ -49,7 +50,8 @@ func (b *Builder) addMembers(ctx context.Context, e *epoch, fresh []*member) err
 // setSlots sets beacon and slots of a member.
 func (b *Builder) setSlots(e *epoch, m *member, reference *wire.Ballot) error {
 	if reference == nil {
-		slots, err := proposal.Slots(m.weight, b.params.MinimalActiveSetWeight(e.id), e.set.Weight, b.params.LayerAverageSize, b.params.LayersPerEpoch)
+		slots, err := proposal.Slots(m.weight, b.params.MinimalActiveSetWeight(e.id), e.set.Weight,
+			b.params.LayerAverageSize, b.params.LayersPerEpoch)
 		m.beacon, m.slots = e.beacon, slots
 		return err
 	}
@@ -66,9 +68,12 @@ func (b *Builder) layers(id wire.EpochID) (from, to wire.LayerID) {
 }
 
 // references reads the first ballots of members by ATX.
-func (b *Builder) references(ctx context.Context, id wire.EpochID, members []*member) (map[wire.ATXID]*wire.Ballot, error) {
+func (b *Builder) references(
+	ctx context.Context, id wire.EpochID, members []*member,
+) (map[wire.ATXID]*wire.Ballot, error) {
 	from, to := b.layers(id)
-	found, err := db.References(ctx, b.deps.DB, store.Column(members, func(m **member) wire.ATXID { return (*m).atx }), from, to)
+	found, err := db.References(ctx, b.deps.DB, store.Column(members, func(m **member) wire.ATXID { return (*m).atx }),
+		from, to)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +108,8 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 		}
 		beacon, slots := m.beacon, m.slots
 		if err := b.setSlots(e, m, ballot); err != nil {
-			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node, telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
+			b.deps.Log.Error("smesher cannot propose in this epoch", telemetry.KeySmesher, m.node,
+				telemetry.KeyEpoch, e.id, telemetry.KeyErr, err)
 			m.schedule = nil
 			continue
 		}
@@ -121,7 +127,8 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 // schedule reads the proofs of members from the database, requests missing ones, and adds
 // the members to the epoch. Members without proofs are retried in the next layer.
 func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) error {
-	stored, err := db.Schedules(ctx, b.deps.DB, e.id, store.Column(members, func(m **member) wire.NodeID { return (*m).node }))
+	stored, err := db.Schedules(ctx, b.deps.DB, e.id,
+		store.Column(members, func(m **member) wire.NodeID { return (*m).node }))
 	if err != nil {
 		return err
 	}
@@ -161,7 +168,9 @@ func (b *Builder) prove(ctx context.Context, e *epoch, members []*member) error 
 	var items []contract.VRFItem
 	for _, m := range members {
 		for j := range m.slots {
-			items = append(items, contract.VRFItem{NodeID: m.node, Message: proposal.SlotMessage(m.beacon, e.id, m.nonce, j)})
+			items = append(items, contract.VRFItem{
+				NodeID: m.node, Message: proposal.SlotMessage(m.beacon, e.id, m.nonce, j),
+			})
 		}
 	}
 	results := b.deps.Signer.Prove(ctx, items)
@@ -211,12 +220,15 @@ func (b *Builder) prove(ctx context.Context, e *epoch, members []*member) error 
 }
 
 // eligibilities returns the event for an identity's schedule.
-func (b *Builder) eligibilities(e *epoch, row *db.Schedule, schedule map[wire.LayerID][]wire.VotingEligibility) (contract.Outgoing, error) {
+func (b *Builder) eligibilities(
+	e *epoch, row *db.Schedule, schedule map[wire.LayerID][]wire.VotingEligibility,
+) (contract.Outgoing, error) {
 	body := &events.Eligibilities{
 		Node: row.Node, Epoch: e.id, Beacon: row.Beacon, ATX: row.Atx, ActiveSetSize: uint32(len(e.set.Set)),
 	}
 	for _, layer := range slices.Sorted(maps.Keys(schedule)) {
 		body.Slots = append(body.Slots, events.SlotCount{Layer: layer, Count: uint32(len(schedule[layer]))})
 	}
-	return events.New(contract.ConsensusService, b.deps.Now(), fmt.Sprintf("%s-%d-%s", row.Node, e.id, row.Beacon), body)
+	return events.New(contract.ConsensusService, b.deps.Now(), fmt.Sprintf("%s-%d-%s", row.Node, e.id, row.Beacon),
+		body)
 }

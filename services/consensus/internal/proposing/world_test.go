@@ -30,8 +30,10 @@ import (
 // activationSchema is the part of activation's tables that is read.
 var activationSchema = store.Schema{Name: "activation", Parts: []store.Part{{Name: "atxs", Files: fstest.MapFS{
 	"0001_init.up.sql": {Data: []byte(`
-		CREATE TABLE atxs (seq bigint NOT NULL, id bytea PRIMARY KEY, publish_epoch bigint NOT NULL, node_id bytea NOT NULL,
-			weight bigint NOT NULL, effective_units bigint NOT NULL, vrf_nonce bigint NOT NULL, received bigint NOT NULL);
+		CREATE TABLE atxs (seq bigint NOT NULL, id bytea PRIMARY KEY, publish_epoch bigint NOT NULL,
+		node_id bytea NOT NULL,
+			weight bigint NOT NULL, effective_units bigint NOT NULL, vrf_nonce bigint NOT NULL,
+		received bigint NOT NULL);
 		CREATE TABLE malicious (node_id bytea PRIMARY KEY, received bigint NOT NULL)`)},
 }}}}
 
@@ -88,7 +90,8 @@ func (w *world) activate(id wire.NodeID, target wire.EpochID, received time.Dura
 	w.tb.Helper()
 	atx := atxOf(id, target)
 	start := w.params.Genesis.Time.Add(time.Duration(w.params.FirstLayer(target)) * w.params.LayerDuration)
-	_, err := w.root.Exec(w.tb.Context(), "INSERT INTO activation.atxs SELECT count(*), $1, $2, $3, 100, 4, 3, $4 FROM activation.atxs",
+	_, err := w.root.Exec(w.tb.Context(),
+		"INSERT INTO activation.atxs SELECT count(*), $1, $2, $3, 100, 4, 3, $4 FROM activation.atxs",
 		atx[:], int64(target-1), id[:], start.Add(received).UnixNano())
 	require.NoError(w.tb, err)
 }
@@ -155,7 +158,10 @@ func (w *world) Sign(_ context.Context, items []contract.SignItem) []contract.Si
 		}
 		seed := w.seeds[items[i].NodeID]
 		message := append(append(genesis[:], items[i].Domain), items[i].Body...)
-		out[i] = contract.SignResult{Outcome: contract.Signed, Signature: wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(seed[:]), message))}
+		out[i] = contract.SignResult{
+			Outcome:   contract.Signed,
+			Signature: wire.EdSignature(ed25519.Sign(ed25519.NewKeyFromSeed(seed[:]), message)),
+		}
 	}
 	return out
 }
@@ -166,7 +172,9 @@ func (w *world) Prove(_ context.Context, items []contract.VRFItem) []contract.VR
 	out := make([]contract.VRFResult, len(items))
 	for i := range items {
 		if !w.refuse[items[i].NodeID] {
-			out[i] = contract.VRFResult{Outcome: contract.Signed, Proof: vrf.Prove(w.seeds[items[i].NodeID], items[i].Message)}
+			out[i] = contract.VRFResult{
+				Outcome: contract.Signed, Proof: vrf.Prove(w.seeds[items[i].NodeID], items[i].Message),
+			}
 		}
 	}
 	return out
@@ -175,7 +183,8 @@ func (w *world) Prove(_ context.Context, items []contract.VRFItem) []contract.VR
 // proposals reads the published proposals.
 func (w *world) proposals() (out []*wire.Proposal) {
 	w.tb.Helper()
-	rows, err := w.db.Query(w.tb.Context(), "SELECT body FROM outbox WHERE subject = $1 ORDER BY id", contract.GossipOut(contract.TopicProposal).Subject())
+	rows, err := w.db.Query(w.tb.Context(), "SELECT body FROM outbox WHERE subject = $1 ORDER BY id",
+		contract.GossipOut(contract.TopicProposal).Subject())
 	require.NoError(w.tb, err)
 	bodies, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
 	require.NoError(w.tb, err)
@@ -194,7 +203,8 @@ func (w *world) publish(proposals []*wire.Proposal) {
 	var rows []db.Ballot
 	for _, p := range proposals {
 		rows = append(rows, db.Ballot{
-			ID: p.Ballot.ID(), Layer: p.Layer, Atx: p.AtxID, Node: p.SmesherID, Signature: p.Ballot.Signature, Blob: codec.MustEncode(&p.Ballot),
+			ID: p.Ballot.ID(), Layer: p.Layer, Atx: p.AtxID, Node: p.SmesherID,
+			Signature: p.Ballot.Signature, Blob: codec.MustEncode(&p.Ballot),
 		})
 	}
 	require.NoError(w.tb, db.InsertBallots(w.tb.Context(), w.db, rows))

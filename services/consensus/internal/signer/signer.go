@@ -64,38 +64,41 @@ func (s *Signer) Identities() []wire.NodeID {
 // Sign requests signatures. The result of an item has its index.
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
-	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
-		reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
-		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
-			return // the caller stopped waiting
-		}
-		if err != nil || len(reply.Results) != len(at) {
-			s.log.Warn("signing failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
-			return
-		}
-		for i, index := range at {
-			results[index] = reply.Results[i]
-		}
-	}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
+	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }),
+		func(holder string, at []int) {
+			reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
+			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+				return // the caller stopped waiting
+			}
+			if err != nil || len(reply.Results) != len(at) {
+				s.log.Warn("signing failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+				return
+			}
+			for i, index := range at {
+				results[index] = reply.Results[i]
+			}
+		}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 
 // Prove requests VRF proofs. The result of an item has its index.
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
-	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }), func(holder string, at []int) {
-		reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder), contract.VRFRequest{Items: pick(items, at)})
-		if err != nil && errors.Is(ctx.Err(), context.Canceled) {
-			return // the caller stopped waiting
-		}
-		if err != nil || len(reply.Results) != len(at) {
-			s.log.Warn("VRF request failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
-			return
-		}
-		for i, index := range at {
-			results[index] = reply.Results[i]
-		}
-	}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
+	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }),
+		func(holder string, at []int) {
+			reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
+				contract.VRFRequest{Items: pick(items, at)})
+			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
+				return // the caller stopped waiting
+			}
+			if err != nil || len(reply.Results) != len(at) {
+				s.log.Warn("VRF request failed", "holder", holder, "items", len(at), telemetry.KeyErr, err)
+				return
+			}
+			for i, index := range at {
+				results[index] = reply.Results[i]
+			}
+		}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 
@@ -104,7 +107,10 @@ const refreshTimeout = 250 * time.Millisecond
 
 // follow calls request for the holders of the items' identities. If items fail because their
 // identities have moved, it does so once more for their new holders.
-func (s *Signer) follow(ctx context.Context, nodes []wire.NodeID, request func(holder string, at []int), outcome func(i int) *contract.SignOutcome) {
+func (s *Signer) follow(
+	ctx context.Context, nodes []wire.NodeID, request func(holder string, at []int),
+	outcome func(i int) *contract.SignOutcome,
+) {
 	before, by := s.snapshot(), make(map[string][]int)
 	for i, id := range nodes {
 		if holder, ok := before[id]; ok {

@@ -21,7 +21,9 @@ import (
 // Each ballot builds on one of an earlier layer, so that with Fetch every layer waits for the commit of
 // the one before. Here consensus gets many layers at once. Only the ballots that it leaves out are left to
 // Fetch, which asks other peers, fetches dependencies and disconnects those who send invalid objects.
-func (f *Fetcher) FetchBallots(ctx context.Context, ids []wire.BallotID, holders map[wire.BallotID][]peer.ID) (failed int) {
+func (f *Fetcher) FetchBallots(
+	ctx context.Context, ids []wire.BallotID, holders map[wire.BallotID][]peer.ID,
+) (failed int) {
 	for part := range slices.Chunk(ids, contract.MaxChainBallots) {
 		for _, id := range part {
 			f.peers.hold(wire.Pad32(id), holders[id]...)

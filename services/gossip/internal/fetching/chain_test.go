@@ -18,15 +18,16 @@ func TestFetchBallots_ImportsInOrderAndRetriesTheRest(t *testing.T) {
 	w := start(t, fetching.Config{})
 	consensus, queue := w.connect(contract.ConsensusService), bus.Queue{Length: 64, Full: actor.Reject}
 	imported := make(chan []wire.BallotID, 1)
-	_, err := bus.Serve(t.Context(), consensus, contract.ImportBallots(), queue, func(_ context.Context, c contract.BallotChain) (r contract.StoredBallots, _ error) {
-		for _, b := range c.Ballots {
-			if string(b.Body) == "valid" {
-				r.IDs = append(r.IDs, b.ID)
+	_, err := bus.Serve(t.Context(), consensus, contract.ImportBallots(), queue,
+		func(_ context.Context, c contract.BallotChain) (r contract.StoredBallots, _ error) {
+			for _, b := range c.Ballots {
+				if string(b.Body) == "valid" {
+					r.IDs = append(r.IDs, b.ID)
+				}
 			}
-		}
-		imported <- r.IDs
-		return r, nil
-	})
+			imported <- r.IDs
+			return r, nil
+		})
 	require.NoError(t, err)
 	_, err = bus.Serve(t.Context(), consensus, contract.SyncIn(wire.HintBallot), queue, w.owner.submit)
 	require.NoError(t, err)

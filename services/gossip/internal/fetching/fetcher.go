@@ -98,7 +98,8 @@ func New(cfg Config, deps Deps) *Fetcher {
 	f := &Fetcher{
 		cfg: cfg, deps: deps, peers: newPeers(deps.Network),
 		memory: semaphore.NewWeighted(cfg.Memory), requests: semaphore.NewWeighted(maxRequests),
-		queued: make(chan struct{}, 1), full: make(chan struct{}, 1), queue: fetch.NewQueue(cfg.Queue), objects: make(map[wire.Hash32]*object),
+		queued: make(chan struct{}, 1), full: make(chan struct{}, 1),
+		queue: fetch.NewQueue(cfg.Queue), objects: make(map[wire.Hash32]*object),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	f.working, f.ctx = actor.NewGroup(f.ctx)
@@ -162,7 +163,9 @@ func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchReq
 }
 
 // fetch has the outcomes of objects that are needed by others at the given depth.
-func (f *Fetcher) fetch(ctx context.Context, kind wire.Hint, hashes []wire.Hash32, holders []peer.ID, depth int) []contract.FetchOutcome {
+func (f *Fetcher) fetch(
+	ctx context.Context, kind wire.Hint, hashes []wire.Hash32, holders []peer.ID, depth int,
+) []contract.FetchOutcome {
 	outcomes := make([]contract.FetchOutcome, len(hashes))
 	var group actor.Group
 	group.SetLimit(window)
@@ -176,7 +179,9 @@ func (f *Fetcher) fetch(ctx context.Context, kind wire.Hint, hashes []wire.Hash3
 	return outcomes
 }
 
-func (f *Fetcher) fetchOne(ctx context.Context, kind wire.Hint, hash wire.Hash32, holders []peer.ID, depth int) contract.FetchOutcome {
+func (f *Fetcher) fetchOne(
+	ctx context.Context, kind wire.Hint, hash wire.Hash32, holders []peer.ID, depth int,
+) contract.FetchOutcome {
 	f.peers.hold(hash, holders...)
 	o := f.join(kind, hash, depth)
 	if o == nil {

@@ -135,7 +135,8 @@ func TestFetch_DependenciesFirst(t *testing.T) {
 		{6}: {7}, {7}: {'x'}, // refers to an invalid object
 	}}
 	sender := w.join(1, s, false)
-	require.Equal(t, []contract.FetchOutcome{stored, failed}, w.fetchATXs([]*node{sender}, wire.Hash32{1}, wire.Hash32{4}))
+	require.Equal(t, []contract.FetchOutcome{stored, failed},
+		w.fetchATXs([]*node{sender}, wire.Hash32{1}, wire.Hash32{4}))
 	require.True(t, w.owner.has(wire.Hash32{3}))
 	require.Equal(t, []contract.FetchOutcome{rejected}, w.fetchATXs([]*node{sender}, wire.Hash32{6}))
 	require.Empty(t, w.network.Peers())
@@ -177,7 +178,9 @@ func TestFetch_ManyObjectsWithBoundedMemory(t *testing.T) {
 		binary.BigEndian.PutUint32(hashes[i][:], uint32(i))
 		s.blobs[hashes[i]] = make([]byte, size)
 	}
-	w.owner.validate = func(contract.FetchedObject) validation.Result { return validation.Result{Action: validation.Accept} }
+	w.owner.validate = func(contract.FetchedObject) validation.Result {
+		return validation.Result{Action: validation.Accept}
+	}
 	w.join(1, s, false)
 	for i, outcome := range w.fetchATXs(nil, hashes...) {
 		require.Equal(t, stored, outcome, "object %d", i)

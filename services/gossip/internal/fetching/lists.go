@@ -53,7 +53,9 @@ func (f *Fetcher) LayerBallots(ctx context.Context, from peer.ID, layer wire.Lay
 
 // Opinion returns what a peer knows about a layer: the aggregated hash before it, and its
 // certified block.
-func (f *Fetcher) Opinion(ctx context.Context, from peer.ID, layer wire.LayerID) (opinion wire.LayerOpinion, err error) {
+func (f *Fetcher) Opinion(
+	ctx context.Context, from peer.ID, layer wire.LayerID,
+) (opinion wire.LayerOpinion, err error) {
 	if layer == 0 {
 		return opinion, errors.New("layer 0 has no opinion; go-spacemesh crashes if it is asked for one")
 	}
@@ -63,15 +65,20 @@ func (f *Fetcher) Opinion(ctx context.Context, from peer.ID, layer wire.LayerID)
 
 // Certificate returns a peer's certificate of a block. The caller passes only a block that
 // the peer's Opinion has just named, because go-spacemesh crashes if it has none.
-func (f *Fetcher) Certificate(ctx context.Context, from peer.ID, layer wire.LayerID, block wire.BlockID) (certificate wire.Certificate, err error) {
-	err = f.read(ctx, from, fetch.Opinions, codec.MustEncode(&wire.OpinionRequest{Layer: layer, Block: &block}), &certificate)
+func (f *Fetcher) Certificate(
+	ctx context.Context, from peer.ID, layer wire.LayerID, block wire.BlockID,
+) (certificate wire.Certificate, err error) {
+	err = f.read(ctx, from, fetch.Opinions, codec.MustEncode(&wire.OpinionRequest{Layer: layer, Block: &block}),
+		&certificate)
 	if err == nil && certificate.BlockID != block {
 		err = fmt.Errorf("%w: certificate of another block", fetch.ErrMalformedResponse)
 	}
 	return certificate, err
 }
 
-func list[T ~[32]byte](ctx context.Context, f *Fetcher, from peer.ID, protocol string, request []byte, limit int) (ids []T, err error) {
+func list[T ~[32]byte](
+	ctx context.Context, f *Fetcher, from peer.ID, protocol string, request []byte, limit int,
+) (ids []T, err error) {
 	size, err := f.ask(ctx, from, protocol, request, func(response io.Reader) (err error) {
 		ids, _, err = fetch.ReadIDs[T](response, limit)
 		return err

@@ -72,7 +72,8 @@ func (f *Fetcher) askBatch(ctx context.Context, b *fetch.Batch) (items []wire.Re
 		return err
 	})
 	if err != nil {
-		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, b.Peer, "count", len(b.Request.Requests), telemetry.KeyErr, err)
+		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, b.Peer, "count", len(b.Request.Requests),
+			telemetry.KeyErr, err)
 		return nil, size, err
 	}
 	return items, size, nil
@@ -93,7 +94,9 @@ func (f *Fetcher) exclude(b *fetch.Batch, replied bool) {
 
 // ask sends a request and has the response read. It fails if nothing arrives for some time.
 // The size of the response stays acquired from f.memory, also after an error.
-func (f *Fetcher) ask(ctx context.Context, id peer.ID, protocol string, request []byte, read func(io.Reader) error) (size int64, err error) {
+func (f *Fetcher) ask(
+	ctx context.Context, id peer.ID, protocol string, request []byte, read func(io.Reader) error,
+) (size int64, err error) {
 	timed, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	timeout := f.cfg.Timeout

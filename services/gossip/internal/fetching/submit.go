@@ -28,15 +28,20 @@ const (
 // submit has the owner validate and store an object.
 func (f *Fetcher) submit(ctx context.Context, o *object, d delivery) (validation.Result, error) {
 	object := contract.FetchedObject{Peer: d.peer.String(), Hash: o.hash, Body: d.data}
-	r, err := f.complete(ctx, d.peer, o.depth, func() (validation.Result, error) { return f.validate(ctx, o.kind, object) })
+	r, err := f.complete(ctx, d.peer, o.depth, func() (validation.Result, error) {
+		return f.validate(ctx, o.kind, object)
+	})
 	if err != nil && ctx.Err() == nil {
-		f.deps.Log.Warn("validating a fetched object failed", "kind", o.kind, "hash", o.hash, telemetry.KeyPeer, d.peer, telemetry.KeyErr, err)
+		f.deps.Log.Warn("validating a fetched object failed", "kind", o.kind, "hash", o.hash, telemetry.KeyPeer, d.peer,
+			telemetry.KeyErr, err)
 	}
 	return r, err
 }
 
 // validate repeats the request while the owner is busy or restarts.
-func (f *Fetcher) validate(ctx context.Context, kind wire.Hint, object contract.FetchedObject) (validation.Result, error) {
+func (f *Fetcher) validate(
+	ctx context.Context, kind wire.Hint, object contract.FetchedObject,
+) (validation.Result, error) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, validationTimeout)
 		r, err := bus.Request(attempt, f.deps.Bus, contract.SyncIn(kind), object)
@@ -52,12 +57,16 @@ func (f *Fetcher) validate(ctx context.Context, kind wire.Hint, object contract.
 
 // Complete calls validate, and fetches what the message lacks, until nothing is missing or
 // something is not available. The message's sender is asked first.
-func (f *Fetcher) Complete(ctx context.Context, sender string, validate func() (validation.Result, error)) (validation.Result, error) {
+func (f *Fetcher) Complete(
+	ctx context.Context, sender string, validate func() (validation.Result, error),
+) (validation.Result, error) {
 	id, _ := peer.ParseID(sender) // without a valid id, others are asked
 	return f.complete(ctx, id, 0, validate)
 }
 
-func (f *Fetcher) complete(ctx context.Context, sender peer.ID, depth int, validate func() (validation.Result, error)) (r validation.Result, err error) {
+func (f *Fetcher) complete(
+	ctx context.Context, sender peer.ID, depth int, validate func() (validation.Result, error),
+) (r validation.Result, err error) {
 	for range maxValidations {
 		if r, err = validate(); err != nil || len(r.Missing) == 0 {
 			return r, err
@@ -66,7 +75,9 @@ func (f *Fetcher) complete(ctx context.Context, sender peer.ID, depth int, valid
 		case contract.FetchFailed:
 			return r, nil
 		case contract.FetchRejected:
-			return validation.Result{Action: validation.Reject, Rule: "dependency", Detail: "it refers to an invalid object"}, nil
+			return validation.Result{
+				Action: validation.Reject, Rule: "dependency", Detail: "it refers to an invalid object",
+			}, nil
 		}
 	}
 	return r, nil
@@ -74,7 +85,9 @@ func (f *Fetcher) complete(ctx context.Context, sender peer.ID, depth int, valid
 
 // dependencies fetches objects kind by kind, in the order in which they are listed, and
 // returns the worst outcome.
-func (f *Fetcher) dependencies(ctx context.Context, sender peer.ID, depth int, missing []validation.Missing) contract.FetchOutcome {
+func (f *Fetcher) dependencies(
+	ctx context.Context, sender peer.ID, depth int, missing []validation.Missing,
+) contract.FetchOutcome {
 	for len(missing) > 0 {
 		kind := missing[0].Hint
 		var hashes []wire.Hash32

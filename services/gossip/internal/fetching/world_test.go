@@ -134,17 +134,22 @@ func start(t *testing.T, cfg fetching.Config) *world {
 		t.Cleanup(c.Close)
 		return c
 	}
-	w := &world{t: t, hub: new(gossiptest.Hub), owner: &owner{stored: make(map[wire.Hash32]string)}, outcomes: make(map[contract.FetchOutcome]int)}
+	w := &world{
+		t: t, hub: new(gossiptest.Hub), owner: &owner{stored: make(map[wire.Hash32]string)},
+		outcomes: make(map[contract.FetchOutcome]int),
+	}
 	w.connect = connect
 	activation := connect(contract.ActivationService)
 	for _, kind := range []wire.Hint{wire.HintATX, wire.HintPoet} {
-		_, err = bus.Serve(t.Context(), activation, contract.SyncIn(kind), bus.Queue{Length: 64, Full: actor.Reject}, w.owner.submit)
+		_, err = bus.Serve(t.Context(), activation, contract.SyncIn(kind), bus.Queue{Length: 64, Full: actor.Reject},
+			w.owner.submit)
 		require.NoError(t, err)
 	}
 	w.network = w.hub.Join(identity(0).String())
 	w.run(func(ctx context.Context) error { return w.network.Run(ctx, gossip.Handlers{}) })
 	w.Fetcher = fetching.New(cfg, fetching.Deps{
-		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler), Network: w.network, Finished: w.finished,
+		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler),
+		Network: w.network, Finished: w.finished,
 	})
 	w.run(w.Run)
 	return w

@@ -59,7 +59,9 @@ func (r *request) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wire
 // Certificates implements fetch.Store.
 func (r *request) Certificates(layer wire.LayerID) ([]fetch.CertificateRow, error) {
 	rows, err := consensus.Certificates(r.ctx, r.db, layer)
-	return store.Column(rows, func(c *consensus.Certificate) fetch.CertificateRow { return fetch.CertificateRow(*c) }), err
+	return store.Column(rows, func(c *consensus.Certificate) fetch.CertificateRow {
+		return fetch.CertificateRow(*c)
+	}), err
 }
 
 // Certificate implements fetch.Store.

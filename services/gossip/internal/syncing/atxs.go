@@ -121,7 +121,8 @@ func (s *Syncer) listATXs(ctx context.Context, d *download) (err error) {
 			return ctx.Err()
 		}
 		if err != nil {
-			s.deps.Log.Debug("listing ATXs failed", telemetry.KeyPeer, id, telemetry.KeyEpoch, d.publish, telemetry.KeyErr, err)
+			s.deps.Log.Debug("listing ATXs failed", telemetry.KeyPeer, id, telemetry.KeyEpoch, d.publish,
+				telemetry.KeyErr, err)
 			continue
 		}
 		d.Listed(s.deps.Now(), ids)

@@ -40,10 +40,12 @@ func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 		}
 		fork, err := s.importFork(ctx, layer, o, local)
 		if err != nil {
-			s.deps.Log.Debug("mesh of a peer differs, but was not imported", telemetry.KeyPeer, o.Peer, telemetry.KeyLayer, layer, telemetry.KeyErr, err)
+			s.deps.Log.Debug("mesh of a peer differs, but was not imported", telemetry.KeyPeer, o.Peer,
+				telemetry.KeyLayer, layer, telemetry.KeyErr, err)
 			continue
 		}
-		s.deps.Log.Info("mesh of a peer differs; its ballots were imported", telemetry.KeyPeer, o.Peer, telemetry.KeyLayer, layer, "fork", fork)
+		s.deps.Log.Info("mesh of a peer differs; its ballots were imported", telemetry.KeyPeer, o.Peer,
+			telemetry.KeyLayer, layer, "fork", fork)
 		used[o.Peer] = struct{}{}
 		s.forks.Resynced(s.deps.Now(), layer, o.Hash)
 	}
@@ -53,7 +55,9 @@ func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
 
 // importFork fetches the ballots of a peer from the layer on in which its mesh differs. The peer
 // must first provide the ATXs that it has counted.
-func (s *Syncer) importFork(ctx context.Context, layer wire.LayerID, o catchup.Opinion, local *localHashes) (fork wire.LayerID, err error) {
+func (s *Syncer) importFork(
+	ctx context.Context, layer wire.LayerID, o catchup.Opinion, local *localHashes,
+) (fork wire.LayerID, err error) {
 	if err := s.importATXs(ctx, o.Peer, s.cfg.Network.Epoch(layer)-1); err != nil {
 		return 0, err
 	}

@@ -66,7 +66,8 @@ func (s *Syncer) process(ctx context.Context, p *catchup.Progress) error {
 func (s *Syncer) processLayers(ctx context.Context, first, last wire.LayerID) ([]wire.BlockID, error) {
 	ctx, cancel := context.WithTimeout(ctx, processTimeout)
 	defer cancel()
-	reply, err := bus.Request(ctx, s.deps.Bus, contract.ProcessLayer(), contract.ProcessRequest{Layer: last, From: first})
+	reply, err := bus.Request(ctx, s.deps.Bus, contract.ProcessLayer(),
+		contract.ProcessRequest{Layer: last, From: first})
 	if err != nil {
 		return nil, fmt.Errorf("process layers %s to %s: %w", first, last, err)
 	}
@@ -80,7 +81,9 @@ func (s *Syncer) fetchBlocks(ctx context.Context, last wire.LayerID, missing []w
 	if len(missing) == 0 {
 		return nil
 	}
-	request := contract.FetchRequest{Hashes: store.Column(missing, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) })}
+	request := contract.FetchRequest{
+		Hashes: store.Column(missing, func(id *wire.BlockID) wire.Hash32 { return wire.Pad32(*id) }),
+	}
 	if !slices.Contains(s.deps.Peers.Fetch(ctx, wire.HintBlock, request).Outcomes, contract.FetchStored) {
 		return ctx.Err()
 	}
@@ -100,7 +103,8 @@ func (s *Syncer) certify(ctx context.Context, layer wire.LayerID) (bool, error) 
 		for _, id := range holders {
 			certificate, err := s.deps.Peers.Certificate(ctx, id, layer, block)
 			if err != nil {
-				s.deps.Log.Debug("fetching a certificate failed", telemetry.KeyPeer, id, telemetry.KeyLayer, layer, telemetry.KeyErr, err)
+				s.deps.Log.Debug("fetching a certificate failed", telemetry.KeyPeer, id, telemetry.KeyLayer, layer,
+					telemetry.KeyErr, err)
 				continue
 			}
 			data := contract.LayerData{Layer: layer, Certificate: codec.MustEncode(&certificate)}
@@ -112,7 +116,9 @@ func (s *Syncer) certify(ctx context.Context, layer wire.LayerID) (bool, error) 
 				continue
 			}
 			if !wire.IsZero(block) {
-				s.deps.Peers.Fetch(ctx, wire.HintBlock, contract.FetchRequest{Hashes: []wire.Hash32{wire.Pad32(block)}, Peers: []string{id.String()}})
+				s.deps.Peers.Fetch(ctx, wire.HintBlock, contract.FetchRequest{
+					Hashes: []wire.Hash32{wire.Pad32(block)}, Peers: []string{id.String()},
+				})
 			}
 			return true, nil
 		}

@@ -97,17 +97,20 @@ type Syncer struct {
 // New returns a Syncer. It does no I/O.
 func New(cfg Config, deps Deps) *Syncer {
 	review := catchup.Review{Hdist: cfg.Network.Tortoise.Hdist, Zdist: cfg.Network.Tortoise.Zdist, Layers: ahead}
-	return &Syncer{cfg: cfg, deps: deps, undecided: review, forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
-		EffectiveGenesis: cfg.Network.EffectiveGenesis(), LayersPerEpoch: cfg.Network.LayersPerEpoch,
-		Threshold: cfg.Threshold, GossipDuration: cfg.GossipDuration,
-	})}
+	return &Syncer{cfg: cfg, deps: deps, undecided: review,
+		forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
+			EffectiveGenesis: cfg.Network.EffectiveGenesis(), LayersPerEpoch: cfg.Network.LayersPerEpoch,
+			Threshold: cfg.Threshold, GossipDuration: cfg.GossipDuration,
+		})}
 }
 
 // Status returns whether the node participates, without the number of peers.
 func (s *Syncer) Status() contract.GossipReply {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return contract.GossipReply{Synced: s.state.Sync() == catchup.Synced, Listening: s.state.Listens(), ATXSynced: s.state.ATXSynced()}
+	return contract.GossipReply{
+		Synced: s.state.Sync() == catchup.Synced, Listening: s.state.Listens(), ATXSynced: s.state.ATXSynced(),
+	}
 }
 
 var (
@@ -178,7 +181,8 @@ func (s *Syncer) progress(ctx context.Context) (catchup.Progress, error) {
 	}
 	s.complete = max(s.complete, reply.Processed, s.cfg.Network.EffectiveGenesis())
 	return catchup.Progress{
-		Current: reply.Current, LastSynced: s.complete, Processed: reply.Processed, Verified: max(reply.Verified, s.cfg.Network.EffectiveGenesis()),
+		Current: reply.Current, LastSynced: s.complete,
+		Processed: reply.Processed, Verified: max(reply.Verified, s.cfg.Network.EffectiveGenesis()),
 	}, nil
 }
 

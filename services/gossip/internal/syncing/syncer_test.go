@@ -124,7 +124,9 @@ func (w *world) Opinion(_ context.Context, _ peer.ID, layer wire.LayerID) (o wir
 	return o, nil
 }
 
-func (w *world) Certificate(_ context.Context, _ peer.ID, _ wire.LayerID, block wire.BlockID) (wire.Certificate, error) {
+func (w *world) Certificate(
+	_ context.Context, _ peer.ID, _ wire.LayerID, block wire.BlockID,
+) (wire.Certificate, error) {
 	return wire.Certificate{BlockID: block}, nil
 }
 
@@ -144,7 +146,8 @@ func (w *world) Fetch(_ context.Context, _ wire.Hint, r contract.FetchRequest) (
 
 func (w *world) FetchBallots(ctx context.Context, ids []wire.BallotID, _ holders) (failed int) {
 	for _, id := range ids {
-		if w.Fetch(ctx, wire.HintBallot, contract.FetchRequest{Hashes: []wire.Hash32{wire.Pad32(id)}}).Outcomes[0] != contract.FetchStored {
+		if w.Fetch(ctx, wire.HintBallot, contract.FetchRequest{Hashes: []wire.Hash32{wire.Pad32(id)}}).Outcomes[0] !=
+			contract.FetchStored {
 			failed++
 		}
 	}
@@ -203,14 +206,20 @@ func start(t *testing.T, w *world) *Syncer {
 	_, e2 := bus.Serve(t.Context(), consensus, contract.ImportLayer(), queue, w.importLayer)
 	_, e3 := bus.Serve(t.Context(), consensus, contract.ProcessLayer(), queue, w.process)
 	require.NoError(t, errors.Join(e1, e2, e3))
-	params := network.Params{LayersPerEpoch: 4, LayerDuration: time.Minute, Tortoise: network.TortoiseParams{Hdist: 3, Zdist: 2}}
+	params := network.Params{
+		LayersPerEpoch: 4, LayerDuration: time.Minute, Tortoise: network.TortoiseParams{Hdist: 3, Zdist: 2},
+	}
 	params.Genesis.Time = w.now.Add(-current * time.Minute)
 	return New(Config{
-		Network: params, Interval: time.Millisecond, Threshold: 3, GossipDuration: time.Minute, CompareMesh: true, MaxStale: time.Hour, EpochEndFraction: 0.5, ATXPeers: 2, MalfeasancePeers: 2, MalfeasanceInterval: time.Hour,
-		ATXs: catchup.DownloadParams{InfoInterval: time.Hour, RetryInterval: time.Millisecond, RequestsLimit: 3, Batch: 2},
+		Network: params, Interval: time.Millisecond, Threshold: 3, GossipDuration: time.Minute, CompareMesh: true,
+		MaxStale: time.Hour, EpochEndFraction: 0.5, ATXPeers: 2, MalfeasancePeers: 2, MalfeasanceInterval: time.Hour,
+		ATXs: catchup.DownloadParams{
+			InfoInterval: time.Hour, RetryInterval: time.Millisecond, RequestsLimit: 3, Batch: 2,
+		},
 	}, Deps{
 		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler), Peers: w, Epochs: w,
-		Store: func(context.Context) fetch.Store { return local{w: w} }, Applied: w.applied, Now: func() time.Time { return w.now },
+		Store:   func(context.Context) fetch.Store { return local{w: w} },
+		Applied: w.applied, Now: func() time.Time { return w.now },
 	})
 }
 
@@ -261,7 +270,8 @@ func TestSync_CompletesNodeThatIsBehind(t *testing.T) {
 	s := start(t, w)
 	require.NoError(t, s.sync(t.Context()))
 	require.ElementsMatch(t, []wire.EpochID{1, 2, 3, 4}, w.lists)
-	require.ElementsMatch(t, []wire.Hash32{{1}, {2}, {4}, {5}, {6}, {7}, {8}, {10}, {11}, {12}}, w.stored, "ATXs, a proof, ballots, blocks")
+	require.ElementsMatch(t, []wire.Hash32{{1}, {2}, {4}, {5}, {6}, {7}, {8}, {10}, {11}, {12}}, w.stored,
+		"ATXs, a proof, ballots, blocks")
 	require.Equal(t, []wire.LayerID{18, 19}, w.imported, "certificates of earlier layers are not needed")
 	require.EqualValues(t, current-1, w.processed)
 
@@ -376,7 +386,9 @@ func TestRun_FollowsATXsAndMalfeasance(t *testing.T) {
 
 func TestPublished_ChangesLateInTheEpoch(t *testing.T) {
 	s := New(Config{Network: network.Params{LayersPerEpoch: 10}, EpochEndFraction: 0.8}, Deps{})
-	for _, c := range []struct{ layer, publish, next wire.LayerID }{{0, 0, 9}, {8, 0, 9}, {9, 0, 19}, {10, 0, 19}, {19, 1, 29}, {28, 1, 29}} {
+	for _, c := range []struct{ layer, publish, next wire.LayerID }{
+		{0, 0, 9}, {8, 0, 9}, {9, 0, 19}, {10, 0, 19}, {19, 1, 29}, {28, 1, 29},
+	} {
 		publish, next := s.published(c.layer)
 		require.EqualValues(t, c.publish, publish, "layer %d", c.layer)
 		require.Equal(t, c.next, next, "layer %d", c.layer)

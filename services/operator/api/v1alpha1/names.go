@@ -11,7 +11,8 @@ var GroupVersion = schema.GroupVersion{Group: "smeshery.io", Version: "v1alpha1"
 
 // AddToScheme registers the resources.
 func AddToScheme(s *runtime.Scheme) {
-	s.AddKnownTypes(GroupVersion, &Identity{}, &IdentityList{}, &IdentitySet{}, &IdentitySetList{}, &WorkerPool{}, &WorkerPoolList{})
+	s.AddKnownTypes(GroupVersion, &Identity{}, &IdentityList{}, &IdentitySet{}, &IdentitySetList{}, &WorkerPool{},
+		&WorkerPoolList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 }
 

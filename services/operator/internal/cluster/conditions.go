@@ -58,7 +58,8 @@ func Set(o client.Object, conditions *[]metav1.Condition, kind string, err error
 		if !ok {
 			p = &problemError{"RequestFailed", err.Error(), true}
 		}
-		c.Status, c.Reason, c.Message = metav1.ConditionFalse, p.reason, strings.ToValidUTF8(p.message[:min(len(p.message), maxMessage)], "")
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, p.reason,
+			strings.ToValidUTF8(p.message[:min(len(p.message), maxMessage)], "")
 		if old := meta.FindStatusCondition(*conditions, kind); p.warn && (old == nil || old.Reason != p.reason) {
 			warning = &c
 		}
@@ -83,7 +84,9 @@ func (c *Client) Key(name string) client.ObjectKey {
 
 // Save sets Ready in the conditions of o, and writes its status if it differs from old. With a
 // problem the result is a retry: the longer it has lasted, the later.
-func (c *Client) Save(ctx context.Context, old, o client.Object, conditions *[]metav1.Condition, problem error) (result reconcile.Result, err error) {
+func (c *Client) Save(
+	ctx context.Context, old, o client.Object, conditions *[]metav1.Condition, problem error,
+) (result reconcile.Result, err error) {
 	warning := Set(o, conditions, api.Ready, problem)
 	if problem != nil {
 		lasted := time.Since(meta.FindStatusCondition(*conditions, api.Ready).LastTransitionTime.Time)

@@ -14,7 +14,8 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-var resources = prometheus.NewDesc("smeshery_operator_resources", "Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+var resources = prometheus.NewDesc("smeshery_operator_resources",
+	"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
 
 // Metrics counts the resources of the release at each scrape.
 type Metrics struct{ *Client }

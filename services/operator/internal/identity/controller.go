@@ -43,18 +43,22 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node, secret keyfile
 		return []reconcile.Request{{NamespacedName: r.Key(o.GetLabels()[api.LabelIdentity])}}
 	})
 	changes := make(chan event.GenericEvent)
-	if err := m.Add(manager.RunnableFunc(func(ctx context.Context) error { return r.watch(ctx, changes) })); err != nil {
+	if err := m.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		return r.watch(ctx, changes)
+	})); err != nil {
 		return err
 	}
 	return builder.ControllerManagedBy(m).
 		For(&api.Identity{}, spec).
 		Watches(&api.WorkerPool{}, handler.EnqueueRequestsFromMapFunc(r.ofPool), spec).
-		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofKubernetesNode), builder.WithPredicates(lostOrBack)).
+		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.ofKubernetesNode),
+			builder.WithPredicates(lostOrBack)).
 		Watches(&corev1.Pod{}, byLabel).
 		WatchesMetadata(&corev1.Secret{}, byLabel, notCreated).
-		Watches(&corev1.PersistentVolumeClaim{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
-			return []reconcile.Request{r.ofClaim(o.GetName())}
-		}), notCreated).
+		Watches(&corev1.PersistentVolumeClaim{},
+			handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []reconcile.Request {
+				return []reconcile.Request{r.ofClaim(o.GetName())}
+			}), notCreated).
 		WatchesRawSource(source.Channel(changes, &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: 16}).
 		Complete(r)
@@ -135,7 +139,8 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {
-		r.Events.Eventf(i, nil, corev1.EventTypeNormal, "ATXPublished", "Publish", "ATX published in epoch %d, with weight %d", i.Status.Epoch, i.Status.Weight)
+		r.Events.Eventf(i, nil, corev1.EventTypeNormal,
+			"ATXPublished", "Publish", "ATX published in epoch %d, with weight %d", i.Status.Epoch, i.Status.Weight)
 	}
 	if err == nil && result.IsZero() && pod.DeletionTimestamp != nil {
 		result.RequeueAfter = lostAfter // a lost Kubernetes node causes no more events
@@ -149,7 +154,9 @@ func (r *reconciler) checkPool(ctx context.Context, i *api.Identity) error {
 		return err
 	}
 	if pool.Spec.Release != r.Release {
-		return cluster.Problem("PoolNotFound", "release %s has no WorkerPool %s, so nothing is initialized or proved; create it, or change spec.pool", r.Release, i.Spec.Pool)
+		return cluster.Problem("PoolNotFound",
+			"release %s has no WorkerPool %s, so nothing is initialized or proved; create it, or change spec.pool",
+			r.Release, i.Spec.Pool)
 	}
 	return nil
 }

@@ -32,9 +32,11 @@ func (r *reconciler) checkKubernetesNode(ctx context.Context, i *api.Identity, w
 		return nil
 	}
 	var m corev1.Node
-	if err := r.Get(ctx, client.ObjectKey{Name: i.Status.KubernetesNode}, &m, client.UnsafeDisableDeepCopy); err != nil || !lost(&m) {
+	if err := r.Get(ctx, client.ObjectKey{Name: i.Status.KubernetesNode}, &m,
+		client.UnsafeDisableDeepCopy); err != nil || !lost(&m) {
 		return client.IgnoreNotFound(err)
 	}
-	return cluster.Problem("KubernetesNodeLost", "%s, which last mounted the claim %s, is not ready; repair it before the next cycle gap. "+
-		"If other Kubernetes nodes can mount the volume, turn it off and delete its Node", m.Name, i.Claim())
+	return cluster.Problem("KubernetesNodeLost",
+		"%s, which last mounted the claim %s, is not ready; repair it before the next cycle gap. "+
+			"If other Kubernetes nodes can mount the volume, turn it off and delete its Node", m.Name, i.Claim())
 }

@@ -65,7 +65,8 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 	if err := r.storeRecords(ctx, i, reply); err != nil {
 		return fmt.Errorf("store records: %w", err)
 	}
-	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire", "signing ended; no key or claim was deleted, and the Secret %s has the records", i.RecordsSecret())
+	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire",
+		"signing ended; no key or claim was deleted, and the Secret %s has the records", i.RecordsSecret())
 	return nil
 }
 
@@ -98,7 +99,8 @@ func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *p
 	secret := &corev1.Secret{ObjectMeta: retained(i, i.RecordsSecret())}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {
 		var stored struct{ Exported time.Time }
-		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil && stored.Exported.After(reply.Since.AsTime())
+		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil &&
+			stored.Exported.After(reply.Since.AsTime())
 		if !newer {
 			secret.Data = map[string][]byte{api.RecordsEntry: reply.Records}
 		}

@@ -39,7 +39,9 @@ func (r *reconciler) identify(ctx context.Context, i *api.Identity) (string, err
 	return key.NodeID().String(), nil
 }
 
-func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.Key, annotations map[string]string, err error) {
+func (r *reconciler) readKey(
+	ctx context.Context, i *api.Identity,
+) (key signing.Key, annotations map[string]string, err error) {
 	var secret corev1.Secret
 	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
 	case apierrors.IsNotFound(err):
@@ -55,14 +57,18 @@ func (r *reconciler) readKey(ctx context.Context, i *api.Identity) (key signing.
 
 // retainKey gives the Secret of an imported key the label by which backups find it.
 func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
-	if r.cache.Get(ctx, r.Key(i.KeySecret()), &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}}) == nil {
+	if r.cache.Get(ctx, r.Key(i.KeySecret()), &metav1.PartialObjectMetadata{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
+	}) == nil {
 		return nil
 	}
 	var secret corev1.Secret
 	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
 	case apierrors.IsNotFound(err):
-		return cluster.Problem("KeyMissing", "the Secret %s was deleted, so backups lack the key; the node still signs. "+
-			"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox", i.KeySecret(), api.KeyEntry, i.Name)
+		return cluster.Problem("KeyMissing",
+			"the Secret %s was deleted, so backups lack the key; the node still signs. "+
+				"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox", i.KeySecret(),
+			api.KeyEntry, i.Name)
 	case err != nil, secret.Labels[api.LabelIdentity] == i.Name:
 		return err
 	}
@@ -74,7 +80,8 @@ func keyMissing(err error) bool { return errors.Is(err, errNoSecret) || errors.I
 
 func keyProblem(i *api.Identity, err error) error {
 	if keyMissing(err) {
-		return cluster.Problem("KeyMissing", "the Secret %s %v; create it with --from-file=%s=FILE.key", i.KeySecret(), err, api.KeyEntry)
+		return cluster.Problem("KeyMissing", "the Secret %s %v; create it with --from-file=%s=FILE.key",
+			i.KeySecret(), err, api.KeyEntry)
 	}
 	return err
 }
@@ -86,7 +93,8 @@ func (r *reconciler) readRecords(ctx context.Context, i *api.Identity) ([]byte, 
 		return nil, client.IgnoreNotFound(err)
 	}
 	if len(secret.Data[api.RecordsEntry]) == 0 {
-		return nil, cluster.Problem("RecordsMissing", "the Secret %s has no records; create it with --from-file=%s=FILE", secret.Name, api.RecordsEntry)
+		return nil, cluster.Problem("RecordsMissing",
+			"the Secret %s has no records; create it with --from-file=%s=FILE", secret.Name, api.RecordsEntry)
 	}
 	return secret.Data[api.RecordsEntry], nil
 }

@@ -62,9 +62,11 @@ func nodeProblem(row *node.Identity) error {
 	case row.DataError != "":
 		return cluster.Problem("DataUnavailable", "%s", row.DataError)
 	case row.TaskError != "":
-		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if it is full", row.TaskError, row.Volume)
+		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if "+
+			"it is full", row.TaskError, row.Volume)
 	case row.State == node.StateStopped:
-		return cluster.Problem("Stopped", "smeshing is stopped on this node; start it with StartSmeshing of the private API")
+		return cluster.Problem("Stopped",
+			"smeshing is stopped on this node; start it with StartSmeshing of the private API")
 	case row.Failure != "":
 		return cluster.Problem("AttemptFailed", "%s", row.Failure)
 	}
@@ -76,7 +78,8 @@ func quarantineProblem(row *node.Identity) error {
 	if row.Quarantine == 0 {
 		return nil
 	}
-	return cluster.Problem(api.Quarantined, "its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
+	return cluster.Problem(api.Quarantined,
+		"its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
 		row.Quarantine+1, row.QuarantineEnds.Format(time.RFC3339))
 }
 
@@ -89,16 +92,20 @@ func workerProblem(pod *corev1.Pod, now time.Time) error {
 		if now.Sub(end.Time) < lostAfter {
 			return nil
 		}
-		return cluster.Problem("KubernetesNodeLost", "pod %s does not end; repair %s, or turn it off and give it the taint %s", pod.Name, pod.Spec.NodeName, corev1.TaintNodeOutOfService)
+		return cluster.Problem("KubernetesNodeLost",
+			"pod %s does not end; repair %s, or turn it off and give it the taint %s",
+			pod.Name, pod.Spec.NodeName, corev1.TaintNodeOutOfService)
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type != corev1.PodScheduled || c.Reason != corev1.PodReasonUnschedulable {
 			continue
 		}
 		if cluster.LowPriority(pod) {
-			return cluster.Progress(api.WaitingForKubernetesNode, "pod %s is next when there is room: %s", pod.Name, c.Message)
+			return cluster.Progress(api.WaitingForKubernetesNode, "pod %s is next when there is room: %s",
+				pod.Name, c.Message)
 		}
-		return cluster.Problem("Unschedulable", "the proof needs room for pod %s on a Kubernetes node with its volume: %s", pod.Name, c.Message)
+		return cluster.Problem("Unschedulable",
+			"the proof needs room for pod %s on a Kubernetes node with its volume: %s", pod.Name, c.Message)
 	}
 	if why := cluster.Failing(pod); why != "" {
 		return cluster.Problem("WorkerFailed", "%s", why)

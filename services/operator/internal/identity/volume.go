@@ -23,7 +23,8 @@ func (r *reconciler) claim(ctx context.Context, i *api.Identity, s *node.Snapsho
 	case missing && !s.Identities[i.Status.ID].Begun:
 		return client.IgnoreAlreadyExists(r.Create(ctx, newClaim(i, s.Status.GetUnitBytes())))
 	case missing, claim.DeletionTimestamp != nil, claim.Status.Phase == corev1.ClaimLost:
-		return cluster.Problem("VolumeLost", "the claim %s or its volume was deleted; create a claim of that name with the PoST data, or an empty one to initialize again", i.Claim())
+		return cluster.Problem("VolumeLost", "the claim %s or its volume was deleted; "+
+			"create a claim of that name with the PoST data, or an empty one to initialize again", i.Claim())
 	}
 	return err
 }
@@ -37,9 +38,12 @@ func newClaim(i *api.Identity, unitBytes uint64) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: meta,
 		Spec: corev1.PersistentVolumeClaimSpec{
-			AccessModes: []corev1.PersistentVolumeAccessMode{i.Spec.Volume.AccessMode}, StorageClassName: i.Spec.Volume.StorageClass,
+			AccessModes:      []corev1.PersistentVolumeAccessMode{i.Spec.Volume.AccessMode},
+			StorageClassName: i.Spec.Volume.StorageClass,
 			Resources: corev1.VolumeResourceRequirements{
-				Requests: corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(mebibytes<<20, resource.BinarySI)},
+				Requests: corev1.ResourceList{
+					corev1.ResourceStorage: *resource.NewQuantity(mebibytes<<20, resource.BinarySI),
+				},
 			},
 		},
 	}

@@ -38,7 +38,8 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 		return reconcile.Result{}, nil
 	}
 	var list api.IdentityList
-	if err := r.List(ctx, &list, client.MatchingLabels{api.LabelSet: set.Name}, client.UnsafeDisableDeepCopy); err != nil {
+	if err := r.List(ctx, &list, client.MatchingLabels{api.LabelSet: set.Name},
+		client.UnsafeDisableDeepCopy); err != nil {
 		return reconcile.Result{}, err
 	}
 	members := make(map[string]*api.Identity)
@@ -49,7 +50,8 @@ func (r *reconciler) Reconcile(ctx context.Context, set *api.IdentitySet) (recon
 	}
 	old := set.DeepCopy()
 	problem := sum(set, members)
-	if _, err := r.Save(ctx, old, set, &set.Status.Conditions, cmp.Or(r.scale(ctx, set, members), problem)); err != nil {
+	if _, err := r.Save(ctx, old, set, &set.Status.Conditions,
+		cmp.Or(r.scale(ctx, set, members), problem)); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.interval}, nil
@@ -103,12 +105,18 @@ func (r *reconciler) unitsOf(ctx context.Context, set *api.IdentitySet, i *api.I
 }
 
 func owners(set *api.IdentitySet) []metav1.OwnerReference {
-	return []metav1.OwnerReference{{APIVersion: api.GroupVersion.String(), Kind: "IdentitySet", Name: set.Name, UID: set.UID, Controller: new(true)}}
+	return []metav1.OwnerReference{
+		{
+			APIVersion: api.GroupVersion.String(), Kind: "IdentitySet", Name: set.Name,
+			UID: set.UID, Controller: new(true),
+		},
+	}
 }
 
 func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name string) error {
 	if other := new(api.Identity); r.Get(ctx, r.Key(name), other) == nil && !metav1.IsControlledBy(other, set) {
-		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, or use another name for the set", name, api.LabelSet, set.Name)
+		return cluster.Problem("NameInUse", "the Identity %s is not of this set; give it the label %s=%s, "+
+			"or use another name for the set", name, api.LabelSet, set.Name)
 	}
 	i := &api.Identity{
 		ObjectMeta: metav1.ObjectMeta{
@@ -145,7 +153,8 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 	}
 	switch {
 	case why != nil: // the identity has the event
-		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s", s.Replicas-s.Ready, s.Replicas, first, why.Message)
+		return cluster.Progress(why.Reason, "%d of %d identities are not ready; %s: %s",
+			s.Replicas-s.Ready, s.Replicas, first, why.Message)
 	case s.Ready != set.Spec.Replicas || s.Replicas != set.Spec.Replicas:
 		return cluster.Progress("Scaling", "%d identities exist, and %d are ready", s.Replicas, s.Ready)
 	}

@@ -11,8 +11,14 @@ import (
 
 func TestSum_WaitingHidesNoProblem(t *testing.T) {
 	members := make(map[string]*api.Identity)
-	for name, reason := range map[string]string{"a": api.WaitingForKubernetesNode, "b": "VolumeLost", "c": "TaskFailed"} {
-		members[name] = &api.Identity{Status: api.IdentityStatus{Conditions: []metav1.Condition{{Type: api.Ready, Reason: reason, Message: reason}}}}
+	for name, reason := range map[string]string{
+		"a": api.WaitingForKubernetesNode, "b": "VolumeLost", "c": "TaskFailed",
+	} {
+		members[name] = &api.Identity{
+			Status: api.IdentityStatus{
+				Conditions: []metav1.Condition{{Type: api.Ready, Reason: reason, Message: reason}},
+			},
+		}
 	}
 	require.EqualError(t, sum(new(api.IdentitySet), members), "3 of 3 identities are not ready; b: VolumeLost")
 }

@@ -76,7 +76,8 @@ func compare(a, b Job) int {
 	if a.Closes.IsZero() != b.Closes.IsZero() {
 		return b.Closes.Compare(a.Closes)
 	}
-	return cmp.Or(a.Closes.Compare(b.Closes), cmp.Compare(b.Takes, a.Takes), len(a.Identity)-len(b.Identity), cmp.Compare(a.Identity, b.Identity))
+	return cmp.Or(a.Closes.Compare(b.Closes), cmp.Compare(b.Takes, a.Takes), len(a.Identity)-len(b.Identity),
+		cmp.Compare(a.Identity, b.Identity))
 }
 
 // backlogOf adds pods until some do not fit.

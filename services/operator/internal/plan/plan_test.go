@@ -36,10 +36,22 @@ func TestStart_Numbers(t *testing.T) {
 		"all in the second half":   {6 * time.Hour, repeat(60, Job{Queue: gap, Takes: takes}), 60},
 		"all without measurements": {0, repeat(60, Job{Queue: gap}), 60},
 		"none for a late PoET":     {7 * time.Hour, repeat(60, Job{Queue: gap, Blocked: true}), 0},
-		"running workers count":    {0, append(repeat(11, Job{Queue: gap, Takes: takes}), Job{Queue: gap, Takes: takes, Worker: Scheduled}), 1},
-		"blocked workers do not":   {time.Minute, []Job{{Queue: gap, Takes: takes, Worker: Scheduled, Blocked: true}, {Queue: gap, Takes: takes}}, 1},
-		"a bounded backlog":        {0, slices.Concat(repeat(99, Job{}), repeat(50, Job{Worker: Scheduled}), repeat(6, Job{Worker: Unscheduled})), backlog - 6},
-		"a full Kubernetes node":   {0, append(repeat(99, Job{Queue: full, Worker: Unscheduled}), Job{Queue: full}, Job{Queue: free}, Job{Queue: free}), 1},
+		"running workers count": {
+			0, append(repeat(11, Job{Queue: gap, Takes: takes}), Job{Queue: gap, Takes: takes, Worker: Scheduled}), 1,
+		},
+		"blocked workers do not": {
+			time.Minute, []Job{
+				{Queue: gap, Takes: takes, Worker: Scheduled, Blocked: true}, {Queue: gap, Takes: takes},
+			}, 1,
+		},
+		"a bounded backlog": {
+			0, slices.Concat(repeat(99, Job{}), repeat(50, Job{Worker: Scheduled}),
+				repeat(6, Job{Worker: Unscheduled})), backlog - 6,
+		},
+		"a full Kubernetes node": {
+			0, append(repeat(99, Job{Queue: full, Worker: Unscheduled}), Job{Queue: full}, Job{Queue: free},
+				Job{Queue: free}), 1,
+		},
 	} {
 		require.Len(t, Start(opens.Add(c.at), c.jobs), c.started, name)
 	}
@@ -64,7 +76,9 @@ func TestStart_MeetsDeadlines(t *testing.T) {
 				jobs[slices.Index(jobs, j)].Worker = Scheduled
 				ends[j.Identity] = now.Add(minutes.Draw(t, "real"))
 			}
-			jobs = slices.DeleteFunc(jobs, func(j Job) bool { return j.Worker == Scheduled && !ends[j.Identity].After(now) })
+			jobs = slices.DeleteFunc(jobs, func(j Job) bool {
+				return j.Worker == Scheduled && !ends[j.Identity].After(now)
+			})
 		}
 		require.Empty(t, jobs)
 	})

@@ -33,7 +33,8 @@ func certificateProblem(secret *corev1.Secret, now time.Time) error {
 	if cert := secret.Data[corev1.TLSCertKey]; cert != nil || lastToExpire(secret.Data["ca.crt"]) == nil {
 		pair, err := tls.X509KeyPair(cert, secret.Data[corev1.TLSPrivateKeyKey])
 		if err != nil {
-			return cluster.Problem("InvalidCertificate", "%v; the Secret %s needs tls.crt and tls.key, or an authority's ca.crt", err, secret.Name)
+			return cluster.Problem("InvalidCertificate",
+				"%v; the Secret %s needs tls.crt and tls.key, or an authority's ca.crt", err, secret.Name)
 		}
 		if now.After(pair.Leaf.NotAfter) {
 			return expired(pair.Leaf, "the Secret "+secret.Name)
@@ -57,7 +58,8 @@ func expired(c *x509.Certificate, owner string) error {
 // lastToExpire returns nil for a file without certificates. A bundle may retain an old authority beside the new one.
 func lastToExpire(file []byte) (last *x509.Certificate) {
 	for block, rest := pem.Decode(file); block != nil; block, rest = pem.Decode(rest) {
-		if c, err := x509.ParseCertificate(block.Bytes); err == nil && (last == nil || c.NotAfter.After(last.NotAfter)) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil &&
+			(last == nil || c.NotAfter.After(last.NotAfter)) {
 			last = c
 		}
 	}

@@ -47,7 +47,9 @@ func Register(m manager.Manager, c *cluster.Client, n *node.Node, cfg Config) er
 		For(&api.WorkerPool{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		// For pods whose pool was deleted while they were created, or while no operator ran.
 		Watches(&corev1.Pod{}, handler.Funcs{
-			CreateFunc: func(_ context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+			CreateFunc: func(
+				_ context.Context, e event.CreateEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request],
+			) {
 				q.AddAfter(reconcile.Request{NamespacedName: c.Key(e.Object.GetLabels()[api.LabelPool])}, n.Interval/2)
 			},
 		}).
@@ -119,12 +121,14 @@ func (p *pass) run(ctx context.Context) error {
 		return err
 	}
 	capacity := p.checkKubernetesNodes(ctx)
-	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.snapshot.Available()), capacity, p.checkCertificates(ctx), p.checkNATS())
+	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.snapshot.Available()), capacity,
+		p.checkCertificates(ctx), p.checkNATS())
 }
 
 func (p *pass) checkNATS() error {
 	if why := p.snapshot.NATSError(); why != "" {
-		return cluster.Problem("NATSDegraded", "%v; restore the NATS servers: the node publishes only while more than half of them run", why)
+		return cluster.Problem("NATSDegraded",
+			"%v; restore the NATS servers: the node publishes only while more than half of them run", why)
 	}
 	return nil
 }

@@ -69,10 +69,13 @@ func (p *pass) checkKubernetesNodes(ctx context.Context) error {
 	case status.KubernetesNodes > 0:
 		return nil
 	case candidates == 0:
-		return cluster.Problem("NoKubernetesNode", "none of %d Kubernetes nodes can initialize; compare spec.initialize and spec.tolerations with their labels, resources and taints", len(p.kubernetesNodes.Items))
+		return cluster.Problem("NoKubernetesNode", "none of %d Kubernetes nodes can initialize; "+
+			"compare spec.initialize and spec.tolerations with their labels, resources and taints",
+			len(p.kubernetesNodes.Items))
 	}
-	return cmp.Or(probing, cluster.Problem("NoDevice", "none of %d Kubernetes nodes has the OpenCL device; check spec.openCL, the driver and the runtime class. "+
-		"To probe again at once: kubectl label nodes --all %s-", candidates, p.label(labelRevision)))
+	return cmp.Or(probing, cluster.Problem("NoDevice",
+		"none of %d Kubernetes nodes has the OpenCL device; check spec.openCL, the driver and the runtime class. "+
+			"To probe again at once: kubectl label nodes --all %s-", candidates, p.label(labelRevision)))
 }
 
 // fits reports whether the pod could run on the Kubernetes node, if that was idle and had the device.
@@ -97,7 +100,8 @@ func fits(pod *corev1.Pod, m *corev1.Node) bool {
 func (p *pass) probeKubernetesNode(ctx context.Context, base *corev1.Pod, m *corev1.Node) error {
 	current := hash(base.Annotations[revision], m.Status.NodeInfo.BootID)
 	probed := p.number(m, labelProbed)
-	if m.Labels[p.label(labelRevision)] == current && (p.number(m, labelMemory) > 0 || p.now.Sub(time.Unix(probed, 0)) < probeAgain) {
+	if m.Labels[p.label(labelRevision)] == current &&
+		(p.number(m, labelMemory) > 0 || p.now.Sub(time.Unix(probed, 0)) < probeAgain) {
 		return nil
 	}
 	name := p.pool.Name + "-probe-" + hash(m.Name, current, probed)
@@ -124,7 +128,8 @@ func (p *pass) result(pod *corev1.Pod) map[string]string {
 	}
 	found, err := parseProviders(output, uint32(p.pool.Spec.OpenCL.Device))
 	if err != nil {
-		p.Events.Eventf(&p.pool, pod, corev1.EventTypeWarning, "ProbeFailed", "Probe", "%s is not used until the next probe; this one ended with: %.200s", pod.Spec.NodeName, output)
+		p.Events.Eventf(&p.pool, pod, corev1.EventTypeWarning, "ProbeFailed", "Probe",
+			"%s is not used until the next probe; this one ended with: %.200s", pod.Spec.NodeName, output)
 		return make(map[string]string)
 	}
 	return found

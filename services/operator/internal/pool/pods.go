@@ -39,8 +39,10 @@ func (p *pass) base(role string, w *api.Workers) *corev1.Pod {
 	t := p.template.Template.DeepCopy()
 	pod := &corev1.Pod{Spec: t.Spec, ObjectMeta: metav1.ObjectMeta{
 		Namespace: p.Namespace, Annotations: t.Annotations,
-		Labels:          labels.Merge(t.Labels, labels.Set{api.LabelPool: p.pool.Name, api.LabelRole: role}),
-		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "PodTemplate", Name: p.template.Name, UID: p.template.UID, Controller: new(true)}},
+		Labels: labels.Merge(t.Labels, labels.Set{api.LabelPool: p.pool.Name, api.LabelRole: role}),
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "v1", Kind: "PodTemplate", Name: p.template.Name, UID: p.template.UID, Controller: new(true)},
+		},
 	}}
 	pod.Spec.NodeSelector = labels.Merge(pod.Spec.NodeSelector, w.NodeSelector)
 	pod.Spec.Tolerations = append(pod.Spec.Tolerations, p.pool.Spec.Tolerations...)
@@ -62,20 +64,31 @@ func (p *pass) initializer() *corev1.Pod {
 	if cl := p.pool.Spec.OpenCL; cl != nil {
 		c.Image = cmp.Or(cl.Image, p.cfg.OpenCLImage)
 		c.Args = append(c.Args, fmt.Sprintf("--smeshing-opts-provider=%d", cl.Device))
-		pod.Spec.Affinity.NodeAffinity = affinity(corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
-			{Key: p.label(labelMemory), Operator: corev1.NodeSelectorOpGt, Values: []string{strconv.FormatInt(p.minMemory()-1, 10)}},
-		}})
+		pod.Spec.Affinity.NodeAffinity = affinity(
+			corev1.NodeSelectorTerm{MatchExpressions: []corev1.NodeSelectorRequirement{
+				{
+					Key: p.label(labelMemory), Operator: corev1.NodeSelectorOpGt, Values: []string{
+						strconv.FormatInt(p.minMemory()-1, 10),
+					},
+				},
+			}})
 	}
 	if len(extended(pod)) == 0 { // nothing else prevents that two share a device
-		pod.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
-			{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: pod.Labels}},
-		}}
+		pod.Spec.Affinity.PodAntiAffinity = &corev1.PodAntiAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
+				{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: pod.Labels}},
+			},
+		}
 	}
 	return withRevision(pod)
 }
 
 func affinity(term corev1.NodeSelectorTerm) *corev1.NodeAffinity {
-	return &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{term}}}
+	return &corev1.NodeAffinity{
+		RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
+			NodeSelectorTerms: []corev1.NodeSelectorTerm{term},
+		},
+	}
 }
 
 // extended returns the resources of device plugins that a pod needs.
@@ -97,8 +110,12 @@ func (p *pass) worker(base *corev1.Pod, i *api.Identity, job *plan.Job) *corev1.
 	}
 	c := &pod.Spec.Containers[0]
 	c.Args = append(c.Args, "--post-volume="+i.Claim())
-	pod.Spec.Volumes = append(slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.Name == "data" }), corev1.Volume{
-		Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: i.Claim()}},
+	pod.Spec.Volumes = append(slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
+		return v.Name == "data"
+	}), corev1.Volume{
+		Name: "data", VolumeSource: corev1.VolumeSource{
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: i.Claim()},
+		},
 	})
 	return pod
 }
@@ -108,9 +125,10 @@ func probe(initializer *corev1.Pod, name, kubernetesNode string) *corev1.Pod {
 	pod := initializer.DeepCopy()
 	pod.Name, pod.Labels[api.LabelRole], pod.Spec.RestartPolicy = name, roleProbe, corev1.RestartPolicyNever
 	pod.Spec.ActiveDeadlineSeconds = new(int64(600)) // drivers can hang
-	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity(corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{
-		{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{kubernetesNode}},
-	}})}
+	pod.Spec.Affinity = &corev1.Affinity{NodeAffinity: affinity(
+		corev1.NodeSelectorTerm{MatchFields: []corev1.NodeSelectorRequirement{
+			{Key: metav1.ObjectNameField, Operator: corev1.NodeSelectorOpIn, Values: []string{kubernetesNode}},
+		}})}
 	for n := range pod.Spec.Volumes {
 		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
 	}

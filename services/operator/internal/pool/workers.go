@@ -88,7 +88,8 @@ func (p *pass) retain(pod, base *corev1.Pod, job *plan.Job) plan.Worker {
 	}
 	urgent := !job.GivesWay()
 	// A proof is not interrupted for an upgrade, and does not wait with a low priority.
-	proving := urgent && pod.Labels[api.LabelRole] == roleProve && pod.Status.Phase == corev1.PodRunning && cluster.Failing(pod) == ""
+	proving := urgent && pod.Labels[api.LabelRole] == roleProve && pod.Status.Phase == corev1.PodRunning &&
+		cluster.Failing(pod) == ""
 	current := pod.Annotations[revision] == base.Annotations[revision] && !(urgent && cluster.LowPriority(pod))
 	if (proving || current) && !ended(pod) {
 		delete(p.unneeded, pod.Name)

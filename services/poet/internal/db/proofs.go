@@ -25,7 +25,8 @@ type Server struct {
 // Claim returns the identity of the PoET. The first call stores offer and schedule; later
 // ones return what is stored, or ErrSchedule if schedule differs.
 func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Server, error) {
-	_, err := db.Exec(ctx, `INSERT INTO server (seed, pow_challenge, schedule) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
+	_, err := db.Exec(ctx,
+		`INSERT INTO server (seed, pow_challenge, schedule) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING`,
 		offer.Key.Seed(), offer.PowChallenge, schedule)
 	if err != nil {
 		return Server{}, fmt.Errorf("write server identity: %w", err)
@@ -33,7 +34,8 @@ func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Se
 	var seed []byte
 	var stored string
 	var s Server
-	if err := db.QueryRow(ctx, `SELECT seed, pow_challenge, schedule FROM server`).Scan(&seed, &s.PowChallenge, &stored); err != nil {
+	if err := db.QueryRow(ctx, `SELECT seed, pow_challenge, schedule FROM server`).Scan(&seed, &s.PowChallenge,
+		&stored); err != nil {
 		return Server{}, fmt.Errorf("read server identity: %w", err)
 	}
 	if stored != schedule {
@@ -46,7 +48,8 @@ func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Se
 // SaveProof stores the proof of a finished round. A repeat changes nothing.
 func SaveProof(ctx context.Context, db *store.DB, term lease.Leadership, round uint32, r *poet.ProofRecord) error {
 	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `INSERT INTO proofs (round, record, root, leaves) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING`,
+		_, err := tx.Exec(ctx,
+			`INSERT INTO proofs (round, record, root, leaves) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING`,
 			int64(round), r.Encode(), r.Proof.Root, int64(r.Proof.LeafCount))
 		return err
 	})

@@ -15,7 +15,9 @@ var registerSQL = statement("register")
 // Register stores registrations of an open round. accepted reports for each whether the
 // round has exactly this one: an identity that registered another challenge before
 // retains that. fresh counts the new ones. The error is ErrClosed for a closed round.
-func Register(ctx context.Context, db *store.DB, round uint32, list []poet.Registration) (accepted []bool, fresh int, err error) {
+func Register(
+	ctx context.Context, db *store.DB, round uint32, list []poet.Registration,
+) (accepted []bool, fresh int, err error) {
 	accepted = make([]bool, len(list))
 	err = store.RetryTx(ctx, db, func(tx pgx.Tx) error {
 		var open int
@@ -64,7 +66,8 @@ func readBack(ctx context.Context, tx pgx.Tx, round uint32, list []poet.Registra
 // Members returns the number of registrations of a round.
 func Members(ctx context.Context, db *store.DB, round uint32) (uint64, error) {
 	var n int64
-	if err := db.QueryRow(ctx, `SELECT count(*) FROM registrations WHERE round = $1`, int64(round)).Scan(&n); err != nil {
+	if err := db.QueryRow(ctx, `SELECT count(*) FROM registrations WHERE round = $1`, int64(round)).
+		Scan(&n); err != nil {
 		return 0, fmt.Errorf("count registrations of round %d: %w", round, err)
 	}
 	return uint64(n), nil

@@ -30,7 +30,8 @@ func Open(ctx context.Context, db *store.DB, round uint32) error {
 // Newest returns the newest round; ok is false if there is none.
 func Newest(ctx context.Context, db *store.DB) (round uint32, closed, ok bool, err error) {
 	var number int64
-	err = db.QueryRow(ctx, `SELECT round, closed_at IS NOT NULL FROM rounds ORDER BY round DESC LIMIT 1`).Scan(&number, &closed)
+	err = db.QueryRow(ctx, `SELECT round, closed_at IS NOT NULL FROM rounds ORDER BY round DESC LIMIT 1`).Scan(&number,
+		&closed)
 	if store.NotFound(err) {
 		return 0, false, false, nil
 	}

@@ -104,7 +104,8 @@ func (r *Registry) write(ctx context.Context, batch []*entry) {
 	defer watcher.Stop()
 	watcher.Go(func() error { return awaitLeaving(ctx, batch) })
 	round := batch[0].round
-	accepted, fresh, err := db.Register(ctx, r.db, round, store.Column(batch, func(e **entry) poet.Registration { return (*e).Registration }))
+	accepted, fresh, err := db.Register(ctx, r.db, round,
+		store.Column(batch, func(e **entry) poet.Registration { return (*e).Registration }))
 	if errors.Is(err, db.ErrClosed) {
 		err = r.reopen(ctx, round)
 	}

@@ -47,7 +47,9 @@ type Worker struct {
 }
 
 // New returns a worker. It calls proved after each published proof.
-func New(cfg Config, key ed25519.PublicKey, database *store.DB, log *slog.Logger, now func() time.Time, proved func()) *Worker {
+func New(
+	cfg Config, key ed25519.PublicKey, database *store.DB, log *slog.Logger, now func() time.Time, proved func(),
+) *Worker {
 	return &Worker{cfg: cfg, key: key, db: database, log: log, now: now, proved: proved}
 }
 
@@ -166,10 +168,12 @@ func (w *Worker) work(ctx context.Context, term lease.Leadership, c db.Closed) e
 		return fmt.Errorf("round %d: %w", c.Round, err)
 	}
 	round, err := roundstore.Open(files, roundstore.Config{
-		Statement: c.Statement, StoredLayer: w.cfg.StoredLayer, CheckpointEvery: checkpointEvery(w.cfg.Schedule.RoundDuration()),
+		Statement:   c.Statement,
+		StoredLayer: w.cfg.StoredLayer, CheckpointEvery: checkpointEvery(w.cfg.Schedule.RoundDuration()),
 	})
 	if errors.Is(err, roundstore.ErrLost) || errors.Is(err, roundstore.ErrOtherRound) {
-		w.log.Error("round lost: its files are damaged; they are left for inspection", "round", c.Round, "dir", dir, "err", err)
+		w.log.Error("round lost: its files are damaged; they are left for inspection", "round", c.Round, "dir", dir,
+			"err", err)
 		return db.Skip(ctx, w.db, term, c.Round, err.Error())
 	}
 	if err != nil {

@@ -36,21 +36,22 @@ func WriteAccountsTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) er
 	if len(accounts) == 0 {
 		return nil
 	}
-	return copyTx(ctx, tx, copyAccountsSQL, ascending(accounts, func(a *wire.Account) []byte { return a.Address[:] }), func(r *rowBuffer, i int) error {
-		a := &accounts[i]
-		r.row(6)
-		r.bytes(a.Address[:])
-		r.bigint(uint64(a.Layer))
-		r.bigint(a.Balance)
-		r.bigint(a.NextNonce)
-		if a.TemplateAddress == nil {
-			r.null()
-		} else {
-			r.bytes(a.TemplateAddress[:])
-		}
-		r.bytes(a.State)
-		return nil
-	})
+	return copyTx(ctx, tx, copyAccountsSQL, ascending(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
+		func(r *rowBuffer, i int) error {
+			a := &accounts[i]
+			r.row(6)
+			r.bytes(a.Address[:])
+			r.bigint(uint64(a.Layer))
+			r.bigint(a.Balance)
+			r.bigint(a.NextNonce)
+			if a.TemplateAddress == nil {
+				r.null()
+			} else {
+				r.bytes(a.TemplateAddress[:])
+			}
+			r.bytes(a.State)
+			return nil
+		})
 }
 
 // WriteEffectsTx adds the effects of a layer, except its marker.
@@ -79,21 +80,22 @@ func writeResultsTx(ctx context.Context, tx pgx.Tx, executed []vm.Executed) erro
 	if len(executed) == 0 {
 		return nil
 	}
-	return copyTx(ctx, tx, copyResultsSQL, ascending(executed, func(x *vm.Executed) []byte { return x.ID[:] }), func(r *rowBuffer, i int) error {
-		x := &executed[i]
-		r.row(6)
-		r.bytes(x.ID[:])
-		r.bigint(uint64(x.Result.Layer))
-		r.bytes(x.Result.Block[:])
-		if err := r.encoded(func(b []byte) ([]byte, error) { return codec.Append(b, &x.Header) }); err != nil {
-			return err
-		}
-		if err := r.encoded(func(b []byte) ([]byte, error) { return codec.Append(b, &x.Result) }); err != nil {
-			return err
-		}
-		r.array(len(x.Result.Addresses), func(i int) []byte { return x.Result.Addresses[i][:] })
-		return nil
-	})
+	return copyTx(ctx, tx, copyResultsSQL, ascending(executed, func(x *vm.Executed) []byte { return x.ID[:] }),
+		func(r *rowBuffer, i int) error {
+			x := &executed[i]
+			r.row(6)
+			r.bytes(x.ID[:])
+			r.bigint(uint64(x.Result.Layer))
+			r.bytes(x.Result.Block[:])
+			if err := r.encoded(func(b []byte) ([]byte, error) { return codec.Append(b, &x.Header) }); err != nil {
+				return err
+			}
+			if err := r.encoded(func(b []byte) ([]byte, error) { return codec.Append(b, &x.Result) }); err != nil {
+				return err
+			}
+			r.array(len(x.Result.Addresses), func(i int) []byte { return x.Result.Addresses[i][:] })
+			return nil
+		})
 }
 
 // ascending returns the indices of rows in the order of their keys: inserting into an

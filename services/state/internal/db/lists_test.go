@@ -35,8 +35,10 @@ func TestLists_PagesArePartsOfTheList(t *testing.T) {
 	url := storetest.URL(t, service.Schema())
 	d := storetest.Open(t, url, "state")
 	rapid.Check(t, func(t *rapid.T) {
-		_, err := d.Exec(context.Background(), `DELETE FROM accounts; DELETE FROM rewards; DELETE FROM results; DELETE FROM transactions;
-			DELETE FROM waiting; DELETE FROM layers; DELETE FROM newest; DELETE FROM touches; UPDATE listed SET layer = -1`)
+		_, err := d.Exec(context.Background(),
+			`DELETE FROM accounts; DELETE FROM rewards; DELETE FROM results; DELETE FROM transactions;
+			DELETE FROM waiting; DELETE FROM layers; DELETE FROM newest; DELETE FROM touches; UPDATE listed
+			SET layer = -1`)
 		require.NoError(t, err)
 		h := &history{t: t, db: d, cursors: state.NewCursors()}
 		t.Repeat(map[string]func(*rapid.T){
@@ -64,10 +66,14 @@ func (h *history) apply() {
 	layer := wire.LayerID(len(h.layers))
 	e := vm.Effects{Layer: layer}
 	for _, n := range h.indices("accounts", 12) {
-		e.Accounts = append(e.Accounts, wire.Account{Layer: layer, Address: address(n), Balance: uint64(layer), State: []byte{}})
+		e.Accounts = append(e.Accounts, wire.Account{
+			Layer: layer, Address: address(n), Balance: uint64(layer), State: []byte{},
+		})
 	}
 	for _, n := range h.indices("identities", 6) {
-		e.Rewards = append(e.Rewards, wire.Reward{Layer: layer, SmesherID: wire.NodeID{byte(n)}, Coinbase: address(n % 3), TotalReward: 1})
+		e.Rewards = append(e.Rewards, wire.Reward{
+			Layer: layer, SmesherID: wire.NodeID{byte(n)}, Coinbase: address(n % 3), TotalReward: 1,
+		})
 	}
 	var stored []db.Transaction
 	for range rapid.IntRange(0, 5).Draw(h.t, "transactions") {
@@ -171,13 +177,15 @@ func (h *history) rewards() {
 	for _, e := range h.layers {
 		for _, r := range e.Rewards {
 			if r.Layer >= f.Layers.From && r.Layer <= f.Layers.To &&
-				(f.Coinbase == nil || bytes.Equal(f.Coinbase, r.Coinbase[:])) && (f.Node == nil || bytes.Equal(f.Node, r.SmesherID[:])) {
+				(f.Coinbase == nil || bytes.Equal(f.Coinbase, r.Coinbase[:])) &&
+				(f.Node == nil || bytes.Equal(f.Node, r.SmesherID[:])) {
 				all = append(all, r)
 			}
 		}
 	}
 	slices.SortFunc(all, func(a, b wire.Reward) int {
-		return cmp.Or(cmp.Compare(a.Layer, b.Layer), bytes.Compare(a.Coinbase[:], b.Coinbase[:]), bytes.Compare(a.SmesherID[:], b.SmesherID[:]))
+		return cmp.Or(cmp.Compare(a.Layer, b.Layer), bytes.Compare(a.Coinbase[:], b.Coinbase[:]),
+			bytes.Compare(a.SmesherID[:], b.SmesherID[:]))
 	})
 	if descending {
 		slices.Reverse(all)
@@ -214,7 +222,8 @@ func (h *history) transactions() {
 	for _, e := range h.layers {
 		for _, x := range e.Executed {
 			layer := x.Result.Layer
-			if (f.From == nil || layer >= *f.From && layer <= *f.To) && (f.Address == nil || slices.Contains(x.Result.Addresses, *f.Address)) {
+			if (f.From == nil || layer >= *f.From && layer <= *f.To) &&
+				(f.Address == nil || slices.Contains(x.Result.Addresses, *f.Address)) {
 				all = append(all, row{int(layer), x.ID})
 			}
 		}

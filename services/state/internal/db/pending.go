@@ -24,7 +24,9 @@ var (
 // PendingOf returns the pending transactions of accounts: verified, without a result,
 // from the account's next nonce on, in any order. Inclusions are those after the layer
 // applied.
-func PendingOf(ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID) ([]mempool.Tx, error) {
+func PendingOf(
+	ctx context.Context, q store.Querier, accounts []wire.Account, applied wire.LayerID,
+) ([]mempool.Tx, error) {
 	return pending(ctx, q, pendingOfSQL,
 		store.Column(accounts, func(a *wire.Account) []byte { return a.Address[:] }),
 		store.Column(accounts, func(a *wire.Account) int64 { return int64(a.NextNonce) }),
@@ -72,7 +74,8 @@ func Snapshots(accounts []wire.Account, pending []mempool.Tx) []mempool.Snapshot
 	}
 	for i := range out {
 		slices.SortFunc(out[i].Pending, func(a, b mempool.Tx) int {
-			return cmp.Or(cmp.Compare(a.Header.Nonce, b.Header.Nonce), cmp.Compare(a.Received, b.Received), wire.Compare(a.ID, b.ID))
+			return cmp.Or(cmp.Compare(a.Header.Nonce, b.Header.Nonce), cmp.Compare(a.Received, b.Received),
+				wire.Compare(a.ID, b.ID))
 		})
 	}
 	return out
@@ -80,7 +83,9 @@ func Snapshots(accounts []wire.Account, pending []mempool.Tx) []mempool.Snapshot
 
 // NextInclusions returns, for each transaction, the first stored block after a layer that
 // includes it.
-func NextInclusions(ctx context.Context, q store.Querier, ids []wire.TransactionID, after wire.LayerID) ([]mempool.Inclusion, error) {
+func NextInclusions(
+	ctx context.Context, q store.Querier, ids []wire.TransactionID, after wire.LayerID,
+) ([]mempool.Inclusion, error) {
 	rows, err := q.Query(ctx, nextInclusionsSQL, txKeys(ids), int64(after))
 	if err != nil {
 		return nil, fmt.Errorf("read inclusions: %w", err)

@@ -82,7 +82,9 @@ type Known struct {
 
 // KnownTransactions looks up transactions; the result has no entry for those that are not
 // stored.
-func KnownTransactions(ctx context.Context, q store.Querier, ids []wire.TransactionID) (map[wire.TransactionID]Known, error) {
+func KnownTransactions(
+	ctx context.Context, q store.Querier, ids []wire.TransactionID,
+) (map[wire.TransactionID]Known, error) {
 	out := make(map[wire.TransactionID]Known)
 	rows, err := q.Query(ctx, transactionStatesSQL, txKeys(ids))
 	if err != nil {

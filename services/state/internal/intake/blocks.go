@@ -134,6 +134,7 @@ func (stored references) check(b *wire.Block) validation.Result {
 		return validation.Result{Action: validation.Accept}
 	}
 	return validation.Result{
-		Action: validation.Ignore, Rule: ReasonMissing, Missing: missing, Detail: fmt.Sprintf("%d ATXs and transactions", len(missing)),
+		Action: validation.Ignore, Rule: ReasonMissing,
+		Missing: missing, Detail: fmt.Sprintf("%d ATXs and transactions", len(missing)),
 	}
 }

@@ -43,7 +43,8 @@ func spends(n int) ([]wire.Account, [][]byte) {
 		}
 	})
 	parallel(n, func(i int) {
-		unsigned := vm.Spend(accounts[i].Address, vm.SpendArgs{To: accounts[(i+1)%n].Address, Amount: 1000}, vm.Payload{Nonce: 1, GasPrice: 1})
+		unsigned := vm.Spend(accounts[i].Address, vm.SpendArgs{To: accounts[(i+1)%n].Address, Amount: 1000},
+			vm.Payload{Nonce: 1, GasPrice: 1})
 		signature := keys[i].SignTransaction(genesisID[:], unsigned)
 		raws[i] = append(unsigned, signature[:]...)
 	})
@@ -108,15 +109,19 @@ func benchmarkExecute(b *testing.B, accounts []wire.Account, raws [][]byte, veri
 }
 
 func newLedger(d *store.DB, observe func(string, time.Duration)) *ledger.Ledger {
-	machine := vm.New(vm.Params{BlockGasLimit: 1<<64 - 1, HRP: "sm", FirstEffectiveGenesis: 9, EffectiveGenesis: 9}, signing.NewVerifier(genesisID[:]))
+	machine := vm.New(vm.Params{BlockGasLimit: 1<<64 - 1, HRP: "sm", FirstEffectiveGenesis: 9, EffectiveGenesis: 9},
+		signing.NewVerifier(genesisID[:]))
 	return newLedgerWith(d, machine, observe, func(int) error { return nil })
 }
 
 // newLedgerWith calls fail twice in each writing transaction: with 1 at its start, with 2
 // when all rows but the event are written.
-func newLedgerWith(d *store.DB, machine *vm.Machine, observe func(string, time.Duration), fail func(int) error) *ledger.Ledger {
+func newLedgerWith(
+	d *store.DB, machine *vm.Machine, observe func(string, time.Duration), fail func(int) error,
+) *ledger.Ledger {
 	return ledger.New(ledger.Config{Machine: machine, LayersPerEpoch: 5, Accounts: 400_000}, ledger.Deps{
-		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, machine.Params().BlockGasLimit), Written: func(*vm.Effects) {}, Observe: observe,
+		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, machine.Params().BlockGasLimit),
+		Written: func(*vm.Effects) {}, Observe: observe,
 		Fence: func(context.Context, pgx.Tx) error { return fail(1) },
 		Events: func(id string, body events.Body) (contract.Outgoing, error) {
 			return contract.Outgoing{Subject: "events.state." + body.Kind(), Body: []byte(id)}, fail(2)

@@ -24,7 +24,9 @@ func newCache(accounts int) *cache {
 }
 
 // lookup adds cached accounts to out and returns the others.
-func (c *cache) lookup(addresses []wire.Address, out map[wire.Address]wire.Account) (missing []wire.Address, version uint64) {
+func (c *cache) lookup(
+	addresses []wire.Address, out map[wire.Address]wire.Account,
+) (missing []wire.Address, version uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, address := range addresses {

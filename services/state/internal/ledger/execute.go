@@ -20,7 +20,9 @@ import (
 // Execute applies a layer with a block, zero for none, and as many of the next layers as fit the same
 // transaction. It returns the marker of the last. If the first is already applied with that block,
 // it only returns its marker.
-func (l *Ledger) Execute(ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID) (db.Layer, error) {
+func (l *Ledger) Execute(
+	ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID,
+) (db.Layer, error) {
 	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		if layer <= tip.ID {
 			return l.repeated(ctx, layer, block)

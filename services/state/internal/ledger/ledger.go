@@ -119,7 +119,8 @@ func New(cfg Config, deps Deps) *Ledger {
 		layersPerEpoch: cfg.LayersPerEpoch,
 		cores:          cfg.Cores,
 		cache:          newCache(cfg.Accounts),
-		hooks:          deps.Hooks, fence: deps.Fence, events: deps.Events, observe: deps.Observe, written: deps.Written,
+		hooks:          deps.Hooks, fence: deps.Fence, events: deps.Events,
+		observe: deps.Observe, written: deps.Written,
 		lock: make(chan struct{}, 1),
 	}
 	if l.cores <= 0 {

@@ -15,7 +15,9 @@ import (
 // ExecuteOptimistic applies a layer and makes its block of the proposed transactions that
 // are effective (spec 07 §9.3). Block and layer are stored together. If the layer is
 // already applied with a block of the same proposal, it returns that block.
-func (l *Ledger) ExecuteOptimistic(ctx context.Context, proposed wire.InnerBlock) (done db.Layer, block *wire.Block, err error) {
+func (l *Ledger) ExecuteOptimistic(
+	ctx context.Context, proposed wire.InnerBlock,
+) (done db.Layer, block *wire.Block, err error) {
 	done, err = l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		layer := proposed.LayerIndex
 		if layer <= tip.ID {

@@ -60,9 +60,13 @@ func (m *model) apply(machine *vm.Machine, block *wire.Block, raws map[wire.Tran
 			}
 		}
 		for _, r := range block.Rewards {
-			in.Rewards = append(in.Rewards, rewards.Share{Smesher: wire.NodeID(r.AtxID), Coinbase: coinbaseOf(r.AtxID), Num: r.Weight.Num, Denom: r.Weight.Denom})
+			in.Rewards = append(in.Rewards, rewards.Share{
+				Smesher: wire.NodeID(r.AtxID), Coinbase: coinbaseOf(r.AtxID), Num: r.Weight.Num, Denom: r.Weight.Denom,
+			})
 		}
-		slices.SortStableFunc(in.Rewards, func(a, b rewards.Share) int { return slices.Compare(a.Coinbase[:], b.Coinbase[:]) })
+		slices.SortStableFunc(in.Rewards, func(a, b rewards.Share) int {
+			return slices.Compare(a.Coinbase[:], b.Coinbase[:])
+		})
 	}
 	effects, err := machine.Apply(in, m)
 	if err != nil {
@@ -111,7 +115,9 @@ func coinbaseOf(id wire.ATXID) (a wire.Address) {
 }
 
 func testMachine() *vm.Machine {
-	return vm.New(vm.Params{BlockGasLimit: 1_000_000, HRP: "sm", FirstEffectiveGenesis: genesisLayer, EffectiveGenesis: genesisLayer}, signing.NewVerifier(genesisID[:]))
+	return vm.New(vm.Params{
+		BlockGasLimit: 1_000_000, HRP: "sm", FirstEffectiveGenesis: genesisLayer, EffectiveGenesis: genesisLayer,
+	}, signing.NewVerifier(genesisID[:]))
 }
 
 // fixture has a database with wallets, half of them spawned, and ATXs.
@@ -125,7 +131,9 @@ type fixture struct {
 }
 
 // scheme has the schemas of the tests' databases.
-var scheme = []store.Schema{{Name: "state", Parts: []store.Part{db.Part(), db.ListsPart(), outbox.Part()}}, activationSchema}
+var scheme = []store.Schema{
+	{Name: "state", Parts: []store.Part{db.Part(), db.ListsPart(), outbox.Part()}}, activationSchema,
+}
 
 func newFixture(t testing.TB) *fixture {
 	f := &fixture{url: storetest.URL(t, scheme...), raws: map[wire.TransactionID][]byte{}}
@@ -153,8 +161,10 @@ func newFixture(t testing.TB) *fixture {
 		id[31] = byte(i / 4)
 		ids, coinbases, epochs = append(ids, id[:]), append(coinbases, coinbase[:]), append(epochs, int64(i/4))
 	}
-	_, err := activation.Exec(t.Context(), `INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received)
-		SELECT id, epoch, id, coinbase, 0, 0, 0, 0, 0 FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) AS a (id, epoch, coinbase)`, ids, epochs, coinbases)
+	_, err := activation.Exec(t.Context(),
+		`INSERT INTO atxs (id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received)
+		SELECT id, epoch, id, coinbase, 0, 0, 0, 0, 0 FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) AS a (id,
+		epoch, coinbase)`, ids, epochs, coinbases)
 	require.NoError(t, err)
 	activation.Close()
 	return f
@@ -163,13 +173,17 @@ func newFixture(t testing.TB) *fixture {
 // draw returns a signed transaction of one of the wallets; some are invalid.
 func (f *fixture) draw(t *rapid.T) []byte {
 	from := rapid.IntRange(0, len(f.wallets)-1).Draw(t, "from")
-	payload := vm.Payload{Nonce: rapid.Uint64Range(0, 12).Draw(t, "nonce"), GasPrice: rapid.SampledFrom([]uint64{0, 1, 1, 1, 2}).Draw(t, "price")}
+	payload := vm.Payload{
+		Nonce:    rapid.Uint64Range(0, 12).Draw(t, "nonce"),
+		GasPrice: rapid.SampledFrom([]uint64{0, 1, 1, 1, 2}).Draw(t, "price"),
+	}
 	var raw []byte
 	if rapid.IntRange(0, 3).Draw(t, "spawn") == 0 {
 		raw = vm.SelfSpawn(vm.Wallet, &vm.WalletArgs{PublicKey: f.keys[from].PublicKey()}, payload)
 	} else {
 		to := rapid.SampledFrom(append(slices.Clone(f.wallets), wire.Address{23: 200})).Draw(t, "to")
-		raw = vm.Spend(f.wallets[from], vm.SpendArgs{To: to, Amount: rapid.Uint64Range(0, 500_000).Draw(t, "amount")}, payload)
+		raw = vm.Spend(f.wallets[from], vm.SpendArgs{To: to, Amount: rapid.Uint64Range(0, 500_000).Draw(t, "amount")},
+			payload)
 	}
 	signature := f.keys[from].SignTransaction(genesisID[:], raw)
 	if rapid.IntRange(0, 9).Draw(t, "broken") == 0 {
@@ -197,7 +211,11 @@ func (f *fixture) drawBlock(t *rapid.T, layer wire.LayerID) *wire.Block {
 	for i := range rapid.IntRange(1, 4).Draw(t, "rewards") {
 		id := wire.ATXID{byte(i + 1)}
 		id[31] = byte(layer.Epoch(5)) - 1
-		block.Rewards = append(block.Rewards, wire.AnyReward{AtxID: id, Weight: wire.RatNum{Num: rapid.Uint64Range(1, 9).Draw(t, "num"), Denom: rapid.Uint64Range(1, 9).Draw(t, "denom")}})
+		block.Rewards = append(block.Rewards, wire.AnyReward{
+			AtxID: id, Weight: wire.RatNum{
+				Num: rapid.Uint64Range(1, 9).Draw(t, "num"), Denom: rapid.Uint64Range(1, 9).Draw(t, "denom"),
+			},
+		})
 	}
 	f.store(t, block, rows)
 	return block

@@ -25,15 +25,18 @@ type run struct {
 
 func (r *run) add(block wire.BlockID, e *vm.Effects) {
 	r.layers = append(r.layers, db.Layer{
-		ID: e.Layer, Block: block, Root: new(e.StateRoot), Executed: uint32(len(e.Executed)), Ineffective: uint32(len(e.Ineffective)),
+		ID: e.Layer, Block: block, Root: new(e.StateRoot),
+		Executed: uint32(len(e.Executed)), Ineffective: uint32(len(e.Ineffective)),
 	})
 	if len(r.layers) == 1 {
 		r.effects = *e
 		return
 	}
 	r.effects = vm.Effects{
-		Layer: e.Layer, Accounts: append(r.effects.Accounts, e.Accounts...), Rewards: append(r.effects.Rewards, e.Rewards...),
-		Executed: append(r.effects.Executed, e.Executed...), Ineffective: append(r.effects.Ineffective, e.Ineffective...),
+		Layer: e.Layer, Accounts: append(r.effects.Accounts, e.Accounts...),
+		Rewards:     append(r.effects.Rewards, e.Rewards...),
+		Executed:    append(r.effects.Executed, e.Executed...),
+		Ineffective: append(r.effects.Ineffective, e.Ineffective...),
 	}
 }
 
@@ -73,7 +76,8 @@ func runLength(blocks []*wire.Block) int {
 		for _, id := range before.TxIDs {
 			seen[id] = true
 		}
-		if b == nil || b.LayerIndex != before.LayerIndex+1 || slices.ContainsFunc(b.TxIDs, func(id wire.TransactionID) bool { return seen[id] }) {
+		if b == nil || b.LayerIndex != before.LayerIndex+1 ||
+			slices.ContainsFunc(b.TxIDs, func(id wire.TransactionID) bool { return seen[id] }) {
 			return i
 		}
 	}

@@ -91,11 +91,13 @@ func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account
 func compare(stored, expected db.Genesis) error {
 	switch {
 	case stored.ID != expected.ID:
-		return fmt.Errorf("%w: it has genesis id %v, expected %v by the configured time and extra data", ErrOtherGenesis, stored.ID, expected.ID)
+		return fmt.Errorf("%w: it has genesis id %v, expected %v by the configured time and extra data",
+			ErrOtherGenesis, stored.ID, expected.ID)
 	case stored.AccountsSum != expected.AccountsSum:
 		return fmt.Errorf("%w: its genesis accounts differ from the configured ones", ErrOtherGenesis)
 	case stored.Effective != expected.Effective:
-		return fmt.Errorf("%w: it started from layer %v, expected layer %v", ErrOtherGenesis, stored.Effective, expected.Effective)
+		return fmt.Errorf("%w: it started from layer %v, expected layer %v",
+			ErrOtherGenesis, stored.Effective, expected.Effective)
 	}
 	return nil
 }

@@ -78,7 +78,9 @@ func settled(a ledger.Application) (executed, ineffective []mempool.Settled, hea
 		if x.Header == nil {
 			continue
 		}
-		ineffective = append(ineffective, mempool.Settled{ID: x.ID, Principal: x.Header.Principal, Stored: before[x.ID]})
+		ineffective = append(ineffective, mempool.Settled{
+			ID: x.ID, Principal: x.Header.Principal, Stored: before[x.ID],
+		})
 		if before[x.ID] < mempool.WithHeader {
 			headers = append(headers, db.Header{ID: x.ID, Header: *x.Header})
 		}

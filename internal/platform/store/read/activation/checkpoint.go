@@ -45,12 +45,14 @@ func scanCheckpointATX(row pgx.Row) (a checkpoint.ATX, err error) {
 	var nodes [][]byte
 	var units []int64
 	var epoch, nonce, base, ticks, sequence, effective int64
-	if err = row.Scan(&id, &epoch, &commitment, &marriage, &nonce, &base, &ticks, &node, &sequence, &coinbase, &effective, &nodes, &units); err != nil {
+	if err = row.Scan(&id, &epoch, &commitment, &marriage, &nonce, &base, &ticks, &node, &sequence, &coinbase,
+		&effective, &nodes, &units); err != nil {
 		return a, fmt.Errorf("read atxs of a checkpoint: %w", err)
 	}
 	a = checkpoint.ATX{
 		ID: wire.ATXID(id), PublishEpoch: wire.EpochID(epoch), VRFNonce: uint64(nonce), BaseTickHeight: uint64(base),
-		TickCount: uint64(ticks), Smesher: wire.NodeID(node), Sequence: uint64(sequence), Coinbase: wire.Address(coinbase),
+		TickCount: uint64(ticks), Smesher: wire.NodeID(node),
+		Sequence: uint64(sequence), Coinbase: wire.Address(coinbase),
 		NumUnits: uint32(effective), Units: make(map[wire.NodeID]uint32, len(nodes)),
 	}
 	copy(a.Commitment[:], commitment)
@@ -72,7 +74,8 @@ func CheckpointMarriages(ctx context.Context, q store.Querier) ([]checkpoint.Mar
 		if err = row.Scan(&m.ID, &id, &m.Index, &node, &target, &signature); err != nil {
 			return m, err
 		}
-		m.ATX, m.Smesher, m.MarriedTo, m.Signature = wire.ATXID(id), wire.NodeID(node), wire.NodeID(target), wire.EdSignature(signature)
+		m.ATX, m.Smesher, m.MarriedTo, m.Signature = wire.ATXID(id), wire.NodeID(node), wire.NodeID(target),
+			wire.EdSignature(signature)
 		return m, nil
 	})
 	if err != nil {

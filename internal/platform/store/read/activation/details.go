@@ -61,7 +61,9 @@ func scanDetails(row pgx.CollectableRow) (a ATXDetails, err error) {
 
 // HonestIDs reads the ATXs that identities published in an epoch, except malicious ones. They are
 // ascending and start after an id, or at the first one if after is nil.
-func HonestIDs(ctx context.Context, q store.Querier, publish wire.EpochID, after []byte, limit int) ([]wire.ATXID, error) {
+func HonestIDs(
+	ctx context.Context, q store.Querier, publish wire.EpochID, after []byte, limit int,
+) ([]wire.ATXID, error) {
 	rows, err := q.Query(ctx, honestIDsSQL, int64(publish), append([]byte{}, after...), limit)
 	if err != nil {
 		return nil, fmt.Errorf("read honest atxs of epoch %d: %w", publish, err)

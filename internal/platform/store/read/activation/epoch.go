@@ -35,7 +35,8 @@ func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID) ([]Ep
 	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (a EpochATX, err error) {
 		var id, node []byte
 		var weight, units, nonce int64
-		if err = row.Scan(&id, &node, &weight, &units, &nonce, &a.Received, &a.ProofReceived, &a.Malicious); err != nil {
+		if err = row.Scan(&id, &node, &weight, &units, &nonce, &a.Received, &a.ProofReceived,
+			&a.Malicious); err != nil {
 			return a, err
 		}
 		a.ID, a.Node = wire.ATXID(id), wire.NodeID(node)

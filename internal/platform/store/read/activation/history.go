@@ -79,7 +79,9 @@ func LocalWeights(ctx context.Context, q store.Querier, target wire.EpochID) ([]
 
 // Coinbases reads the coinbases that single identities have instead of the node's.
 func Coinbases(ctx context.Context, q store.Querier) ([]wire.Address, error) {
-	return store.Collect(ctx, q, "coinbases", func(a *wire.Address) []any { return []any{store.Fixed(a[:])} }, coinbasesSQL)
+	return store.Collect(ctx, q, "coinbases", func(a *wire.Address) []any {
+		return []any{store.Fixed(a[:])}
+	}, coinbasesSQL)
 }
 
 // Events of incidents.
@@ -121,5 +123,6 @@ type Action struct {
 
 // Actions reads the actions before an id, descending.
 func Actions(ctx context.Context, q store.Querier, before int64, limit int) ([]Action, error) {
-	return store.Collect(ctx, q, "actions", func(a *Action) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} }, actionsSQL, before, limit)
+	return store.Collect(ctx, q, "actions", func(a *Action) []any { return []any{&a.ID, &a.At, &a.Request, &a.Result} },
+		actionsSQL, before, limit)
 }

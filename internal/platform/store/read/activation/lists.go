@@ -61,7 +61,9 @@ type atxList struct {
 
 // ListATXs lists ATXs by publish epoch, then id. With cursors it must run in a
 // repeatable-read transaction.
-func ListATXs(ctx context.Context, q store.Querier, f ATXFilter, cursors Cursors, limit, offset int64) ([]Listed, error) {
+func ListATXs(
+	ctx context.Context, q store.Querier, f ATXFilter, cursors Cursors, limit, offset int64,
+) ([]Listed, error) {
 	if cursors == nil || f.After != nil || f.IDs != nil || f.Nodes != nil {
 		return atxsAfter(ctx, q, f, limit, offset)
 	}
@@ -114,7 +116,8 @@ func scanListed(row pgx.CollectableRow) (a Listed, err error) {
 		return a, err
 	}
 	return Listed{
-		ID: wire.ATXID(id), Node: wire.NodeID(node), PublishEpoch: wire.EpochID(epoch), Coinbase: wire.Address(coinbase),
+		ID: wire.ATXID(id), Node: wire.NodeID(node),
+		PublishEpoch: wire.EpochID(epoch), Coinbase: wire.Address(coinbase),
 		Weight: uint64(weight), Height: uint64(base) + uint64(ticks), Units: uint32(units),
 	}, nil
 }
@@ -160,7 +163,9 @@ type ProofFilter struct {
 
 // ListProofs lists malfeasance proofs by identity. With cursors it must run in a
 // repeatable-read transaction.
-func ListProofs(ctx context.Context, q store.Querier, f ProofFilter, cursors ProofCursors, limit, offset int64) ([]Evidence, error) {
+func ListProofs(
+	ctx context.Context, q store.Querier, f ProofFilter, cursors ProofCursors, limit, offset int64,
+) ([]Evidence, error) {
 	if cursors == nil || f.After != nil || f.Nodes != nil {
 		return proofsFrom(ctx, q, f, limit, offset)
 	}
@@ -170,10 +175,11 @@ func ListProofs(ctx context.Context, q store.Querier, f ProofFilter, cursors Pro
 		return nil, fmt.Errorf("read last proof of malfeasance: %w", err)
 	}
 	key := func(e *Evidence) wire.NodeID { return e.Node }
-	return pagecache.Read(cursors, struct{}{}, last, offset, key, func(after *wire.NodeID, skip int64) ([]Evidence, error) {
-		f.After = after
-		return proofsFrom(ctx, q, f, limit, skip)
-	})
+	return pagecache.Read(cursors, struct{}{}, last, offset, key,
+		func(after *wire.NodeID, skip int64) ([]Evidence, error) {
+			f.After = after
+			return proofsFrom(ctx, q, f, limit, skip)
+		})
 }
 
 func proofsFrom(ctx context.Context, q store.Querier, f ProofFilter, limit, offset int64) ([]Evidence, error) {

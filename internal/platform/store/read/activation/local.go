@@ -61,7 +61,8 @@ func DataOf(ctx context.Context, q store.Querier, node wire.NodeID) (d Data, ok 
 	var failed bool
 	var input []byte
 	var missing string
-	err = q.QueryRow(ctx, dataOfSQL, node[:]).Scan(&units, &d.Complete, &d.Begun, &labels, &failed, &d.Trouble, &input, &missing)
+	err = q.QueryRow(ctx, dataOfSQL, node[:]).Scan(&units, &d.Complete, &d.Begun, &labels, &failed, &d.Trouble,
+		&input, &missing)
 	if store.NotFound(err) {
 		return d, false, nil
 	}

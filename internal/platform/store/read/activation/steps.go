@@ -89,7 +89,8 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (s IdentityStep, err error) {
 		var node []byte
 		var publish, until, units int64
-		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Message, &s.Since, &s.Remote, &s.Connected, &units, &s.Unavailable); err != nil {
+		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Message, &s.Since, &s.Remote, &s.Connected,
+			&units, &s.Unavailable); err != nil {
 			return s, err
 		}
 		s.Node, s.Publish, s.Units = wire.NodeID(node), wire.EpochID(publish), uint32(units)

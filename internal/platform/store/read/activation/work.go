@@ -43,7 +43,8 @@ func (t *Task) Cancelled() bool { return t.State == contract.TaskRefused && t.Er
 
 func (t *Task) columns() []any {
 	return []any{
-		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units, store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
+		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units,
+		store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
 		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed,
 	}
 }
@@ -67,7 +68,9 @@ type Worker struct {
 
 // Workers reads the post-workers that run or were lost, sorted by place.
 func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
-	return store.Collect(ctx, q, "workers", func(w *Worker) []any { return []any{&w.WorkerReport, &w.Seen} }, workersSQL)
+	return store.Collect(ctx, q, "workers", func(w *Worker) []any {
+		return []any{&w.WorkerReport, &w.Seen}
+	}, workersSQL)
 }
 
 // Disk is a disk of post-workers.

@@ -69,9 +69,10 @@ func Layers(ctx context.Context, q store.Querier, from, to wire.LayerID, p Page)
 		return nil, fmt.Errorf("read version of layers: %w", err)
 	}
 	key := func(l *Layer) wire.LayerID { return l.ID }
-	found, err := pagecache.ReadRuns(p.Cursors, list, version, p.Offset, key, func(after *wire.LayerID, skip int64) ([]Layer, error) {
-		return list.behind(after).page(ctx, q, p.Limit+1, skip)
-	})
+	found, err := pagecache.ReadRuns(p.Cursors, list, version, p.Offset, key,
+		func(after *wire.LayerID, skip int64) ([]Layer, error) {
+			return list.behind(after).page(ctx, q, p.Limit+1, skip)
+		})
 	return found[:min(int64(len(found)), p.Limit)], err
 }
 
@@ -92,7 +93,8 @@ func (l layerList) page(ctx context.Context, q store.Querier, limit, offset int6
 	if l.descending {
 		sql = layersDescSQL
 	}
-	rows, err := q.Query(ctx, sql, pgx.QueryExecModeCacheDescribe, int64(l.from), int64(l.to), limit, min(offset, maxOffset))
+	rows, err := q.Query(ctx, sql, pgx.QueryExecModeCacheDescribe, int64(l.from), int64(l.to), limit,
+		min(offset, maxOffset))
 	if err != nil {
 		return nil, fmt.Errorf("read layers: %w", err)
 	}

@@ -22,7 +22,8 @@ type Signs struct {
 
 // Read reads the signs of life in an epoch.
 func Read(ctx context.Context, q store.Querier, epoch wire.EpochID) (s Signs, err error) {
-	if err := q.QueryRow(ctx, signsSQL, int64(epoch)).Scan(&s.Consensus, &s.State, &s.PoET, &s.Activation, &s.Worker, &s.Beacon, &s.Now); err != nil {
+	if err := q.QueryRow(ctx, signsSQL, int64(epoch)).Scan(&s.Consensus, &s.State, &s.PoET, &s.Activation, &s.Worker,
+		&s.Beacon, &s.Now); err != nil {
 		return s, fmt.Errorf("read signs of life: %w", err)
 	}
 	return s, nil

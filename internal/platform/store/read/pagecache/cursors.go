@@ -59,7 +59,8 @@ func ReadRuns[L, K comparable, T any](
 
 // cached reads a page and caches the key of its last row before end, if there is one.
 func cached[L comparable, K, T any](
-	c *Cursors[L, K], list L, version, offset int64, key func(*T) K, read func(after *K, skip int64) ([]T, error), end func(page []T) int,
+	c *Cursors[L, K], list L, version, offset int64, key func(*T) K, read func(after *K, skip int64) ([]T, error),
+	end func(page []T) int,
 ) ([]T, error) {
 	if c == nil {
 		return read(nil, offset)

@@ -31,11 +31,12 @@ func TestRead_MatchesUncachedPages(t *testing.T) {
 		for range rapid.IntRange(1, 400).Draw(t, "pages") {
 			version += rapid.Int64Range(-1, 1).Draw(t, "change") * rapid.Int64Range(0, 1).Draw(t, "changes")
 			filter, offset := rapid.IntRange(1, 400).Draw(t, "filter"), rapid.Int64Range(0, 2000).Draw(t, "offset")
-			got, err := pagecache.Read(cursors, filter, version, offset, func(v *int) int { return *v }, func(after *int, skip int64) ([]int, error) {
-				require.GreaterOrEqual(t, skip, int64(0))
-				page := numbers(filter, version, after, skip)
-				return page, nil
-			})
+			got, err := pagecache.Read(cursors, filter, version, offset, func(v *int) int { return *v },
+				func(after *int, skip int64) ([]int, error) {
+					require.GreaterOrEqual(t, skip, int64(0))
+					page := numbers(filter, version, after, skip)
+					return page, nil
+				})
 			require.NoError(t, err)
 			expected := numbers(filter, version, nil, offset)
 			require.Equal(t, expected, got)
@@ -49,13 +50,14 @@ func TestRead_SkipsNothingTwice(t *testing.T) {
 	for page := range int64(100) {
 		for client := range int64(20) {
 			start := client * 5000
-			_, err := pagecache.Read(cursors, 1, 7, start+page*10, func(v *int) int { return *v }, func(after *int, skip int64) ([]int, error) {
-				if page > 0 {
-					require.Zero(t, skip)
-				}
-				found := numbers(1, 7, after, skip)
-				return found, nil
-			})
+			_, err := pagecache.Read(cursors, 1, 7, start+page*10, func(v *int) int { return *v },
+				func(after *int, skip int64) ([]int, error) {
+					if page > 0 {
+						require.Zero(t, skip)
+					}
+					found := numbers(1, 7, after, skip)
+					return found, nil
+				})
 			require.NoError(t, err)
 		}
 	}
@@ -82,9 +84,10 @@ func TestReadRuns_MatchesUncachedPages(t *testing.T) {
 		rows, cursors := repeating(t), pagecache.New[int, int]()
 		for range rapid.IntRange(1, 50).Draw(t, "pages") {
 			offset, limit := rapid.Int64Range(0, 110).Draw(t, "offset"), rapid.Int64Range(1, 10).Draw(t, "limit")
-			got, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v }, func(after *int, skip int64) ([]int, error) {
-				return behind(rows, after, skip, limit), nil
-			})
+			got, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v },
+				func(after *int, skip int64) ([]int, error) {
+					return behind(rows, after, skip, limit), nil
+				})
 			require.NoError(t, err)
 			require.Equal(t, behind(rows, nil, offset, limit), got)
 		}
@@ -98,10 +101,11 @@ func TestReadRuns_SkipsOnlyRepeats(t *testing.T) {
 		rows, cursors := repeating(t), pagecache.New[int, int]()
 		limit := rapid.Int64Range(1, 10).Draw(t, "limit")
 		for offset := int64(0); offset < int64(len(rows)); offset += limit {
-			_, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v }, func(after *int, skip int64) ([]int, error) {
-				require.Equal(t, rows[offset], behind(rows, after, 0, 1)[0])
-				return behind(rows, after, skip, limit+1), nil
-			})
+			_, err := pagecache.ReadRuns(cursors, 1, 1, offset, func(v *int) int { return *v },
+				func(after *int, skip int64) ([]int, error) {
+					require.Equal(t, rows[offset], behind(rows, after, 0, 1)[0])
+					return behind(rows, after, skip, limit+1), nil
+				})
 			require.NoError(t, err)
 		}
 	})
@@ -109,10 +113,11 @@ func TestReadRuns_SkipsOnlyRepeats(t *testing.T) {
 
 func TestRead_WithoutACache(t *testing.T) {
 	var cursors *pagecache.Cursors[int, int]
-	got, err := pagecache.Read(cursors, 3, 1, 30, func(v *int) int { return *v }, func(after *int, skip int64) ([]int, error) {
-		require.Nil(t, after)
-		return []int{int(skip)}, nil
-	})
+	got, err := pagecache.Read(cursors, 3, 1, 30, func(v *int) int { return *v },
+		func(after *int, skip int64) ([]int, error) {
+			require.Nil(t, after)
+			return []int{int(skip)}, nil
+		})
 	require.NoError(t, err)
 	require.Equal(t, []int{30}, got)
 }

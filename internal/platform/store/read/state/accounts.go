@@ -24,7 +24,9 @@ const Latest = wire.LayerID(math.MaxUint32)
 
 // AccountsAt reads the versions of accounts at a layer, or at Latest, in any order. Accounts that do
 // not exist are omitted.
-func AccountsAt(ctx context.Context, q store.Querier, addresses []wire.Address, layer wire.LayerID) ([]wire.Account, error) {
+func AccountsAt(
+	ctx context.Context, q store.Querier, addresses []wire.Address, layer wire.LayerID,
+) ([]wire.Account, error) {
 	keys := store.Column(addresses, func(a *wire.Address) []byte { return a[:] })
 	return accounts(ctx, q, len(addresses), accountsAtSQL, keys, int64(layer))
 }

@@ -41,7 +41,8 @@ func scanVersion(row pgx.Row) (a wire.Account, err error) {
 	if err = row.Scan(&address, &layer, &balance, &nonce, &template, &a.State); err != nil {
 		return a, fmt.Errorf("read versions of accounts: %w", err)
 	}
-	a.Address, a.Layer, a.Balance, a.NextNonce = wire.Address(address), wire.LayerID(layer), uint64(balance), uint64(nonce)
+	a.Address, a.Layer, a.Balance, a.NextNonce = wire.Address(address), wire.LayerID(layer), uint64(balance),
+		uint64(nonce)
 	if template != nil {
 		t := wire.Address(template)
 		a.TemplateAddress = &t

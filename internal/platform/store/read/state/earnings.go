@@ -37,7 +37,8 @@ func LastRewards(ctx context.Context, q store.Querier) ([]wire.Reward, error) {
 
 // Earned returns the sum of an identity's rewards in some layers, in smidge.
 func Earned(ctx context.Context, q store.Querier, id wire.NodeID, layers Range) (sum uint64, err error) {
-	if err := q.QueryRow(ctx, earnedSQL, id[:], int64(layers.From), int64(layers.To)).Scan(store.Unsigned(&sum)); err != nil {
+	if err := q.QueryRow(ctx, earnedSQL, id[:], int64(layers.From), int64(layers.To)).
+		Scan(store.Unsigned(&sum)); err != nil {
 		return 0, fmt.Errorf("read rewards of an identity: %w", err)
 	}
 	return sum, nil

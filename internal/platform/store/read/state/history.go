@@ -34,12 +34,15 @@ type PrincipalTransaction struct {
 // TransactionsOfPrincipal reads the transactions of an account that were executed in the layers from
 // to to, both included, or are not executed; ascending by nonce and layer, with those that are not
 // executed last. It needs two queries: run it in a repeatable-read transaction.
-func TransactionsOfPrincipal(ctx context.Context, q store.Querier, a wire.Address, from, to wire.LayerID) ([]PrincipalTransaction, error) {
+func TransactionsOfPrincipal(
+	ctx context.Context, q store.Querier, a wire.Address, from, to wire.LayerID,
+) ([]PrincipalTransaction, error) {
 	now, err := readMoment(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := q.Query(ctx, principalTransactionsSQL, pgx.QueryExecModeCacheDescribe, a[:], int64(from), int64(to), now.listed)
+	rows, err := q.Query(ctx, principalTransactionsSQL, pgx.QueryExecModeCacheDescribe, a[:], int64(from), int64(to),
+		now.listed)
 	if err != nil {
 		return nil, fmt.Errorf("read transactions of a principal: %w", err)
 	}
@@ -71,7 +74,8 @@ func TransactionsOfPrincipal(ctx context.Context, q store.Querier, a wire.Addres
 // it returns only transactions that touched it; this needs several queries: run it in a
 // repeatable-read transaction.
 func ResultsPage(
-	ctx context.Context, q store.Querier, account *wire.Address, from, to wire.LayerID, after wire.TransactionID, limit int,
+	ctx context.Context, q store.Querier, account *wire.Address, from, to wire.LayerID,
+	after wire.TransactionID, limit int,
 ) ([]Transaction, error) {
 	l := executedList{layers: Range{from, to}}
 	var last *place
@@ -127,6 +131,8 @@ func CountRewardsOfCoinbase(ctx context.Context, q store.Querier, coinbase wire.
 }
 
 // RewardsPageOfCoinbase reads a page of the rewards of an account, ascending by layer and identity.
-func RewardsPageOfCoinbase(ctx context.Context, q store.Querier, coinbase wire.Address, offset, limit int64) ([]wire.Reward, error) {
+func RewardsPageOfCoinbase(
+	ctx context.Context, q store.Querier, coinbase wire.Address, offset, limit int64,
+) ([]wire.Reward, error) {
 	return rewards(ctx, q, rewardsPageOfCoinbaseSQL, coinbase[:], offset, limit)
 }

@@ -28,7 +28,8 @@ func ListAccounts(ctx context.Context, q store.Querier, p Page) ([]wire.Account,
 	if now.lateAccounts {
 		return joined(p.Limit, p.Offset, part[wire.Account]{
 			page: func(limit, offset int64) ([]wire.Account, error) {
-				return accounts(ctx, q, int(limit), listLateAccountsSQL, pgx.QueryExecModeCacheDescribe, now.listed, limit, offset)
+				return accounts(ctx, q, int(limit), listLateAccountsSQL, pgx.QueryExecModeCacheDescribe, now.listed,
+					limit, offset)
 			},
 			count: counted(ctx, q, countLateAccountsSQL, now.listed),
 		}, part[wire.Account]{
@@ -38,13 +39,17 @@ func ListAccounts(ctx context.Context, q store.Querier, p Page) ([]wire.Account,
 		})
 	}
 	key := func(a *wire.Account) place { return place{a.Layer, bytes.Clone(a.Address[:])} }
-	return pagecache.Read(p.Cursors.accounts, struct{}{}, now.version, p.Offset, key, func(after *place, skip int64) ([]wire.Account, error) {
-		return accountsAfter(ctx, q, nil, after, p.Limit, skip)
-	})
+	return pagecache.Read(p.Cursors.accounts, struct{}{}, now.version, p.Offset, key,
+		func(after *place, skip int64) ([]wire.Account, error) {
+			return accountsAfter(ctx, q, nil, after, p.Limit, skip)
+		})
 }
 
 // accountsAfter lists accounts that have not changed after a layer; all if it is nil.
-func accountsAfter(ctx context.Context, q store.Querier, unchanged *int64, after *place, limit, offset int64) ([]wire.Account, error) {
+func accountsAfter(
+	ctx context.Context, q store.Querier, unchanged *int64, after *place, limit, offset int64,
+) ([]wire.Account, error) {
 	layer, address := after.args()
-	return accounts(ctx, q, int(limit), listAccountsSQL, pgx.QueryExecModeCacheDescribe, unchanged, layer, address, limit, offset)
+	return accounts(ctx, q, int(limit), listAccountsSQL, pgx.QueryExecModeCacheDescribe, unchanged, layer, address,
+		limit, offset)
 }

@@ -103,7 +103,8 @@ type executedList struct {
 
 // cached reads a page, starting at the nearest cached cursor.
 func (l executedList) cached(
-	ctx context.Context, q store.Querier, now moment, cursors *pagecache.Cursors[executedList, place], limit, offset int64,
+	ctx context.Context, q store.Querier, now moment, cursors *pagecache.Cursors[executedList, place],
+	limit, offset int64,
 ) ([]Transaction, error) {
 	if l.address != "" && now.lateExecuted {
 		return l.after(ctx, q, now, nil, limit, offset)
@@ -116,7 +117,9 @@ func (l executedList) cached(
 
 // after reads a page after a cursor; nil is the start of the list. For an account it joins the table
 // for lists with the results of later layers; then the offset is from the start.
-func (l executedList) after(ctx context.Context, q store.Querier, now moment, after *place, limit, offset int64) ([]Transaction, error) {
+func (l executedList) after(
+	ctx context.Context, q store.Querier, now moment, after *place, limit, offset int64,
+) ([]Transaction, error) {
 	executed, touched := listExecutedAscSQL, listTouchedAscSQL
 	if l.descending {
 		executed, touched = listExecutedDescSQL, listTouchedDescSQL

@@ -39,7 +39,8 @@ type Cursors struct {
 // NewCursors returns an empty cache.
 func NewCursors() Cursors {
 	return Cursors{
-		pagecache.New[struct{}, place](), pagecache.New[rewardList, wire.Reward](), pagecache.New[executedList, place](),
+		pagecache.New[struct{}, place](),
+		pagecache.New[rewardList, wire.Reward](), pagecache.New[executedList, place](),
 	}
 }
 
@@ -159,10 +160,11 @@ func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) (
 		return nil, err
 	}
 	key := func(r *wire.Reward) wire.Reward { return *r }
-	return pagecache.Read(p.Cursors.rewards, f.list(p.Descending), now.version, p.Offset, key, func(after *wire.Reward, skip int64) ([]wire.Reward, error) {
-		f.After, p.Offset = after, skip
-		return rewardsAfter(ctx, q, f, p)
-	})
+	return pagecache.Read(p.Cursors.rewards, f.list(p.Descending), now.version, p.Offset, key,
+		func(after *wire.Reward, skip int64) ([]wire.Reward, error) {
+			f.After, p.Offset = after, skip
+			return rewardsAfter(ctx, q, f, p)
+		})
 }
 
 func rewardsAfter(ctx context.Context, q store.Querier, f RewardFilter, p Page) ([]wire.Reward, error) {

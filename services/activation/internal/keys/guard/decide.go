@@ -86,7 +86,9 @@ func (g *Guard) commit(ctx context.Context, tx batcher, claims []claim, results 
 
 // claimOnce queues the statement for the open claims behind what the batch holds, and sends the
 // batch.
-func (g *Guard) claimOnce(ctx context.Context, tx batcher, b *pgx.Batch, claims []claim, results []SignResult, open []int) (unseen []int, err error) {
+func (g *Guard) claimOnce(
+	ctx context.Context, tx batcher, b *pgx.Batch, claims []claim, results []SignResult, open []int,
+) (unseen []int, err error) {
 	b.Queue(statement("sign_slots"),
 		store.Column(open, func(i *int) int32 { return int32(*i) }),
 		store.Column(open, func(i *int) []byte { return claims[*i].id[:] }),

@@ -117,7 +117,9 @@ func TestSign_UnderTheCurrentTermOnly(t *testing.T) {
 	id := ids[0].NodeID()
 	next := new(terms)
 	acquire(t, database, next, id)
-	vs, err := g.Sign(t.Context(), []Item{{id, ballot(1, 1)}, {ids[1].NodeID(), ballot(1, 1)}, {wire.NodeID{7}, ballot(1, 1)}})
+	vs, err := g.Sign(t.Context(), []Item{
+		{id, ballot(1, 1)}, {ids[1].NodeID(), ballot(1, 1)}, {wire.NodeID{7}, ballot(1, 1)},
+	})
 	require.NoError(t, err)
 	require.Equal(t, []Outcome{NotHeld, Signed, NotHeld}, outcomes(vs))
 	require.Equal(t, ReasonStaleTerm, vs[0].Reason)
@@ -156,12 +158,16 @@ func TestAudit_HasSignaturesAndRefusals(t *testing.T) {
 	id := ids[0].NodeID()
 	_, err := g.Sign(t.Context(), []Item{{id, ballot(1, 1)}, {id, ballot(1, 2)}, {wire.NodeID{9}, ballot(1, 1)}})
 	require.NoError(t, err)
-	require.NoError(t, g.AuditLeases(t.Context(), database, []lease.Change{{Name: LeaseName(id), Term: 1, Event: lease.Lost}}))
+	require.NoError(t, g.AuditLeases(t.Context(), database, []lease.Change{
+		{Name: LeaseName(id), Term: 1, Event: lease.Lost},
+	}))
 	rows, err := database.Query(t.Context(), "SELECT event || ' ' || detail FROM audit ORDER BY id")
 	require.NoError(t, err)
 	events, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(t, err)
-	require.Equal(t, []string{"signed ", "refused " + ReasonConflict, "not_held " + ReasonNoKey, "lease_lost " + LeaseName(id)}, events)
+	require.Equal(t, []string{
+		"signed ", "refused " + ReasonConflict, "not_held " + ReasonNoKey, "lease_lost " + LeaseName(id),
+	}, events)
 }
 
 func TestQuarantine_EndsAfterTheLastLostSlot(t *testing.T) {

@@ -89,7 +89,11 @@ func (u *universe) request(t *rapid.T) Item {
 	case 3:
 		r = signing.SignMarriage{Publisher: wire.NodeID{what}}
 	case 4:
-		r = signing.SignBeaconFollowup{Body: wire.FollowingVotingMessageBody{EpochID: epoch, RoundID: uint32(what % 2), VotesBitVector: []byte{what}}}
+		r = signing.SignBeaconFollowup{
+			Body: wire.FollowingVotingMessageBody{
+				EpochID: epoch, RoundID: uint32(what % 2), VotesBitVector: []byte{what},
+			},
+		}
 	default:
 		r = ballot(layer, what)
 	}
@@ -145,11 +149,13 @@ func (u *universe) takeBackup(t *rapid.T) {
 func (u *universe) restore(t *rapid.T) {
 	ctx := context.Background()
 	require.NoError(t, store.InTx(ctx, u.admin, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, "SET LOCAL session_replication_role = replica; SET LOCAL search_path = activation; DELETE FROM signed_slots"); err != nil {
+		if _, err := tx.Exec(ctx, "SET LOCAL session_replication_role = replica; SET LOCAL search_path = activation; "+
+			"DELETE FROM signed_slots"); err != nil {
 			return err
 		}
 		for _, r := range u.backup {
-			if _, err := tx.Exec(ctx, "INSERT INTO signed_slots (node_id, kind, major, minor, term, hash) VALUES ($1, $2, $3, $4, $5, $6)",
+			if _, err := tx.Exec(ctx,
+				"INSERT INTO signed_slots (node_id, kind, major, minor, term, hash) VALUES ($1, $2, $3, $4, $5, $6)",
 				r.node, r.kind, r.major, r.minor, r.term, r.hash); err != nil {
 				return err
 			}

@@ -28,7 +28,8 @@ func Retire(ctx context.Context, db store.Beginner, id wire.NodeID, reason strin
 func RetireTx(ctx context.Context, tx store.Execer, ids []wire.NodeID, reason string) error {
 	_, err := tx.Exec(ctx, `WITH r AS (
 			INSERT INTO retired AS r (node_id, reason) SELECT unnest($1::bytea[]), $2
-			ON CONFLICT (node_id) DO UPDATE SET reason = excluded.reason WHERE r.reason <> excluded.reason RETURNING node_id
+			ON CONFLICT (node_id) DO UPDATE SET reason = excluded.reason WHERE r.reason <> excluded.reason
+		RETURNING node_id
 		) INSERT INTO audit (node_id, event, detail) SELECT node_id, 'retired', $2 FROM r`,
 		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), reason)
 	if err != nil {
@@ -40,13 +41,16 @@ func RetireTx(ctx context.Context, tx store.Execer, ids []wire.NodeID, reason st
 // RetireCopied retires an identity if an ATX of it was signed by another node, and reports whether
 // it did. Two nodes with one key sign twice sooner or later, which cancels the identity. gossiped
 // means that the ATX was published just now.
-func (g *Guard) RetireCopied(ctx context.Context, tx store.Execer, id wire.NodeID, atx signing.Request, gossiped bool) (bool, error) {
+func (g *Guard) RetireCopied(
+	ctx context.Context, tx store.Execer, id wire.NodeID, atx signing.Request, gossiped bool,
+) (bool, error) {
 	hash, err := signing.SigningHash(g.prefix, atx)
 	if err != nil {
 		return false, err
 	}
 	slot := atx.Slot()
-	tag, err := tx.Exec(ctx, statement("retire_copied"), id[:], int16(slot.Kind), int64(slot.Major), hash[:], gossiped, ReasonCopied)
+	tag, err := tx.Exec(ctx, statement("retire_copied"), id[:], int16(slot.Kind), int64(slot.Major), hash[:], gossiped,
+		ReasonCopied)
 	if err != nil {
 		return false, fmt.Errorf("check who signed an ATX: %w", err)
 	}
@@ -85,7 +89,8 @@ func Reinstate(ctx context.Context, db store.Beginner, ids []wire.NodeID, add fu
 		if err := add(tx); err != nil {
 			return err
 		}
-		_, err := tx.Exec(ctx, `WITH ids AS (SELECT unnest($1::bytea[]) AS node_id), r AS (DELETE FROM retired WHERE node_id IN (SELECT node_id FROM ids))
+		_, err := tx.Exec(ctx, `WITH ids AS (SELECT unnest($1::bytea[]) AS node_id), r AS (DELETE FROM retired
+			WHERE node_id IN (SELECT node_id FROM ids))
 			INSERT INTO audit (node_id, event, detail) SELECT node_id, 'imported', '' FROM ids`,
 			store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
 		return err

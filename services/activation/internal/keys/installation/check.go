@@ -190,8 +190,10 @@ func (c *Checker) unconfirmed(found *MismatchError, confirmed *time.Time) error 
 	if confirmed != nil && confirmed.After(c.since) {
 		return nil
 	}
-	found.remedy = fmt.Sprintf("another copy may have signed, or may still sign, with the same keys: make sure that none will, "+
-		"then run `smeshery identity quarantine --data-dir %s` (with --moved if no copy ran since)", filepath.Dir(c.dir))
+	found.remedy = fmt.Sprintf(
+		"another copy may have signed, or may still sign, with the same keys: make sure that none will, "+
+			"then run `smeshery identity quarantine --data-dir %s` (with --moved if no copy ran since)",
+		filepath.Dir(c.dir))
 	return found
 }
 
@@ -219,25 +221,30 @@ func (c *Checker) compare(n *marker, file string, r row, l location) *MismatchEr
 	case checked && *r.server != r.here:
 		return mismatch(*r.checked, "the database was restored or copied: it was %s and is %s", *r.server, r.here)
 	case n == nil && checked && r.guarded:
-		return mismatch(*r.checked, "%s is missing, though the database has guarded these keys: one of them was restored or copied", path)
+		return mismatch(*r.checked,
+			"%s is missing, though the database has guarded these keys: one of them was restored or copied", path)
 	case n == nil:
 		return nil // keys that no database has guarded yet
 	case r.id == nil || *r.id != n.Database:
 		return mismatch(n.CheckedAt, "the keys have signed with another database, which this one knows nothing of")
 	case r.auditRows < n.AuditRows:
-		return mismatch(n.CheckedAt, "the database lacks rows that it had: its audit ends at %d, not at %d or later", r.auditRows, n.AuditRows)
+		return mismatch(n.CheckedAt, "the database lacks rows that it had: its audit ends at %d, not at %d or later",
+			r.auditRows, n.AuditRows)
 	case r.place == nil:
 		return mismatch(n.CheckedAt, "the database was restored: it does not know this directory of keys any more")
 	}
 	if d := l.differs(location{machine: *r.machine, place: *r.place}); d != "" {
 		return mismatch(*r.seen, "the directory of keys was copied or moved: %s", d)
 	}
-	if len(r.markers) > 0 && !slices.ContainsFunc(r.markers, func(known string) bool { return samePlace(known, file) }) {
+	if len(r.markers) > 0 && !slices.ContainsFunc(r.markers, func(known string) bool {
+		return samePlace(known, file)
+	}) {
 		since := *r.seen
 		if n.CheckedAt.After(since) {
 			since = n.CheckedAt // by the other copy
 		}
-		return mismatch(since, "%s is not the file that the database knows: the node was restored from a backup, or a copy of it used these keys", path)
+		return mismatch(since, "%s is not the file that the database knows: the node was restored from a backup, "+
+			"or a copy of it used these keys", path)
 	}
 	return nil
 }
@@ -253,7 +260,8 @@ func (c *Checker) save(ctx context.Context, old *marker, server string, l locati
 		directory = nil
 	}
 	err := c.durably(ctx, func(tx pgx.Tx) error {
-		return tx.QueryRow(ctx, statement("save"), server, directory, l.machine, l.place).Scan(&n.Database, &n.CheckedAt, &n.AuditRows)
+		return tx.QueryRow(ctx, statement("save"), server, directory, l.machine, l.place).Scan(&n.Database,
+			&n.CheckedAt, &n.AuditRows)
 	})
 	if err != nil || !l.writable {
 		return err

@@ -125,8 +125,10 @@ func (p *Progress) check() error {
 		length("positioning ATX", c.Positioning, 32, false)
 		length("commitment ATX", c.Commitment, 32, true)
 		length("PoET reference", c.PoetRef, 32, true)
-		if initial := len(c.Commitment) > 0 && c.Nonce != nil && len(c.Indices) > 0 && c.Pow != nil; initial == (len(c.Previous) > 0) {
-			problems = append(problems, errors.New("the challenge must have either a previous ATX or a complete initial PoST"))
+		if initial := len(c.Commitment) > 0 && c.Nonce != nil && len(c.Indices) > 0 &&
+			c.Pow != nil; initial == (len(c.Previous) > 0) {
+			problems = append(problems,
+				errors.New("the challenge must have either a previous ATX or a complete initial PoST"))
 		}
 		if len(c.MemberNodes)%32 != 0 || (c.MemberIndex != nil) != (len(c.PoetRef) > 0) {
 			problems = append(problems, errors.New("the membership in the PoET round is incomplete"))
@@ -182,7 +184,8 @@ func poetProofs(docs []*Document) ([]db.PoetProof, error) {
 			return fmt.Errorf("%w: PoET proof %v: %w", ErrDocument, ref, err)
 		}
 		out = append(out, db.PoetProof{
-			Ref: ref, Leaves: msg.LeafCount, Statement: msg.Statement, ServiceID: msg.PoetServiceID, RoundID: []byte(msg.RoundID), Bytes: proof,
+			Ref: ref, Leaves: msg.LeafCount, Statement: msg.Statement, ServiceID: msg.PoetServiceID,
+			RoundID: []byte(msg.RoundID), Bytes: proof,
 		})
 		return nil
 	}

@@ -94,7 +94,8 @@ func Export(ctx context.Context, conn *store.DB, network []byte, id wire.NodeID,
 		Version: version, Network: hex.EncodeToString(network), Identity: id, Exported: now.UTC(),
 		Signed: []Slot{}, Quarantine: []Quarantined{},
 	}
-	rows, err := conn.Query(ctx, `SELECT kind, major, minor, hash FROM signed_slots WHERE node_id = $1 ORDER BY kind, major, minor`, id[:])
+	rows, err := conn.Query(ctx,
+		`SELECT kind, major, minor, hash FROM signed_slots WHERE node_id = $1 ORDER BY kind, major, minor`, id[:])
 	if err != nil {
 		return nil, fmt.Errorf("export records: %w", err)
 	}
@@ -108,7 +109,8 @@ func Export(ctx context.Context, conn *store.DB, network []byte, id wire.NodeID,
 	if err != nil {
 		return nil, fmt.Errorf("export records: %w", err)
 	}
-	rows, err = conn.Query(ctx, `SELECT kind, max(through_major), max(reason) FROM quarantine WHERE node_id IN ($1, '') GROUP BY kind ORDER BY kind`, id[:])
+	rows, err = conn.Query(ctx, `SELECT kind, max(through_major), max(reason) FROM quarantine WHERE node_id IN ($1, '')
+		GROUP BY kind ORDER BY kind`, id[:])
 	if err != nil {
 		return nil, fmt.Errorf("export quarantine: %w", err)
 	}
@@ -237,8 +239,10 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
 	if c := doc.Chain; c != nil {
 		// They are validated before identity workers start.
 		_, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
-			SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id, received, blob, n)
-			WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id) ORDER BY n`,
+			SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id,
+			received, blob, n)
+			WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id)
+			ORDER BY n`,
 			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.ID[:] }),
 			store.Column(c.ATXs, func(a *ChainATX) int64 { return a.Received }),
 			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.Blob }))
@@ -247,15 +251,18 @@ func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
 		}
 	}
 	if a := doc.LastATX; a != nil {
-		_, err := tx.Exec(ctx, `INSERT INTO awaited_atxs AS a (node_id, atx, publish_epoch) VALUES ($1, $2, $3) ON CONFLICT (node_id) DO UPDATE
-			SET atx = excluded.atx, publish_epoch = excluded.publish_epoch WHERE excluded.publish_epoch > a.publish_epoch`,
+		_, err := tx.Exec(ctx, `INSERT INTO awaited_atxs AS a (node_id, atx, publish_epoch) VALUES ($1, $2, $3)
+			ON CONFLICT (node_id) DO UPDATE
+			SET atx = excluded.atx, publish_epoch = excluded.publish_epoch
+			WHERE excluded.publish_epoch > a.publish_epoch`,
 			doc.Identity[:], a.ID[:], int64(a.PublishEpoch))
 		if err != nil {
 			return err
 		}
 	}
 	_, err := tx.Exec(ctx, `INSERT INTO signed_slots (node_id, kind, major, minor, hash, term)
-		SELECT $1, kind, major, minor, hash, 1 FROM unnest($2::smallint[], $3::bigint[], $4::bigint[], $5::bytea[]) AS s (kind, major, minor, hash)
+		SELECT $1, kind, major, minor, hash, 1 FROM unnest($2::smallint[], $3::bigint[], $4::bigint[],
+		$5::bytea[]) AS s (kind, major, minor, hash)
 		ON CONFLICT DO NOTHING`, doc.Identity[:],
 		store.Column(doc.Signed, func(s *Slot) int16 { k, _ := kindOf(s.Kind); return int16(k) }),
 		store.Column(doc.Signed, func(s *Slot) int64 { return int64(s.Major) }),

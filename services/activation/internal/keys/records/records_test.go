@@ -21,7 +21,10 @@ func document() Document {
 		Quarantine: []Quarantined{{Kind: "ballot", Through: 8, Reason: "restored"}},
 		LastATX:    &LastATX{ID: wire.ATXID{4}, PublishEpoch: 3},
 		Progress: &Progress{
-			Challenge:     &Challenge{PublishEpoch: 4, Sequence: 1, Previous: id(4), Positioning: id(5), PoetRef: id(6), MemberIndex: new(int64)},
+			Challenge: &Challenge{
+				PublishEpoch: 4, Sequence: 1, Previous: id(4), Positioning: id(5),
+				PoetRef: id(6), MemberIndex: new(int64),
+			},
 			Registrations: []Registration{{Poet: "http://poet", Challenge: id(7), Round: "3", RoundEnd: 9}},
 			NIPoST:        &NIPoST{Nonce: -1, Indices: Bytes{1}, Coinbase: make(Bytes, 24)},
 		},

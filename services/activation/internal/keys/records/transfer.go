@@ -28,7 +28,8 @@ type History struct {
 
 // HistoryOf reads the history of any identity.
 func HistoryOf(ctx context.Context, conn *store.DB, id wire.NodeID) (h History, err error) {
-	err = conn.QueryRow(ctx, statement("history"), id[:], guard.LeaseName(id)).Scan(&h.KeyFile, &h.term, &h.Retired, &h.RetiredSince, &h.published)
+	err = conn.QueryRow(ctx, statement("history"), id[:], guard.LeaseName(id)).Scan(&h.KeyFile, &h.term, &h.Retired,
+		&h.RetiredSince, &h.published)
 	if err != nil {
 		return h, fmt.Errorf("read history of identity: %w", err)
 	}

@@ -42,9 +42,12 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3), now() + make_interval(secs => $4))
 		ON CONFLICT (instance) DO UPDATE SET identities = excluded.identities, expires_at = excluded.expires_at
 		RETURNING waits_until > now()`,
-		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds()).QueryRow(func(row pgx.Row) error { return row.Scan(&waits) })
+		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds()).QueryRow(func(row pgx.Row) error {
+		return row.Scan(&waits)
+	})
 	b.Queue(`DELETE FROM members WHERE expires_at < clock_timestamp() - interval '1 day'`)
-	b.Queue(`SELECT instance, identities, waits_until > now() FROM members WHERE expires_at > clock_timestamp() AND instance <> $1`, m.instance).
+	b.Queue(`SELECT instance, identities, waits_until > now() FROM members WHERE expires_at > clock_timestamp()
+		AND instance <> $1`, m.instance).
 		Query(func(rows pgx.Rows) (err error) {
 			others, err = pgx.CollectRows(rows, scanOther)
 			return err

@@ -22,7 +22,8 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	}
 	var members []*Member
 	for i := range 4 {
-		members = append(members, New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
+		members = append(members,
+			New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
 		_, err := members[i].Heartbeat(t.Context(), keys)
 		require.NoError(t, err)
 	}
@@ -48,7 +49,8 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 		}
 	}
 	// A member without heartbeats loses its share.
-	_, err := database.Exec(t.Context(), "UPDATE members SET expires_at = now() - interval '1 s' WHERE instance <> 'process 0'")
+	_, err := database.Exec(t.Context(),
+		"UPDATE members SET expires_at = now() - interval '1 s' WHERE instance <> 'process 0'")
 	require.NoError(t, err)
 	share, err := members[0].Heartbeat(t.Context(), keys)
 	require.NoError(t, err)

@@ -45,7 +45,8 @@ func (s *Server) Register(ctx context.Context, r *Registration) (Registered, err
 	}
 	if info.PhaseShift != s.cfg.PhaseShift {
 		s.info.Invalidate() // so that a corrected server is used at once
-		return Registered{}, fmt.Errorf("poet %s: %w: %v instead of %v", s.Name(), ErrPhaseShift, info.PhaseShift, s.cfg.PhaseShift)
+		return Registered{}, fmt.Errorf("poet %s: %w: %v instead of %v", s.Name(), ErrPhaseShift, info.PhaseShift,
+			s.cfg.PhaseShift)
 	}
 	for again := false; ; again = true {
 		request, err := s.authorized(ctx, r, &info)
@@ -135,7 +136,9 @@ func (s *Server) solve(ctx context.Context, params poet.PowParams, r *Registrati
 var ErrNoCertifier = errors.New("PoET has no certifier")
 
 // Certify gets and stores a certificate if the PoET has a certifier (spec 04 §5.4).
-func (s *Server) Certify(ctx context.Context, id wire.NodeID, makeRequest func(context.Context) (*rest.CertifyRequest, error)) error {
+func (s *Server) Certify(
+	ctx context.Context, id wire.NodeID, makeRequest func(context.Context) (*rest.CertifyRequest, error),
+) error {
 	info, err := s.Info(ctx)
 	if err == nil {
 		_, err = s.certificate(ctx, id, makeRequest, &info)
@@ -146,7 +149,10 @@ func (s *Server) Certify(ctx context.Context, id wire.NodeID, makeRequest func(c
 	return nil
 }
 
-func (s *Server) certificate(ctx context.Context, id wire.NodeID, makeRequest func(context.Context) (*rest.CertifyRequest, error), info *rest.Info) (poet.SignedCertificate, error) {
+func (s *Server) certificate(
+	ctx context.Context, id wire.NodeID, makeRequest func(context.Context) (*rest.CertifyRequest, error),
+	info *rest.Info,
+) (poet.SignedCertificate, error) {
 	at := info.Certifier
 	if at == nil || at.URL == "" || makeRequest == nil {
 		return poet.SignedCertificate{}, ErrNoCertifier

@@ -17,7 +17,8 @@ import (
 func TestCertificates_OfTheScriptConnect(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "certificates of a node")
 	script := func(args ...string) {
-		out, err := exec.Command("../../../../../deploy/post-services/certificates", append([]string{dir}, args...)...).CombinedOutput()
+		out, err := exec.Command("../../../../../deploy/post-services/certificates", append([]string{dir}, args...)...).
+			CombinedOutput()
 		require.NoError(t, err, string(out))
 	}
 	script("node.example", "127.0.0.1")

@@ -50,7 +50,9 @@ func (w *world) data() contract.PostData {
 
 // worker takes a proof, as the worker with the disk does.
 func (w *world) worker(t *testing.T) []contract.Task {
-	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{Worker: "w", Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1})
+	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{
+		Worker: "w", Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
+	})
 	require.NoError(t, err)
 	return work
 }
@@ -81,11 +83,13 @@ func TestImpostor_DiskProvesInstead(t *testing.T) {
 	pending := w.prove(t, 1, time.Hour)
 	var work []contract.Task
 	require.Eventually(t, func() bool { work = w.worker(t); return len(work) == 1 }, 10*time.Second, time.Millisecond)
-	require.Eventually(t, func() bool { return w.client(w.id).provingSince.Load() != nil }, 10*time.Second, time.Millisecond, "it is requested as well")
+	require.Eventually(t, func() bool { return w.client(w.id).provingSince.Load() != nil }, 10*time.Second,
+		time.Millisecond, "it is requested as well")
 	challengeOne := wire.Hash32{1}
 	proof := w.honest(t, challengeOne[:]).Proof
 	require.NoError(t, w.queue.Finish(t.Context(), contract.FinishRequest{
-		ID: work[0].ID, Attempt: work[0].Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
+		ID: work[0].ID, Attempt: work[0].Attempt,
+		Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
 			Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: w.data(),
 		}),
 	}))

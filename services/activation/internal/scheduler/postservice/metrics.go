@@ -23,11 +23,13 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 			Name: "smeshery_activation_post_services", Help: "Post-services connected to this process.",
 		}),
 		unknown: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "smeshery_activation_unknown_post_services", Help: "Post-services of the last minute for identities whose key no running activation has.",
+			Name: "smeshery_activation_unknown_post_services",
+			Help: "Post-services of the last minute for identities whose key no running activation has.",
 		}),
 		proofs: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "smeshery_activation_post_service_proofs_total",
-			Help: "Proofs requested from post-services: done, wrong (or refused), gone (disconnected), dropped (not in time).",
+			Help: "Proofs requested from post-services: done, wrong (or refused), gone (disconnected), " +
+				"dropped (not in time).",
 		}, []string{"outcome"}),
 		fallbacks: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "smeshery_activation_post_service_fallbacks_total",

@@ -205,7 +205,8 @@ func (s *Server) concurrentFailed(ctx context.Context, t *contract.Task, err err
 	if errors.Is(err, errClosed) {
 		return
 	}
-	s.deps.Log.Warn("post-service did not prove; PoST data on the node's disks is used as well", "smesher", t.Node, "err", err)
+	s.deps.Log.Warn("post-service did not prove; PoST data on the node's disks is used as well", "smesher", t.Node,
+		"err", err)
 	_ = actor.Sleep(ctx, 5*s.cfg.PollInterval)
 }
 
@@ -239,7 +240,9 @@ func (s *Server) prove(ctx context.Context, t *contract.Task) (*contract.PostPro
 	}
 	now := time.Now()
 	c.provingSince.CompareAndSwap(nil, &now)
-	request := &pb.NodeRequest{Kind: &pb.NodeRequest_GenProof{GenProof: &pb.GenProofRequest{Challenge: in.Challenge[:]}}}
+	request := &pb.NodeRequest{
+		Kind: &pb.NodeRequest_GenProof{GenProof: &pb.GenProofRequest{Challenge: in.Challenge[:]}},
+	}
 	for {
 		r, err := c.request(ctx, request)
 		if err != nil {
@@ -278,7 +281,9 @@ func (s *Server) markProved(ctx context.Context, c *client) {
 
 // verifyRetrying retries verify after internal errors: the post-service does not return the proof
 // again.
-func (s *Server) verifyRetrying(ctx context.Context, id wire.NodeID, challenge wire.Hash32, r *pb.GenProofResponse) (*contract.PostProveResult, error) {
+func (s *Server) verifyRetrying(
+	ctx context.Context, id wire.NodeID, challenge wire.Hash32, r *pb.GenProofResponse,
+) (*contract.PostProveResult, error) {
 	for {
 		result, err := s.verify(id, challenge, r)
 		if err == nil || errors.Is(err, errNoProof) || ctx.Err() != nil {
@@ -290,7 +295,9 @@ func (s *Server) verifyRetrying(ctx context.Context, id wire.NodeID, challenge w
 }
 
 // verify verifies everything that a post-service returned.
-func (s *Server) verify(id wire.NodeID, challenge wire.Hash32, r *pb.GenProofResponse) (*contract.PostProveResult, error) {
+func (s *Server) verify(
+	id wire.NodeID, challenge wire.Hash32, r *pb.GenProofResponse,
+) (*contract.PostProveResult, error) {
 	wrong := func(format string, args ...any) error {
 		return fmt.Errorf("%w: "+format, append([]any{errNoProof}, args...)...)
 	}
@@ -326,7 +333,8 @@ func (s *Server) verify(id wire.NodeID, challenge wire.Hash32, r *pb.GenProofRes
 	})
 	if err == nil {
 		err = s.deps.Verifier.VerifyNonce(&post.NonceClaim{
-			NodeID: id, CommitmentATX: data.Commitment, NumUnits: data.Units, LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
+			NodeID: id, CommitmentATX: data.Commitment, NumUnits: data.Units,
+			LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
 		})
 	}
 	if post.RuleOf(err) != "" {

@@ -128,7 +128,8 @@ func New(cfg Config, deps Deps) (*Server, error) {
 	_, _ = rand.Read(b[:]) // never fails
 	s := &Server{
 		cfg: cfg, deps: deps, holder: "post-services-" + hex.EncodeToString(b[:]), metrics: m,
-		unidentified: connectionLimit{max: maxUnidentified}, notified: make(chan struct{}, 1), clients: make(map[wire.NodeID]*client),
+		unidentified: connectionLimit{max: maxUnidentified},
+		notified:     make(chan struct{}, 1), clients: make(map[wire.NodeID]*client),
 		unknown: unknown{refused: make(map[wire.NodeID]refusal), reported: make(map[wire.NodeID]time.Time)},
 	}
 	if err := s.listen(); err != nil {

@@ -59,7 +59,10 @@ type world struct {
 
 func start(t *testing.T, change func(*Config)) *world {
 	t.Helper()
-	w := &world{id: wire.NodeID{5, 5}, allowed: true, dir: t.TempDir(), reported: make(chan wire.NodeID, 9), unproven: make(chan wire.NodeID, 99)}
+	w := &world{
+		id: wire.NodeID{5, 5}, allowed: true, dir: t.TempDir(),
+		reported: make(chan wire.NodeID, 9), unproven: make(chan wire.NodeID, 99),
+	}
 	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}})
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
@@ -68,7 +71,8 @@ func start(t *testing.T, change func(*Config)) *world {
 	require.NoError(t, err)
 	t.Cleanup(conn.Close)
 	log := slog.New(slog.DiscardHandler)
-	w.queue, err = tasks.New(d, conn, tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log, nil)
+	w.queue, err = tasks.New(d, conn, tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log,
+		nil)
 	require.NoError(t, err)
 	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
 	verifier, err := post.NewVerifier(params, pow, 2)
@@ -100,7 +104,8 @@ func start(t *testing.T, change func(*Config)) *world {
 
 func (w *world) initializeData(t *testing.T) {
 	session, err := postdata.Open(postdata.Options{
-		Dir: postdata.At(w.dir), NodeID: w.id, CommitmentATX: wire.ATXID{7}, NumUnits: 2, MaxFileSize: 4096, BatchSize: 1024,
+		Dir: postdata.At(w.dir), NodeID: w.id, CommitmentATX: wire.ATXID{7}, NumUnits: 2,
+		MaxFileSize: 4096, BatchSize: 1024,
 		Params: params, Engine: cpu.New(1),
 	})
 	require.NoError(t, err)
@@ -158,7 +163,9 @@ func (s *caller) sendMetadata(t *testing.T, m *pb.Metadata) {
 	r, err := s.Recv()
 	require.NoError(t, err)
 	require.NotNil(t, r.GetMetadata())
-	require.NoError(t, s.Send(&pb.ServiceResponse{Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: m}}}))
+	require.NoError(t, s.Send(&pb.ServiceResponse{
+		Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: m}},
+	}))
 }
 
 func (s *caller) challenge(t *testing.T) []byte {
@@ -175,7 +182,9 @@ func (s *caller) reply(t *testing.T, r *pb.GenProofResponse) {
 var working = &pb.GenProofResponse{Status: pb.GenProofStatus_GEN_PROOF_STATUS_OK}
 
 func (w *world) initialize(t *testing.T) (smeshing.PostInfo, error) {
-	return w.provider.Initialize(t.Context(), smeshing.PostSetup{Node: w.id, DataOptions: contract.DataOptions{Units: 1}})
+	return w.provider.Initialize(t.Context(), smeshing.PostSetup{
+		Node: w.id, DataOptions: contract.DataOptions{Units: 1},
+	})
 }
 
 func (w *world) connected(t *testing.T) smeshing.PostInfo {
@@ -251,12 +260,20 @@ func TestProofs_InvalidAreRejected(t *testing.T) {
 		change func(*pb.GenProofResponse)
 		says   string
 	}{
-		"error":          {func(r *pb.GenProofResponse) { r.Status = pb.GenProofStatus_GEN_PROOF_STATUS_ERROR }, "error generating proof"},
-		"unspecified":    {func(r *pb.GenProofResponse) { r.Status = pb.GenProofStatus_GEN_PROOF_STATUS_UNSPECIFIED }, "error generating proof"},
-		"no metadata":    {func(r *pb.GenProofResponse) { r.Metadata = nil }, "without metadata"},
-		"no meta":        {func(r *pb.GenProofResponse) { r.Metadata.Meta = nil }, "without metadata"},
-		"challenge":      {func(r *pb.GenProofResponse) { r.Metadata.Challenge = make([]byte, 32) }, "for challenge"},
-		"identity":       {func(r *pb.GenProofResponse) { r.Metadata.Meta.NodeId = make([]byte, 32) }, "proof of identity"},
+		"error": {
+			func(r *pb.GenProofResponse) { r.Status = pb.GenProofStatus_GEN_PROOF_STATUS_ERROR },
+			"error generating proof",
+		},
+		"unspecified": {
+			func(r *pb.GenProofResponse) { r.Status = pb.GenProofStatus_GEN_PROOF_STATUS_UNSPECIFIED },
+			"error generating proof",
+		},
+		"no metadata": {func(r *pb.GenProofResponse) { r.Metadata = nil }, "without metadata"},
+		"no meta":     {func(r *pb.GenProofResponse) { r.Metadata.Meta = nil }, "without metadata"},
+		"challenge":   {func(r *pb.GenProofResponse) { r.Metadata.Challenge = make([]byte, 32) }, "for challenge"},
+		"identity": {func(r *pb.GenProofResponse) {
+			r.Metadata.Meta.NodeId = make([]byte, 32)
+		}, "proof of identity"},
 		"short identity": {func(r *pb.GenProofResponse) { r.Metadata.Meta.NodeId = []byte{1} }, "must have 32"},
 		"no nonce":       {func(r *pb.GenProofResponse) { r.Metadata.Meta.Nonce = nil }, "no VRF nonce"},
 		"bad nonce":      {func(r *pb.GenProofResponse) { r.Metadata.Meta.Nonce = &other }, "vrf nonce"},
@@ -408,7 +425,9 @@ func TestStreams_MisbehavingAreClosed(t *testing.T) {
 	for says, r := range map[string]*pb.ServiceResponse{
 		"expected metadata response, got": {Kind: &pb.ServiceResponse_GenProof{GenProof: working}},
 		"expected metadata, got empty":    {Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{}}},
-		"must have 32":                    {Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: &pb.Metadata{NodeId: []byte{1}}}}},
+		"must have 32": {
+			Kind: &pb.ServiceResponse_Metadata{Metadata: &pb.MetadataResponse{Meta: &pb.Metadata{NodeId: []byte{1}}}},
+		},
 	} {
 		s := register(t, w.plain(t))
 		_, err := s.Recv()

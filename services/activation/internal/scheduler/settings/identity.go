@@ -14,18 +14,22 @@ import (
 
 // SaveIdentity replaces the options of an identity. restart is set if it has units now, but waits
 // for a post-service. The error is bus.Conflict if its initialization began with other units.
-func SaveIdentity(ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions) (restart bool, err error) {
+func SaveIdentity(
+	ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions,
+) (restart bool, err error) {
 	var coinbase []byte
 	if o.Coinbase != nil {
 		coinbase = o.Coinbase[:]
 	}
 	var begun *int64
-	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun, &restart)
+	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun,
+		&restart)
 	switch {
 	case err != nil:
 		return false, fmt.Errorf("store options of identity: %w", err)
 	case begun != nil:
-		return false, bus.Errorf(bus.Conflict, "%d units, but the identity's PoST data was begun with %d", o.Units, *begun)
+		return false, bus.Errorf(bus.Conflict, "%d units, but the identity's PoST data was begun with %d",
+			o.Units, *begun)
 	}
 	return restart, nil
 }

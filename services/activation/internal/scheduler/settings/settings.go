@@ -40,8 +40,10 @@ func Save(ctx context.Context, db *store.DB, configured, r contract.SmeshingRequ
 	}
 	_, err = db.Exec(ctx, `INSERT INTO settings (name, value, configured)
 		SELECT s.name, s.value, c.value
-		FROM unnest($1::text[], $2::text[]) AS s (name, value) JOIN unnest($3::text[], $4::text[]) AS c (name, value) USING (name)
-		ON CONFLICT (name) DO UPDATE SET value = excluded.value, configured = excluded.configured, since = clock_timestamp()`,
+		FROM unnest($1::text[], $2::text[]) AS s (name, value) JOIN unnest($3::text[], $4::text[]) AS c (name,
+		value) USING (name)
+		ON CONFLICT (name) DO UPDATE SET value = excluded.value, configured = excluded.configured,
+		since = clock_timestamp()`,
 		names, values, known, now)
 	if err != nil {
 		return fmt.Errorf("store settings: %w", err)

@@ -16,8 +16,11 @@ import (
 type Certificates struct{ DB *store.DB }
 
 // Load implements poets.Certificates.
-func (c Certificates) Load(ctx context.Context, id wire.NodeID, certifier []byte) (out poet.SignedCertificate, ok bool, err error) {
-	err = c.DB.QueryRow(ctx, `SELECT data, signature FROM certificates WHERE node_id = $1 AND certifier = $2`, id[:], certifier).
+func (c Certificates) Load(
+	ctx context.Context, id wire.NodeID, certifier []byte,
+) (out poet.SignedCertificate, ok bool, err error) {
+	err = c.DB.QueryRow(ctx, `SELECT data, signature FROM certificates WHERE node_id = $1 AND certifier = $2`, id[:],
+		certifier).
 		Scan(&out.Data, &out.Signature)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return out, false, nil

@@ -177,7 +177,8 @@ func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) e
 			indices = []byte{}
 		}
 	}
-	_, err := tx.Exec(ctx, `INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow)
+	_, err := tx.Exec(ctx, `INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment,
+		nonce, indices, pow)
 		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (node_id) DO NOTHING`,
 		w.id[:], int64(c.Publish), int64(c.Sequence), bytesOf(c.Previous),
 		c.Positioning[:], bytesOf(c.Commitment), nonce, indices, pow)

@@ -71,7 +71,8 @@ func (c *Config) setDefaults() {
 }
 
 func (d *Deps) check() error {
-	if d.DB == nil || d.PostProvider == nil || d.PostVerifier == nil || d.Intake == nil || d.PoETs == nil || d.Sign == nil ||
+	if d.DB == nil || d.PostProvider == nil || d.PostVerifier == nil || d.Intake == nil || d.PoETs == nil ||
+		d.Sign == nil ||
 		d.Held == nil || d.Clock.Now == nil || d.Log == nil || d.NotifyOutbox == nil {
 		return errors.New("smeshing: missing dependency")
 	}

@@ -48,7 +48,9 @@ func (d *disk) Info(_ context.Context, id wire.NodeID) (PostInfo, bool, error) {
 	if err != nil || m.Nonce == nil {
 		return PostInfo{}, false, nil
 	}
-	return PostInfo{Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: m.Nonce}, true, nil
+	return PostInfo{
+		Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit, Nonce: m.Nonce,
+	}, true, nil
 }
 
 // Initialize implements Space.
@@ -58,7 +60,8 @@ func (d *disk) Initialize(ctx context.Context, setup PostSetup) (PostInfo, error
 	if err == nil {
 		var s *postdata.Session
 		s, err = postdata.Open(postdata.Options{
-			Dir: postdata.At(d.of(setup.Node)), NodeID: setup.Node, CommitmentATX: setup.Commitment, NumUnits: setup.Units,
+			Dir: postdata.At(d.of(setup.Node)), NodeID: setup.Node,
+			CommitmentATX: setup.Commitment, NumUnits: setup.Units,
 			MaxFileSize: 1 << 20, BatchSize: 128, Params: d.params, Engine: cpu.New(1),
 		})
 		if err == nil {
@@ -81,7 +84,9 @@ func (d *disk) Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32,
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	made, _, err := postdata.Prove(ctx, postdata.At(d.of(id)), challenge, postdata.ProveConfig{Params: d.params, Nonces: 32, Threads: 1, Solver: noPow{}})
+	made, _, err := postdata.Prove(ctx, postdata.At(d.of(id)), challenge, postdata.ProveConfig{
+		Params: d.params, Nonces: 32, Threads: 1, Solver: noPow{},
+	})
 	if err != nil {
 		return PostProof{}, err
 	}

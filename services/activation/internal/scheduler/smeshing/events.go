@@ -59,16 +59,21 @@ func (s *Smesher) Downloaded(address, round string, leaves uint64) {
 
 const saveStep = `INSERT INTO steps AS s (node_id, name, step, publish_epoch, until, message, remote)
 	SELECT $1, $2, $3, $4, $5, $6, $9 FROM lease WHERE name = $7 AND term = $8
-	ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, publish_epoch = excluded.publish_epoch,
+	ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step,
+	publish_epoch = excluded.publish_epoch,
 		until = excluded.until, message = excluded.message, remote = excluded.remote,
-		since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch THEN s.since ELSE clock_timestamp() END`
+		since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch THEN s.since ELSE
+	clock_timestamp() END`
 
 // MarkStopped stores that identities wait for an operator.
 func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
-	_, err := s.deps.DB.Exec(ctx, `INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
-		ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '', since = clock_timestamp()
+	_, err := s.deps.DB.Exec(ctx,
+		`INSERT INTO steps AS s (node_id, name, step) SELECT *, $3 FROM unnest($1::bytea[], $2::text[])
+		ON CONFLICT (node_id) DO UPDATE SET step = excluded.step, publish_epoch = 0, until = 0, message = '',
+		since = clock_timestamp()
 		WHERE s.step <> excluded.step`,
-		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) }),
+		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }),
+		store.Column(ids, func(id *wire.NodeID) string { return s.deps.Name(*id) }),
 		string(read.StepStopped))
 	if err != nil {
 		return fmt.Errorf("store stopped identities: %w", err)
@@ -83,9 +88,12 @@ func (w *worker) setStep(ctx context.Context, step read.Step, publish wire.Epoch
 
 // setMessage stores why the identity does not advance.
 func (w *worker) setMessage(ctx context.Context, reason error) {
-	_, err := w.deps.DB.Exec(ctx, `INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4 FROM lease WHERE name = $5 AND term = $6
-		ON CONFLICT (node_id) DO UPDATE SET message = excluded.message, step = CASE s.step WHEN 'stopped' THEN excluded.step ELSE s.step END`,
-		w.id[:], w.deps.Name(w.id), string(cmp.Or(w.lastStep, read.StepWaitWindow)), fmt.Sprintf("%.500s", reason), w.lease, int64(w.term))
+	_, err := w.deps.DB.Exec(ctx, `INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4
+		FROM lease WHERE name = $5 AND term = $6
+		ON CONFLICT (node_id) DO UPDATE SET message = excluded.message, step = CASE s.step WHEN 'stopped' THEN
+		excluded.step ELSE s.step END`,
+		w.id[:], w.deps.Name(w.id), string(cmp.Or(w.lastStep, read.StepWaitWindow)), fmt.Sprintf("%.500s", reason),
+		w.lease, int64(w.term))
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("storing message of identity failed", "err", err)
 	}
@@ -97,7 +105,8 @@ func (w *worker) writeStep(ctx context.Context, step read.Step, publish wire.Epo
 	if !until.IsZero() {
 		nanos = until.UnixNano()
 	}
-	_, err := w.deps.DB.Exec(ctx, saveStep, w.id[:], w.deps.Name(w.id), string(step), int64(publish), nanos, message, w.lease, int64(w.term), w.remote())
+	_, err := w.deps.DB.Exec(ctx, saveStep, w.id[:], w.deps.Name(w.id), string(step), int64(publish), nanos, message,
+		w.lease, int64(w.term), w.remote())
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("storing step of identity failed", "err", err)
 	}

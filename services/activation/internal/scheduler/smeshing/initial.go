@@ -83,7 +83,9 @@ func (w *worker) initialize(ctx context.Context) error {
 	}
 	if _, err = w.deps.PostProvider.Initialize(ctx, setup); err != nil {
 		if ctx.Err() == nil {
-			w.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{Node: w.id, Commitment: setup.Commitment, Error: err.Error()})
+			w.emit(ctx, fmt.Sprintf("init/%d", w.now().UnixNano()), &events.InitFailed{
+				Node: w.id, Commitment: setup.Commitment, Error: err.Error(),
+			})
 		}
 		return fmt.Errorf("initialize: %w", err)
 	}
@@ -91,7 +93,8 @@ func (w *worker) initialize(ctx context.Context) error {
 		return nil
 	}
 	return w.tx(ctx, "initialized", func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, `UPDATE initializations SET complete = true WHERE node_id = $1`, w.id[:]); err != nil {
+		if _, err := tx.Exec(ctx, `UPDATE initializations SET complete = true WHERE node_id = $1`,
+			w.id[:]); err != nil {
 			return err
 		}
 		return w.emitTx(ctx, tx, "init", &events.InitComplete{Node: w.id})
@@ -107,7 +110,8 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	if err == nil && !w.hasUnits && options.Units > 0 && options.Units != setup.Units {
 		setup.Units = options.Units
 		return setup, false, w.tx(ctx, "units", func(tx pgx.Tx) error {
-			_, err := tx.Exec(ctx, `UPDATE initializations SET units = $2, complete = false WHERE node_id = $1`, w.id[:], int64(setup.Units))
+			_, err := tx.Exec(ctx, `UPDATE initializations SET units = $2, complete = false WHERE node_id = $1`,
+				w.id[:], int64(setup.Units))
 			return err
 		})
 	}
@@ -133,12 +137,15 @@ func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete bool, err error) {
 	var commitment []byte
 	var units int64
-	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initializations WHERE node_id = $1`, w.id[:]).
+	err = w.deps.DB.QueryRow(ctx, `SELECT commitment, units, complete FROM initializations WHERE node_id = $1`,
+		w.id[:]).
 		Scan(&commitment, &units, &complete)
 	if err != nil {
 		return setup, false, err
 	}
-	return PostSetup{Node: w.id, Commitment: wire.ATXID(commitment), DataOptions: contract.DataOptions{Units: uint32(units)}}, complete, nil
+	return PostSetup{
+		Node: w.id, Commitment: wire.ATXID(commitment), DataOptions: contract.DataOptions{Units: uint32(units)},
+	}, complete, nil
 }
 
 // chooseCommitment returns the ATX that new data is bound to (spec 04 §6.5).
@@ -153,7 +160,8 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 	if err := w.waitSynced(ctx); err != nil {
 		return wire.ATXID{}, err
 	}
-	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.calendar.EpochAt(w.now())}, wire.NodeID{}, time.Time{})
+	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.calendar.EpochAt(w.now())},
+		wire.NodeID{}, time.Time{})
 	if err != nil || found == nil {
 		return w.cfg.Network.Genesis.GoldenATX(), err
 	}
@@ -187,8 +195,10 @@ func (w *worker) initialPost(ctx context.Context) error {
 }
 
 func (w *worker) insertInitial(ctx context.Context, tx pgx.Tx, p *initialPost) error {
-	_, err := tx.Exec(ctx, `INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING`, w.id[:], int64(p.Post.Nonce), p.Post.Indices,
+	_, err := tx.Exec(ctx,
+		`INSERT INTO initial_posts (node_id, nonce, indices, pow, challenge, units, commitment, vrf_nonce)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8) ON CONFLICT (node_id) DO NOTHING`, w.id[:], int64(p.Post.Nonce),
+		p.Post.Indices,
 		int64(p.Post.Pow), p.Challenge[:], int64(p.Units), p.Commitment[:], int64(p.VRFNonce))
 	return err
 }
@@ -199,7 +209,9 @@ func (w *worker) checkInitial(ctx context.Context, p *wire.PostV1, commitment wi
 }
 
 func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement) (bool, error) {
-	found, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, []atx.PostCheck{{Statement: about, Post: p, All: true}})
+	found, errs := w.deps.PostVerifier.Posts(ctx, verifying.Local, []atx.PostCheck{
+		{Statement: about, Post: p, All: true},
+	})
 	return found[0].Valid, errs[0]
 }
 
@@ -209,7 +221,8 @@ func (w *worker) certify(ctx context.Context) {
 	group, ctx := actor.NewGroup(ctx)
 	for _, server := range w.deps.PoETs.All() {
 		group.Spawn(func() {
-			if err := server.Certify(ctx, w.id, w.certifyRequest); err != nil && !errors.Is(err, poets.ErrNoCertifier) && ctx.Err() == nil {
+			if err := server.Certify(ctx, w.id, w.certifyRequest); err != nil &&
+				!errors.Is(err, poets.ErrNoCertifier) && ctx.Err() == nil {
 				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", err)
 			}
 		})

@@ -35,20 +35,26 @@ func newMetrics(s *Smesher) *metrics {
 		return prometheus.NewDesc(prefix+name, help, labels, nil)
 	}
 	m := &metrics{
-		s:         s,
-		published: prometheus.NewCounter(prometheus.CounterOpts{Name: prefix + "atxs_published_total", Help: "ATXs of local identities that were submitted to gossip."}),
+		s: s,
+		published: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "atxs_published_total", Help: "ATXs of local identities that were submitted to gossip.",
+		}),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "poet_requests_total", Help: "Registrations at PoETs and downloads of their proofs, with all retries counted once.",
+			Name: prefix + "poet_requests_total",
+			Help: "Registrations at PoETs and downloads of their proofs, with all retries counted once.",
 		}, []string{"operation", "outcome"}),
 		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "rounds_failed_total", Help: "Failed attempts to publish an ATX, by reason: poet, expired, refused, initial_post, awaited, other.",
+			Name: prefix + "rounds_failed_total",
+			Help: "Failed attempts to publish an ATX, by reason: poet, expired, refused, initial_post, awaited, other.",
 		}, []string{"reason"}),
 		restarts: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: prefix + "worker_restarts_total", Help: "Identity workers that panicked and were restarted.",
 		}),
-		steps:  desc("identity_steps", "Identities by step towards their next ATX.", "step"),
-		closes: desc("registration_closes_seconds", "Time until the next PoET round begins, which ends registration for it."),
-		ends:   desc("publish_ends_seconds", "Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
+		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
+		closes: desc("registration_closes_seconds",
+			"Time until the next PoET round begins, which ends registration for it."),
+		ends: desc("publish_ends_seconds",
+			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
 	}
 	for _, operation := range []string{opRegister, opProof} {
 		for _, outcome := range []string{outcomeOK, outcomeFailed} {

@@ -25,7 +25,9 @@ func TestMoved_KeepsItsEpoch(t *testing.T) {
 	w.drive(t, func() bool { return w.published(t) >= 3 })
 	w.stop()
 	want := w.atxs(t)[:3]
-	for _, place := range []string{"after challenge", "after registration", "after poet proof", "after nipost", "after store"} {
+	for _, place := range []string{
+		"after challenge", "after registration", "after poet proof", "after nipost", "after store",
+	} {
 		t.Run(place, func(t *testing.T) {
 			p.clock.Set(p.network.Genesis.Time)
 			old := p.startUntil(t, place, 2)
@@ -33,7 +35,8 @@ func TestMoved_KeepsItsEpoch(t *testing.T) {
 			p.move(t, old, other)
 			w := p.start(t, other, nil, nil)
 			if place == "after challenge" {
-				require.Eventually(t, func() bool { return w.count(t, "challenges") == 1 }, time.Minute, time.Millisecond)
+				require.Eventually(t, func() bool { return w.count(t, "challenges") == 1 }, time.Minute,
+					time.Millisecond)
 			}
 			w.sync(t, old)
 			w.drive(t, func() bool { return len(w.atxs(t)) >= 3 && w.published(t) >= 2 })

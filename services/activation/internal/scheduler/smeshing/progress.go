@@ -112,7 +112,8 @@ func scanChallenge(row pgx.Row, c *challenge) error {
 	var publish, sequence int64
 	var previous, positioning, commitment, indices, ref, nodes []byte
 	var nonce, pow, index *int64
-	err := row.Scan(&publish, &sequence, &previous, &positioning, &commitment, &nonce, &indices, &pow, &ref, &nodes, &index)
+	err := row.Scan(&publish, &sequence, &previous, &positioning, &commitment, &nonce, &indices, &pow, &ref,
+		&nodes, &index)
 	if err != nil {
 		return err
 	}
@@ -168,7 +169,8 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 	err := store.RetryTx(ctx, w.deps.DB, func(tx pgx.Tx) error {
 		var held bool
 		err := tx.QueryRow(ctx, `SELECT true FROM lease WHERE name = $1 AND term = $2
-			AND NOT EXISTS (SELECT FROM retired WHERE node_id = $3) FOR SHARE OF lease`, w.lease, int64(w.term), w.id[:]).Scan(&held)
+			AND NOT EXISTS (SELECT FROM retired WHERE node_id = $3) FOR SHARE OF lease`, w.lease, int64(w.term),
+			w.id[:]).Scan(&held)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return errLost
 		}
@@ -192,7 +194,8 @@ func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, M
 func (w *worker) retryTx(ctx context.Context, place string, f func(pgx.Tx) error) error {
 	for failures := 1; ; failures++ {
 		err := w.tx(ctx, place, f)
-		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || strings.HasPrefix(store.Code(err), "23") || ctx.Err() != nil {
+		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) ||
+			strings.HasPrefix(store.Code(err), "23") || ctx.Err() != nil {
 			return err
 		}
 		w.log.Warn("storing result failed; retrying", "what", place, "err", err)
@@ -218,7 +221,8 @@ func (w *worker) resetAll(ctx context.Context) error {
 }
 
 func (w *worker) clear(ctx context.Context, tx pgx.Tx) error {
-	_, err := tx.Exec(ctx, `WITH r AS (DELETE FROM registrations WHERE node_id = $1), n AS (DELETE FROM niposts WHERE node_id = $1)
+	_, err := tx.Exec(ctx,
+		`WITH r AS (DELETE FROM registrations WHERE node_id = $1), n AS (DELETE FROM niposts WHERE node_id = $1)
 		DELETE FROM challenges WHERE node_id = $1`, w.id[:])
 	return err
 }

@@ -44,7 +44,8 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 		VRFNonce: *proof.Info.Nonce, Coinbase: *cmp.Or(options.Coinbase, w.coinbase.Load()),
 	}
 	err = w.tx(ctx, "nipost", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)
+		_, err := tx.Exec(ctx,
+			`INSERT INTO niposts (node_id, nonce, indices, pow, labels_per_unit, units, vrf_nonce, coinbase)
 			VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`, w.id[:], int64(n.Post.Nonce), n.Post.Indices, int64(n.Post.Pow),
 			int64(n.LabelsPerUnit), int64(n.Units), int64(n.VRFNonce), n.Coinbase[:])
 		return err
@@ -64,7 +65,8 @@ func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, i
 		case errors.Is(err, pgx.ErrNoRows): // not in a checkpoint
 			return nil
 		case err == nil && commitment != info.Commitment:
-			err = fmt.Errorf("%w: the data is bound to ATX %v, expected %v as in the identity's ATXs", errProof, info.Commitment, commitment)
+			err = fmt.Errorf("%w: the data is bound to ATX %v, expected %v as in the identity's ATXs",
+				errProof, info.Commitment, commitment)
 		}
 		return err
 	}

@@ -132,7 +132,8 @@ func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (wire.
 
 func (w *worker) v2(c *challenge, n *nipost) *wire.ActivationTxV2 {
 	a := &wire.ActivationTxV2{
-		PublishEpoch: c.Publish, PositioningATX: c.Positioning, Coinbase: n.Coinbase, VRFNonce: n.VRFNonce, SmesherID: w.id,
+		PublishEpoch: c.Publish, PositioningATX: c.Positioning, Coinbase: n.Coinbase,
+		VRFNonce: n.VRFNonce, SmesherID: w.id,
 		NiPosts: []wire.NiPostsV2{{
 			Challenge: *c.Ref,
 			Posts:     []wire.SubPostV2{{MembershipLeafIndex: c.Membership.LeafIndex, Post: n.Post, NumUnits: n.Units}},

@@ -30,7 +30,8 @@ func (w *worker) register(ctx context.Context, c *challenge, hash wire.Hash32, s
 		return nil, err
 	}
 	request := &poets.Registration{
-		Node: w.id, Challenge: hash, Prefix: w.prefix[:], Signature: signature, Deadline: step.Deadline, CertifyRequest: w.certifyRequest,
+		Node: w.id, Challenge: hash, Prefix: w.prefix[:], Signature: signature,
+		Deadline: step.Deadline, CertifyRequest: w.certifyRequest,
 	}
 	group, ctx := actor.NewGroup(ctx)
 	trying, cancel := w.deps.Clock.WithDeadline(ctx, step.Abort)
@@ -57,7 +58,9 @@ func (w *worker) register(ctx context.Context, c *challenge, hash wire.Hash32, s
 	return done, failed
 }
 
-func (w *worker) registerAt(ctx, trying context.Context, name string, c *challenge, request *poets.Registration) (registration, error) {
+func (w *worker) registerAt(
+	ctx, trying context.Context, name string, c *challenge, request *poets.Registration,
+) (registration, error) {
 	var got poets.Registered
 	err := w.inTime(trying, "registration", func(ctx context.Context) (err error) {
 		got, err = w.deps.PoETs.Server(name).Register(ctx, request)
@@ -69,13 +72,17 @@ func (w *worker) registerAt(ctx, trying context.Context, name string, c *challen
 	}
 	r := registration{Poet: name, Round: got.Round, Challenge: request.Challenge, End: got.End}
 	return r, w.retryTx(ctx, "registration", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `INSERT INTO registrations (node_id, poet, challenge, round, round_end) VALUES ($1, $2, $3, $4, $5)
-			ON CONFLICT (node_id, poet) DO UPDATE SET challenge = excluded.challenge, round = excluded.round, round_end = excluded.round_end`,
+		_, err := tx.Exec(ctx,
+			`INSERT INTO registrations (node_id, poet, challenge, round, round_end) VALUES ($1, $2, $3, $4, $5)
+			ON CONFLICT (node_id, poet) DO UPDATE SET challenge = excluded.challenge, round = excluded.round,
+			round_end = excluded.round_end`,
 			w.id[:], r.Poet, r.Challenge[:], r.Round, r.End.UnixNano())
 		if err != nil {
 			return err
 		}
-		return w.emitTx(ctx, tx, fmt.Sprintf("%d/%s", c.Publish, name), &events.PoetRegistered{Node: w.id, URL: name, Round: r.Round})
+		return w.emitTx(ctx, tx, fmt.Sprintf("%d/%s", c.Publish, name), &events.PoetRegistered{
+			Node: w.id, URL: name, Round: r.Round,
+		})
 	})
 }
 
@@ -135,7 +142,9 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 }
 
 // await returns a round that has ended and contains the challenge.
-func (w *worker) await(ctx context.Context, server *poets.Server, r *registration, publish wire.EpochID) (*poets.Round, error) {
+func (w *worker) await(
+	ctx context.Context, server *poets.Server, r *registration, publish wire.EpochID,
+) (*poets.Round, error) {
 	end := r.End
 	if end.After(w.calendar.ProofDeadline(publish)) {
 		end = w.calendar.RoundEnds(publish) // the PoET's end is impossible
@@ -154,7 +163,9 @@ func (w *worker) await(ctx context.Context, server *poets.Server, r *registratio
 	return round, nil
 }
 
-func (w *worker) choose(ctx context.Context, c *challenge, hash wire.Hash32, at registration, round *poets.Round) error {
+func (w *worker) choose(
+	ctx context.Context, c *challenge, hash wire.Hash32, at registration, round *poets.Round,
+) error {
 	membership, ok := round.Membership(hash)
 	if !ok {
 		return atx.ErrPoetUnstable
@@ -164,7 +175,8 @@ func (w *worker) choose(ctx context.Context, c *challenge, hash wire.Hash32, at 
 		nodes = append(nodes, membership.Nodes[i][:]...)
 	}
 	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, `UPDATE challenges SET poet_ref = $2, poet = $3, member_nodes = $4, member_index = $5 WHERE node_id = $1`,
+		_, err := tx.Exec(ctx,
+			`UPDATE challenges SET poet_ref = $2, poet = $3, member_nodes = $4, member_index = $5 WHERE node_id = $1`,
 			w.id[:], round.Ref[:], at.Poet, nodes, int64(membership.LeafIndex))
 		if err != nil {
 			return err

@@ -48,7 +48,8 @@ func (s *Smesher) regossip(ctx context.Context, share int, now time.Time) error 
 	}
 	defer s.deps.NotifyOutbox()
 	return store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		rows, err := tx.Query(ctx, `SELECT blob FROM atxs WHERE node_id = ANY ($1::bytea[]) AND publish_epoch = $2 AND blob IS NOT NULL`,
+		rows, err := tx.Query(ctx,
+			`SELECT blob FROM atxs WHERE node_id = ANY ($1::bytea[]) AND publish_epoch = $2 AND blob IS NOT NULL`,
 			store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), int64(s.calendar.EpochAt(now)))
 		if err != nil {
 			return err

@@ -34,7 +34,9 @@ const maxSearches = 4
 
 // find returns the best candidate, or nil for the golden ATX. A failed search is not cached. One
 // that ran out of time is, because there is no time for another.
-func (s *search) find(ctx context.Context, in *Smesher, key searchKey, trusted wire.NodeID, ends time.Time) (*atx.Candidate, error) {
+func (s *search) find(
+	ctx context.Context, in *Smesher, key searchKey, trusted wire.NodeID, ends time.Time,
+) (*atx.Candidate, error) {
 	ttl := shared.Forever
 	if key.commitment {
 		ttl = 0
@@ -71,7 +73,9 @@ func (s *search) result(key searchKey) *shared.Value[*atx.Candidate] {
 }
 
 // candidate returns the highest ATX of an honest identity whose chain is valid (spec 04 §5.7).
-func (s *Smesher) candidate(ctx context.Context, key searchKey, trusted wire.NodeID, ends time.Time) (*atx.Candidate, error) {
+func (s *Smesher) candidate(
+	ctx context.Context, key searchKey, trusted wire.NodeID, ends time.Time,
+) (*atx.Candidate, error) {
 	ranked, marked, err := s.candidates(ctx, key.limit)
 	if err != nil || len(ranked) == 0 {
 		return nil, err
@@ -120,9 +124,12 @@ func (s *Smesher) assumed() time.Time {
 
 // candidates returns the ATXs of the newest epoch up to a limit that has any, in the order in which
 // they are tried.
-func (s *Smesher) candidates(ctx context.Context, limit wire.EpochID) ([]atx.Candidate, map[wire.ATXID]atx.Validity, error) {
+func (s *Smesher) candidates(
+	ctx context.Context, limit wire.EpochID,
+) ([]atx.Candidate, map[wire.ATXID]atx.Validity, error) {
 	rows, err := s.deps.DB.Query(ctx, `SELECT id, base_height, tick_count, validity, received,
-			EXISTS (SELECT FROM malicious m WHERE m.node_id = a.node_id) OR EXISTS (SELECT FROM malfeasance_v2 m WHERE m.node_id = a.node_id)
+			EXISTS (SELECT FROM malicious m WHERE m.node_id = a.node_id) OR EXISTS (SELECT FROM malfeasance_v2 m
+		WHERE m.node_id = a.node_id)
 		FROM atxs a
 		WHERE publish_epoch = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1)`, int64(limit))
 	if err != nil {

@@ -164,7 +164,8 @@ func TestWorker_SlotSignedBefore(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	db := newDB(t)
 	id := p.keys[0].NodeID()
-	_, err := db.Exec(t.Context(), "INSERT INTO signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, $2, 1, 0, $3, 1)",
+	_, err := db.Exec(t.Context(),
+		"INSERT INTO signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, $2, 1, 0, $3, 1)",
 		id[:], int(signing.SlotATX), make([]byte, 32))
 	require.NoError(t, err)
 	w := p.start(t, db, nil, nil)
@@ -263,7 +264,8 @@ func BenchmarkWaitingIdentities(b *testing.B) {
 	db := newDB(b)
 	for i := range p.keys {
 		id := p.keys[i].NodeID()
-		_, err := db.Exec(b.Context(), `INSERT INTO initial_posts VALUES ($1, 0, '', 0, $2, 2, $2, 0)`, id[:], make([]byte, 32))
+		_, err := db.Exec(b.Context(), `INSERT INTO initial_posts VALUES ($1, 0, '', 0, $2, 2, $2, 0)`, id[:],
+			make([]byte, 32))
 		require.NoError(b, err)
 	}
 	var before, after runtime.MemStats

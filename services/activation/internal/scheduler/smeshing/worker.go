@@ -66,7 +66,9 @@ func (w *worker) run(ctx context.Context) {
 }
 
 // handleFailure applies the policy for a failed attempt, and returns what to do next.
-func (w *worker) handleFailure(ctx context.Context, err error, now func(context.Context) error) func(context.Context) error {
+func (w *worker) handleFailure(
+	ctx context.Context, err error, now func(context.Context) error,
+) func(context.Context) error {
 	pause := w.nextLayer().Sub(w.now())
 	if errors.Is(err, atx.ErrPoetUnstable) {
 		pause = w.cfg.RetryInterval

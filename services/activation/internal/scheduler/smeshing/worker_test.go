@@ -36,7 +36,8 @@ func TestWorker_PublishesInEveryEpoch(t *testing.T) {
 			w.sane(t)
 			for kind, n := range map[string]int{
 				"init_start": 1, "init_complete": 1, "post_start": 4, "post_complete": 4, "poet_registered": 6,
-				"poet_wait_proof": 3, "poet_proof_downloaded": 6, "poet_best_proof": 3, "atx_published": 3, "activation_stored": 3,
+				"poet_wait_proof": 3, "poet_proof_downloaded": 6, "poet_best_proof": 3,
+				"atx_published": 3, "activation_stored": 3,
 			} {
 				require.GreaterOrEqual(t, w.count(t, "outbox WHERE subject = 'events.activation."+kind+"'"), n, kind)
 			}
@@ -49,11 +50,13 @@ func TestWorker_OwnCoinbase(t *testing.T) {
 	w := newSite(t, n, 2, 300).start(t, newDB(t), nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 2 })
 	own := wire.Address{9: 1}
-	_, err := w.deps.DB.Exec(t.Context(), "INSERT INTO identity_options SELECT node_id, '', 0, $1, '' FROM atxs LIMIT 1", own[:])
+	_, err := w.deps.DB.Exec(t.Context(),
+		"INSERT INTO identity_options SELECT node_id, '', 0, $1, '' FROM atxs LIMIT 1", own[:])
 	require.NoError(t, err)
 	w.drive(t, func() bool { return w.published(t) >= 6 })
 	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (node_id, coinbase) WHERE publish_epoch = 3"))
-	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (coinbase) WHERE publish_epoch = 3"), "the other has that of the node")
+	require.Equal(t, 1, w.count(t, "atxs JOIN identity_options USING (coinbase) WHERE publish_epoch = 3"),
+		"the other has that of the node")
 }
 
 // After a crash between any two steps, the next process makes the same ATXs, byte by byte.

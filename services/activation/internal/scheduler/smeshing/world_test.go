@@ -105,7 +105,9 @@ func (p *site) start(t testing.TB, db *store.DB, change func(*Config), hook func
 	return p.startWith(t, db, p.disk, change, hook)
 }
 
-func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, change func(*Config), hook func(string) error) *process {
+func (p *site) startWith(
+	t testing.TB, db *store.DB, provider PostProvider, change func(*Config), hook func(string) error,
+) *process {
 	t.Helper()
 	metrics, err := guardmetrics.New(nil)
 	require.NoError(t, err)
@@ -121,14 +123,17 @@ func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, chan
 	require.NoError(t, err)
 	verifier, err := post.NewVerifier(postParams(&p.network), noPow{}, 2)
 	require.NoError(t, err)
-	verify := intake.CPU{Verifier: verifier, Pool: verifying.New(verifier, verifying.Config{Workers: 2}), Seed: []byte("seed")}
+	verify := intake.CPU{
+		Verifier: verifier, Pool: verifying.New(verifier, verifying.Config{Workers: 2}), Seed: []byte("seed"),
+	}
 	in := intake.New(db, intake.Config{
 		Rules:        &atx.Rules{Params: atx.ParamsOf(&p.network), Verifier: signing.NewVerifier(prefix[:])},
 		PostVerifier: verify, IsLocal: g.HasKey, Metrics: metrics,
 	})
 	w := &process{site: p, db: db, leases: leases, guard: g}
 	servers, err := poets.New(p.addresses(), poets.Config{
-		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: 5 * time.Second, InfoTTL: time.Minute, PowParamsTTL: time.Minute,
+		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: 5 * time.Second,
+		InfoTTL: time.Minute, PowParamsTTL: time.Minute,
 		MaxRetries: 1, RetryDelay: time.Millisecond, Registrations: 16, PowWorkers: 2,
 		HTTP: &http.Client{Transport: p},
 	}, poets.Deps{
@@ -143,7 +148,10 @@ func (p *site) startWith(t testing.TB, db *store.DB, provider PostProvider, chan
 		Downloaded: func(a, r string, l uint64) { w.Downloaded(a, r, l) },
 	})
 	require.NoError(t, err)
-	cfg := Config{Network: p.network, Coinbase: wire.Address{1, 2, 3}, InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second}
+	cfg := Config{
+		Network: p.network, Coinbase: wire.Address{1, 2, 3},
+		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second,
+	}
 	if change != nil {
 		change(&cfg)
 	}
@@ -190,7 +198,8 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 	var next time.Time
 	for _, s := range steps {
 		at := now.Add(20 * time.Millisecond)
-		switch waits := s.Step == read.StepWaitWindow || s.Step == read.StepWaitPoet || s.Step == read.StepWaitPublish; {
+		switch waits := s.Step == read.StepWaitWindow || s.Step == read.StepWaitPoet ||
+			s.Step == read.StepWaitPublish; {
 		case s.Message != "":
 			// It may be working again: the message stays until the next step. So advance slowly.
 			at = now.Add(100 * time.Millisecond)
@@ -214,7 +223,8 @@ type storedATX struct {
 }
 
 func (w *process) atxs(t testing.TB) (out []storedATX) {
-	rows, err := w.db.Query(t.Context(), "SELECT node_id, publish_epoch, blob FROM atxs ORDER BY publish_epoch, node_id")
+	rows, err := w.db.Query(t.Context(),
+		"SELECT node_id, publish_epoch, blob FROM atxs ORDER BY publish_epoch, node_id")
 	require.NoError(t, err)
 	defer rows.Close()
 	for rows.Next() {

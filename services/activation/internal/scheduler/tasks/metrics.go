@@ -21,22 +21,27 @@ type metrics struct {
 func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
 		ended: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "smeshery_activation_tasks_total", Help: "Events of tasks: taken, done, failed, retry, lost (its worker), late.",
+			Name: "smeshery_activation_tasks_total",
+			Help: "Events of tasks: taken, done, failed, retry, lost (its worker), late.",
 		}, []string{"kind", "event"}),
 		open: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "smeshery_activation_tasks_open", Help: "Tasks that are waiting or running.",
 		}, []string{"kind", "state"}),
 		age: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_oldest_seconds", Help: "Age of the oldest task that is waiting or running.",
+			Name: "smeshery_activation_tasks_oldest_seconds",
+			Help: "Age of the oldest task that is waiting or running.",
 		}, []string{"kind", "state"}),
 		done: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_done_units", Help: "Progress of open tasks, in labels or in bytes to read for proofs.",
+			Name: "smeshery_activation_tasks_done_units",
+			Help: "Progress of open tasks, in labels or in bytes to read for proofs.",
 		}, []string{"kind"}),
 		total: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "smeshery_activation_tasks_total_units", Help: "Size of open tasks that have started, in the same units.",
+			Name: "smeshery_activation_tasks_total_units",
+			Help: "Size of open tasks that have started, in the same units.",
 		}, []string{"kind"}),
 		lost: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "smeshery_activation_post_data_unavailable", Help: "Identities whose PoST data is missing or damaged.",
+			Name: "smeshery_activation_post_data_unavailable",
+			Help: "Identities whose PoST data is missing or damaged.",
 		}),
 	}
 	for _, kind := range contract.TaskKinds() {

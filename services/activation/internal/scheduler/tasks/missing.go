@@ -40,7 +40,8 @@ func markMissing(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) er
 
 func markDamaged(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
 	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
-	_, err := tx.Exec(ctx, damagedSQL, r.Disk, store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }),
+	_, err := tx.Exec(ctx, damagedSQL, r.Disk,
+		store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }),
 		store.Column(r.Damaged, func(d *contract.DamagedData) string { return message(d.Reason) + remedy }), here)
 	return err
 }
@@ -88,7 +89,8 @@ func (q *Queue) logTroubles(changed []trouble) {
 }
 
 // ErrComplete means that no PoST data is missing.
-var ErrComplete = errors.New("no PoST data to reinitialize: it is complete, or the identity's post-service has it (--post-init-keys)")
+var ErrComplete = errors.New(
+	"no PoST data to reinitialize: it is complete, or the identity's post-service has it (--post-init-keys)")
 
 // Reinitialize requests that missing PoST data of an identity is initialized again. Labels on disk
 // are retained. db connects as activation.

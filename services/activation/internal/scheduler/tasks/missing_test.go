@@ -15,13 +15,15 @@ import (
 func (q *Queue) trouble(t *testing.T, n byte) (text string) {
 	t.Helper()
 	id := node(n)
-	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT coalesce((SELECT trouble FROM post_data WHERE node_id = $1), '')", id[:]).Scan(&text))
+	require.NoError(t, q.db.QueryRow(t.Context(),
+		"SELECT coalesce((SELECT trouble FROM post_data WHERE node_id = $1), '')", id[:]).Scan(&text))
 	return text
 }
 
 func (q *Queue) events(t *testing.T) (n int) {
 	t.Helper()
-	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT count(*) FROM outbox WHERE subject LIKE '%init_failed'").Scan(&n))
+	require.NoError(t,
+		q.db.QueryRow(t.Context(), "SELECT count(*) FROM outbox WHERE subject LIKE '%init_failed'").Scan(&n))
 	return n
 }
 
@@ -40,11 +42,15 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 		says string
 		lost uint32
 	}{
-		"disk not mounted":     {contract.AnnounceRequest{Place: place}, "not mounted", 2},
-		"another disk mounted": {contract.AnnounceRequest{Disk: "other", Place: place, Data: []contract.PostData{data(9)}}, "not mounted", 2},
-		"directory missing":    {contract.AnnounceRequest{Disk: "disk", Place: place, Data: here.Data[1:]}, "missing on its disk", 0},
-		"metadata damaged":     {damaged, "postdata_metadata.json", 0},
-		"file missing":         {partial, "postdata_1.bin is missing", 0},
+		"disk not mounted": {contract.AnnounceRequest{Place: place}, "not mounted", 2},
+		"another disk mounted": {
+			contract.AnnounceRequest{Disk: "other", Place: place, Data: []contract.PostData{data(9)}}, "not mounted", 2,
+		},
+		"directory missing": {
+			contract.AnnounceRequest{Disk: "disk", Place: place, Data: here.Data[1:]}, "missing on its disk", 0,
+		},
+		"metadata damaged": {damaged, "postdata_metadata.json", 0},
+		"file missing":     {partial, "postdata_1.bin is missing", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			q := queue(t, Config{})
@@ -66,7 +72,8 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.NoError(t, err)
 			require.False(t, known)
 
-			_, err = q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
+			_, err = q.Submit(t.Context(), contract.PostInit, node(1),
+				protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
 			require.NoError(t, err)
 			for _, disk := range []string{"disk", "other", "new"} {
 				require.Nil(t, q.takeOne(t, "w", disk, contract.PostInit), disk)
@@ -117,12 +124,15 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		return reply
 	}
 	announce(contract.AnnounceRequest{Disk: "disk", Place: "a:/post"})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}),
+		0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	_, err = q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: 5, Total: 64}})
 	require.NoError(t, err)
-	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskRetry, Text: "input/output error"}))
+	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
+		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskRetry, Text: "input/output error",
+	}))
 	require.EqualValues(t, 1, announce(contract.AnnounceRequest{Place: "a:/post"}).Lost)
 	require.Contains(t, q.trouble(t, 1), "not mounted")
 	require.Nil(t, q.takeOne(t, "w", "new", contract.PostInit))
@@ -145,7 +155,8 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.Empty(t, q.trouble(t, 1))
 	announce(contract.AnnounceRequest{Place: "b:/post"})
 	require.NotEmpty(t, q.trouble(t, 1))
-	require.Empty(t, announce(contract.AnnounceRequest{Disk: "copy", Place: "c:/post", Data: []contract.PostData{d}}).Elsewhere)
+	require.Empty(t,
+		announce(contract.AnnounceRequest{Disk: "copy", Place: "c:/post", Data: []contract.PostData{d}}).Elsewhere)
 	require.Empty(t, q.trouble(t, 1))
 	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)

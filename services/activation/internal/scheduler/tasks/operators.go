@@ -45,7 +45,8 @@ func (q *Queue) mayReplaceCheck(ctx context.Context, id wire.NodeID, in *contrac
 	}
 	var failed contract.PostCheckInput
 	if protobuf.Unmarshal(input, &failed) == nil && failed.PerMillion > in.PerMillion {
-		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much", float64(failed.PerMillion)/1e4)
+		return bus.Errorf(bus.Conflict, "a check of %v%% has failed; repair the data, and check at least as much",
+			float64(failed.PerMillion)/1e4)
 	}
 	return nil
 }

@@ -19,7 +19,9 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	speedAnHourLater := func(labels uint64) float64 {
 		_, e1 := q.db.Exec(t.Context(), "UPDATE tasks SET measured_at = measured_at - interval '1 hour'")
-		_, e2 := q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: labels, Total: 1e9}})
+		_, e2 := q.Heartbeat(t.Context(), []contract.Heartbeat{
+			{ID: task.ID, Attempt: task.Attempt, Done: labels, Total: 1e9},
+		})
 		rows, e3 := read.RecentTasks(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2, e3))
 		return rows[0].PerSecond
@@ -47,13 +49,17 @@ func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 
 func TestStepHistory_RetainsFailureAfterRetry(t *testing.T) {
 	q, id := queue(t, Config{}), node(1)
-	_, err := q.db.Exec(t.Context(), "INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 3)", id[:])
+	_, err := q.db.Exec(t.Context(),
+		"INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 3)", id[:])
 	require.NoError(t, err)
-	_, err = q.db.Exec(t.Context(), "UPDATE steps SET message = 'refused'; UPDATE steps SET message = ''; UPDATE steps SET step = 'proving', since = clock_timestamp()")
+	_, err = q.db.Exec(t.Context(), "UPDATE steps SET message = 'refused'; UPDATE steps SET message = ''; "+
+		"UPDATE steps SET step = 'proving', since = clock_timestamp()")
 	require.NoError(t, err)
 	steps, err := read.StepHistory(t.Context(), q.db, id, 3, 3)
 	require.NoError(t, err)
-	require.Equal(t, []string{"registering refused", "proving "}, store.Column(steps, func(s *read.PastStep) string { return string(s.Step) + " " + s.Failure }))
+	require.Equal(t, []string{"registering refused", "proving "}, store.Column(steps, func(s *read.PastStep) string {
+		return string(s.Step) + " " + s.Failure
+	}))
 }
 
 func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
@@ -61,13 +67,15 @@ func TestCheckData_SmallSampleClearsNoFailure(t *testing.T) {
 	_, e1 := q.Submit(t.Context(), contract.PostCheck, node(1), protobuf.MustMarshal(half), 0, true)
 	_, e2 := q.db.Exec(t.Context(), "UPDATE tasks SET state = 4, error = 'altered', ended_at = now()")
 	require.NoError(t, errors.Join(e1, e2))
-	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}), "50% has failed")
+	require.ErrorContains(t, q.CheckData(t.Context(), node(1), &contract.PostCheckInput{PerMillion: 10}),
+		"50% has failed")
 	require.NoError(t, q.mayReplaceCheck(t.Context(), node(1), half))
 }
 
 func TestMissedEpoch_IsRecordedUntilTheNextATX(t *testing.T) {
 	q, id := queue(t, Config{}), node(1)
-	_, err := q.db.Exec(t.Context(), "INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 0)", id[:])
+	_, err := q.db.Exec(t.Context(),
+		"INSERT INTO steps (node_id, name, step, publish_epoch) VALUES ($1, 'a.key', 'registering', 0)", id[:])
 	require.NoError(t, err)
 	workOn := func(publish int) (missed []int) {
 		_, e1 := q.db.Exec(t.Context(), "UPDATE steps SET publish_epoch = $1", publish)

@@ -85,14 +85,16 @@ func (q *Queue) info(ctx context.Context, id wire.NodeID) (info smeshing.PostInf
 	var commitment []byte
 	var units, labels int64
 	var nonce *int64
-	err = q.db.QueryRow(ctx, infoSQL, id[:], q.cfg.WorkerTimeout.Milliseconds()).Scan(&commitment, &units, &labels, &nonce, &remote, &info.Claimed)
+	err = q.db.QueryRow(ctx, infoSQL, id[:], q.cfg.WorkerTimeout.Milliseconds()).Scan(&commitment, &units, &labels,
+		&nonce, &remote, &info.Claimed)
 	if store.NotFound(err) {
 		return info, false, false, nil
 	}
 	if err != nil {
 		return info, false, false, fmt.Errorf("read PoST data: %w", err)
 	}
-	info.Node, info.Commitment, info.Units, info.LabelsPerUnit = id, wire.ATXID(commitment), uint32(units), uint64(labels)
+	info.Node, info.Commitment, info.Units, info.LabelsPerUnit = id, wire.ATXID(commitment), uint32(units),
+		uint64(labels)
 	if nonce != nil {
 		n := uint64(*nonce)
 		info.Nonce = &n

@@ -71,7 +71,9 @@ func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte,
 }
 
 // Prove implements smeshing.PostProvider.
-func (s *Provider) Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time) (smeshing.PostProof, error) {
+func (s *Provider) Prove(
+	ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time,
+) (smeshing.PostProof, error) {
 	var timeout time.Duration
 	if !deadline.IsZero() {
 		if timeout = deadline.Sub(s.Now()); timeout <= 0 {
@@ -95,8 +97,11 @@ func (s *Provider) Prove(ctx context.Context, id wire.NodeID, challenge wire.Has
 }
 
 // proof also reports whether the proof was stored before.
-func (s *Provider) proof(ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool) (p smeshing.PostProof, stored bool, err error) {
-	raw, stored, err := s.do(ctx, contract.PostProve, id, protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}), timeout, again)
+func (s *Provider) proof(
+	ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool,
+) (p smeshing.PostProof, stored bool, err error) {
+	raw, stored, err := s.do(ctx, contract.PostProve, id,
+		protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}), timeout, again)
 	if err != nil {
 		return p, false, err
 	}
@@ -146,7 +151,9 @@ func infoOf(d *contract.PostData) smeshing.PostInfo {
 }
 
 // do submits a task and returns its result, and whether that was stored before.
-func (s *Provider) do(ctx context.Context, kind contract.TaskKind, id wire.NodeID, input []byte, timeout time.Duration, again bool) (result []byte, stored bool, err error) {
+func (s *Provider) do(
+	ctx context.Context, kind contract.TaskKind, id wire.NodeID, input []byte, timeout time.Duration, again bool,
+) (result []byte, stored bool, err error) {
 	r, err := s.Queue.Submit(ctx, kind, id, input, timeout, again)
 	if err != nil {
 		return nil, false, err

@@ -20,19 +20,21 @@ import (
 
 // Statements.
 var (
-	submitSQL, takeSQL, takeRemoteSQL       = statement("submit"), statement("take"), statement("take_remote")
-	heartbeatSQL, lockSQL, reapSQL          = statement("heartbeat"), statement("lock"), statement("reap")
-	requeueAllSQL                           = statement("requeue_all")
-	doneSQL, failedSQL, retrySQL            = statement("done"), statement("failed"), statement("retry")
-	deletedSQL                              = statement("deleted")
-	releaseSQL, putSpacesSQL                = statement("release"), statement("put_data")
-	infoSQL, endedSQL, cancelSQL            = statement("info"), statement("ended"), statement("cancel")
-	provingSQL, countsSQL                   = statement("proving"), statement("counts")
-	seeDiskSQL, missingSQL, damagedSQL      = statement("see_disk"), statement("missing_data"), statement("damaged_data")
-	reportSQL, lostHereSQL, reinitializeSQL = statement("report_data"), statement("lost_here"), statement("reinitialize")
-	begunSQL, unavailableSQL                = statement("begun"), statement("unavailable")
-	connectSQL, renewSQL, disconnectSQL     = statement("connect"), statement("renew"), statement("disconnect")
-	openProofsSQL, provedSQL                = statement("open_proofs"), statement("proved")
+	submitSQL, takeSQL, takeRemoteSQL  = statement("submit"), statement("take"), statement("take_remote")
+	heartbeatSQL, lockSQL, reapSQL     = statement("heartbeat"), statement("lock"), statement("reap")
+	requeueAllSQL                      = statement("requeue_all")
+	doneSQL, failedSQL, retrySQL       = statement("done"), statement("failed"), statement("retry")
+	deletedSQL                         = statement("deleted")
+	releaseSQL, putSpacesSQL           = statement("release"), statement("put_data")
+	infoSQL, endedSQL, cancelSQL       = statement("info"), statement("ended"), statement("cancel")
+	provingSQL, countsSQL              = statement("proving"), statement("counts")
+	seeDiskSQL, missingSQL, damagedSQL = statement("see_disk"), statement("missing_data"),
+		statement("damaged_data")
+	reportSQL, lostHereSQL, reinitializeSQL = statement("report_data"), statement("lost_here"),
+		statement("reinitialize")
+	begunSQL, unavailableSQL            = statement("begun"), statement("unavailable")
+	connectSQL, renewSQL, disconnectSQL = statement("connect"), statement("renew"), statement("disconnect")
+	openProofsSQL, provedSQL            = statement("open_proofs"), statement("proved")
 )
 
 // Config of a queue. Zero values take the defaults.
@@ -82,7 +84,9 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 
 // Submit adds a task, or returns the existing one. timeout is how long its result is needed, 0 for
 // ever. With again, a completed task is repeated.
-func (q *Queue) Submit(ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool) (contract.TaskReply, error) {
+func (q *Queue) Submit(
+	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool,
+) (contract.TaskReply, error) {
 	if input == nil {
 		input = []byte{} // a message whose fields are all zero, not NULL
 	}
@@ -99,7 +103,8 @@ func (q *Queue) Submit(ctx context.Context, kind contract.TaskKind, node wire.No
 	var id int64
 	var state int16
 	var same bool
-	err := q.db.QueryRow(ctx, submitSQL, int16(kind), node[:], key, input, ms, again).Scan(&id, &state, &same, &r.Result, &r.Text)
+	err := q.db.QueryRow(ctx, submitSQL, int16(kind), node[:], key, input, ms, again).Scan(&id, &state, &same,
+		&r.Result, &r.Text)
 	if err != nil {
 		return r, fmt.Errorf("submit task: %w", err)
 	}
@@ -249,7 +254,9 @@ func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
 		}
 		return err
 	}
-	outcome := map[contract.TaskOutcome]string{contract.TaskDone: "done", contract.TaskFailed: "failed", contract.TaskRetry: "retry"}[r.Outcome]
+	outcome := map[contract.TaskOutcome]string{
+		contract.TaskDone: "done", contract.TaskFailed: "failed", contract.TaskRetry: "retry",
+	}[r.Outcome]
 	q.metrics.ended.WithLabelValues(kind.String(), outcome).Inc()
 	if r.Outcome == contract.TaskRetry {
 		q.notifyWorkers(kind)
@@ -274,10 +281,13 @@ func finish(ctx context.Context, tx pgx.Tx, r *contract.FinishRequest) (contract
 	k := contract.TaskKind(kind)
 	current := uint32(attempts) == r.Attempt
 	switch {
-	case current && r.Outcome == contract.TaskDone && contract.TaskState(state) == contract.TaskCompleted && string(result) == string(r.Result),
-		current && r.Outcome == contract.TaskFailed && contract.TaskState(state) == contract.TaskRefused && was == message(r.Text):
+	case current && r.Outcome == contract.TaskDone && contract.TaskState(state) == contract.TaskCompleted &&
+		string(result) == string(r.Result),
+		current && r.Outcome == contract.TaskFailed && contract.TaskState(state) == contract.TaskRefused &&
+			was == message(r.Text):
 		return k, nil // a repeat
-	case r.Outcome == contract.TaskDone && (k == contract.PostProve || k == contract.K2Pow || k == contract.PostVerify) && contract.TaskState(state) != contract.TaskCompleted:
+	case r.Outcome == contract.TaskDone && (k == contract.PostProve || k == contract.K2Pow ||
+		k == contract.PostVerify) && contract.TaskState(state) != contract.TaskCompleted:
 		return k, complete(ctx, tx, k, wire.NodeID(id), r)
 	case !current || contract.TaskState(state) != contract.TaskRunning || late:
 		return k, errSuperseded
@@ -301,7 +311,9 @@ func finish(ctx context.Context, tx pgx.Tx, r *contract.FinishRequest) (contract
 }
 
 // complete stores a result and its consequences.
-func complete(ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.NodeID, r *contract.FinishRequest) error {
+func complete(
+	ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.NodeID, r *contract.FinishRequest,
+) error {
 	if err := check(kind, node, r.Result); err != nil {
 		return err
 	}
@@ -316,7 +328,8 @@ func complete(ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.
 			return bus.Errorf(bus.BadRequest, "result: %v", err)
 		}
 		var disk string
-		err := tx.QueryRow(ctx, "SELECT coalesce(disk, '') FROM post_data WHERE node_id = $1 FOR UPDATE", node[:]).Scan(&disk)
+		err := tx.QueryRow(ctx, "SELECT coalesce(disk, '') FROM post_data WHERE node_id = $1 FOR UPDATE", node[:]).
+			Scan(&disk)
 		if err != nil || disk == "" {
 			return errSuperseded
 		}

@@ -45,7 +45,9 @@ func node(n byte) wire.NodeID { return wire.NodeID{n, 1} }
 
 func data(n byte) contract.PostData {
 	nonce := uint64(3)
-	return contract.PostData{Node: node(n), Commitment: wire.ATXID{2}, Units: 1, LabelsPerUnit: 64, Nonce: &nonce, Complete: true}
+	return contract.PostData{
+		Node: node(n), Commitment: wire.ATXID{2}, Units: 1, LabelsPerUnit: 64, Nonce: &nonce, Complete: true,
+	}
 }
 
 func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.TaskKind) *contract.Task {
@@ -59,7 +61,9 @@ func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.Tas
 }
 
 func done(task *contract.Task, result protobuf.Message) contract.FinishRequest {
-	return contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result)}
+	return contract.FinishRequest{
+		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result),
+	}
 }
 
 func challenge(n byte) []byte {
@@ -68,7 +72,9 @@ func challenge(n byte) []byte {
 
 func TestAcquire_NearestDeadlineFirst(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1), data(2), data(3)}})
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		Disk: "disk", Data: []contract.PostData{data(1), data(2), data(3)},
+	})
 	require.NoError(t, err)
 	for n, left := range map[byte]time.Duration{1: 3 * time.Hour, 2: time.Hour, 3: 2 * time.Hour} {
 		_, err := q.Submit(t.Context(), contract.PostProve, node(n), challenge(n), left, false)
@@ -98,7 +104,9 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	require.Equal(t, contract.TaskWaiting, first.State)
 	old := q.takeOne(t, "a", "disk", contract.PostProve)
 	require.Equal(t, contract.TaskRunning, submit().State)
-	back := contract.FinishRequest{ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskRetry, Text: "disk is full", Delay: 3600_000}
+	back := contract.FinishRequest{
+		ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskRetry, Text: "disk is full", Delay: 3600_000,
+	}
 	require.NoError(t, q.Finish(t.Context(), back))
 	require.Nil(t, q.takeOne(t, "b", "disk", contract.PostProve)) // not yet
 	back.Delay = 0
@@ -125,7 +133,8 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 
 func TestAcquire_TaskOfLostWorker(t *testing.T) {
 	q := queue(t, Config{WorkerTimeout: 200 * time.Millisecond})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}),
+		0, false)
 	require.NoError(t, err)
 	lost := q.takeOne(t, "lost", "disk", contract.PostInit)
 	require.NotNil(t, lost)
@@ -154,7 +163,8 @@ func TestAcquire_TaskOfLostWorker(t *testing.T) {
 // Data stays on the disk where its initialization started, unless nothing was written.
 func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), protobuf.MustMarshal(&contract.PostInitInput{Units: 1}),
+		0, false)
 	require.NoError(t, err)
 	require.Nil(t, q.takeOne(t, "w", "", contract.PostInit))
 	back := func(task *contract.Task, release bool) {
@@ -233,7 +243,9 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	initialized := make(chan answer, 2)
 	for range 2 { // both join one task
 		go func() {
-			info, err := provider.Initialize(t.Context(), smeshing.PostSetup{Node: node(1), Commitment: wire.ATXID{9}, DataOptions: contract.DataOptions{Units: 1}})
+			info, err := provider.Initialize(t.Context(), smeshing.PostSetup{
+				Node: node(1), Commitment: wire.ATXID{9}, DataOptions: contract.DataOptions{Units: 1},
+			})
 			initialized <- answer{info, err}
 		}()
 	}
@@ -259,7 +271,9 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	go prove()
 	task := take(contract.PostProve)
-	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskFailed, Text: "file 3 is altered"}))
+	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
+		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskFailed, Text: "file 3 is altered",
+	}))
 	err := <-proved
 	require.ErrorIs(t, err, ErrTask)
 	require.ErrorContains(t, err, "file 3 is altered")
@@ -294,14 +308,16 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	require.NoError(t, provider.Delete(t.Context(), node(1)), "there is nothing")
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
-	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, complete) SELECT node_id, node_id, 1, true FROM post_data")
+	_, err = q.db.Exec(t.Context(), "INSERT INTO initializations (node_id, commitment, units, "+
+		"complete) SELECT node_id, node_id, 1, true FROM post_data")
 	require.NoError(t, err)
 	deleted := make(chan error, 2)
 	for range 2 {
 		go func() { deleted <- provider.Delete(t.Context(), node(1)) }()
 	}
 	var task *contract.Task
-	require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", contract.PostDelete); return task != nil }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", contract.PostDelete); return task != nil },
+		20*time.Second, time.Millisecond)
 	require.Nil(t, q.takeOne(t, "w", "other", contract.PostDelete))
 	require.NoError(t, q.Cancel(t.Context(), node(1)), "stopping does not cancel deletions")
 	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: node(2)})), bus.BadRequest)

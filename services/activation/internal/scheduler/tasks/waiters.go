@@ -85,7 +85,8 @@ func (q *Queue) Await(ctx context.Context, id uint64) (contract.TaskReply, error
 // notifyWaiters notifies waiters of this and other processes.
 func (q *Queue) notifyWaiters() {
 	q.waiters.notify()
-	if err := bus.Notify(q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks), contract.None{}); err != nil {
+	if err := bus.Notify(q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks),
+		contract.None{}); err != nil {
 		q.log.Debug("waiters not notified", "err", err)
 	}
 }

@@ -89,7 +89,9 @@ func TestHandle_RepeatsShareTheOutcome(t *testing.T) {
 	for i := range out {
 		actions = append(actions, out[i].Action)
 	}
-	require.Equal(t, []validation.Action{validation.Reject, validation.Accept, validation.Accept, validation.Reject, validation.Reject}, actions)
+	require.Equal(t, []validation.Action{
+		validation.Reject, validation.Accept, validation.Accept, validation.Reject, validation.Reject,
+	}, actions)
 }
 
 // broken fails to verify anything.
@@ -176,7 +178,8 @@ func results(out []atx.Outcome) (rs []result) {
 	return rs
 }
 
-const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq), '') FROM atxs a) || (SELECT coalesce(string_agg(p::text, ',' ORDER BY seq, place), '')
+const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq), '')
+	FROM atxs a) || (SELECT coalesce(string_agg(p::text, ',' ORDER BY seq, place), '')
 	FROM posts p) || (SELECT coalesce(string_agg(m::text, ',' ORDER BY seq), '') FROM malicious m)`
 
 // However ATXs are split into batches, results and rows are those of single ATXs.
@@ -194,7 +197,8 @@ func TestHandle_BatchesMatchSingles(t *testing.T) {
 		for range rapid.IntRange(0, 6).Draw(rt, "twists") {
 			at := rapid.IntRange(0, len(items)-1).Draw(rt, "at")
 			epoch := wire.EpochID(rapid.Uint32Range(1, 5).Draw(rt, "epoch"))
-			items = slices.Insert(items, min(len(items), at+rapid.IntRange(0, 9).Draw(rt, "later")), c.twist(t, items[at], epoch))
+			items = slices.Insert(items, min(len(items), at+rapid.IntRange(0, 9).Draw(rt, "later")),
+				c.twist(t, items[at], epoch))
 		}
 		var verifier PostVerifier = moody{}
 		if rapid.Bool().Draw(rt, "honest proofs") {
@@ -275,7 +279,9 @@ type slowSync struct {
 	paused chan struct{}
 }
 
-func (s slowSync) Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (s slowSync) Posts(
+	ctx context.Context, priority verifying.Priority, checks []atx.PostCheck,
+) ([]atx.PostFinding, []error) {
 	if priority == verifying.Sync {
 		s.paused <- struct{}{}
 		<-s.paused

@@ -71,7 +71,8 @@ func cpu(b *testing.B) time.Duration {
 
 // postgresCPU is the CPU time that the connections of the pool used.
 func postgresCPU(b *testing.B, database *store.DB) (sum time.Duration) {
-	for _, pid := range texts[int32](b, database, "SELECT pid FROM pg_stat_activity WHERE datname = current_database()") {
+	for _, pid := range texts[int32](b, database,
+		"SELECT pid FROM pg_stat_activity WHERE datname = current_database()") {
 		stat, err := os.ReadFile("/proc/" + strconv.Itoa(int(pid)) + "/stat")
 		require.NoError(b, err)
 		fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+2:]))

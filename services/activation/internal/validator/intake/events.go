@@ -18,9 +18,12 @@ import (
 // recordTx retires local identities that are new among the malicious ones, and submits messages and
 // the events of the stored rows.
 func (in *Intake) recordTx(
-	ctx context.Context, tx pgx.Tx, changes *db.Changes, fresh []wire.NodeID, current wire.EpochID, messages []contract.Outgoing,
+	ctx context.Context, tx pgx.Tx, changes *db.Changes, fresh []wire.NodeID, current wire.EpochID,
+	messages []contract.Outgoing,
 ) error {
-	if local := slices.DeleteFunc(slices.Clone(fresh), func(id wire.NodeID) bool { return !in.isLocal(id) }); len(local) > 0 {
+	if local := slices.DeleteFunc(slices.Clone(fresh), func(id wire.NodeID) bool {
+		return !in.isLocal(id)
+	}); len(local) > 0 {
 		if err := guard.RetireTx(ctx, tx, local, guard.ReasonMalicious); err != nil {
 			return err
 		}
@@ -34,7 +37,9 @@ func (in *Intake) recordTx(
 
 // eventsOf returns the events of rows that are being stored: ATXs that target the current epoch or
 // a later one, new malicious identities, and local ones among those.
-func (in *Intake) eventsOf(changes *db.Changes, fresh []wire.NodeID, current wire.EpochID) ([]contract.Outgoing, error) {
+func (in *Intake) eventsOf(
+	changes *db.Changes, fresh []wire.NodeID, current wire.EpochID,
+) ([]contract.Outgoing, error) {
 	var out []contract.Outgoing
 	add := func(at int64, id string, body events.Body) error {
 		m, err := events.New(contract.ActivationService, time.Unix(0, at), id, body)
@@ -49,7 +54,9 @@ func (in *Intake) eventsOf(changes *db.Changes, fresh []wire.NodeID, current wir
 		}
 	}
 	for _, id := range fresh {
-		at := changes.Malicious[slices.IndexFunc(changes.Malicious, func(m db.Malicious) bool { return m.Node == id })].Received
+		at := changes.Malicious[slices.IndexFunc(changes.Malicious, func(m db.Malicious) bool {
+			return m.Node == id
+		})].Received
 		if err := add(at, id.String(), &events.MalfeasanceStored{Node: id}); err != nil {
 			return nil, err
 		}

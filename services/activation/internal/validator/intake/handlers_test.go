@@ -101,7 +101,8 @@ func (c *handlerCase) world(t testing.TB, database, admin *store.DB) *world {
 	var poets []db.PoetProof
 	for _, p := range c.Poets {
 		poets = append(poets, db.PoetProof{
-			Ref: wire.PoetProofRef(p.Ref), Leaves: uint64(p.Leaves), Statement: wire.Hash32(p.Statement.Array32()), Bytes: []byte{1},
+			Ref: wire.PoetProofRef(p.Ref), Leaves: uint64(p.Leaves),
+			Statement: wire.Hash32(p.Statement.Array32()), Bytes: []byte{1},
 		})
 	}
 	require.NoError(t, db.StorePoets(ctx, database, poets))
@@ -117,7 +118,9 @@ func (c *handlerCase) world(t testing.TB, database, admin *store.DB) *world {
 		case "malicious":
 			w.write(t, &db.Changes{Malicious: []db.Malicious{{Node: wire.NodeID(s.Node), Received: 1, Proof: s.Proof}}})
 		case "malicious_v2":
-			w.write(t, &db.Changes{Suspects: []db.Suspect{{Nodes: []wire.NodeID{wire.NodeID(s.Node)}, Set: 1 << 40, ATX: wire.ATXID{1}}}})
+			w.write(t, &db.Changes{
+				Suspects: []db.Suspect{{Nodes: []wire.NodeID{wire.NodeID(s.Node)}, Set: 1 << 40, ATX: wire.ATXID{1}}},
+			})
 		default:
 			t.Fatal(s.Kind)
 		}
@@ -274,9 +277,11 @@ func (c *handlerCase) check(t *testing.T, w *world) {
 		texts[string](t, w.db, "SELECT encode(node_id, 'hex') || ':' || encode(proof, 'hex') FROM malicious"))
 	var marriages []string
 	for _, m := range want.Marriages {
-		marriages = append(marriages, m.ATX+" "+strconv.Itoa(m.Index)+" "+strconv.FormatUint(m.ID, 10)+" "+m.Node+" "+m.Target)
+		marriages = append(marriages,
+			m.ATX+" "+strconv.Itoa(m.Index)+" "+strconv.FormatUint(m.ID, 10)+" "+m.Node+" "+m.Target)
 	}
-	require.Equal(t, marriages, texts[string](t, w.db, `SELECT encode(atx, 'hex') || ' ' || place || ' ' || marriage_id ||
+	require.Equal(t, marriages,
+		texts[string](t, w.db, `SELECT encode(atx, 'hex') || ' ' || place || ' ' || marriage_id ||
 		' ' || encode(node_id, 'hex') || ' ' || encode(target, 'hex') FROM marriages ORDER BY seq`))
 	require.ElementsMatch(t, want.MaliciousV2,
 		texts[string](t, w.db, "SELECT encode(node_id, 'hex') FROM malfeasance_v2 WHERE marriage_id IS NOT NULL"))

@@ -56,7 +56,8 @@ const (
 // New returns an Intake on a database with activation's schema.
 func New(db *store.DB, cfg Config) *Intake {
 	in := &Intake{
-		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts, isLocal: cfg.IsLocal, validity: cfg.Validity,
+		db: db, rules: cfg.Rules, verifier: cfg.PostVerifier, skipPosts: cfg.SkipPosts,
+		isLocal: cfg.IsLocal, validity: cfg.Validity,
 		metrics: cfg.Metrics, received: cfg.Received, stored: cfg.Stored,
 		memo: newMemo(memoSize), poets: make(map[wire.PoetProofRef]known[atx.PoetProof]),
 	}

@@ -35,13 +35,17 @@ type ProofItem struct {
 
 // Malfeasance validates proofs and stores the first against each identity (spec 04 §15.3). After an
 // error nothing is stored.
-func (in *Intake) Malfeasance(ctx context.Context, posts malfeasance.Posts, items []ProofItem) ([]malfeasance.Outcome, error) {
+func (in *Intake) Malfeasance(
+	ctx context.Context, posts malfeasance.Posts, items []ProofItem,
+) ([]malfeasance.Outcome, error) {
 	view := newView(ctx, in.db, in.isLocal, len(items))
 	if err := view.fetch(proofQuery(items)); err != nil {
 		return nil, err
 	}
 	reader := &proofReader{view: view}
-	validator := malfeasance.Validator{Verifier: in.rules.Verifier, Reader: reader, Posts: timedPosts{posts, in.metrics}}
+	validator := malfeasance.Validator{
+		Verifier: in.rules.Verifier, Reader: reader, Posts: timedPosts{posts, in.metrics},
+	}
 	out := make([]malfeasance.Outcome, len(items))
 	err := parallel.Spread(ctx, len(items), 1, func(i, _ int) {
 		if it := &items[i]; it.Sync {
@@ -70,7 +74,8 @@ func proofQuery(items []ProofItem) *query {
 		id := p.Data.MaliciousID()
 		if _, twice := seen[id]; !twice {
 			seen[id] = struct{}{}
-			w.nodes, w.commitments, w.malicious = append(w.nodes, id), append(w.commitments, id), append(w.malicious, id)
+			w.nodes, w.commitments, w.malicious = append(w.nodes, id), append(w.commitments, id),
+				append(w.malicious, id)
 		}
 	}
 	return w
@@ -117,7 +122,9 @@ func (in *Intake) storeProofs(ctx context.Context, items []ProofItem, out []malf
 }
 
 // published returns the gossip messages of proofs that are the first against their identities.
-func published(items []ProofItem, out []malfeasance.Outcome, fresh []wire.NodeID) (messages []contract.Outgoing, err error) {
+func published(
+	items []ProofItem, out []malfeasance.Outcome, fresh []wire.NodeID,
+) (messages []contract.Outgoing, err error) {
 	for i := range items {
 		if e := out[i].Effects; !items[i].Publish || e == nil || !slices.Contains(fresh, e.NodeID) {
 			continue

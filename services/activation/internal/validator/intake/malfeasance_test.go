@@ -79,9 +79,13 @@ func TestMalfeasance_Vectors(t *testing.T) {
 			after = append(after, h.String())
 		}
 		require.ElementsMatch(t, after, texts[string](t, database, "SELECT encode(node_id, 'hex') FROM malicious"))
-		require.Len(t, texts[string](t, database, "SELECT subject FROM outbox WHERE subject = 'events.activation.local_malfeasance'"), len(c.After)-len(c.Before))
+		require.Len(t,
+			texts[string](t, database,
+				"SELECT subject FROM outbox WHERE subject = 'events.activation.local_malfeasance'"),
+			len(c.After)-len(c.Before))
 		if item.Publish {
-			require.Len(t, texts[string](t, database, "SELECT subject FROM outbox WHERE subject = 'gossip.out.malfeasance'"), len(c.After)-len(c.Before))
+			require.Len(t, texts[string](t, database,
+				"SELECT subject FROM outbox WHERE subject = 'gossip.out.malfeasance'"), len(c.After)-len(c.Before))
 		}
 	})
 }

@@ -110,7 +110,9 @@ func (in *Intake) cachePoets(read map[wire.PoetProofRef]known[atx.PoetProof]) {
 
 // validate applies the rules to entries until all are validated, or one marries identities, and
 // verifies the proofs that the rules request. It returns how many were validated.
-func (in *Intake) validate(view *View, todo []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error)) (int, error) {
+func (in *Intake) validate(
+	view *View, todo []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error),
+) (int, error) {
 	deferred := &deferredProofs{memo: in.memo, results: make(map[key]checkResult)}
 	for range maxPasses {
 		view.added.reset()

@@ -29,7 +29,9 @@ type CPU struct {
 }
 
 // Posts verifies proofs in the pool.
-func (c CPU) Posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) ([]atx.PostFinding, []error) {
+func (c CPU) Posts(
+	ctx context.Context, priority verifying.Priority, checks []atx.PostCheck,
+) ([]atx.PostFinding, []error) {
 	tasks := make([]post.Task, len(checks))
 	for i := range checks {
 		p := checks[i].Post
@@ -92,7 +94,9 @@ func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *d
 	middle := time.Now()
 	in.metrics.Waited(metrics.Post, middle.Sub(start))
 	nonces := make([]checkResult, len(q.nonces))
-	if err := parallel.Spread(ctx, len(q.nonces), 1, func(i, _ int) { nonces[i] = in.nonce(&q.nonces[i]) }); err != nil {
+	if err := parallel.Spread(ctx, len(q.nonces), 1, func(i, _ int) {
+		nonces[i] = in.nonce(&q.nonces[i])
+	}); err != nil {
 		return false, err
 	}
 	in.metrics.Waited(metrics.VRFNonce, time.Since(middle))

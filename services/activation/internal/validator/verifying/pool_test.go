@@ -31,7 +31,8 @@ func proofs(count int, k3 uint32) []post.Task {
 			indices[k] = uint64(37*i + k)
 		}
 		tasks[i] = post.Task{
-			Proof: post.Finish(0, indices, uint64(i), 1<<20), Statement: post.Statement{NumUnits: 1}, Select: post.Subset(k3, []byte("seed")),
+			Proof:     post.Finish(0, indices, uint64(i), 1<<20),
+			Statement: post.Statement{NumUnits: 1}, Select: post.Subset(k3, []byte("seed")),
 		}
 	}
 	return tasks
@@ -84,7 +85,8 @@ func TestPool_ShrinksWhileProving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
 		proving := func() bool { return time.Since(began)/(100*time.Second) == 1 }
-		slowPool(t, Config{Workers: 4, MinWorkers: 1, Proving: proving}).Verify(t.Context(), Sync, proofs(400+100+400, 1))
+		slowPool(t, Config{Workers: 4, MinWorkers: 1, Proving: proving}).Verify(t.Context(), Sync,
+			proofs(400+100+400, 1))
 		require.InDelta(t, 300, time.Since(began).Seconds(), 2*maxBatch)
 	})
 }
@@ -105,7 +107,9 @@ func TestPool_DropsCancelledProofs(t *testing.T) {
 // BenchmarkPool verifies with the full dataset.
 func BenchmarkPool(b *testing.B) {
 	cores := runtime.GOMAXPROCS(0)
-	pow := randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), Mode: randomx.Fast, VMs: cores, InitCores: cores}, 0)
+	pow := randomx.NewLazy(randomx.Config{
+		Key: []byte(post.PowKey), Mode: randomx.Fast, VMs: cores, InitCores: cores,
+	}, 0)
 	defer pow.Close()
 	_, err := pow.Solve(b.Context(), post.PowTask{Difficulty: [32]byte{0xff}}) // waits for the dataset
 	require.NoError(b, err)

@@ -71,7 +71,8 @@ func (p *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := p.clock.Now()
-	out := p.Rest.Handle(rest.Request{Method: r.Method, Path: r.URL.Path, Body: body}, p.Rest.Schedule.OpenRound(now), now)
+	out := p.Rest.Handle(rest.Request{Method: r.Method, Path: r.URL.Path, Body: body},
+		p.Rest.Schedule.OpenRound(now), now)
 	if p.tamper != nil {
 		p.tamper(r, &out)
 	}
