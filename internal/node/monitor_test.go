@@ -21,6 +21,7 @@ func TestPostWorker_HoldsNoConnection(t *testing.T) {
 	require.NoError(t, err)
 	cfg, err := node.Configure(settings, nil)
 	require.NoError(t, err)
+	settings.Smeshing.Opts.DataDir = "" // a worker with a disk would wait for activation
 	n, err := node.Start(t.Context(), cfg)
 	require.NoError(t, err)
 	defer n.Stop(t.Context())

@@ -109,13 +109,11 @@ func TestAccounts_Permissions(t *testing.T) {
 		inbox := contract.InboxOf(a.Service) + ".self"
 		self, err := raw.SubscribeSync(inbox)
 		require.NoError(t, err)
-		require.NoError(t, raw.PublishRequest(inbox, "activation.identity.export.one", nil))
+		require.NoError(t, raw.PublishRequest(inbox, "sync.in.x.y", nil))
 		m, err := self.NextMsg(5 * time.Second)
 		require.NoError(t, err)
 		require.NoError(t, m.Respond(nil))
-		if a.Service != contract.SupervisorAccount {
-			violation(t, violations, a.Service+" replies to a subject without permission")
-		}
+		violation(t, violations, a.Service+" replies to a subject without permission")
 	}
 	_, err = bus.Request(t.Context(), connectTo(t, p, contract.ConsensusService), contract.Sign("one"),
 		contract.SignRequest{})

@@ -39,7 +39,7 @@ func (h *Host) checkTime(ctx context.Context) error {
 	pause := h.cfg.Time.RetryInterval
 	for id := uint64(0); ; {
 		if actor.Sleep(ctx, pause) != nil {
-			return nil
+			return nil //nolint:nilerr // ctx ended
 		}
 		if len(h.Peers()) < h.cfg.Time.Required {
 			pause = h.cfg.Time.RetryInterval

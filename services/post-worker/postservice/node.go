@@ -73,7 +73,7 @@ func (n *node) serve(ctx context.Context, id *identity) error {
 			id.log.Warn("connecting to node failed; retrying", "err", err)
 		}
 		if actor.Sleep(ctx, n.reconnect) != nil {
-			return nil
+			return nil //nolint:nilerr // ctx ended
 		}
 	}
 }
