@@ -138,14 +138,15 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
 # Tests whose names end in _AsRoot mount disks or create network namespaces. Those in cmd run whole programs.
+# With -short, the simulation runs 10 networks instead of all.
 LIVE := ^TestStandalone_FourEpochs$$
 test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
-	$(GO) test -timeout 20m -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
+	$(GO) test -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
 	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
 	$(GO) test -C test -run '$(LIVE)' .
 
 test-system: browser ## run the system tests, and the tests that need root
-	$(GO) test -timeout 20m ./cmd/...
+	$(GO) test -timeout 20m ./cmd/... ./internal/testutil/simulation
 	$(GO) test -run _AsRoot $$(git grep -l '^func Test.*_AsRoot' -- '*_test.go' ':!services/operator' ':!test' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
 
