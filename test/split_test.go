@@ -61,7 +61,7 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 		"--database", database, "--nats", nats.URL, "--nats-credentials", nats.Credentials,
 		"--preset", "standalone", "--config", configFile(t, quick), "--data-dir", s.dir,
 		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
-		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}), "--post-init-keys", "*",
+		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
 		"--poet-listener", port(t), "--grpc-json-listener", s.api,
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
