@@ -240,6 +240,16 @@ func TestResolve_KeysInEverySpelling(t *testing.T) {
 	}
 }
 
+// With "*" still in the list, the node would initialize data for the identities of post-services.
+func TestResolve_OwnFlagReplacesAList(t *testing.T) {
+	for _, file := range []string{`{}`, `{"preset":"standalone"}`, `{"smeshery":{"post-init-keys":["*"]}}`} {
+		args := []string{"--post-init-keys", "a.key,b.key", "--post-init-keys", "c.key"}
+		c, _, err := Resolve(Input{File: []byte(file), Args: args})
+		require.NoError(t, err)
+		require.Equal(t, []string{"a.key", "b.key", "c.key"}, c.Smeshery.PostInitKeys, file)
+	}
+}
+
 // A list or map in a file replaces the default; a committee's upgrade is merged with it.
 func TestResolve_ReplacesListsAndMaps(t *testing.T) {
 	c := resolve(t,

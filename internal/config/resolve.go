@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/mitchellh/mapstructure"
+	"github.com/spf13/pflag"
 	"github.com/spf13/viper"
 
 	"github.com/smeshery/smeshery/pkg/network"
@@ -86,6 +87,7 @@ func read(in Input, rows []Setting) (*Config, []string, error) {
 	if err := c.load(rows, flags.Changed("preset")); err != nil {
 		return nil, nil, &Error{StageLoad, err}
 	}
+	clearOwnLists(flags, rows)
 	if err := flags.Parse(in.Args); err != nil {
 		return nil, nil, &Error{StageFlags, err}
 	}
@@ -100,6 +102,19 @@ func read(in Input, rows []Setting) (*Config, []string, error) {
 		}
 	}
 	return c, flags.Args(), nil
+}
+
+// clearOwnLists makes a flag of Smeshery replace the list of the preset or the file. When flags are parsed for the
+// second time they add to lists, which only go-spacemesh's flags must do.
+func clearOwnLists(flags *pflag.FlagSet, rows []Setting) {
+	for _, s := range rows {
+		if s.Section() != "smeshery" || !flags.Changed(s.Flag) {
+			continue
+		}
+		if list, ok := flags.Lookup(s.Flag).Value.(pflag.SliceValue); ok {
+			_ = list.Replace(nil) // an empty list is always valid
+		}
+	}
 }
 
 // load applies the preset, the file and the environment.
