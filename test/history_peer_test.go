@@ -8,7 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -21,6 +23,13 @@ func (h *history) serve() (address string, stop func()) {
 	cfg := p2p.DefaultConfig(h.params)
 	cfg.Dir, cfg.Listen = h.t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}
 	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT = true, true, true
+	// This peer serves at the rates of a Smeshery node, which are settings. A host alone has go-spacemesh's.
+	settings, _, err := config.Resolve(config.Input{Optional: true})
+	require.NoError(h.t, err)
+	cfg.Requests.Servers = make(map[string]peer.Rate)
+	for protocol, s := range settings.Fetch.Servers {
+		cfg.Requests.Servers[protocol] = peer.Rate{Queue: s.Queue, Requests: s.Requests, Interval: s.Interval}
+	}
 	host, err := p2p.Listen(cfg, p2p.Deps{})
 	require.NoError(h.t, err)
 	handlers := gossip.Handlers{
