@@ -8,6 +8,6 @@
 //     gateways, which add them to the node's status.
 //   - The gateway finds the others in rows and replies, with the thresholds of this package.
 //
-// Whoever finds a problem exports it as a metric (Tracker) once it has lasted for its delay. So an
+// A process exports a problem that it finds as a metric (Tracker) after its delay. So an
 // alert about a process depends neither on NATS nor on a gateway.
 package problems

@@ -30,5 +30,5 @@ func TestTracker_ExportsWhatHasLasted(t *testing.T) {
 	expected := []string{"component=state", "problem=NoLeaseHeld", "severity=critical", "subject="}
 	require.Equal(t, expected, exported(down.For, down, down))
 	require.Empty(t, exported(2*down.For))
-	require.Empty(t, exported(3*down.For, down), "the delay begins again")
+	require.Empty(t, exported(3*down.For, down), "the delay restarts")
 }
