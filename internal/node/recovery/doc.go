@@ -9,8 +9,8 @@
 //
 // Invariants:
 //   - After a crash the database has the old history or the new one, never parts of both.
-//   - The lock is a session-level advisory lock: of several processes that start together one
-//     recovers while the others wait. If it dies, the next one recovers.
+//   - The lock is that of migrations (store.LockSchemasTx): of several processes that start
+//     together one recovers while the others wait. If it dies, the next one recovers.
 //   - The restored layer is stored in the database, so a repeat changes nothing.
 //
 // Failure handling: if the server is unavailable, or its status is not 200, the node starts

@@ -68,18 +68,33 @@ func Recover(ctx context.Context, cfg Config, deps Deps) (wire.LayerID, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	conn, err := lock(ctx, deps.Database)
+	conn, err := store.Connect(ctx, deps.Database)
 	if err != nil {
 		return 0, fmt.Errorf("recovery: %w", err)
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
-	have, found, err := state.ReadGenesis(ctx, conn)
+	tx, err := conn.Begin(ctx) // closing the connection rolls it back
+	if err != nil {
+		return 0, fmt.Errorf("recovery: %w", err)
+	}
+	restored, err := recoverTx(ctx, tx, &cfg, &deps)
+	if store.Code(err) == "42501" {
+		err = fmt.Errorf("%w: %w", ErrRole, err)
+	}
+	if err != nil {
+		return 0, fmt.Errorf("recovery: %w", err)
+	}
+	return restored, nil
+}
+
+func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.LayerID, error) {
+	have, found, err := lockTx(ctx, tx)
 	switch store.Code(err) {
 	case "42P01", "3F000", "42703": // no such table, schema, column
 		err = store.ErrSchemaTooOld
 	}
 	if err != nil {
-		return 0, fmt.Errorf("recovery: %w", err)
+		return 0, err
 	}
 	if needed, _ := checkpoint.Recovery(have.Restored, cfg.Layer); !needed {
 		deps.Log.Info("checkpoint already restored", "layer", have.Restored)
@@ -89,66 +104,59 @@ func Recover(ctx context.Context, cfg Config, deps Deps) (wire.LayerID, error) {
 	raw, err := fetch(ctx, cfg.URI, maxSize)
 	if errors.Is(err, errNone) {
 		if !found && deps.Network.Genesis.Time.Before(deps.Now()) {
-			return 0, fmt.Errorf("recovery: %w: %w", err, ErrNoHistory)
+			return 0, fmt.Errorf("%w: %w", err, ErrNoHistory)
 		}
 		deps.Log.Warn("checkpoint not available; continuing with the existing history", "uri", cfg.URI, "err", err)
 		return have.Restored, nil
 	}
 	if err != nil {
-		return 0, fmt.Errorf("recovery: %w", err)
+		return 0, err
 	}
 	snapshot, err := checkpoint.Read(raw, cfg.Layer)
 	if err != nil {
-		return 0, fmt.Errorf("recovery: %s: %w", cfg.URI, err)
+		return 0, fmt.Errorf("%s: %w", cfg.URI, err)
 	}
-	if err := restore(ctx, conn, &cfg, &deps, snapshot); err != nil {
-		return 0, fmt.Errorf("recovery: %w", err)
-	}
-	return cfg.Layer, nil
+	return cfg.Layer, restoreTx(ctx, tx, cfg, deps, snapshot)
 }
 
-// lock acquires the advisory lock, which other recovering processes may hold. It is released
-// when the session ends.
-func lock(ctx context.Context, database string) (*pgx.Conn, error) {
-	conn, err := store.Connect(ctx, database)
-	if err != nil {
-		return nil, err
+// lockTx waits for other recovering processes, and returns the genesis that they left.
+func lockTx(ctx context.Context, tx pgx.Tx) (have state.Genesis, found bool, err error) {
+	// The transaction is idle during the download.
+	if _, err := tx.Exec(ctx, "SET LOCAL idle_in_transaction_session_timeout = 0"); err != nil {
+		return have, false, err
 	}
-	const sql = "SELECT pg_advisory_lock(hashtextextended('smeshery recovery ' || current_database(), 0))"
-	if _, err := conn.Exec(ctx, sql); err != nil {
-		return nil, errors.Join(err, conn.Close(context.WithoutCancel(ctx)))
+	if err := store.LockSchemasTx(ctx, tx); err != nil {
+		return have, false, err
 	}
-	return conn, nil
+	return state.ReadGenesis(ctx, tx)
 }
 
-func restore(ctx context.Context, conn *pgx.Conn, cfg *Config, deps *Deps, s *checkpoint.Snapshot) error {
-	if err := waitForServices(ctx, conn, cmp.Or(deps.SessionTimeout, sessionTimeout)); err != nil {
+// restoreTx replaces the history, and commits.
+func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, s *checkpoint.Snapshot) error {
+	if err := waitForServices(ctx, tx, cmp.Or(deps.SessionTimeout, sessionTimeout)); err != nil {
 		return err
 	}
 	n := deps.Network
 	n.Restored = cfg.Layer
 	backup := fmt.Sprintf("backup_%d_", deps.Now().Unix())
-	var preserved *checkpoint.Preserved
-	err := store.InTx(ctx, conn, func(tx pgx.Tx) (err error) {
-		if err = store.RequireDurable(ctx, tx); err != nil {
-			return err
-		}
-		if preserved, err = activation.RestoreTx(ctx, tx, &n, backup+"activation", s, cfg.PreserveOwn); err != nil {
-			return err
-		}
-		if err = consensus.RestoreTx(ctx, tx, &n, backup+"consensus"); err != nil {
-			return err
-		}
-		return stateservice.RestoreTx(ctx, tx, &n, backup+"state", s.Accounts)
-	})
-	if store.Code(err) == "42501" {
-		return fmt.Errorf("%w: %w", ErrRole, err)
+	if err := store.RequireDurable(ctx, tx); err != nil {
+		return err
 	}
+	preserved, err := activation.RestoreTx(ctx, tx, &n, backup+"activation", s, cfg.PreserveOwn)
 	if err != nil {
+		return err
+	}
+	if err := consensus.RestoreTx(ctx, tx, &n, backup+"consensus"); err != nil {
+		return err
+	}
+	if err := stateservice.RestoreTx(ctx, tx, &n, backup+"state", s.Accounts); err != nil {
 		return err
 	}
 	for _, f := range preserved.Failed {
 		deps.Log.Warn("preserving ATXs of a local identity failed", "smesher", f.Smesher, "err", f.Err)
+	}
+	if err := tx.Commit(ctx); err != nil {
+		return err
 	}
 	deps.Log.Info("checkpoint restored", "uri", cfg.URI, "layer", cfg.Layer, "accounts", len(s.Accounts),
 		"atxs", len(s.ATXs),
@@ -164,14 +172,18 @@ const (
 
 // waitForServices waits until no service is connected, since services cache the old history.
 // Services that connect later check the restored layer.
-func waitForServices(ctx context.Context, conn *pgx.Conn, timeout time.Duration) error {
+func waitForServices(ctx context.Context, tx pgx.Tx, timeout time.Duration) error {
 	ending, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	tick := time.NewTicker(sessionPoll)
 	defer tick.Stop()
 	for {
+		// Otherwise a transaction always sees the sessions of its first query.
+		if _, err := tx.Exec(ctx, "SELECT pg_stat_clear_snapshot()"); err != nil {
+			return err
+		}
 		var n int
-		err := conn.QueryRow(ctx, `SELECT count(*) FROM pg_stat_activity
+		err := tx.QueryRow(ctx, `SELECT count(*) FROM pg_stat_activity
 			WHERE datname = current_database() AND application_name ~ ' (activation|consensus|state)$'`).Scan(&n)
 		if err != nil || n == 0 {
 			return err

@@ -10,7 +10,7 @@ import (
 // ArchiveTx renames a schema to archive, and creates it again with empty tables. Tables for which
 // keep returns true are moved to the new schema with their rows and triggers. No rows are
 // copied, so that the duration does not depend on their number. tx must have the role that
-// migrates, and no service may use the schema.
+// migrates and hold LockSchemasTx, and no service may use the schema.
 func (s Schema) ArchiveTx(ctx context.Context, tx pgx.Tx, archive string, keep func(table string) bool) error {
 	if !validName(archive) {
 		return fmt.Errorf("schema name %q: expected lower-case letters, digits and _", archive)

@@ -20,6 +20,10 @@
 // Migrations that only add tables, indexes, or columns that are nullable or have a default do
 // not need that line.
 //
+// Locks. Services lock rows of their own tables. They use neither advisory locks, which every
+// login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing
+// a write (ADR 0037).
+//
 // Transactions. InTx commits or rolls back. If the reply to a commit is lost, the error is
 // ErrCommitUnknown: the rows may exist. RetryTx repeats the function after serialization
 // failures and deadlocks. Transactions must not send or publish messages: they add rows to

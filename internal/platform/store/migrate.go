@@ -10,8 +10,11 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Schema describes the Postgres schema of a service.
@@ -131,6 +134,9 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 		return fmt.Errorf("migrate: %w", err)
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	if err := migrateLocks(ctx, conn); err != nil {
+		return fmt.Errorf("migrate: %w", err)
+	}
 	for _, s := range schemas {
 		if !validName(s.Name) {
 			return fmt.Errorf("schema name %q: expected lower-case letters, digits and _", s.Name)
@@ -138,17 +144,39 @@ func Migrate(ctx context.Context, url string, schemas ...Schema) error {
 		if err := migrateRoles(ctx, conn, s); err != nil {
 			return fmt.Errorf("roles of schema %s: %w", s.Name, err)
 		}
-		if err := InTx(ctx, conn, func(tx pgx.Tx) error { return s.migrate(ctx, tx) }); err != nil {
+		if err := s.migrateInTurn(ctx, conn); err != nil {
 			return fmt.Errorf("migrate schema %s: %w", s.Name, err)
 		}
 	}
 	return nil
 }
 
+// busyPause is the pause of a migration that found a table in use.
+const busyPause = 2 * time.Second
+
+// migrateInTurn waits only briefly for tables that are in use, and retries until ctx ends. Their writers wait behind
+// a migration, so that otherwise the open transaction of any reader would stop them.
+func (s Schema) migrateInTurn(ctx context.Context, conn *pgx.Conn) error {
+	for {
+		err := InTx(ctx, conn, func(tx pgx.Tx) error {
+			if err := LockSchemasTx(ctx, tx); err != nil {
+				return err
+			}
+			// Longer than deadlock_timeout, after which autovacuum gives way.
+			if _, err := tx.Exec(ctx, "SET LOCAL lock_timeout = '1200ms'"); err != nil {
+				return err
+			}
+			return s.migrate(ctx, tx)
+		})
+		if Code(err) != "55P03" || actor.Sleep(ctx, busyPause) != nil { // lock not available
+			return err
+		}
+	}
+}
+
 func (s Schema) migrate(ctx context.Context, tx pgx.Tx) error {
 	name := pgx.Identifier{s.Name}.Sanitize()
-	setup := "SELECT pg_advisory_xact_lock(hashtextextended('smeshery migrate ' || current_database(), 0));" +
-		"CREATE SCHEMA IF NOT EXISTS " + name + ";" +
+	setup := "CREATE SCHEMA IF NOT EXISTS " + name + ";" +
 		"SET LOCAL search_path = " + name + ";" +
 		"SET LOCAL client_min_messages = warning;" + versionTable
 	if _, err := tx.Exec(ctx, setup); err != nil {

@@ -10,6 +10,9 @@ CREATE TABLE poet_proofs (
 COMMENT ON TABLE poet_proofs IS 'Verified PoET proofs, as the bytes that arrived first.';
 CREATE INDEX poet_proofs_by_round ON poet_proofs (service_id, round_id);
 
+CREATE TABLE locks (name text PRIMARY KEY);
+COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
+
 CREATE TABLE atxs (
 	seq             bigint NOT NULL,
 	id              bytea PRIMARY KEY CHECK (length(id) = 32),

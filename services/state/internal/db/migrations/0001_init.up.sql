@@ -6,6 +6,9 @@ CREATE TABLE genesis (
 );
 COMMENT ON TABLE genesis IS 'What the rows of this schema started from; one row, written once.';
 
+CREATE TABLE locks (name text PRIMARY KEY);
+COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
+
 CREATE TABLE layers (
 	layer         bigint PRIMARY KEY,
 	seq           bigint GENERATED ALWAYS AS IDENTITY UNIQUE,

@@ -1,5 +1,6 @@
 -- name: lock_blocks
-SELECT pg_advisory_xact_lock(hashtextextended('smeshery state.blocks', 0))
+-- Locks the row without writing a new version of it.
+INSERT INTO locks VALUES ('blocks') ON CONFLICT (name) DO UPDATE SET name = excluded.name WHERE false
 
 -- name: read_blocks
 -- Blocks in the order of $1, NULL for those that are not stored: the first, and more up to $2 bytes.

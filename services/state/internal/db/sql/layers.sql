@@ -17,7 +17,8 @@ SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bytea[], $4::bigint[], $5::b
 RETURNING layer, seq
 
 -- name: lock_layers
-SELECT pg_advisory_xact_lock(hashtextextended('smeshery state.layers', 0))
+-- Locks the row without writing a new version of it.
+INSERT INTO locks VALUES ('layers') ON CONFLICT (name) DO UPDATE SET name = excluded.name WHERE false
 
 -- name: revert_layers
 DELETE FROM layers WHERE layer > $1

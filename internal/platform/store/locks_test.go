@@ -1,0 +1,39 @@
+package store_test
+
+import (
+	"context"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+// A migration that waits for a reader's transaction must not make the table's writer wait as long.
+func TestMigrate_ReaderBlocksNoWriter(t *testing.T) {
+	files := fstest.MapFS{"0001_a.up.sql": {Data: []byte("CREATE TABLE thing (n int)")}}
+	schema := store.Schema{Name: "busy", Parts: []store.Part{{Name: "own", Files: files}}}
+	url := storetest.URL(t, schema)
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	reader, err := store.Connect(ctx, storetest.Services(t, url)+"&user="+store.ReaderRole)
+	require.NoError(t, err)
+	_, err = reader.Exec(ctx, "BEGIN; SELECT FROM busy.thing")
+	require.NoError(t, err)
+
+	files["0002_b.up.sql"] = &fstest.MapFile{Data: []byte("ALTER TABLE thing ADD m int")}
+	migrated, writer := make(chan error, 1), storetest.Open(t, url, schema.Name)
+	go func() { migrated <- store.Migrate(ctx, url, schema) }()
+	require.Eventually(t, func() (waits bool) {
+		_ = writer.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_locks WHERE relation = 'thing'::regclass "+
+			"AND NOT granted)").Scan(&waits)
+		return waits
+	}, 20*time.Second, 5*time.Millisecond)
+	_, err = writer.Exec(ctx, "INSERT INTO thing VALUES (1)")
+	require.NoError(t, err)
+	require.NoError(t, reader.Close(ctx))
+	require.NoError(t, <-migrated)
+}
