@@ -58,7 +58,7 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 	database, nats := s.startPostgres(), natstest.New(t, t.TempDir())
 	s.run("nats-server", "nats-server", nats.File)
 	args = append([]string{
-		"--database", database, "--nats", nats.URL, "--nats-credentials", nats.Credentials,
+		"--nats", nats.URL, "--nats-credentials", nats.Credentials,
 		"--preset", "standalone", "--config", configFile(t, quick), "--data-dir", s.dir,
 		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
 		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
@@ -68,7 +68,11 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 	}, args...)
 	for _, name := range processes {
 		service := strings.TrimRight(name, "-12")
-		s.run(name, append([]string{"run", "--target", service, "--name", name}, args...)...)
+		own := []string{"run", "--target", service, "--name", name}
+		if service != "post-worker" {
+			own = append(own, "--database", database)
+		}
+		s.run(name, append(own, args...)...)
 	}
 	s.answering()
 	return s

@@ -109,7 +109,10 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 		if a.Service == contract.SupervisorAccount {
 			continue
 		}
-		expected := []string{a.Service + ".nk", store.ReaderRole}
+		expected := []string{a.Service + ".nk"}
+		if a.Service != contract.PostWorkerService {
+			expected = append(expected, store.ReaderRole)
+		}
 		if _, err := os.Stat("../../services/" + a.Service + "/internal/db/migrations"); err == nil {
 			expected = append(expected, store.WriterRole(a.Service))
 		}
@@ -233,10 +236,25 @@ func TestChart_Egress(t *testing.T) {
 		}
 		require.Equal(t, expected, anywhere, name)
 	}
-	objects := render(t, "smeshery", installations["operator"])
-	closed := objects["NetworkPolicy/n-egress"].list("spec", "podSelector", "matchExpressions")[0]["values"]
-	require.Contains(t, closed,
-		objects["PodTemplate/n-post-workers"].at("template", "metadata", "labels", "app.kubernetes.io/component"))
+}
+
+func TestChart_WorkersReachOnlyNATS(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"]+" --set workerPools.cpu.replicas=1")
+	ingress, egress := m["NetworkPolicy/n-internal"].list("spec", "ingress"), m["NetworkPolicy/n-workers-egress"]
+	for _, name := range []string{"post-worker", "post-worker-cpu", "post-workers"} {
+		pod := m.pods()[name]
+		require.Equal(t, []string{"post-worker.nk"}, slices.Collect(maps.Keys(secretFiles(pod))), name)
+		require.NotContains(t, fmt.Sprint(pod, m["ConfigMap/n-"+name]["data"]), "postgres", name)
+		require.Contains(t, egress.list("spec", "podSelector", "matchExpressions")[0]["values"], name)
+		for i, operator := range []string{"NotIn", "In"} {
+			selector := ingress[i].list("from")[0].list("podSelector", "matchExpressions")[0]
+			require.Equal(t, operator, selector["operator"])
+			require.Contains(t, selector["values"], name)
+		}
+	}
+	require.Equal(t, []object{{"port": 4222}}, ingress[1].list("ports"))
+	require.Len(t, egress.list("spec", "egress"), 2, "DNS and NATS")
+	require.Equal(t, []object{{"port": 4222}}, egress.list("spec", "egress")[1].list("ports"))
 }
 
 func TestChart_RefusesWrongValues(t *testing.T) {

@@ -149,5 +149,6 @@ scenario_isolation() {
 	done
 	! connects node-0-gossip-0 node-0-private-api:9093 || fail "the private API is open to other pods than the operator"
 	connects node-0-post-worker-0 node-0-nats:4222 || fail "a worker cannot reach NATS"
+	! connects node-0-post-worker-0 node-0-postgres:5432 || fail "a worker can reach Postgres"
 	! connects node-0-post-worker-0 observer:8080 || fail "a worker can connect to anything"
 }

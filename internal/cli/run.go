@@ -3,23 +3,27 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
 const runText = `Usage: smeshery run --data-dir DIR [flags]
        smeshery run --target SERVICE --nats URL --database URL --config FILE [flags]
+       smeshery run --target post-worker --nats URL --config FILE [flags]
 
 Runs a node of a network with peers. Without --nats and --database, one process is the
 whole node, with a private Postgres and an embedded NATS server.
 
 With them, it runs some services of a node; prepare the database with smeshery migrate.
-Replicas of a service share its work or are standbys. Logs go to stderr.
+Replicas of a service share its work or are standbys. A post-worker uses no database.
+Logs go to stderr.
 The services are %s.
 
 The defaults below are those of mainnet.
@@ -42,7 +46,11 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 	if wholeNode(cfg) {
 		return prepareNode(ctx, e, cfg)
 	}
-	for _, s := range [][2]string{{"nats", cfg.Smeshery.NATS}, {"database", cfg.Smeshery.Database}} {
+	servers := [][2]string{{"nats", cfg.Smeshery.NATS}}
+	if !slices.Equal(cfg.Smeshery.Targets, []string{contract.PostWorkerService}) {
+		servers = append(servers, [2]string{"database", cfg.Smeshery.Database})
+	}
+	for _, s := range servers {
 		if s[1] == "" {
 			return exitError, usagef("--%s is missing; without both, one process runs the whole node", s[0])
 		}

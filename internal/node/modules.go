@@ -46,7 +46,7 @@ type module struct {
 	name string
 	// schema that the service writes; without a name the service only reads.
 	schema store.Schema
-	// noDatabase: the service does not use Postgres.
+	// noDatabase: the service has no login for Postgres.
 	noDatabase bool
 	build      func(cfg Config, w wiring) (service, error)
 }

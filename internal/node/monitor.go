@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"slices"
 	"time"
 )
 
@@ -15,10 +14,6 @@ const (
 // monitorDatabase logs once when Postgres becomes unavailable and when it is back, since
 // services do not log every failed statement.
 func (n *Node) monitorDatabase(ctx context.Context) {
-	if !slices.ContainsFunc(n.modules, func(m module) bool { return !m.noDatabase }) {
-		n.reader.Reset() // a thousand post-workers would use up the server's connections
-		return
-	}
 	tick := time.NewTicker(pingInterval)
 	defer tick.Stop()
 	var since time.Time

@@ -123,36 +123,15 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
 	}, n.log, nil)
 	n.pow, n.proofs = sharedPost(&cfg)
-	starting, done := context.WithTimeout(ctx, startLimit)
-	defer done()
 	defer func() {
 		if err != nil {
 			n.Stop(context.WithoutCancel(ctx))
 		}
 	}()
-	if err := n.openDatabase(starting); err != nil {
-		return nil, err
-	}
-	// A process with some services may start beside others of an older release.
-	if whole := n.database != nil || len(n.cfg.Targets) == 0; whole && n.cfg.AdminURL != "" {
-		if err := store.Migrate(starting, n.cfg.AdminURL, Schemas()...); err != nil {
-			return nil, n.cfg.flagError("--database-admin", n.cfg.DatabaseURL, err)
+	if slices.ContainsFunc(modules, func(m module) bool { return !m.noDatabase }) {
+		if err := n.prepareDatabase(ctx); err != nil {
+			return nil, err
 		}
-	}
-	if n.reader, err = store.Open(starting, store.Config{URL: n.url, ReadOnly: true}); err != nil {
-		return nil, n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
-	}
-	// Services read each other's tables, so all schemas must be compatible.
-	newer, err := store.Newer(starting, n.reader, Schemas()...)
-	if err != nil {
-		return nil, n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
-	}
-	if len(newer) > 0 {
-		n.log.Info("database was migrated by a newer release that is compatible with this one", "schemas", newer)
-	}
-	// Restoring a checkpoint may take longer than startLimit.
-	if err := n.recover(ctx); err != nil {
-		return nil, n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
 	}
 	serving, served := context.WithTimeout(ctx, startLimit)
 	defer served()
@@ -163,6 +142,37 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 		return nil, err
 	}
 	return n, nil
+}
+
+// prepareDatabase opens the database, and migrates it or checks that it is migrated.
+func (n *Node) prepareDatabase(ctx context.Context) (err error) {
+	starting, done := context.WithTimeout(ctx, startLimit)
+	defer done()
+	if err := n.openDatabase(starting); err != nil {
+		return err
+	}
+	// A process with some services may start beside others of an older release.
+	if whole := n.database != nil || len(n.cfg.Targets) == 0; whole && n.cfg.AdminURL != "" {
+		if err := store.Migrate(starting, n.cfg.AdminURL, Schemas()...); err != nil {
+			return n.cfg.flagError("--database-admin", n.cfg.DatabaseURL, err)
+		}
+	}
+	if n.reader, err = store.Open(starting, store.Config{URL: n.url, ReadOnly: true}); err != nil {
+		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
+	}
+	// Services read each other's tables, so all schemas must be compatible.
+	newer, err := store.Newer(starting, n.reader, Schemas()...)
+	if err != nil {
+		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
+	}
+	if len(newer) > 0 {
+		n.log.Info("database was migrated by a newer release that is compatible with this one", "schemas", newer)
+	}
+	// Restoring a checkpoint may take longer than startLimit.
+	if err := n.recover(ctx); err != nil {
+		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
+	}
+	return nil
 }
 
 // flagError adds the flag that names an external server to an error.
@@ -277,7 +287,9 @@ func (n *Node) startServices(ctx context.Context) error {
 	if n.database != nil {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
-	n.spawn(func() { n.monitorDatabase(running) })
+	if n.reader != nil {
+		n.spawn(func() { n.monitorDatabase(running) })
+	}
 	if n.cfg.Settings != nil {
 		check := newSelfCheck(n)
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
@@ -302,7 +314,7 @@ func (n *Node) startServices(ctx context.Context) error {
 // Bus is the supervisor's connection to NATS; nil in a process that runs only some services.
 func (n *Node) Bus() *bus.Conn { return n.client }
 
-// DB is a read-only connection to the tables of all services.
+// DB is a read-only connection to the tables of all services; nil in a process that is only a post-worker.
 func (n *Node) DB() *store.DB { return n.reader }
 
 // Failed is closed when the node fails permanently.

@@ -185,7 +185,7 @@ networkPolicy:
   enabled: true
   # Who may read metrics, as `from` of a NetworkPolicy.
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
-  # State, API gateways, post-workers and servers connect only to DNS, Postgres and NATS. These are
+  # State, API gateways and servers connect only to DNS, Postgres and NATS; post-workers not to Postgres. These are
   # more rules for them, as `egress` of a NetworkPolicy: for a k2pow service, or [{}] for everything.
   egress: []
 

@@ -19,7 +19,7 @@
 {{- else }}
   {{- $poet = printf "http://%s-poet-api:10010" $release }}
   {{- $_ := set $own "targets" (list .w.service) }}
-  {{- $_ := set $own "database" (include "smeshery.database" .root) }}
+  {{- if ne .w.service "post-worker" }}{{ $_ := set $own "database" (include "smeshery.database" .root) }}{{ end }}
   {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s-nats:4222" $release)) }}
   {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
   {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
@@ -74,9 +74,11 @@
 {{- $v := .root.Values }}{{ $generated := print .root.Release.Name "-credentials" }}
 {{- if eq $v.mode "split" }}
   {{- $key := print .w.service ".nk" }}
-  {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
+  {{- if ne .w.service "post-worker" }}
+    {{- include "smeshery.secretFile" (list $generated (print .w.service ".pgpass") "pgpass") }}
+    {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
+  {{- end }}
   {{- include "smeshery.secretFile" (list ($v.nats.keySecret | default $generated) $key $key) }}
-  {{- include "smeshery.secretFile" (list $v.postgres.caSecret "ca.crt" "postgres-ca.crt") }}
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}

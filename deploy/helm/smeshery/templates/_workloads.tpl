@@ -163,7 +163,9 @@ topologySpreadConstraints:
   {{- include "smeshery.container" . | nindent 2 }}
   args:
     - wait
+    {{- if ne .w.service "post-worker" }}
     - {{ include "smeshery.database" .root | quote }}
+    {{- end }}
     {{- if not .root.Values.nats.url }}
     - tcp://{{ .root.Release.Name }}-nats:4222
     {{- end }}

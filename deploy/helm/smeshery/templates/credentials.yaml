@@ -18,7 +18,9 @@ data:
   pgpass: {{ printf "*:*:*:*:%s\n" (print "postgres/owner/" $seed | sha256sum) | b64enc }}
   services.pgpass: {{ values $lines | sortAlpha | join "" | b64enc }}
   {{- range $service := keys .Values.services | sortAlpha }}
+  {{- if ne $service "post-worker" }}
   {{ $service }}.pgpass: {{ print $lines.reader (get $lines $service) | b64enc }}
+  {{- end }}
   {{ $service }}.nk: {{ print "nats/" $service "/" $seed | sha256sum | b64enc }}
   {{- end }}
   key-transfer: {{ print "key-transfer/" $seed | sha256sum | b64enc }}

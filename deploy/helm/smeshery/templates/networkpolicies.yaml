@@ -1,5 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "smeshery.selector" (dict "root" .) | fromYaml | toJson }}
+{{- $workers := list "post-worker" "post-workers" }}
+{{- range $pool, $_ := .Values.workerPools }}{{ $workers = append $workers (print "post-worker-" $pool) }}{{ end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "smeshery.metadata" (dict "root" . "name" "internal") | nindent 2 }}
@@ -10,28 +12,35 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ $release }}
-            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: [operator]}]
+            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ append $workers "operator" | toJson }}}]
       ports: [{port: 4222}, {port: 5432}, {port: 9090}]
+    - from:
+        - podSelector:
+            matchLabels: {{ $release }}
+            matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $workers }}}]
+      ports: [{port: 4222}]
     {{- with .Values.networkPolicy.metricsFrom }}
     - from: {{ toJson . }}
       ports: [{port: 9090}]
     {{- end }}
 {{- if eq .Values.mode "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap and API servers. */}}
-{{- $closed := list "state" "api-gateway" "post-worker" "post-workers" "postgres" "nats" "migrate" }}
-{{- range $pool, $_ := .Values.workerPools }}{{ $closed = append $closed (print "post-worker-" $pool) }}{{ end }}
+{{- $closed := dict "egress" (list "state" "api-gateway" "postgres" "nats" "migrate") "workers-egress" $workers }}
+{{- range $name, $components := $closed }}
+{{- $servers := dict "4222" $.Values.nats.url }}
+{{- if eq $name "egress" }}{{ $_ := set $servers "5432" $.Values.postgres.url }}{{ end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {{- include "smeshery.metadata" (dict "root" . "name" "egress") | nindent 2 }}
+metadata: {{- include "smeshery.metadata" (dict "root" $ "name" $name) | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{ $release }}
-    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $closed }}}]
+    matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $components }}}]
   policyTypes: [Egress]
   egress:
     - ports: [{port: 53, protocol: UDP}, {port: 53}]
-    {{- range $port, $url := dict "4222" .Values.nats.url "5432" .Values.postgres.url }}
+    {{- range $port, $url := $servers }}
     - ports:
         - port: {{ $port }}
         {{- range without (regexFindAll ":[0-9]+" (regexReplaceAll `\[.*?\]` $url "") -1 | uniq) (print ":" $port) }}
@@ -41,9 +50,10 @@ spec:
       to: [{podSelector: {matchLabels: {{ $release }}}}]
       {{- end }}
     {{- end }}
-    {{- range .Values.networkPolicy.egress }}
+    {{- range $.Values.networkPolicy.egress }}
     - {{ toJson . }}
     {{- end }}
+{{- end }}
 {{- end }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- if $w.ports }}

@@ -2,7 +2,7 @@
 {{- $c := dict "root" . "name" "postgres" "w" .Values.postgres.server "image" "smeshery-full" }}
 {{- /* A process has two pools of 8, and one more replica during a rollout. */}}
 {{- $connections := 20 }}
-{{- range .Values.services }}{{ $connections = add $connections (mul 16 (add1 .replicas)) }}{{ end }}
+{{- range omit .Values.services "post-worker" }}{{ $connections = add $connections (mul 16 (add1 .replicas)) }}{{ end }}
 apiVersion: v1
 kind: Service
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}

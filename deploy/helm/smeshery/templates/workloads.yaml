@@ -56,7 +56,7 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
         {{- end }}
-        {{- if eq $v.mode "split" }}
+        {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
         {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
       containers:
