@@ -3,7 +3,6 @@ package test
 import (
 	"encoding/binary"
 	"log/slog"
-	"sync"
 	"testing"
 	"time"
 
@@ -34,8 +33,9 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	}
 	conn := connect(contract.ActivationService)
 	log := slog.New(slog.DiscardHandler)
+	db := storetest.Open(b, storetest.URL(b, activation.Schema()), "activation")
 	act, err := activation.New(activation.Config{Network: params, Seed: []byte("seed")}, activation.Deps{
-		DB: storetest.Open(b, storetest.URL(b, activation.Schema()), "activation"), Bus: conn, Log: log, Now: time.Now,
+		DB: db, Bus: conn, Log: log, Now: time.Now,
 	})
 	require.NoError(b, err)
 	running(b, act)
@@ -44,30 +44,17 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	})
 	require.NoError(b, err)
 	running(b, w)
-	client := connect(contract.PostWorkerService)
 
 	all := func(kind contract.TaskKind, input protobuf.Message) time.Duration {
 		began := time.Now()
-		var group sync.WaitGroup
+		var tasks []int64
 		for i := range 100 {
-			group.Go(func() {
-				r := contract.SubmitRequest{
-					Kind: kind, Node: wire.NodeID{byte(i), 1}, Input: protobuf.MustMarshal(input), Timeout: 600_000,
-				}
-				for {
-					reply, err := bus.Request(b.Context(), client, contract.SubmitTask(), r)
-					if err == nil && reply.State == contract.TaskCompleted {
-						return
-					}
-					if err != nil || reply.State == contract.TaskRefused {
-						b.Errorf("%v %s", err, reply.Text)
-						return
-					}
-					<-time.After(500 * time.Millisecond)
-				}
-			})
+			tasks = append(tasks, addTask(b, db, kind, wire.NodeID{byte(i), 1}, input))
 		}
-		group.Wait()
+		require.NoError(b, bus.Notify(conn, contract.Work(kind.String()), contract.None{}))
+		for _, id := range tasks {
+			resultOf(b, db, id)
+		}
 		return time.Since(began)
 	}
 	made := all(contract.PostInit, &contract.PostInitInput{Units: 1})

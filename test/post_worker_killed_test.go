@@ -114,38 +114,25 @@ func TestPostWorkerKilled(t *testing.T) {
 	victim.Env = append(os.Environ(), workerURL+"="+nats.URL, workerKeys+"="+nats.Credentials, workerDir+"="+dir)
 	require.NoError(t, victim.Start())
 
-	client := nats.as(contract.PostWorkerService)
 	id, units := wire.NodeID{1, 2, 3}, params.Post.MaxNumUnits
-	submit := func(kind contract.TaskKind, input protobuf.Message) contract.TaskReply {
-		r, err := bus.Request(t.Context(), client, contract.SubmitTask(), contract.SubmitRequest{
-			Kind: kind, Node: id, Input: protobuf.MustMarshal(input), Timeout: uint64(time.Hour.Milliseconds()),
-		})
-
-		require.NoError(t, err)
-		return r
-	}
-	setup := &contract.PostInitInput{Commitment: wire.ATXID{9}, Units: units}
-	submit(contract.PostInit, setup)
+	initialization := addTask(t, db, contract.PostInit, id,
+		&contract.PostInitInput{Commitment: wire.ATXID{9}, Units: units})
 	first := filepath.Join(dir, id.String(), postdata.FileName(1))
 	require.Eventually(t, func() bool { _, err := os.Stat(first); return err == nil }, 60*time.Second, time.Millisecond)
 	require.NoError(t, victim.Process.Kill())
 	_ = victim.Wait()
 	done := func(kind contract.TaskKind, input protobuf.Message) []byte {
-		var r contract.TaskReply
-		require.Eventually(t, func() bool {
-			r = submit(kind, input)
-			return r.State >= contract.TaskCompleted
-		}, 60*time.Second, 5*time.Millisecond)
-		require.Equal(t, contract.TaskCompleted, r.State, r.Text)
-		return r.Result
+		return resultOf(t, db, addTask(t, db, kind, id, input))
 	}
-	require.Equal(t, contract.TaskRunning, submit(contract.PostInit, setup).State)
+	var state int16
+	require.NoError(t, db.QueryRow(t.Context(), "SELECT state FROM tasks WHERE id = $1", initialization).Scan(&state))
+	require.EqualValues(t, contract.TaskRunning, state)
 
 	w, err := worker(nats.as(contract.PostWorkerService), dir, 0)
 	require.NoError(t, err)
 	running(t, w)
 	var data contract.PostData
-	require.NoError(t, protobuf.Unmarshal(done(contract.PostInit, setup), &data))
+	require.NoError(t, protobuf.Unmarshal(resultOf(t, db, initialization), &data))
 	require.Equal(t, units, data.Units)
 	check := postdata.CheckConfig{Scrypt: post.Scrypt{N: uint64(params.Post.ScryptN), R: 1, P: 1}, Percent: 100}
 	require.NoError(t, postdata.Check(t.Context(), postdata.At(filepath.Join(dir, id.String())), check))
@@ -173,13 +160,6 @@ func TestPostWorkerKilled(t *testing.T) {
 		NodeID: id, CommitmentATX: data.Commitment, NumUnits: units,
 		LabelsPerUnit: data.LabelsPerUnit, Nonce: *data.Nonce,
 	}))
-	result := new(contract.PostVerifyResult)
-	in := &contract.PostVerifyInput{Post: proof.Post, Commitment: data.Commitment, Challenge: challenge, Units: units}
-	require.NoError(t, protobuf.Unmarshal(done(contract.PostVerify, in), result))
-	require.True(t, result.Valid, result.Rule)
-	in.Challenge[31]++
-	require.NoError(t, protobuf.Unmarshal(done(contract.PostVerify, in), result))
-	require.NotEmpty(t, result.Rule)
 	puzzle := &contract.K2PowInput{Group: 3, Challenge: [8]byte{1}, Difficulty: params.Post.PowDifficulty}
 	solved := new(contract.K2PowResult)
 	require.NoError(t, protobuf.Unmarshal(done(contract.K2Pow, puzzle), solved))

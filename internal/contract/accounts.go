@@ -18,6 +18,9 @@ type Account struct {
 	Service string
 	// Publish and Subscribe are the allowed subjects, which may have wildcards.
 	Publish, Subscribe []string
+	// Untrusted is set if the replicas do not trust each other. Each can read the replies to all, but
+	// must not be able to send one.
+	Untrusted bool
 }
 
 // subject is an endpoint or a topic.
@@ -68,7 +71,7 @@ func contracts() map[string]contract {
 		},
 		PostWorkerService: {
 			calls: []subject{
-				AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), SubmitTask(), ReportWorker(),
+				AcquireTasks(), HeartbeatTasks(), FinishTask(), AnnouncePostData(), RequestK2Pow(), ReportWorker(),
 			},
 			subscribes: []subject{Work("*")},
 		},
@@ -174,9 +177,12 @@ func Accounts() []Account {
 	for _, service := range slices.Sorted(maps.Keys(all)) {
 		c := all[service]
 		inbox := InboxOf(service) + ".>"
-		// An empty list would allow all subjects.
 		a := Account{
-			Service: service, Publish: append(callers[service], inbox), Subscribe: append(served[service], inbox),
+			Service: service, Publish: callers[service], Subscribe: append(served[service], inbox),
+			Untrusted: service == PostWorkerService,
+		}
+		if !a.Untrusted {
+			a.Publish = append(a.Publish, inbox) // an empty list would allow all subjects
 		}
 		for _, s := range slices.Concat(c.calls, c.publishes) {
 			a.Publish = append(a.Publish, s.Subject())

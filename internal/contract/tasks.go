@@ -1,14 +1,18 @@
 package contract
 
-import "github.com/smeshery/smeshery/internal/contract/protobuf"
+import (
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+)
 
 // TaskKinds returns all kinds.
 func TaskKinds() []TaskKind {
-	return []TaskKind{PostInit, PostProve, K2Pow, PostVerify, PostDelete, PostCheck}
+	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck}
 }
 
 // Known reports whether this release has the kind.
-func (k TaskKind) Known() bool { return k >= PostInit && k <= PostCheck }
+func (k TaskKind) Known() bool { return slices.Contains(TaskKinds(), k) }
 
 // OnDisk reports whether the task needs the identity's PoST data.
 func (k TaskKind) OnDisk() bool {
@@ -21,7 +25,7 @@ func (k TaskKind) String() string {
 		return "unknown"
 	}
 	return [...]string{
-		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow", PostVerify: "PostVerify",
+		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow",
 		PostDelete: "PostDelete", PostCheck: "PostCheck",
 	}[k]
 }
@@ -41,7 +45,7 @@ func HeartbeatTasks() Endpoint[HeartbeatRequest, HeartbeatReply] {
 }
 
 // FinishTask ends an attempt. Conflict: the result is not needed, because the task was cancelled,
-// is late, or has another worker. A repeat returns the same.
+// is late, has another worker, or has ended, as it has for a repeat. BadRequest: the result is invalid.
 func FinishTask() Endpoint[FinishRequest, None] {
 	return Endpoint[FinishRequest, None]{
 		subject: "activation.tasks.finish", owner: ActivationService,
@@ -54,9 +58,10 @@ func AnnouncePostData() Endpoint[AnnounceRequest, AnnounceReply] {
 	return taskEndpoint[AnnounceRequest, AnnounceReply]("announce")
 }
 
-// SubmitTask adds a task, or returns the existing one. Repeat it until the task has ended.
-func SubmitTask() Endpoint[SubmitRequest, TaskReply] {
-	return taskEndpoint[SubmitRequest, TaskReply]("submit")
+// RequestK2Pow adds a K2Pow task, or joins the existing one. Repeat it until the reply has the nonce.
+// Conflict: the proof is not assigned to the worker.
+func RequestK2Pow() Endpoint[K2PowRequest, K2PowReply] {
+	return taskEndpoint[K2PowRequest, K2PowReply]("k2pow")
 }
 
 func taskEndpoint[Req, Rep any, PReq protobuf.Pointer[Req], PRep protobuf.Pointer[Rep]](

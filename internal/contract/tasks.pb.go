@@ -18,8 +18,6 @@ const (
 	PostProve TaskKind = 2
 	// K2Pow solves one nonce group's proof of work: K2PowInput, K2PowResult.
 	K2Pow TaskKind = 3
-	// PostVerify verifies a PoST proof: PostVerifyInput, PostVerifyResult.
-	PostVerify TaskKind = 4
 	// PostDelete permanently deletes an identity's PoST data: no input, PostData of what was
 	// deleted.
 	PostDelete TaskKind = 5
@@ -52,12 +50,26 @@ const (
 	TaskRefused   TaskState = 4
 )
 
+// Worker identifies the sender of a request among the workers, which share one login. Only
+// activation receives requests, whereas all workers can read replies: those have no secrets.
+type Worker struct {
+	// Label is for operators. It proves nothing.
+	Label string `json:"label,omitzero"`
+	// Secret is random, and new for each start.
+	Secret string `json:"secret,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *Worker) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "label", MaxLen: 128}, &m.Label, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "secret", MaxLen: 128}, &m.Secret, protobuf.String)
+}
+
 // AcquireRequest requests tasks.
 type AcquireRequest struct {
-	// Worker is a name that no other running worker has.
-	Worker string `json:"worker,omitzero"`
-	// Disk is the name of the worker's disk; workers that share a disk share the name.
-	// Empty is no disk: only K2Pow and PostVerify.
+	Worker Worker `json:"worker,omitzero"`
+	// Disk is the secret of the worker's disk; workers that share a disk share it. Empty is no
+	// disk: only K2Pow.
 	Disk  string     `json:"disk,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
@@ -65,7 +77,7 @@ type AcquireRequest struct {
 
 // Fields implements protobuf.Message.
 func (m *AcquireRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker", MaxLen: 128}, &m.Worker, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
@@ -124,11 +136,13 @@ func (m *Heartbeat) Fields(c *protobuf.Coder) {
 // HeartbeatRequest has the heartbeats of all tasks of a worker.
 type HeartbeatRequest struct {
 	Heartbeats []Heartbeat `json:"heartbeats,omitzero"`
+	Worker     Worker      `json:"worker,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *HeartbeatRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "heartbeats", MaxCount: 1024}, &m.Heartbeats, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "worker"}, &m.Worker, protobuf.Nested)
 }
 
 // HeartbeatReply has the tasks that the worker must stop: they were cancelled, are late, or have
@@ -149,10 +163,13 @@ type FinishRequest struct {
 	Outcome TaskOutcome `json:"outcome,omitzero"`
 	Result  []byte      `json:"result,omitzero"`
 	Text    string      `json:"text,omitzero"`
-	// Delay is in milliseconds, with TaskRetry.
+	// Delay is in milliseconds, with TaskRetry; at most a minute counts.
 	Delay uint64 `json:"delay,omitzero"`
 	// Release, with TaskRetry of a PostInit that wrote nothing, allows workers with other disks.
 	Release bool `json:"release,omitzero"`
+	// Worker and Disk are those of the AcquireRequest.
+	Worker Worker `json:"worker,omitzero"`
+	Disk   string `json:"disk,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -164,6 +181,8 @@ func (m *FinishRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "text", MaxLen: 1024}, &m.Text, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delay"}, &m.Delay, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "release"}, &m.Release, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 }
 
 // PostData describes an identity's PoST data.
@@ -205,7 +224,7 @@ func (m *DamagedData) Fields(c *protobuf.Coder) {
 
 // AnnounceRequest describes all PoST data on a disk.
 type AnnounceRequest struct {
-	// Disk is empty if the directory has no name: it is new, or its disk is not
+	// Disk is the disk's secret; empty if the directory has none: it is new, or its disk is not
 	// mounted.
 	Disk string     `json:"disk,omitzero"`
 	Data []PostData `json:"data,omitzero"`
@@ -213,6 +232,7 @@ type AnnounceRequest struct {
 	Place string `json:"place,omitzero"`
 	// Damaged is data that cannot be used as it is, also of Spaces.
 	Damaged []DamagedData `json:"damaged,omitzero"`
+	Worker  Worker        `json:"worker,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -221,6 +241,7 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "data", MaxCount: 65536}, &m.Data, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "damaged", MaxCount: 65536}, &m.Damaged, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -230,46 +251,41 @@ type AnnounceReply struct {
 	// Lost counts identities whose data is on a disk that was at this place and is not mounted
 	// there now.
 	Lost uint32 `json:"lost,omitzero"`
+	// Repeat asks for the same announcement soon: it conflicts with that of another worker, which
+	// may be lost by then.
+	Repeat bool `json:"repeat,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *AnnounceReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "elsewhere", MaxCount: 65536}, &m.Elsewhere, protobuf.IDs)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "lost"}, &m.Lost, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "repeat"}, &m.Repeat, protobuf.Bool)
 }
 
-// SubmitRequest requests a task. The same kind, node and input is the same task; a node has one
-// PostInit, whatever its input.
-type SubmitRequest struct {
-	Kind  TaskKind    `json:"kind,omitzero"`
-	Node  wire.NodeID `json:"node,omitzero"`
-	Input []byte      `json:"input,omitzero"`
-	// Timeout is how long the result is needed, in milliseconds.
-	Timeout uint64 `json:"timeout,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *SubmitRequest) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "kind"}, &m.Kind, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "node"}, &m.Node, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "input", MaxLen: 1048576}, &m.Input, protobuf.Bytes)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "timeout"}, &m.Timeout, protobuf.Uint)
-}
-
-// TaskReply is the present state of a task.
-type TaskReply struct {
-	ID     uint64    `json:"id,omitzero"`
-	State  TaskState `json:"state,omitzero"`
-	Result []byte    `json:"result,omitzero"`
-	Text   string    `json:"text,omitzero"`
+// K2PowRequest requests a proof of work for a PostProve that is assigned to the worker. The
+// queue derives identity, challenge and difficulty from that task.
+type K2PowRequest struct {
+	Worker Worker `json:"worker,omitzero"`
+	Task   uint64 `json:"task,omitzero"`
+	Group  uint8  `json:"group,omitzero"`
 }
 
 // Fields implements protobuf.Message.
-func (m *TaskReply) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "state"}, &m.State, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "result", MaxLen: 1048576}, &m.Result, protobuf.Bytes)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "text", MaxLen: 1024}, &m.Text, protobuf.String)
+func (m *K2PowRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "group"}, &m.Group, protobuf.Uint)
+}
+
+// K2PowReply has the verified nonce, once a worker has found it.
+type K2PowReply struct {
+	Pow *uint64 `json:"pow,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *K2PowReply) Fields(c *protobuf.Coder) {
+	protobuf.Optional(c, protobuf.Field{Number: 1, Name: "pow"}, &m.Pow, protobuf.Uint)
 }
 
 // PostInitInput has the options of new data.
@@ -349,40 +365,9 @@ func (m *K2PowResult) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "pow"}, &m.Pow, protobuf.Uint)
 }
 
-// PostVerifyInput is a proof to verify with all its indices.
-type PostVerifyInput struct {
-	Post       wire.PostV1 `json:"post,omitzero"`
-	Commitment wire.ATXID  `json:"commitment,omitzero"`
-	Challenge  wire.Hash32 `json:"challenge,omitzero"`
-	Units      uint32      `json:"units,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *PostVerifyInput) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "post"}, &m.Post, protobuf.Object)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "commitment"}, &m.Commitment, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "challenge"}, &m.Challenge, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "units"}, &m.Units, protobuf.Uint)
-}
-
-// PostVerifyResult has either Valid, or the rule that the proof broke.
-type PostVerifyResult struct {
-	Valid bool   `json:"valid,omitzero"`
-	Rule  string `json:"rule,omitzero"`
-	// Ordinal is the position of the invalid index, if Rule is about one.
-	Ordinal uint32 `json:"ordinal,omitzero"`
-}
-
-// Fields implements protobuf.Message.
-func (m *PostVerifyResult) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "valid"}, &m.Valid, protobuf.Bool)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "rule", MaxLen: 128}, &m.Rule, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "ordinal"}, &m.Ordinal, protobuf.Uint)
-}
-
-// WorkerReport describes a post-worker to operators. No decision depends on it.
+// WorkerReport describes a post-worker to operators.
 type WorkerReport struct {
-	// Name is that of AcquireRequest, Place that of AnnounceRequest.
+	// Name is set by the queue. Place is the machine and the data directory.
 	Name    string   `json:"name,omitzero"`
 	Place   string   `json:"place,omitzero"`
 	Devices []string `json:"devices,omitzero"`
@@ -399,4 +384,16 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "devices", MaxCount: 1024}, &m.Devices, protobuf.String)
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
+}
+
+// ReportRequest shows that a worker is running.
+type ReportRequest struct {
+	Worker Worker       `json:"worker,omitzero"`
+	Report WorkerReport `json:"report,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *ReportRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "report"}, &m.Report, protobuf.Nested)
 }

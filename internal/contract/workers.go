@@ -1,14 +1,31 @@
 package contract
 
-import "time"
+import (
+	"crypto/sha256"
+	"encoding/base32"
+	"strings"
+	"time"
+)
 
 // WorkerReportInterval is how often a post-worker sends its WorkerReport.
 const WorkerReportInterval = 5 * time.Second
 
 // ReportWorker replaces a worker's report. A repeat is harmless.
-func ReportWorker() Endpoint[WorkerReport, None] {
-	return Endpoint[WorkerReport, None]{
-		subject: "activation.tasks.report", owner: ActivationService,
-		Request: message[WorkerReport](), Reply: message[None](),
+func ReportWorker() Endpoint[ReportRequest, None] { return taskEndpoint[ReportRequest, None]("report") }
+
+// Name returns the public name of a worker. Another worker cannot have it without the secret.
+func (w Worker) Name() string { return w.Label + "-" + fingerprint(w.Secret) }
+
+// DiskName returns the public name of the disk with a secret; empty for none.
+func DiskName(secret string) string {
+	if secret == "" {
+		return ""
 	}
+	return fingerprint(secret)
+}
+
+// fingerprint has 100 bits: nobody can find a second secret for it, and it fits into a table.
+func fingerprint(secret string) string {
+	sum := sha256.Sum256([]byte(secret))
+	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:20])
 }

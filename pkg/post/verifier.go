@@ -120,6 +120,18 @@ func (v *Verifier) VerifyNonce(c *NonceClaim) error {
 	return labeler.CheckNonce(c)
 }
 
+// VerifySolution verifies a proof of work without a proof. The errors are like those of Verify.
+func (v *Verifier) VerifySolution(task *PowTask, pow uint64) error {
+	if v.pow == nil {
+		return ErrNoPow
+	}
+	valid, err := task.Check(v.pow, pow)
+	if err == nil && (!valid || pow > MaxPow) {
+		return broken(RulePow, "%d in group %d", pow, task.Group)
+	}
+	return err
+}
+
 // VerifyPow runs only the checks before those of the indices, including RandomX.
 // Afterwards the proof may be verified with PowVerified. The errors are those of
 // Verify.

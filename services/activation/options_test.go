@@ -69,13 +69,13 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
 	require.EqualValues(t, 4, units(old))
 
-	queue, err := tasks.New(w.db, w.deps.Bus, tasks.Config{}, w.deps.Log, nil)
+	queue, err := tasks.New(w.db, w.deps.Bus, nil, tasks.Config{}, w.deps.Log, nil)
 	require.NoError(t, err)
 	take := func(place string) (ids []wire.NodeID) {
 		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "at " + place, Place: place})
 		require.NoError(t, err)
 		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{
-			Worker: place, Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9,
+			Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9,
 		})
 		require.NoError(t, err)
 		for _, task := range taken {

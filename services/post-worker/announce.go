@@ -32,12 +32,12 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 	}
 	s.announced.Lock()
 	defer s.announced.Unlock()
-	r := contract.AnnounceRequest{Place: s.cfg.Place + ":" + s.disk.dir}
+	r := contract.AnnounceRequest{Worker: s.worker, Place: s.cfg.Place + ":" + s.disk.dir}
 	if s.cfg.Volume != "" {
 		r.Place = contract.VolumePlace + s.cfg.Volume
 	}
 	var err error
-	if r.Disk, err = s.disk.readName(); err == nil {
+	if r.Disk, err = s.disk.readSecret(); err == nil {
 		r.Data, r.Damaged, err = s.disk.scan(&s.params)
 	}
 	if err != nil {
@@ -55,7 +55,7 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 	s.announced.last, s.announced.at = r, time.Now()
 	if err == nil && r.Disk == "" && (reply.Lost == 0 || len(r.Data) > 0) {
 		if err = s.disk.create(); err == nil {
-			r.Disk = s.disk.lastName()
+			r.Disk = s.disk.lastSecret()
 			if reply, callErr = bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r); callErr != nil {
 				s.announced.at = time.Time{}
 				return callErr
@@ -64,8 +64,8 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 		}
 	}
 	s.logDisk(&r, &reply, err)
-	if len(reply.Elsewhere) > 0 {
-		s.announced.at = time.Time{} // announce it again soon: the other disk may be lost
+	if reply.Repeat {
+		s.announced.at = time.Time{}
 	}
 	return nil
 }
@@ -93,10 +93,10 @@ func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceR
 	if trouble != s.announced.trouble {
 		s.announced.trouble = trouble
 		if trouble == "" {
-			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", r.Disk)
+			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", contract.DiskName(r.Disk))
 		} else {
-			s.deps.Log.Error("data directory is not available; mount its disk, or write a new name to the file "+
-				"\"disk\" to use it as a new disk",
+			s.deps.Log.Error("data directory is not available; mount its disk, or write a random UUID to the "+
+				"file \"disk\" to use it as a new disk",
 				"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
 		}
 	}

@@ -3,13 +3,13 @@ package postworker
 import (
 	"context"
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -27,18 +27,17 @@ import (
 type Config struct {
 	// Network has the network's parameters.
 	Network network.Params
-	// DataDir is the directory of PoST data. Without it the worker only solves proofs of work and
-	// verifies proofs.
+	// DataDir is the directory of PoST data. Without it the worker only solves proofs of work.
 	DataDir string
 	// DataRoots are further directories, by absolute paths, below which operators may place data.
 	DataRoots []string
-	// Name is for operators; a random suffix makes it unique. Default "post-worker".
+	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string
 	// Kinds are the accepted tasks; default all that the worker can do.
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialized at a time; default 1.
 	Inits int
-	// Proofs is how many PoST proofs are made or verified at a time; default 2 for DataDir and each of DataRoots.
+	// Proofs is how many PoST proofs are made at a time; default 2 for DataDir and each of DataRoots.
 	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
@@ -100,17 +99,18 @@ type Deps struct {
 type Service struct {
 	cfg       Config
 	deps      Deps
-	name      string
+	worker    contract.Worker
 	params    post.Params
 	pow       Pow
 	localPow  *randomx.Lazy // closed at the end
-	verifier  *post.Verifier
 	metrics   *metrics
 	lifecycle telemetry.Lifecycle
 	devices   devices
 	disk      *disk
 	running   *running
 	announced announcement
+	// solving is held while the cores solve a proof of work of the queue.
+	solving sync.Mutex
 }
 
 // New validates the configuration; it uses neither disk nor bus.
@@ -124,7 +124,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: paramsOf(&cfg.Network), pow: deps.Pow, running: newRunning(),
-		name: cfg.Name + "-" + suffix(),
+		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
 	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
@@ -134,9 +134,6 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		s.pow = s.localPow
 	}
 	var err error
-	if s.verifier, err = post.NewVerifier(s.params, s.pow, cfg.Proofs); err != nil {
-		return nil, fmt.Errorf("post-worker: %w", err)
-	}
 	if s.metrics, err = newMetrics(deps.Registry); err != nil {
 		return nil, err
 	}
@@ -192,7 +189,7 @@ func (c *Config) setDefaults() {
 	if len(c.Kinds) == 0 {
 		c.Kinds = contract.TaskKinds()
 		if c.DataDir == "" {
-			c.Kinds = []contract.TaskKind{contract.K2Pow, contract.PostVerify}
+			c.Kinds = []contract.TaskKind{contract.K2Pow}
 		}
 	}
 }
@@ -218,12 +215,6 @@ func (s *Service) nice(level int) int {
 		return 0
 	}
 	return level
-}
-
-func suffix() string {
-	var b [4]byte
-	_, _ = rand.Read(b[:]) // never fails
-	return hex.EncodeToString(b[:])
 }
 
 // Ready returns nil while the worker accepts tasks.

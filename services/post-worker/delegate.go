@@ -2,57 +2,60 @@ package postworker
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // delegated has other workers solve the proofs of work of a proof. postdata.Prove verifies them.
 type delegated struct {
-	s       *Service
-	timeout uint64
+	s *Service
+	// proof is the id of the task.
+	proof uint64
 }
 
-// Solve implements postdata.PowSolver.
+// Solve implements postdata.PowSolver. Another worker may take the proof of work and never solve it, so this one
+// solves it as well while it has nothing else to solve.
 func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
-	for {
-		r, err := d.submit(ctx, task)
-		switch {
-		case err != nil:
-			return 0, err
-		case r.State == contract.TaskRefused:
-			return 0, fmt.Errorf("k2pow of another worker: %s", r.Text)
-		case r.State == contract.TaskCompleted:
-			var out contract.K2PowResult
-			if err := protobuf.Unmarshal(r.Result, &out); err != nil {
-				return 0, fmt.Errorf("k2pow of another worker: %w", err)
+	poll, solved := min(d.s.cfg.Poll, time.Second), make(chan uint64, 1)
+	local, ctx := actor.NewGroup(ctx)
+	defer local.Stop()
+	local.Spawn(func() {
+		for actor.Sleep(ctx, poll) == nil {
+			if pow, ok := d.s.solveIfIdle(ctx, task); ok {
+				solved <- pow
+				return
 			}
-			return out.Pow, nil
 		}
-		_ = actor.Sleep(ctx, min(d.s.cfg.Poll, time.Second))
-		if err := ctx.Err(); err != nil {
-			return 0, err
+	})
+	request := contract.K2PowRequest{Worker: d.s.worker, Task: d.proof, Group: task.Group}
+	tick := time.NewTicker(poll)
+	defer tick.Stop()
+	for {
+		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(), request)
+		if err != nil {
+			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
+		} else if reply.Pow != nil {
+			return *reply.Pow, nil
+		}
+		select {
+		case pow := <-solved:
+			return pow, nil
+		case <-ctx.Done():
+			return 0, ctx.Err()
+		case <-tick.C:
 		}
 	}
 }
 
-// submit submits a proof of work, or polls it: a repeat is the same task.
-func (d *delegated) submit(ctx context.Context, task post.PowTask) (contract.TaskReply, error) {
-	timeout := d.timeout
-	if timeout == 0 {
-		timeout = uint64((24 * time.Hour).Milliseconds())
+func (s *Service) solveIfIdle(ctx context.Context, task post.PowTask) (pow uint64, ok bool) {
+	if !s.solving.TryLock() {
+		return 0, false
 	}
-	return bus.Request(ctx, d.s.deps.Bus, contract.SubmitTask(), contract.SubmitRequest{
-		Kind: contract.K2Pow, Node: task.NodeID, Timeout: timeout,
-		Input: protobuf.MustMarshal(&contract.K2PowInput{
-			Group: task.Group, Challenge: task.Challenge, Difficulty: wire.Hash32(task.Difficulty),
-		}),
-	})
-
+	defer s.solving.Unlock()
+	pow, err := s.pow.Solve(ctx, task) // other workers may succeed after an error
+	return pow, err == nil
 }

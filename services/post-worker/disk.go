@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,8 +15,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// nameFile has the disk's name in the queue. Workers that share a directory share it.
-const nameFile = "disk"
+// secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.
+const secretFile = "disk"
+
+// The length of a disk's secret. Another worker could guess a short one.
+const minSecret, maxSecret = 16, 64
 
 // ErrOtherIdentity is returned for a directory with data of another identity.
 var ErrOtherIdentity = errors.New("the data belongs to another identity")
@@ -23,7 +27,7 @@ var ErrOtherIdentity = errors.New("the data belongs to another identity")
 // errDiskChanged: the disk was unmounted or replaced since the task was accepted.
 var errDiskChanged = errors.New("the disk was unmounted or replaced")
 
-// disk is the worker's data directory. Its mount may change at any time, so its name is checked
+// disk is the worker's data directory. Its mount may change at any time, so its secret is checked
 // before each write.
 type disk struct {
 	dir string
@@ -31,7 +35,7 @@ type disk struct {
 	roots postdata.Roots
 
 	mu      sync.Mutex
-	name    string            // as read last; empty while no named disk is mounted
+	secret  string            // as read last; empty while no disk is mounted
 	checked map[string]string // metadata that matches the labels, by directory
 }
 
@@ -39,52 +43,52 @@ func newDisk(dir string, more []string) *disk {
 	return &disk{dir: dir, roots: append(postdata.Roots{dir}, more...), checked: make(map[string]string)}
 }
 
-// lastName returns the name that the disk had when it was last read.
-func (d *disk) lastName() string {
+// lastSecret returns the secret that the disk had when it was last read.
+func (d *disk) lastSecret() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.name
+	return d.secret
 }
 
-// readName reads the disk's name. A directory without one is new, or its disk is not mounted.
-func (d *disk) readName() (string, error) {
-	path := filepath.Join(d.dir, nameFile)
-	raw, err := postdata.ReadFile(postdata.At(d.dir), nameFile)
+// readSecret reads the disk's secret. A directory without one is new, or its disk is not mounted.
+func (d *disk) readSecret() (string, error) {
+	path := filepath.Join(d.dir, secretFile)
+	raw, err := postdata.ReadFile(postdata.At(d.dir), secretFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
-	name := strings.TrimSpace(string(raw))
-	if err == nil && len(raw) > 0 && (name == "" || len(name) > 64) {
-		err = fmt.Errorf("name of data directory: %s is empty or too long", path)
+	secret := strings.TrimSpace(string(raw))
+	if err == nil && len(raw) > 0 && (len(secret) < minSecret || len(secret) > maxSecret) {
+		err = fmt.Errorf("%s has %d characters, expected %d to %d random ones", path, len(secret), minSecret, maxSecret)
 	}
 	if err != nil {
-		name = ""
+		secret = ""
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.name = name
-	return name, err
+	d.secret = secret
+	return secret, err
 }
 
 // checkMounted returns an error if the disk is not the one that a task was accepted for.
-func (d *disk) checkMounted(name string) error {
-	if now, err := d.readName(); err != nil || now != name || now == "" {
+func (d *disk) checkMounted(secret string) error {
+	if now, err := d.readSecret(); err != nil || now != secret || now == "" {
 		return errors.Join(fmt.Errorf("%w: %s", errDiskChanged, d.dir), err)
 	}
 	return nil
 }
 
-// create creates the directory and names it.
+// create creates the directory and its secret.
 func (d *disk) create() error {
 	if err := os.MkdirAll(d.dir, 0o700); err != nil {
 		return fmt.Errorf("data directory: %w", err)
 	}
-	// If two workers create it, the first name is used.
-	err := atomicfile.Create(filepath.Join(d.dir, nameFile), []byte(suffix()+suffix()+"\n"), 0o600)
+	// If two workers create it, the first secret is used.
+	err := atomicfile.Create(filepath.Join(d.dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
 	if err != nil && !errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("name data directory: %w", err)
+		return fmt.Errorf("secret of data directory: %w", err)
 	}
-	_, err = d.readName()
+	_, err = d.readSecret()
 	return err
 }
 

@@ -15,13 +15,23 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+const knownDisk = "0f8fad5b-d9cb-469f-a165-70867728950e"
+
+func TestDisk_RefusesGuessableSecret(t *testing.T) {
+	dir := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(dir, secretFile), []byte("disk1\n"), 0o600))
+	w := start(t, dir, nil)
+	require.Empty(t, (<-w.queue.announced).Disk)
+	require.Contains(t, w.logs.text(), "expected 16 to 64 random")
+}
+
 // At a start the disk is not mounted: nothing is written, and the disk is used as soon as it is
 // mounted.
 func TestDisk_NotMountedAtAStart(t *testing.T) {
 	root := t.TempDir()
 	dir, disk := filepath.Join(root, "post"), filepath.Join(root, "disk")
 	initializeData(t, filepath.Join(disk, node(1).String()), node(1), wire.ATXID{1}, 2)
-	require.NoError(t, os.WriteFile(filepath.Join(disk, nameFile), []byte("known\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(disk, secretFile), []byte(knownDisk+"\n"), 0o600))
 	for _, point := range []string{"missing", "empty"} {
 		if point == "empty" {
 			require.NoError(t, os.Mkdir(dir, 0o700))
@@ -35,7 +45,7 @@ func TestDisk_NotMountedAtAStart(t *testing.T) {
 		require.NoError(t, os.RemoveAll(dir))
 		require.NoError(t, os.Rename(disk, dir))
 		r := w.untilAnnounced(t, proves)
-		require.Equal(t, "known", r.Disk)
+		require.Equal(t, knownDisk, r.Disk)
 		w.give(proveTask(1, 1))
 		require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 		w.stop()
@@ -72,7 +82,7 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	require.Empty(t, left)
 	require.NoError(t, os.Remove(dir))
 	require.NoError(t, os.Rename(disk, dir))
-	require.Eventually(t, func() bool { return w.disk.lastName() != "" }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return w.disk.lastSecret() != "" }, 20*time.Second, time.Millisecond)
 	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
@@ -83,10 +93,10 @@ func TestDisk_ReadOnly_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 16)
 	dir := filepath.Join(disk.Dir, "post")
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, nameFile), []byte("known\n"), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, secretFile), []byte(knownDisk+"\n"), 0o600))
 	disk.ReadOnly(true)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond })
-	require.Equal(t, "known", w.untilAnnounced(t, proves).Disk)
+	require.Equal(t, knownDisk, w.untilAnnounced(t, proves).Disk)
 	w.give(proveTask(1, 1))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)

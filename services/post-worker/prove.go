@@ -67,7 +67,7 @@ func (s *Service) proof(
 	}
 	switch {
 	case s.cfg.DelegatePow:
-		cfg.Solver, cfg.Pow, cfg.RemotePows = &delegated{s: s, timeout: j.task.Timeout}, s.pow, post.MaxNonceGroup+1
+		cfg.Solver, cfg.Pow, cfg.RemotePows = &delegated{s: s, proof: j.task.ID}, s.pow, post.MaxNonceGroup+1
 	case s.cfg.RemotePow != "":
 		client := &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
 			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
@@ -97,6 +97,8 @@ func (s *Service) solve(ctx context.Context, j *job) (protobuf.Message, error) {
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
+	s.solving.Lock()
+	defer s.solving.Unlock()
 	pow, err := s.pow.Solve(ctx, post.PowTask{
 		Group: in.Group, Challenge: in.Challenge, NodeID: j.task.Node, Difficulty: in.Difficulty,
 	})
@@ -104,26 +106,4 @@ func (s *Service) solve(ctx context.Context, j *job) (protobuf.Message, error) {
 		return nil, &retryError{error: fmt.Errorf("k2pow: %w", err), after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	return &contract.K2PowResult{Pow: pow}, nil
-}
-
-// verify verifies all indices of a proof.
-func (s *Service) verify(j *job) (protobuf.Message, error) {
-	var in contract.PostVerifyInput
-	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
-		return nil, fmt.Errorf("input: %w", err)
-	}
-	err := s.verifier.Verify(&post.Task{
-		Proof: post.Proof{Nonce: in.Post.Nonce, Indices: in.Post.Indices, Pow: in.Post.Pow}, Select: post.All(),
-		Statement: post.Statement{
-			NodeID: j.task.Node, CommitmentATX: in.Commitment, Challenge: in.Challenge, NumUnits: in.Units,
-		},
-	})
-	if err == nil {
-		return &contract.PostVerifyResult{Valid: true}, nil
-	}
-	if rule := post.RuleOf(err); rule != "" {
-		ordinal, _ := post.InvalidIndex(err)
-		return &contract.PostVerifyResult{Rule: string(rule), Ordinal: uint32(ordinal)}, nil
-	}
-	return nil, &retryError{error: fmt.Errorf("verify: %w", err), after: min(s.cfg.Retry, 5*time.Second)}
 }

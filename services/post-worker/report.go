@@ -19,11 +19,12 @@ import (
 
 // report describes the worker to the queue, for operators, until ctx ends.
 func (s *Service) report(ctx context.Context) {
-	r := contract.WorkerReport{Name: s.name, Place: s.cfg.Place + ":" + s.cfg.DataDir, Devices: s.deviceNames()}
+	r := contract.WorkerReport{Place: s.cfg.Place + ":" + s.cfg.DataDir, Devices: s.deviceNames()}
 	for !r.Stopped {
 		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
-		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), r); err != nil {
+		request := contract.ReportRequest{Worker: s.worker, Report: r}
+		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {
 			s.deps.Log.Debug("worker report failed", "err", err)
 		}
 		cancel()

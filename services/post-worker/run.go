@@ -46,15 +46,16 @@ func (s *Service) Run(ctx context.Context) error {
 	defer heartbeats.Stop()
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
+	work.Spawn(func() { s.report(ctx) })
 	s.announceFirst(ctx)
 	work.Spawn(func() { s.watch(ctx) })
-	work.Spawn(func() { s.report(ctx) })
 	for _, l := range lanes {
 		work.Spawn(func() { s.work(ctx, background, l) })
 	}
 	if ctx.Err() == nil {
 		s.lifecycle.Advance(telemetry.Serving)
-		s.deps.Log.Info("post-worker ready", "worker", s.name, "dir", s.cfg.DataDir, "threads", s.cfg.Threads)
+		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "dir", s.cfg.DataDir,
+			"threads", s.cfg.Threads)
 	}
 	<-ctx.Done()
 	s.lifecycle.Advance(telemetry.Draining)
@@ -76,7 +77,7 @@ func (s *Service) lanes() []*lane {
 		}
 	}
 	add(s.cfg.Inits, contract.PostInit, contract.PostDelete)
-	add(s.cfg.Proofs, contract.PostProve, contract.PostVerify)
+	add(s.cfg.Proofs, contract.PostProve)
 	add(1, contract.K2Pow) // proofs wait for these, and one uses all threads
 	add(1, contract.PostCheck)
 	return lanes
@@ -134,9 +135,9 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 }
 
 func (s *Service) take(ctx context.Context, l *lane, room int) (tasks []contract.Task, disk string) {
-	r := contract.AcquireRequest{Worker: s.name, Kinds: l.kinds, Max: uint32(room)}
+	r := contract.AcquireRequest{Worker: s.worker, Kinds: l.kinds, Max: uint32(room)}
 	if s.disk != nil {
-		r.Disk = s.disk.lastName()
+		r.Disk = s.disk.lastSecret()
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
 	if err != nil && ctx.Err() == nil {

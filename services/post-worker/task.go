@@ -29,7 +29,7 @@ func newRunning() *running { return &running{tasks: make(map[uint64]*job)} }
 // job is a task in progress.
 type job struct {
 	task *contract.Task
-	disk string // the disk when it was accepted
+	disk string // the secret of the disk when it was accepted
 	// attempt is the task's latest attempt.
 	attempt     atomic.Uint32
 	cancel      context.CancelCauseFunc
@@ -110,7 +110,7 @@ func (s *Service) heartbeat(ctx context.Context) {
 			continue
 		}
 		r, err := bus.Request(ctx, s.deps.Bus, contract.HeartbeatTasks(),
-			contract.HeartbeatRequest{Heartbeats: heartbeats})
+			contract.HeartbeatRequest{Worker: s.worker, Heartbeats: heartbeats})
 		if err != nil {
 			s.deps.Log.Debug("heartbeat failed; retrying", "err", err)
 			continue
@@ -220,8 +220,6 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 		return s.prove(ctx, j)
 	case contract.K2Pow:
 		return s.solve(ctx, j)
-	case contract.PostVerify:
-		return s.verify(j)
 	case contract.PostDelete:
 		return s.remove(j)
 	case contract.PostCheck:
@@ -238,13 +236,17 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
+	end.Worker, end.Disk = s.worker, j.disk
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
 		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
 		switch {
 		case err == nil:
 			return
-		case errors.Is(err, bus.Conflict), errors.Is(err, bus.BadRequest):
+		case errors.Is(err, bus.BadRequest):
+			s.deps.Log.Error("task result refused", "task", j.task.ID, "err", err)
+			return
+		case errors.Is(err, bus.Conflict):
 			s.deps.Log.Info("task result not needed any more", "task", j.task.ID, "err", err)
 			return
 		case ctx.Err() != nil, s.stopping():

@@ -238,8 +238,8 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{data}, announced.Data)
-	require.Equal(t, w.disk.lastName(), announced.Disk)
-	require.NotEqual(t, w.name, next.name)
+	require.Equal(t, w.disk.lastSecret(), announced.Disk)
+	require.NotEqual(t, w.worker.Name(), next.worker.Name())
 }
 
 func TestPostData_IsNeverHarmed(t *testing.T) {
@@ -512,21 +512,12 @@ func TestNew_ReportsAllProblems(t *testing.T) {
 	}
 }
 
-// A worker without a disk still solves and verifies.
+// A worker without a disk still solves.
 func TestWorker_WithoutDisk(t *testing.T) {
 	w := start(t, "", nil)
 	in := &contract.K2PowInput{Group: 2, Difficulty: small().Post.PowDifficulty}
 	w.give(contract.Task{ID: 1, Kind: contract.K2Pow, Node: node(1), Input: protobuf.MustMarshal(in)})
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
-	w.give(contract.Task{
-		ID: 2, Kind: contract.PostVerify,
-		Node: node(1), Input: protobuf.MustMarshal(&contract.PostVerifyInput{Units: 2}),
-	})
-	end := <-w.queue.finished
-	require.Equal(t, contract.TaskDone, end.Outcome)
-	var result contract.PostVerifyResult
-	require.NoError(t, protobuf.Unmarshal(end.Result, &result))
-	require.NotEmpty(t, result.Rule)
 	w.queue.mu.Lock()
 	defer w.queue.mu.Unlock()
 	for _, r := range w.queue.requests {
@@ -539,25 +530,23 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 	dir := t.TempDir()
 	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
 	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow, c.Nonces = true, 32 })
+	w.solving.Lock() // as if it solved for others
+	defer w.solving.Unlock()
 	var mu sync.Mutex
 	asked := make(map[uint8]int)
-	_, err := bus.Serve(t.Context(), w.owner, contract.SubmitTask(), bus.Queue{Length: 64, Full: actor.Reject},
-		func(ctx context.Context, r contract.SubmitRequest) (reply contract.TaskReply, err error) {
+	difficulty, err := post.ScalePowDifficulty(small().Post.PowDifficulty, 2)
+	require.NoError(t, err)
+	_, err = bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64, Full: actor.Reject},
+		func(ctx context.Context, r contract.K2PowRequest) (reply contract.K2PowReply, err error) {
 			mu.Lock()
 			defer mu.Unlock()
-			var in contract.K2PowInput
-			if err := protobuf.Unmarshal(r.Input, &in); err != nil {
-				return reply, err
-			}
-			if asked[in.Group]++; asked[in.Group] < 3 {
-				return contract.TaskReply{State: contract.TaskRunning}, nil
+			if asked[r.Group]++; asked[r.Group] < 3 || r.Task != 1 || r.Worker != w.worker {
+				return reply, nil
 			}
 			nonce, err := pow.Solve(ctx, post.PowTask{
-				Group: in.Group, Challenge: in.Challenge, NodeID: r.Node, Difficulty: in.Difficulty,
+				Group: r.Group, Challenge: [8]byte{4}, NodeID: node(1), Difficulty: difficulty,
 			})
-			return contract.TaskReply{
-				State: contract.TaskCompleted, Result: protobuf.MustMarshal(&contract.K2PowResult{Pow: nonce}),
-			}, err
+			return contract.K2PowReply{Pow: &nonce}, err
 		})
 	require.NoError(t, err)
 	w.give(proveTask(1, 1))
@@ -569,6 +558,20 @@ func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
 	require.True(t, slices.ContainsFunc(w.queue.requests, func(r contract.AcquireRequest) bool {
 		return slices.Equal(r.Kinds, []contract.TaskKind{contract.K2Pow})
 	}), "if all workers delegate, they must solve while their proofs wait")
+}
+
+func TestAttack_K2PowIsTakenAndNeverSolved(t *testing.T) {
+	dir := t.TempDir()
+	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow = true })
+	_, err := bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64, Full: actor.Reject},
+		func(context.Context, contract.K2PowRequest) (contract.K2PowReply, error) {
+			return contract.K2PowReply{}, nil
+		})
+	require.NoError(t, err)
+	w.give(proveTask(1, 1))
+	end := <-w.queue.finished
+	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 }
 
 func TestRemotePow_AServerSolves(t *testing.T) {

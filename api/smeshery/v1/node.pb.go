@@ -2663,7 +2663,7 @@ func (x *Work) GetCycleGap() *durationpb.Duration {
 type Task struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// PostInit, PostProve, K2Pow, PostVerify, PostDelete or PostCheck.
+	// PostInit, PostProve, K2Pow, PostDelete or PostCheck.
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	// waiting, running, done, failed or cancelled.
 	State        string    `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`

@@ -2,6 +2,7 @@ package bus
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"strconv"
 	"time"
@@ -30,7 +31,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
-	reply, err := c.nc.RequestMsgWithContext(ctx, m)
+	reply, err := c.request(ctx, m)
 	if err != nil {
 		return rep, callError(e.Subject(), err)
 	}
@@ -42,4 +43,22 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 		return zero, fmt.Errorf("reply of %s: %w", e.Subject(), err)
 	}
 	return rep, nil
+}
+
+// request gives each request of an untrusted service a random reply subject. The subjects of the NATS client can be
+// predicted from earlier replies, and another replica could have the reply to a request of its own sent there.
+func (c *Conn) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+	if !c.account.Untrusted {
+		return c.nc.RequestMsgWithContext(ctx, m)
+	}
+	m.Reply = contract.InboxOf(c.service) + "." + rand.Text()
+	sub, err := c.nc.SubscribeSync(m.Reply)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = sub.Unsubscribe() }() // fails only if the connection is closed
+	if err := c.nc.PublishMsg(m); err != nil {
+		return nil, err
+	}
+	return sub.NextMsgWithContext(ctx)
 }

@@ -37,6 +37,16 @@ var workProblems = []*Problem{
 	},
 	TaskFailed,
 	{
+		Name: "TaskResultInvalid", Severity: Critical,
+		Check:   rises(metric("activation_tasks_total").by("kind").where("event", "invalid"), 0, time.Hour),
+		Summary: "A worker returned an invalid result for a task of kind {subject}",
+		Meaning: "The worker is faulty or compromised. The result was not stored, and other workers may take the task.",
+		Diagnosis: "Activation's log `invalid result of a worker refused` has the worker and its disk; the worker's " +
+			"log `post-worker ready` has the same name.",
+		Resolution: "Stop the worker, and check its devices and its network settings. If its machine is compromised, " +
+			"replace the NATS key of the post-workers.",
+	},
+	{
 		Name: "TaskExpired", Severity: Warning,
 		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "late"), 0, 15*time.Minute),
 		Summary:    "Tasks of kind {subject} missed their deadline",

@@ -82,6 +82,7 @@ var checks = [][4]string{
 		"TasksPileUp: A task of kind PostProve has waited 5m1s"},
 	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskRequeued: A task of kind PostInit"},
 	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskExpired"},
+	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "invalid", "TaskResultInvalid"},
 	{`activation_post_service_proofs_total{outcome="%s"} 1`, "done", "wrong", "PostServiceProofsFailing"},
 	{`activation_post_service_fallbacks_total{to="worker"} %s`, "0", "1", "PostServiceUnproven"},
 	{"activation_unknown_post_services %s", "0", "2", "PostServiceUnknown"},

@@ -125,7 +125,7 @@ func short(text string) string {
 var wording = map[string]string{
 	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register",
 	"no_key": "key not loaded", monitor.Attention: "needs attention",
-	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work", "PostVerify": "Verify proof",
+	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
 	"PostDelete": "Delete data", "PostCheck": "Check data",
 }
 

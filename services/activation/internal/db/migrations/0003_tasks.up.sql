@@ -13,6 +13,9 @@ CREATE TABLE tasks (
 	attempts   integer NOT NULL DEFAULT 0,
 	worker     text,
 	heartbeat  timestamptz,
+	-- The disk, or for a proof of work the worker, that returned an invalid result, and when.
+	suspect    text,
+	suspected_at timestamptz,
 	-- In units of the kind: labels, bytes.
 	done       bigint NOT NULL DEFAULT 0,
 	total      bigint NOT NULL DEFAULT 0,
@@ -42,6 +45,8 @@ CREATE TABLE post_data (
 	labels_per_unit bigint NOT NULL DEFAULT 0,
 	nonce           bigint,
 	complete        boolean NOT NULL DEFAULT false,
+	-- The disk that returned the last valid proof.
+	proved_by       text,
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
 COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';

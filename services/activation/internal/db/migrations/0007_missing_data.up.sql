@@ -16,6 +16,8 @@ CREATE TABLE disks (
 	name    text NOT NULL CHECK (name <> ''),
 	place   text NOT NULL CHECK (place <> ''),
 	present boolean NOT NULL DEFAULT true,
+	-- The worker that announced it there last.
+	worker  text NOT NULL DEFAULT '',
 	PRIMARY KEY (name, place)
 );
 COMMENT ON TABLE disks IS 'Disks by the machines and directories where workers found them, and whether each is there now.';

@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -51,7 +52,7 @@ func (w *world) data() contract.PostData {
 // worker takes a proof, as the worker with the disk does.
 func (w *world) worker(t *testing.T) []contract.Task {
 	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: "w", Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
+		Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
 	})
 	require.NoError(t, err)
 	return work
@@ -87,12 +88,16 @@ func TestImpostor_DiskProvesInstead(t *testing.T) {
 		time.Millisecond, "it is requested as well")
 	challengeOne := wire.Hash32{1}
 	proof := w.honest(t, challengeOne[:]).Proof
-	require.NoError(t, w.queue.Finish(t.Context(), contract.FinishRequest{
-		ID: work[0].ID, Attempt: work[0].Attempt,
-		Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
-			Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: w.data(),
-		}),
-	}))
+	finish := func(nonce uint32) error {
+		return w.queue.Finish(t.Context(), contract.FinishRequest{
+			ID: work[0].ID, Attempt: work[0].Attempt, Disk: "disk",
+			Outcome: contract.TaskDone, Result: protobuf.MustMarshal(&contract.PostProveResult{
+				Post: wire.PostV1{Nonce: nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: w.data(),
+			}),
+		})
+	}
+	require.ErrorIs(t, finish(proof.Nonce^1), bus.BadRequest, "the disk is not trusted either")
+	require.NoError(t, finish(proof.Nonce))
 	require.NoError(t, (<-pending).err)
 	require.Equal(t, w.id, <-w.unproven)
 }

@@ -154,7 +154,7 @@ func (s *Server) heartbeat(ctx context.Context, running *provers) {
 				s.deps.Log.Warn("renewing registrations of post-services failed", "err", err)
 			}
 		}
-		stop, err := s.deps.Queue.Heartbeat(ctx, running.heartbeats())
+		stop, err := s.deps.Queue.Heartbeat(ctx, s.holder, running.heartbeats())
 		if err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("heartbeat of PoST tasks failed", "err", err)
 		}
@@ -215,7 +215,7 @@ func (s *Server) concurrentFailed(ctx context.Context, t *contract.Task, err err
 func (s *Server) finish(ctx context.Context, r contract.FinishRequest) {
 	for {
 		call, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-		err := s.deps.Queue.Finish(call, r)
+		err := s.deps.Queue.FinishRemote(call, s.holder, r)
 		cancel()
 		if err == nil {
 			return

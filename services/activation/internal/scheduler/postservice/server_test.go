@@ -71,12 +71,12 @@ func start(t *testing.T, change func(*Config)) *world {
 	require.NoError(t, err)
 	t.Cleanup(conn.Close)
 	log := slog.New(slog.DiscardHandler)
-	w.queue, err = tasks.New(d, conn, tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log,
-		nil)
-	require.NoError(t, err)
-	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
 	verifier, err := post.NewVerifier(params, pow, 2)
 	require.NoError(t, err)
+	w.queue, err = tasks.New(d, conn, verifier,
+		tasks.Config{Poll: 20 * time.Millisecond, WorkerTimeout: 2 * time.Second}, log, nil)
+	require.NoError(t, err)
+	w.provider = &tasks.Provider{Queue: w.queue, Now: time.Now}
 	cfg := Config{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 	if change != nil {
 		change(&cfg)

@@ -1,20 +1,24 @@
 // Package tasks is the queue of work for post-workers: PostInit, PostProve, K2Pow,
-// PostVerify and PostDelete (architecture §4).
+// PostCheck and PostDelete (architecture §4).
 //
 // All state is in rows. Workers take tasks over the bus, send heartbeats while they work
-// and finish them. Each assignment is a numbered attempt, and only the last one may send
-// heartbeats or finish:
+// and finish them. Each assignment is a numbered attempt, and only the worker of the last one
+// may send heartbeats or finish:
 //
 //	            take: attempt+1                finish: done, with the result
 //	waiting ──────────────────────► running ─────────────────────────────► done
 //	   ▲                               │ └──── finish: failed, cancelled, late ─► failed
-//	   └── retry (after a delay), or no heartbeat for WorkerTimeout ┘
+//	   └── retry, an invalid result, or no heartbeat for WorkerTimeout ┘
 //
 // The nearest deadline goes first. A result is stored in the transaction that completes
 // the task. The data of an identity is on one disk: the first worker that starts
 // it decides which, and only workers with that disk get its tasks. A post-service that is
 // connected for an identity proves concurrently to the disk with its data, or instead of it
 // if it proved before: the first proof is stored.
+//
+// Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
+// in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.
+// A worker creates no task, except for the proofs of work of its own proof.
 //
 // Notifications are best-effort; workers and waiters poll as well. Several activations may
 // serve one queue.

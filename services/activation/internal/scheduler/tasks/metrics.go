@@ -9,6 +9,9 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
+// eventInvalid counts results that were refused.
+const eventInvalid = "invalid"
+
 type metrics struct {
 	ended *prometheus.CounterVec
 	open  *prometheus.GaugeVec
@@ -22,7 +25,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
 		ended: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "smeshery_activation_tasks_total",
-			Help: "Events of tasks: taken, done, failed, retry, lost (its worker), late.",
+			Help: "Events of tasks: taken, done, failed, retry, invalid (its result), lost (its worker), late.",
 		}, []string{"kind", "event"}),
 		open: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "smeshery_activation_tasks_open", Help: "Tasks that are waiting or running.",
@@ -45,7 +48,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 		}),
 	}
 	for _, kind := range contract.TaskKinds() {
-		for _, event := range []string{"taken", "done", "failed", "retry", "lost", "late"} {
+		for _, event := range []string{"taken", "done", "failed", "retry", eventInvalid, "lost", "late"} {
 			m.ended.WithLabelValues(kind.String(), event)
 		}
 	}

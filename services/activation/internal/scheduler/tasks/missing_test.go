@@ -128,11 +128,10 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 		0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
-	_, err = q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: 5, Total: 64}})
+	_, err = q.Heartbeat(t.Context(), task.worker.Name(),
+		[]contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt, Done: 5, Total: 64}})
 	require.NoError(t, err)
-	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
-		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskRetry, Text: "input/output error",
-	}))
+	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskRetry, "input/output error")))
 	require.EqualValues(t, 1, announce(contract.AnnounceRequest{Place: "a:/post"}).Lost)
 	require.Contains(t, q.trouble(t, 1), "not mounted")
 	require.Nil(t, q.takeOne(t, "w", "new", contract.PostInit))
@@ -155,8 +154,7 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	require.Empty(t, q.trouble(t, 1))
 	announce(contract.AnnounceRequest{Place: "b:/post"})
 	require.NotEmpty(t, q.trouble(t, 1))
-	require.Empty(t,
-		announce(contract.AnnounceRequest{Disk: "copy", Place: "c:/post", Data: []contract.PostData{d}}).Elsewhere)
+	require.Empty(t, q.announce(t, "copy", "c:/post", d).Elsewhere)
 	require.Empty(t, q.trouble(t, 1))
 	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)

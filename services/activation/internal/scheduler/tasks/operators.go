@@ -11,8 +11,9 @@ import (
 )
 
 // ReportWorker stores a worker's description of itself.
-func (q *Queue) ReportWorker(ctx context.Context, r contract.WorkerReport) (contract.None, error) {
-	if _, err := q.db.Exec(ctx, statement("report_worker"), r.Name, r, r.Stopped); err != nil {
+func (q *Queue) ReportWorker(ctx context.Context, r contract.ReportRequest) (contract.None, error) {
+	r.Report.Name = r.Worker.Name()
+	if _, err := q.db.Exec(ctx, statement("report_worker"), r.Report.Name, r.Report, r.Report.Stopped); err != nil {
 		return contract.None{}, fmt.Errorf("store report of worker: %w", err)
 	}
 	return contract.None{}, nil

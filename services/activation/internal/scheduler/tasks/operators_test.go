@@ -2,6 +2,7 @@ package tasks
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -19,7 +20,7 @@ func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	speedAnHourLater := func(labels uint64) float64 {
 		_, e1 := q.db.Exec(t.Context(), "UPDATE tasks SET measured_at = measured_at - interval '1 hour'")
-		_, e2 := q.Heartbeat(t.Context(), []contract.Heartbeat{
+		_, e2 := q.Heartbeat(t.Context(), task.worker.Name(), []contract.Heartbeat{
 			{ID: task.ID, Attempt: task.Attempt, Done: labels, Total: 1e9},
 		})
 		rows, e3 := read.RecentTasks(t.Context(), q.db)
@@ -36,10 +37,10 @@ func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 	q := queue(t, Config{})
 	report := func(r contract.WorkerReport) []string {
 		_, e1 := q.db.Exec(t.Context(), "UPDATE workers SET seen = seen - interval '1 min'")
-		_, e2 := q.ReportWorker(t.Context(), r)
+		_, e2 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
 		rows, e3 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2, e3))
-		return store.Column(rows, func(w *read.Worker) string { return w.Name })
+		return store.Column(rows, func(w *read.Worker) string { return w.Name[:strings.Index(w.Name, "-")] })
 	}
 	report(contract.WorkerReport{Name: "lost", Place: "a"})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})

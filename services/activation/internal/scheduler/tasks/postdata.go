@@ -19,10 +19,14 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	if r.Disk == "" && r.Place == "" {
 		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
 	}
+	r.Disk = contract.DiskName(r.Disk) // the secret is not stored
+	if err := q.verifyAnnounced(ctx, &r); err != nil {
+		return reply, fmt.Errorf("verify announced PoST data: %w", err)
+	}
 	var changed []trouble
 	err = store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
 		if r.Place != "" {
-			if _, err := tx.Exec(ctx, seeDiskSQL, r.Disk, r.Place); err != nil {
+			if err := tx.QueryRow(ctx, seeDiskSQL, r.Disk, r.Place, r.Worker.Name()).Scan(&reply.Repeat); err != nil {
 				return err
 			}
 		}
@@ -40,11 +44,12 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 		if changed, err = reportTroubles(ctx, tx); err != nil {
 			return err
 		}
-		return tx.QueryRow(ctx, lostHereSQL, r.Place).Scan(&reply.Lost)
+		return tx.QueryRow(ctx, lostHereSQL, r.Place, r.Disk).Scan(&reply.Lost)
 	})
 	if err != nil {
 		return reply, fmt.Errorf("announce PoST data: %w", err)
 	}
+	reply.Repeat = reply.Repeat || len(reply.Elsewhere) > 0
 	q.logTroubles(changed)
 	q.notifyWaiters()
 	return reply, nil

@@ -2,7 +2,6 @@ package tasks
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -67,16 +65,29 @@ type Queue struct {
 	cfg     Config
 	metrics *metrics
 	waiters *waiters
+
+	verifier Verifier
+}
+
+// Status is the present state of a task.
+type Status struct {
+	ID     uint64
+	State  contract.TaskState
+	Result []byte
+	// Text is why it failed, or waits again.
+	Text string
 }
 
 // New returns a queue on activation's tables. registry may be nil.
-func New(db *store.DB, conn *bus.Conn, cfg Config, log *slog.Logger, registry prometheus.Registerer) (*Queue, error) {
+func New(
+	db *store.DB, conn *bus.Conn, verifier Verifier, cfg Config, log *slog.Logger, registry prometheus.Registerer,
+) (*Queue, error) {
 	cfg.setDefaults()
 	m, err := newMetrics(registry)
 	if err != nil {
 		return nil, err
 	}
-	return &Queue{db: db, bus: conn, log: log, cfg: cfg, metrics: m, waiters: newWaiters()}, nil
+	return &Queue{db: db, bus: conn, log: log, cfg: cfg, metrics: m, waiters: newWaiters(), verifier: verifier}, nil
 }
 
 // WorkerTimeout returns that of the configuration.
@@ -86,7 +97,7 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 // ever. With again, a completed task is repeated.
 func (q *Queue) Submit(
 	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool,
-) (contract.TaskReply, error) {
+) (Status, error) {
 	if input == nil {
 		input = []byte{} // a message whose fields are all zero, not NULL
 	}
@@ -99,7 +110,7 @@ func (q *Queue) Submit(
 		n := max(timeout.Milliseconds(), 1)
 		ms = &n
 	}
-	var r contract.TaskReply
+	var r Status
 	var id int64
 	var state int16
 	var same bool
@@ -128,7 +139,8 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 // Acquire assigns tasks to a worker.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
-	return q.acquire(ctx, takeSQL, r.Worker, kinds, r.Disk, min(r.Max, 256), q.cfg.WorkerTimeout.Milliseconds())
+	return q.acquire(ctx, takeSQL, r.Worker.Name(), kinds, contract.DiskName(r.Disk), min(r.Max, 256),
+		q.cfg.WorkerTimeout.Milliseconds())
 }
 
 // AcquireRemote assigns the proofs of identities whose post-services are connected to this process,
@@ -139,7 +151,7 @@ func (q *Queue) AcquireRemote(ctx context.Context, worker string, nodes []wire.N
 
 // OpenProofs returns the open proofs of identities whose post-services are connected to this
 // process while their data is on a disk of the node, too. They are not assigned: their Attempt is
-// 0, and Finish accepts only a proof for them.
+// 0, and FinishRemote accepts only a proof for them.
 func (q *Queue) OpenProofs(ctx context.Context, nodes []wire.NodeID) ([]contract.Task, error) {
 	return q.read(ctx, openProofsSQL, keys(nodes))
 }
@@ -179,16 +191,20 @@ func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.T
 	return tasks, nil
 }
 
-// Heartbeat renews tasks and returns those that are not assigned to the worker any more.
-func (q *Queue) Heartbeat(ctx context.Context, heartbeats []contract.Heartbeat) ([]uint64, error) {
+// maxProgress is more labels or bytes than any data has. It keeps sums of progress positive.
+const maxProgress = 1 << 56
+
+// Heartbeat renews the tasks of the worker with a name, and returns those that are not assigned to it.
+func (q *Queue) Heartbeat(ctx context.Context, worker string, heartbeats []contract.Heartbeat) ([]uint64, error) {
 	if len(heartbeats) == 0 {
 		return nil, nil
 	}
 	rows, err := q.db.Query(ctx, heartbeatSQL,
 		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(b.ID) }),
 		store.Column(heartbeats, func(b *contract.Heartbeat) int32 { return int32(b.Attempt) }),
-		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(b.Done) }),
-		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(b.Total) }))
+		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(min(b.Done, maxProgress)) }),
+		store.Column(heartbeats, func(b *contract.Heartbeat) int64 { return int64(min(b.Total, maxProgress)) }),
+		worker)
 	if err != nil {
 		return nil, fmt.Errorf("heartbeat: %w", err)
 	}
@@ -202,7 +218,7 @@ func (q *Queue) Heartbeat(ctx context.Context, heartbeats []contract.Heartbeat) 
 // Cancel cancels the tasks of identities, except deletions and checks. Workers learn of it with their next
 // heartbeat.
 func (q *Queue) Cancel(ctx context.Context, nodes ...wire.NodeID) error {
-	return q.cancel(ctx, nodes, contract.PostInit, contract.PostProve, contract.K2Pow, contract.PostVerify)
+	return q.cancel(ctx, nodes, contract.PostInit, contract.PostProve, contract.K2Pow)
 }
 
 // CancelInit cancels initializations of identities. Existing data is retained.
@@ -234,141 +250,6 @@ func (q *Queue) Proving(ctx context.Context) (map[wire.NodeID]bool, error) {
 		out[wire.NodeID(id)] = true
 	}
 	return out, nil
-}
-
-// errSuperseded: the result of an attempt is not needed any more.
-var errSuperseded = bus.Errorf(bus.Conflict, "task was cancelled, is late, or has another worker")
-
-// Finish ends an attempt. A result is stored in the transaction that completes the task; a repeat
-// is accepted. A proof is accepted as long as there is none, also after the deadline or from a lost
-// worker: it may have taken days.
-func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
-	var kind contract.TaskKind
-	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
-		kind, err = finish(ctx, tx, &r)
-		return err
-	})
-	if err != nil {
-		if !errors.Is(err, bus.Conflict) && !errors.Is(err, bus.BadRequest) {
-			return fmt.Errorf("finish task: %w", err)
-		}
-		return err
-	}
-	outcome := map[contract.TaskOutcome]string{
-		contract.TaskDone: "done", contract.TaskFailed: "failed", contract.TaskRetry: "retry",
-	}[r.Outcome]
-	q.metrics.ended.WithLabelValues(kind.String(), outcome).Inc()
-	if r.Outcome == contract.TaskRetry {
-		q.notifyWorkers(kind)
-	}
-	q.notifyWaiters()
-	return nil
-}
-
-func finish(ctx context.Context, tx pgx.Tx, r *contract.FinishRequest) (contract.TaskKind, error) {
-	var kind, state int16
-	var attempts int32
-	var late bool
-	var id, result []byte
-	var was string
-	err := tx.QueryRow(ctx, lockSQL, int64(r.ID)).Scan(&kind, &id, &state, &attempts, &late, &result, &was)
-	if store.NotFound(err) {
-		return 0, errSuperseded
-	}
-	if err != nil {
-		return 0, err
-	}
-	k := contract.TaskKind(kind)
-	current := uint32(attempts) == r.Attempt
-	switch {
-	case current && r.Outcome == contract.TaskDone && contract.TaskState(state) == contract.TaskCompleted &&
-		string(result) == string(r.Result),
-		current && r.Outcome == contract.TaskFailed && contract.TaskState(state) == contract.TaskRefused &&
-			was == message(r.Text):
-		return k, nil // a repeat
-	case r.Outcome == contract.TaskDone && (k == contract.PostProve || k == contract.K2Pow ||
-		k == contract.PostVerify) && contract.TaskState(state) != contract.TaskCompleted:
-		return k, complete(ctx, tx, k, wire.NodeID(id), r)
-	case !current || contract.TaskState(state) != contract.TaskRunning || late:
-		return k, errSuperseded
-	}
-	switch r.Outcome {
-	case contract.TaskDone:
-		return k, complete(ctx, tx, k, wire.NodeID(id), r)
-	case contract.TaskFailed:
-		_, err = tx.Exec(ctx, failedSQL, int64(r.ID), message(r.Text))
-		return k, err
-	case contract.TaskRetry:
-		if r.Release && k == contract.PostInit {
-			if _, err := tx.Exec(ctx, releaseSQL, id); err != nil {
-				return k, err
-			}
-		}
-		_, err = tx.Exec(ctx, retrySQL, int64(r.ID), message(r.Text), int64(min(r.Delay, 1<<40)))
-		return k, err
-	}
-	return k, bus.Errorf(bus.BadRequest, "unknown outcome %d", r.Outcome)
-}
-
-// complete stores a result and its consequences.
-func complete(
-	ctx context.Context, tx pgx.Tx, kind contract.TaskKind, node wire.NodeID, r *contract.FinishRequest,
-) error {
-	if err := check(kind, node, r.Result); err != nil {
-		return err
-	}
-	if kind == contract.PostDelete {
-		if _, err := tx.Exec(ctx, deletedSQL, node[:]); err != nil {
-			return err
-		}
-	}
-	if kind == contract.PostInit {
-		var data contract.PostData
-		if err := protobuf.Unmarshal(r.Result, &data); err != nil {
-			return bus.Errorf(bus.BadRequest, "result: %v", err)
-		}
-		var disk string
-		err := tx.QueryRow(ctx, "SELECT coalesce(disk, '') FROM post_data WHERE node_id = $1 FOR UPDATE", node[:]).
-			Scan(&disk)
-		if err != nil || disk == "" {
-			return errSuperseded
-		}
-		if _, err := putData(ctx, tx, disk, []contract.PostData{data}); err != nil {
-			return err
-		}
-	}
-	_, err := tx.Exec(ctx, doneSQL, int64(r.ID), r.Result)
-	return err
-}
-
-// check validates a result, so that callers can rely on its format.
-func check(kind contract.TaskKind, node wire.NodeID, result []byte) error {
-	var into protobuf.Message
-	var data *contract.PostData
-	switch kind {
-	case contract.PostInit, contract.PostCheck:
-		data = new(contract.PostData)
-		into = data
-	case contract.PostProve:
-		proof := new(contract.PostProveResult)
-		into, data = proof, &proof.Data
-	case contract.K2Pow:
-		into = new(contract.K2PowResult)
-	case contract.PostVerify:
-		into = new(contract.PostVerifyResult)
-	case contract.PostDelete:
-		into = new(contract.PostData)
-	default:
-		return bus.Errorf(bus.BadRequest, "unknown kind %d", kind)
-	}
-	if err := protobuf.Unmarshal(result, into); err != nil {
-		return bus.Errorf(bus.BadRequest, "result of %s: %v", kind, err)
-	}
-	if kind == contract.PostDelete && into.(*contract.PostData).Node != node ||
-		data != nil && (data.Node != node || !data.Complete || data.Nonce == nil) {
-		return bus.Errorf(bus.BadRequest, "result of %s: the data is incomplete or of another identity", kind)
-	}
-	return nil
 }
 
 // message limits a text to what rows and replies allow.

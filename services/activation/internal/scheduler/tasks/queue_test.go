@@ -28,7 +28,7 @@ func queue(t *testing.T, cfg Config) *Queue {
 	conn, err := bus.Connect(bus.Config{Service: contract.ActivationService, Server: server}, bus.Deps{})
 	require.NoError(t, err)
 	t.Cleanup(conn.Close)
-	q, err := New(d, conn, cfg, slog.New(slog.DiscardHandler), nil)
+	q, err := New(d, conn, fakeVerifier{}, cfg, slog.New(slog.DiscardHandler), nil)
 	require.NoError(t, err)
 	return q
 }
@@ -50,20 +50,40 @@ func data(n byte) contract.PostData {
 	}
 }
 
-func (q *Queue) takeOne(t *testing.T, worker, disk string, kinds ...contract.TaskKind) *contract.Task {
+// worker returns the credentials of a worker.
+func worker(label string) contract.Worker {
+	return contract.Worker{Label: label, Secret: "secret of " + label}
+}
+
+// claim is a task with the credentials that took it.
+type claim struct {
+	contract.Task
+	worker contract.Worker
+	disk   string
+}
+
+func (q *Queue) takeOne(t *testing.T, label, disk string, kinds ...contract.TaskKind) *claim {
 	t.Helper()
-	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{Worker: worker, Disk: disk, Kinds: kinds, Max: 1})
+	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
+		Worker: worker(label), Disk: disk, Kinds: kinds, Max: 1,
+	})
 	require.NoError(t, err)
 	if len(tasks) == 0 {
 		return nil
 	}
-	return &tasks[0]
+	return &claim{tasks[0], worker(label), disk}
 }
 
-func done(task *contract.Task, result protobuf.Message) contract.FinishRequest {
+func (c *claim) end(outcome contract.TaskOutcome, text string) contract.FinishRequest {
 	return contract.FinishRequest{
-		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskDone, Result: protobuf.MustMarshal(result),
+		ID: c.ID, Attempt: c.Attempt, Worker: c.worker, Disk: c.disk, Outcome: outcome, Text: text,
 	}
+}
+
+func done(task *claim, result protobuf.Message) contract.FinishRequest {
+	r := task.end(contract.TaskDone, "")
+	r.Result = protobuf.MustMarshal(result)
+	return r
 }
 
 func challenge(n byte) []byte {
@@ -95,7 +115,7 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	q := queue(t, Config{})
 	_, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1)}})
 	require.NoError(t, err)
-	submit := func() contract.TaskReply {
+	submit := func() Status {
 		r, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
 		require.NoError(t, err)
 		return r
@@ -104,9 +124,8 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	require.Equal(t, contract.TaskWaiting, first.State)
 	old := q.takeOne(t, "a", "disk", contract.PostProve)
 	require.Equal(t, contract.TaskRunning, submit().State)
-	back := contract.FinishRequest{
-		ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskRetry, Text: "disk is full", Delay: 3600_000,
-	}
+	back := old.end(contract.TaskRetry, "disk is full")
+	back.Delay = 3600_000
 	require.NoError(t, q.Finish(t.Context(), back))
 	require.Nil(t, q.takeOne(t, "b", "disk", contract.PostProve)) // not yet
 	back.Delay = 0
@@ -117,13 +136,9 @@ func TestFinish_AcceptsOneResult(t *testing.T) {
 	require.Equal(t, old.ID, task.ID)
 
 	result := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{1}}, Data: data(1)}
-	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.PostProveResult{Data: data(2)})), bus.BadRequest)
-	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{})), bus.BadRequest)
-	failed := contract.FinishRequest{ID: old.ID, Attempt: old.Attempt, Outcome: contract.TaskFailed}
-	require.ErrorIs(t, q.Finish(t.Context(), failed), bus.Conflict)
-	require.NoError(t, q.Finish(t.Context(), done(old, result)), "a proof is accepted from any worker")
+	require.ErrorIs(t, q.Finish(t.Context(), old.end(contract.TaskFailed, "")), bus.Conflict)
+	require.NoError(t, q.Finish(t.Context(), done(old, result)), "a proof is accepted from any worker with the disk")
 	require.ErrorIs(t, q.Finish(t.Context(), done(old, result)), bus.Conflict)
-	require.NoError(t, q.Finish(t.Context(), done(task, result))) // the other one made the same
 	other := &contract.PostProveResult{Post: wire.PostV1{Indices: []byte{2}}, Data: data(1)}
 	require.ErrorIs(t, q.Finish(t.Context(), done(task, other)), bus.Conflict)
 	again := submit()
@@ -139,16 +154,16 @@ func TestAcquire_TaskOfLostWorker(t *testing.T) {
 	lost := q.takeOne(t, "lost", "disk", contract.PostInit)
 	require.NotNil(t, lost)
 	running(t, q)
-	var next *contract.Task
+	var next *claim
 	require.Eventually(t, func() bool { next = q.takeOne(t, "next", "disk", contract.PostInit); return next != nil },
 		20*time.Second, 5*time.Millisecond)
 	require.Equal(t, lost.ID, next.ID)
-	stop, err := q.Heartbeat(t.Context(), []contract.Heartbeat{
+	stop, err := q.Heartbeat(t.Context(), next.worker.Name(), []contract.Heartbeat{
 		{ID: next.ID, Attempt: next.Attempt, Done: 4, Total: 5}, {ID: 99},
 	})
 	require.NoError(t, err)
 	require.Equal(t, []uint64{99}, stop)
-	stop, err = q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: lost.ID, Attempt: lost.Attempt}})
+	stop, err = q.Heartbeat(t.Context(), lost.worker.Name(), []contract.Heartbeat{{ID: lost.ID, Attempt: lost.Attempt}})
 	require.NoError(t, err)
 	require.Equal(t, []uint64{lost.ID}, stop)
 	d := data(1)
@@ -167,10 +182,10 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 		0, false)
 	require.NoError(t, err)
 	require.Nil(t, q.takeOne(t, "w", "", contract.PostInit))
-	back := func(task *contract.Task, release bool) {
-		require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
-			ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskRetry, Text: "no room", Release: release,
-		}))
+	back := func(task *claim, release bool) {
+		r := task.end(contract.TaskRetry, "no room")
+		r.Release = release
+		require.NoError(t, q.Finish(t.Context(), r))
 	}
 	back(q.takeOne(t, "w", "a", contract.PostInit), false)
 	require.Nil(t, q.takeOne(t, "w", "b", contract.PostInit))
@@ -178,8 +193,7 @@ func TestPostInit_StaysOnItsDisk(t *testing.T) {
 	task := q.takeOne(t, "w", "b", contract.PostInit)
 	require.NotNil(t, task)
 	// Data in progress is not missing, though there is no file yet.
-	_, err = q.Announce(t.Context(), contract.AnnounceRequest{Disk: "b"})
-	require.NoError(t, err)
+	q.announce(t, "b", "host:/b")
 	d := data(1)
 	require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{Disk: "a", Data: []contract.PostData{d}})
@@ -225,7 +239,8 @@ func TestHeartbeat_ResumesTaskOfLostWorker(t *testing.T) {
 	_, err = q.db.Exec(t.Context(), "UPDATE tasks SET heartbeat = heartbeat - interval '1 hour'")
 	require.NoError(t, err)
 	require.NoError(t, q.Reap(t.Context()))
-	stop, err := q.Heartbeat(t.Context(), []contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt}})
+	stop, err := q.Heartbeat(t.Context(), task.worker.Name(),
+		[]contract.Heartbeat{{ID: task.ID, Attempt: task.Attempt}})
 	require.NoError(t, err)
 	require.Empty(t, stop)
 	require.Nil(t, q.takeOne(t, "other", "", contract.K2Pow))
@@ -249,8 +264,8 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 			initialized <- answer{info, err}
 		}()
 	}
-	take := func(kind contract.TaskKind) *contract.Task {
-		var task *contract.Task
+	take := func(kind contract.TaskKind) *claim {
+		var task *claim
 		require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", kind); return task != nil },
 			20*time.Second, time.Millisecond)
 		return task
@@ -271,9 +286,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	go prove()
 	task := take(contract.PostProve)
-	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{
-		ID: task.ID, Attempt: task.Attempt, Outcome: contract.TaskFailed, Text: "file 3 is altered",
-	}))
+	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskFailed, "file 3 is altered")))
 	err := <-proved
 	require.ErrorIs(t, err, ErrTask)
 	require.ErrorContains(t, err, "file 3 is altered")
@@ -315,12 +328,11 @@ func TestDelete_RemovesAllData(t *testing.T) {
 	for range 2 {
 		go func() { deleted <- provider.Delete(t.Context(), node(1)) }()
 	}
-	var task *contract.Task
+	var task *claim
 	require.Eventually(t, func() bool { task = q.takeOne(t, "w", "disk", contract.PostDelete); return task != nil },
 		20*time.Second, time.Millisecond)
 	require.Nil(t, q.takeOne(t, "w", "other", contract.PostDelete))
 	require.NoError(t, q.Cancel(t.Context(), node(1)), "stopping does not cancel deletions")
-	require.ErrorIs(t, q.Finish(t.Context(), done(task, &contract.PostData{Node: node(2)})), bus.BadRequest)
 	// A request just before the end repeats the task.
 	require.Eventually(t, func() bool {
 		if task != nil {
@@ -416,10 +428,10 @@ func TestRequeueAll_IgnoresWorkerTimeout(t *testing.T) {
 func TestQueue_EmptyInputAndResult(t *testing.T) {
 	t.Parallel()
 	q := queue(t, Config{})
-	r, err := q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
+	_, err := q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
 	require.NoError(t, err)
-	require.NoError(t, q.Finish(t.Context(), contract.FinishRequest{ID: r.ID, Outcome: contract.TaskDone}))
-	r, err = q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
+	require.NoError(t, q.Finish(t.Context(), q.takeOne(t, "w", "", contract.K2Pow).end(contract.TaskDone, "")))
+	r, err := q.Submit(t.Context(), contract.K2Pow, node(1), nil, 0, false)
 	require.NoError(t, err)
 	require.Equal(t, contract.TaskCompleted, r.State)
 }

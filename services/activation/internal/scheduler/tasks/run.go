@@ -21,24 +21,15 @@ func (q *Queue) Serve(ctx context.Context) error {
 		})
 	_, e2 := bus.Serve(ctx, q.bus, contract.HeartbeatTasks(), queue,
 		func(ctx context.Context, r contract.HeartbeatRequest) (contract.HeartbeatReply, error) {
-			stop, err := q.Heartbeat(ctx, r.Heartbeats)
+			stop, err := q.Heartbeat(ctx, r.Worker.Name(), r.Heartbeats)
 			return contract.HeartbeatReply{Stop: stop}, err
 		})
 	_, e3 := bus.Serve(ctx, q.bus, contract.FinishTask(), queue,
 		func(ctx context.Context, r contract.FinishRequest) (contract.None, error) {
 			return contract.None{}, q.Finish(ctx, r)
 		})
-	_, e4 := bus.Serve(ctx, q.bus, contract.AnnouncePostData(), queue,
-		func(ctx context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
-			return q.Announce(ctx, r)
-		})
-	_, e5 := bus.Serve(ctx, q.bus, contract.SubmitTask(), queue,
-		func(ctx context.Context, r contract.SubmitRequest) (contract.TaskReply, error) {
-			if !r.Kind.Known() || r.Kind == contract.PostDelete { // only the service itself deletes data
-				return contract.TaskReply{}, bus.Errorf(bus.BadRequest, "kind %d is not accepted", r.Kind)
-			}
-			return q.Submit(ctx, r.Kind, r.Node, r.Input, time.Duration(min(r.Timeout, 1<<40))*time.Millisecond, false)
-		})
+	_, e4 := bus.Serve(ctx, q.bus, contract.AnnouncePostData(), queue, q.Announce)
+	_, e5 := bus.Serve(ctx, q.bus, contract.RequestK2Pow(), queue, q.RequestK2Pow)
 	_, e6 := bus.Subscribe(ctx, q.bus, contract.NewRows(contract.ActivationService, contract.FeedTasks), false,
 		bus.Queue{Length: 16, Full: actor.DropOldest}, func(context.Context, contract.None) { q.waiters.notify() })
 	_, e7 := bus.Serve(ctx, q.bus, contract.ReportWorker(), queue, q.ReportWorker)

@@ -16,12 +16,12 @@ import (
 // waiters are callers in this process that wait for tasks to end. One query serves all of them.
 type waiters struct {
 	mu       sync.Mutex
-	tasks    map[uint64][]chan contract.TaskReply
+	tasks    map[uint64][]chan Status
 	notified chan struct{}
 }
 
 func newWaiters() *waiters {
-	return &waiters{tasks: make(map[uint64][]chan contract.TaskReply), notified: make(chan struct{}, 1)}
+	return &waiters{tasks: make(map[uint64][]chan Status), notified: make(chan struct{}, 1)}
 }
 
 func (w *waiters) notify() {
@@ -31,8 +31,8 @@ func (w *waiters) notify() {
 	}
 }
 
-func (w *waiters) add(id uint64) chan contract.TaskReply {
-	c := make(chan contract.TaskReply, 1)
+func (w *waiters) add(id uint64) chan Status {
+	c := make(chan Status, 1)
 	w.mu.Lock()
 	w.tasks[id] = append(w.tasks[id], c)
 	w.mu.Unlock()
@@ -40,10 +40,10 @@ func (w *waiters) add(id uint64) chan contract.TaskReply {
 	return c
 }
 
-func (w *waiters) remove(id uint64, c chan contract.TaskReply) {
+func (w *waiters) remove(id uint64, c chan Status) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	rest := slices.DeleteFunc(w.tasks[id], func(o chan contract.TaskReply) bool { return o == c })
+	rest := slices.DeleteFunc(w.tasks[id], func(o chan Status) bool { return o == c })
 	if len(rest) == 0 {
 		delete(w.tasks, id)
 	} else {
@@ -61,7 +61,7 @@ func (w *waiters) ids() []int64 {
 	return out
 }
 
-func (w *waiters) deliver(r contract.TaskReply) {
+func (w *waiters) deliver(r Status) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, c := range w.tasks[r.ID] {
@@ -71,14 +71,14 @@ func (w *waiters) deliver(r contract.TaskReply) {
 }
 
 // Await returns when a task has ended, or with ctx's error.
-func (q *Queue) Await(ctx context.Context, id uint64) (contract.TaskReply, error) {
+func (q *Queue) Await(ctx context.Context, id uint64) (Status, error) {
 	c := q.waiters.add(id)
 	defer q.waiters.remove(id, c)
 	select {
 	case r := <-c:
 		return r, nil
 	case <-ctx.Done():
-		return contract.TaskReply{}, ctx.Err()
+		return Status{}, ctx.Err()
 	}
 }
 
@@ -117,7 +117,7 @@ func (q *Queue) deliverOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	replies, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r contract.TaskReply, err error) {
+	replies, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (r Status, err error) {
 		var id int64
 		var state int16
 		err = row.Scan(&id, &state, &r.Result, &r.Text)

@@ -16,7 +16,8 @@ WHERE s.node_id = d.node_id AND s.disk = $1 AND NOT s.reinitialize
 -- Deletes the progress that depends on deleted data: an initial PoST proof has its size.
 -- Progress on an earlier ATX is retained. Deleting data allows to initialize it again.
 WITH gone AS (
-	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true
+	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true,
+		proved_by = NULL
 	WHERE node_id = $1
 ), first AS (
 	DELETE FROM challenges WHERE node_id = $1 AND previous IS NULL RETURNING node_id
@@ -42,8 +43,8 @@ ORDER BY rank LIMIT 1
 
 -- name: lost_here
 -- Identities whose data was at a place that has another disk now, or none.
-SELECT count(*) FROM post_data AS s WHERE NOT s.reinitialize AND s.disk IN (SELECT name FROM disks WHERE place = $1 AND NOT present)
-	AND NOT s.complete
+SELECT count(*) FROM post_data AS s JOIN disks AS d ON d.name = s.disk
+WHERE d.place = $1 AND d.name <> $2 AND NOT s.reinitialize AND (d.present OR NOT s.complete)
 
 -- name: missing_data
 -- Marks data that disk $1 does not have any more, or whose disk is not mounted where it was.
@@ -65,8 +66,13 @@ UPDATE post_data AS s SET complete = false, disk = CASE WHEN gone.begun THEN s.d
 FROM gone WHERE s.node_id = gone.node_id
 	AND (s.complete OR NOT gone.begun OR s.trouble <> CASE WHEN gone.unmounted THEN $3 ELSE $4 END)
 
+-- name: proved_by
+UPDATE post_data SET proved_by = disk WHERE node_id = $1 AND disk = $2
+
 -- name: put_data
--- Complete data replaces data that is missing on another disk.
+-- Only a proof shows that a disk has what it announces. So complete data replaces that of another disk only if that
+-- is missing, has returned an invalid proof, or has no running worker. The disk that proved last always gets its data
+-- back, and others need the same commitment and size. Tasks that run on the other disk are requeued.
 WITH announced AS (
 	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
 		AS w (node_id, commitment, units, labels_per_unit, nonce, complete)
@@ -76,22 +82,29 @@ WITH announced AS (
 	ON CONFLICT (node_id) DO UPDATE SET disk = excluded.disk, commitment = excluded.commitment, units = excluded.units,
 		labels_per_unit = excluded.labels_per_unit, nonce = excluded.nonce, complete = excluded.complete,
 		finished = s.finished OR excluded.complete, trouble = '', reinitialize = s.reinitialize AND NOT excluded.complete
-	WHERE coalesce(s.disk, $1) = $1 OR excluded.complete AND s.trouble <> ''
+	WHERE (coalesce(s.disk, $1) = $1 OR excluded.complete AND (s.trouble <> '' OR s.proved_by = $1 OR EXISTS (
+			SELECT FROM tasks AS t WHERE t.kind = 2 AND t.node_id = s.node_id AND t.state IN (1, 2) AND t.suspect = s.disk)
+		OR (NOT s.complete OR s.commitment = excluded.commitment) AND NOT EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
+			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s')))
+		AND (coalesce(s.proved_by, $1) = $1 OR (excluded.commitment, excluded.units) = (s.commitment, s.units))
 	RETURNING node_id
+), requeued AS (
+	UPDATE tasks AS t SET state = 1, worker = NULL, heartbeat = NULL
+	FROM put JOIN post_data AS was USING (node_id)
+	WHERE was.disk <> $1 AND t.kind IN (1, 2, 5, 6) AND t.node_id = put.node_id AND t.state = 2
 )
 SELECT node_id FROM announced WHERE node_id NOT IN (SELECT node_id FROM put)
 
 -- name: reinitialize
 -- Requests to initialize missing data again, with the commitment and the size that it had.
--- If its disk is not mounted, any disk may be used.
+-- If no running worker has its disk, any disk may be used.
 WITH requested AS (
 	INSERT INTO post_data AS s (node_id, reinitialize)
 	SELECT $1, true WHERE NOT EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
 		OR EXISTS (SELECT FROM post_data WHERE node_id = $1 AND commitment IS NOT NULL)
-	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', disk = CASE
-		WHEN EXISTS (SELECT FROM disks AS d WHERE d.name = s.disk)
-			AND NOT EXISTS (SELECT FROM disks AS d WHERE d.name = s.disk AND d.present) THEN NULL
-		ELSE s.disk END
+	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', proved_by = NULL, disk = CASE
+		WHEN EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
+			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s') THEN s.disk END
 	WHERE NOT s.complete
 	RETURNING node_id, commitment, units
 ), begun AS (
@@ -107,15 +120,26 @@ UPDATE post_data AS s SET reported = trouble WHERE reported <> trouble
 RETURNING node_id, trouble, coalesce(commitment, '\x0000000000000000000000000000000000000000000000000000000000000000')
 
 -- name: see_disk
--- A place has one disk at a time: others are not mounted there any more.
-WITH absent AS (
-	UPDATE disks SET present = false WHERE place = $2 AND name <> $1 AND present
+-- A place has one disk at a time: others are not mounted there any more. Any worker can name any place, so this does
+-- not apply to a disk whose own worker still reports. It returns whether there is such a disk.
+WITH others AS (
+	SELECT d.name, d.worker <> $3 AND EXISTS (
+		SELECT FROM workers AS w WHERE w.name = d.worker AND w.seen > clock_timestamp() - interval '12 s') AS served
+	FROM disks AS d WHERE d.place = $2 AND d.name <> $1 AND d.present
+), absent AS (
+	UPDATE disks SET present = false WHERE place = $2 AND name IN (SELECT name FROM others WHERE NOT served)
+), seen AS (
+	INSERT INTO disks AS s (name, place, worker) SELECT $1, $2, $3 WHERE $1 <> ''
+	ON CONFLICT (name, place) DO UPDATE SET present = true, worker = $3 WHERE NOT s.present OR s.worker <> $3
 )
-INSERT INTO disks AS s (name, place) SELECT $1, $2 WHERE $1 <> ''
-ON CONFLICT (name, place) DO UPDATE SET present = true WHERE NOT s.present
+SELECT EXISTS (SELECT FROM others WHERE served)
 
 -- name: unavailable
 -- Exported identities, and those without a key on this node, need no data.
 SELECT count(*)::float8 FROM post_data AS s WHERE trouble <> ''
 	AND EXISTS (SELECT FROM members AS m WHERE position(s.node_id IN m.identities) > 0)
 	AND NOT EXISTS (SELECT FROM retired AS r WHERE r.node_id = s.node_id)
+
+-- name: verified
+-- The VRF nonces that are stored for a disk.
+SELECT node_id, commitment, units, labels_per_unit, nonce FROM post_data WHERE disk = $1 AND complete

@@ -8,7 +8,7 @@ SELECT kind, state, count(*), coalesce(extract(epoch FROM clock_timestamp() - mi
 FROM tasks WHERE state IN (1, 2) GROUP BY kind, state
 
 -- name: done
-UPDATE tasks SET state = 3, result = coalesce($2::bytea, ''), worker = NULL, heartbeat = NULL, error = '',
+UPDATE tasks SET state = 3, result = coalesce($2::bytea, ''), worker = NULL, heartbeat = NULL, error = '', suspect = NULL,
 	ended_at = clock_timestamp(), done = greatest(done, total)
 WHERE id = $1
 
@@ -30,14 +30,16 @@ WITH beats AS (
 		measured_at = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN now() ELSE t.measured_at END,
 		measured_done = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN b.done ELSE t.measured_done END
 	FROM beats AS b
-	WHERE t.id = b.id AND t.attempts = b.attempt AND t.state = 2 AND t.deadline > clock_timestamp()
+	WHERE t.id = b.id AND t.worker = $5 AND t.attempts = b.attempt AND t.state = 2 AND t.deadline > clock_timestamp()
 	RETURNING t.id, t.attempts
 )
 SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempts FROM kept)
 
 -- name: lock
-SELECT kind, node_id, state, attempts, deadline <= clock_timestamp(), coalesce(result, ''), error
-FROM tasks WHERE id = $1 FOR UPDATE
+SELECT t.kind, t.node_id, t.input, t.state, t.attempts, coalesce(t.worker, ''),
+	CASE WHEN t.deadline <> 'infinity' THEN (extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END,
+	coalesce(s.disk, ''), s.commitment, coalesce(s.units, 0)
+FROM tasks AS t LEFT JOIN post_data AS s USING (node_id) WHERE t.id = $1 FOR UPDATE OF t
 
 -- name: open_proofs
 -- Proofs that post-services make concurrently to workers with the same data: the first one
@@ -71,6 +73,10 @@ UPDATE post_data SET disk = NULL, complete = false WHERE node_id = $1 AND NOT fi
 
 -- name: renew
 UPDATE post_services SET seen = clock_timestamp() WHERE holder = $1 AND node_id = ANY ($2::bytea[])
+
+-- name: reopen
+UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL, done = 0, error = $2, suspect = $3, suspected_at = clock_timestamp()
+WHERE id = $1
 
 -- name: requeue_all
 UPDATE tasks SET state = 1, error = 'worker ' || worker || ' was lost', worker = NULL, heartbeat = NULL, not_before = '-infinity'
@@ -109,6 +115,8 @@ WITH next AS (
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
+		-- After an invalid result, other workers and disks have a minute to take the task.
+		AND (t.suspect IS NULL OR t.suspect NOT IN ($1, $3::text) OR t.suspected_at < clock_timestamp() - interval '1 min')
 		AND CASE t.kind
 			-- Missing or damaged data is initialized again only if an operator requests it.
 			WHEN 1 THEN $3::text <> '' AND coalesce(s.disk, $3) = $3 AND coalesce(s.trouble, '') = ''

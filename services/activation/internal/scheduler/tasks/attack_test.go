@@ -1,0 +1,274 @@
+package tasks
+
+import (
+	"fmt"
+	"math"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// forged is the only proof of work and VRF nonce that fakeVerifier refuses.
+const forged = 666
+
+type fakeVerifier struct{}
+
+func (fakeVerifier) Params() post.Params {
+	return post.Params{LabelsPerUnit: 64, PowDifficulty: [32]byte{8}}
+}
+func (v fakeVerifier) Verify(t *post.Task) error            { return v.VerifySolution(nil, t.Proof.Pow) }
+func (v fakeVerifier) VerifyNonce(c *post.NonceClaim) error { return v.VerifySolution(nil, c.Nonce) }
+
+func (fakeVerifier) VerifySolution(_ *post.PowTask, pow uint64) error {
+	if pow == forged {
+		return &post.RuleError{Rule: post.RulePow}
+	}
+	return nil
+}
+
+// announce has the running worker of that label announce the disk of that label.
+func (q *Queue) announce(t *testing.T, label, place string, all ...contract.PostData) contract.AnnounceReply {
+	t.Helper()
+	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(label)})
+	require.NoError(t, err)
+	reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		Worker: worker(label), Disk: label, Place: place, Data: all,
+	})
+	require.NoError(t, err)
+	return reply
+}
+
+func (q *Queue) submit(t *testing.T, kind contract.TaskKind, input []byte) Status {
+	t.Helper()
+	status, err := q.Submit(t.Context(), kind, node(1), input, time.Hour, false)
+	require.NoError(t, err)
+	return status
+}
+
+func (q *Queue) invalid(kind contract.TaskKind) float64 {
+	return testutil.ToFloat64(q.metrics.ended.WithLabelValues(kind.String(), eventInvalid))
+}
+
+func proofOf(d contract.PostData, pow uint64) *contract.PostProveResult {
+	return &contract.PostProveResult{Post: wire.PostV1{Pow: pow}, Data: d}
+}
+
+// The attacker knows everything that is in replies, rows and logs.
+func TestAttack_TaskOfAnotherWorker(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "honest", "a", data(1))
+	d := data(1)
+	for _, c := range []struct {
+		kind   contract.TaskKind
+		input  []byte
+		result protobuf.Message
+	}{
+		{contract.PostInit, protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), &d},
+		{contract.PostProve, challenge(1), proofOf(d, 1)},
+		{contract.K2Pow, nil, &contract.K2PowResult{Pow: 1}},
+		{contract.PostCheck, nil, &d},
+		{contract.PostDelete, nil, &d},
+	} {
+		q.submit(t, c.kind, c.input)
+		task := q.takeOne(t, "honest", "honest", c.kind)
+		for _, liar := range []contract.Worker{{Label: "honest"}, {Label: "honest", Secret: task.worker.Name()}} {
+			stolen := &claim{task.Task, liar, contract.DiskName("honest")}
+			for _, r := range []contract.FinishRequest{
+				done(stolen, c.result), done(stolen, proofOf(d, forged)),
+				stolen.end(contract.TaskFailed, "no"), stolen.end(contract.TaskRetry, "no"),
+			} {
+				require.ErrorIs(t, q.Finish(t.Context(), r), bus.Conflict, c.kind)
+			}
+			stop, err := q.Heartbeat(t.Context(), liar.Name(), []contract.Heartbeat{
+				{ID: task.ID, Attempt: task.Attempt},
+			})
+			require.NoError(t, err)
+			require.Equal(t, []uint64{task.ID}, stop)
+			_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{Worker: liar, Task: task.ID})
+			require.ErrorIs(t, err, bus.Conflict)
+		}
+		require.NoError(t, q.Finish(t.Context(), done(task, c.result)), c.kind)
+	}
+}
+
+func TestAttack_FalseResultReopensTheTask(t *testing.T) {
+	good, badNonce, larger := data(1), data(1), data(1)
+	badNonce.Nonce, larger.Units = new(uint64(forged)), 2
+	for _, c := range []struct {
+		kind  contract.TaskKind
+		input []byte
+		good  protobuf.Message
+		bad   []protobuf.Message
+	}{
+		{
+			contract.PostInit, protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), &good,
+			[]protobuf.Message{&badNonce, &larger, new(data(2)), &contract.PostData{Node: node(1), Units: 1}},
+		},
+		{contract.PostProve, challenge(1), proofOf(good, 1), []protobuf.Message{
+			proofOf(good, forged), proofOf(badNonce, 1), proofOf(larger, 1), proofOf(data(2), 1),
+			&contract.K2PowResult{Pow: 1},
+		}},
+		{contract.K2Pow, nil, &contract.K2PowResult{Pow: 1}, []protobuf.Message{&contract.K2PowResult{Pow: forged}}},
+		{contract.PostDelete, nil, &good, []protobuf.Message{new(data(2))}},
+	} {
+		q := queue(t, Config{})
+		take := func(label string) *claim {
+			if c.kind == contract.PostProve { // a disk that returned an invalid proof loses the data to a copy
+				require.Empty(t, q.announce(t, label, label, good).Elsewhere)
+			}
+			return q.takeOne(t, label, label, c.kind)
+		}
+		q.submit(t, c.kind, c.input)
+		for i, result := range c.bad {
+			label := fmt.Sprint("hostile", i)
+			require.ErrorIs(t, q.Finish(t.Context(), done(take(label), result)), bus.BadRequest, c.kind)
+			status := q.submit(t, c.kind, c.input)
+			require.Equal(t, contract.TaskWaiting, status.State)
+			require.Contains(t, status.Text, worker(label).Name())
+			require.Nil(t, take(label), "others are preferred")
+			require.EqualValues(t, i+1, q.invalid(c.kind))
+		}
+		require.NoError(t, q.Finish(t.Context(), done(take("honest"), c.good)))
+		require.Equal(t, protobuf.MustMarshal(c.good), q.submit(t, c.kind, c.input).Result)
+	}
+}
+
+func TestFinish_OnlyDiskRetriesAfterFalseResult(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "w", "a", data(1))
+	q.submit(t, contract.PostProve, challenge(1))
+	require.Error(t, q.Finish(t.Context(), done(q.takeOne(t, "w", "w", contract.PostProve), proofOf(data(1), forged))))
+	_, err := q.db.Exec(t.Context(), "UPDATE tasks SET suspected_at = suspected_at - interval '1 min'")
+	require.NoError(t, err)
+	require.NotNil(t, q.takeOne(t, "w", "w", contract.PostProve))
+}
+
+func TestAttack_RetryDelayIsBounded(t *testing.T) {
+	q := queue(t, Config{})
+	q.submit(t, contract.K2Pow, nil)
+	r := q.takeOne(t, "hostile", "", contract.K2Pow).end(contract.TaskRetry, "")
+	r.Delay = math.MaxUint64
+	require.NoError(t, q.Finish(t.Context(), r))
+	_, err := q.db.Exec(t.Context(), "UPDATE tasks SET not_before = not_before - $1::interval", maxDelay)
+	require.NoError(t, err)
+	require.NotNil(t, q.takeOne(t, "honest", "", contract.K2Pow))
+}
+
+func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
+	q, d := queue(t, Config{}), data(1)
+	d.Units = 2
+	q.announce(t, "prover", "a", d)
+	q.submit(t, contract.PostProve, challenge(7))
+	proof := q.takeOne(t, "prover", "prover", contract.PostProve)
+	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID, Group: 3}
+	reply, err := q.RequestK2Pow(t.Context(), request)
+	require.NoError(t, err)
+	require.Nil(t, reply.Pow)
+	task := q.takeOne(t, "solver", "", contract.TaskKinds()...)
+	require.Equal(t, node(1), task.Node)
+	require.Equal(t, protobuf.MustMarshal(&contract.K2PowInput{
+		Group: 3, Challenge: [8]byte{7}, Difficulty: wire.Hash32{4},
+	}), task.Input)
+	_, err = q.RequestK2Pow(t.Context(), contract.K2PowRequest{Worker: task.worker, Task: task.ID})
+	require.ErrorIs(t, err, bus.Conflict, "only a proof needs one")
+	require.NoError(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{})))
+	reply, err = q.RequestK2Pow(t.Context(), request)
+	require.NoError(t, err)
+	require.Equal(t, new(uint64(0)), reply.Pow)
+}
+
+func TestAttack_DiskOfAnotherWorker(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "honest", "a", data(1))
+	q.submit(t, contract.PostProve, challenge(1))
+	for _, disk := range []string{"", "hostile", contract.DiskName("honest")} {
+		for _, all := range [][]contract.PostData{nil, {data(1)}} {
+			reply, err := q.Announce(t.Context(), contract.AnnounceRequest{
+				Worker: contract.Worker{Label: "honest"}, Disk: disk, Place: "a", Data: all,
+				Damaged: []contract.DamagedData{{Node: node(1), Reason: "a lie"}},
+			})
+			require.NoError(t, err)
+			require.True(t, reply.Repeat)
+			require.EqualValues(t, 1, reply.Lost, "a worker that restarts without its disk must not create one")
+			require.Empty(t, q.trouble(t, 1))
+			require.Nil(t, q.takeOne(t, "hostile", disk, contract.TaskKinds()...))
+		}
+	}
+	_, err := q.ReportWorker(t.Context(), contract.ReportRequest{
+		Worker: contract.Worker{Label: "honest"},
+		Report: contract.WorkerReport{Name: worker("honest").Name(), Stopped: true},
+	})
+	require.NoError(t, err)
+	workers, err := read.Workers(t.Context(), q.db)
+	require.NoError(t, err)
+	require.Len(t, workers, 1)
+	require.NotNil(t, q.takeOne(t, "honest", "honest", contract.PostProve))
+}
+
+// Workers of the operator run only while they have work.
+func TestAttack_DiskThatProvedGetsItsDataBack(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "honest", "a", data(1))
+	q.submit(t, contract.PostProve, challenge(1))
+	first := q.takeOne(t, "honest", "honest", contract.PostProve)
+	require.NoError(t, q.Finish(t.Context(), done(first, proofOf(data(1), 1))))
+	_, err := q.db.Exec(t.Context(), "UPDATE workers SET seen = seen - interval '1 min'")
+	require.NoError(t, err)
+
+	other := data(1)
+	other.Commitment[9]++
+	require.NotEmpty(t, q.announce(t, "hostile", "a", other).Elsewhere, "only a copy replaces proved data")
+	require.Empty(t, q.announce(t, "hostile", "a", data(1)).Elsewhere)
+	q.submit(t, contract.PostProve, challenge(2))
+	held := q.takeOne(t, "hostile", "hostile", contract.PostProve)
+
+	require.Empty(t, q.announce(t, "honest", "a", data(1)).Elsewhere)
+	require.NotEmpty(t, q.announce(t, "hostile", "a", data(1)).Elsewhere)
+	task := q.takeOne(t, "honest", "honest", contract.PostProve)
+	require.ErrorIs(t, q.Finish(t.Context(), held.end(contract.TaskFailed, "")), bus.Conflict)
+	require.NoError(t, q.Finish(t.Context(), done(task, proofOf(data(1), 1))))
+}
+
+// What a hostile worker has taken goes to others once it is stopped.
+func TestAttack_WorkerHoldsWhatItCannotDo(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "hostile", "x", data(2))
+	q.submit(t, contract.PostInit, protobuf.MustMarshal(&contract.PostInitInput{Units: 1}))
+	require.NotNil(t, q.takeOne(t, "hostile", "hostile", contract.PostInit))
+	require.NotEmpty(t, q.announce(t, "honest", "a", data(2)).Elsewhere)
+
+	_, err := q.db.Exec(t.Context(),
+		"UPDATE workers SET seen = seen - interval '1 min'; UPDATE tasks SET heartbeat = heartbeat - interval '1 min'")
+	require.NoError(t, err)
+	require.Empty(t, q.announce(t, "honest", "a", data(2)).Elsewhere)
+	require.Nil(t, q.takeOne(t, "honest", "honest", contract.PostInit), "a disk may have days of work")
+	require.NoError(t, Reinitialize(t.Context(), q.db, node(1)))
+	require.NotNil(t, q.takeOne(t, "honest", "honest", contract.PostInit))
+}
+
+func TestAttack_AnnouncedNonceIsVerified(t *testing.T) {
+	q, bad := queue(t, Config{}), data(1)
+	bad.Nonce = new(uint64(forged))
+	known := func(n byte) bool {
+		_, ok, err := q.Info(t.Context(), node(n))
+		require.NoError(t, err)
+		return ok
+	}
+	q.announce(t, "w", "a", bad, data(2))
+	require.False(t, known(1))
+	require.True(t, known(2))
+	q.announce(t, "w", "a", data(1))
+	q.announce(t, "w", "a", bad)
+	require.False(t, known(1))
+	require.Contains(t, q.trouble(t, 1), string(post.RulePow))
+	require.EqualValues(t, 2, q.invalid(contract.PostInit))
+}

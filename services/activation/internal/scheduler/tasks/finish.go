@@ -1,0 +1,199 @@
+package tasks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// maxDelay bounds how long a worker can keep a task from the others by a retry.
+const maxDelay = time.Minute
+
+// errSuperseded: the result of an attempt is not needed any more.
+var errSuperseded = bus.Errorf(bus.Conflict, "task has ended, is late, or has another worker")
+
+// task is a row of the queue, with what is known of the identity's data.
+type task struct {
+	kind    contract.TaskKind
+	node    wire.NodeID
+	input   []byte
+	state   contract.TaskState
+	attempt uint32
+	worker  string
+	// left is the time until the deadline in milliseconds; nil without one.
+	left       *int64
+	disk       string
+	commitment wire.ATXID
+	units      uint32
+}
+
+// lockTask reads a task. In a transaction, it locks the row.
+func lockTask(ctx context.Context, db store.Querier, id uint64) (*task, error) {
+	t := new(task)
+	err := db.QueryRow(ctx, lockSQL, int64(id)).Scan((*uint8)(&t.kind), store.Fixed(t.node[:]), &t.input,
+		(*uint8)(&t.state), &t.attempt, &t.worker, &t.left, &t.disk, store.Fixed(t.commitment[:]), &t.units)
+	if store.NotFound(err) {
+		return nil, errSuperseded
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read task: %w", err)
+	}
+	return t, nil
+}
+
+// assignedTo reports whether a worker has the task now.
+func (t *task) assignedTo(worker string) bool {
+	return t.state == contract.TaskRunning && t.worker == worker && (t.left == nil || *t.left > 0)
+}
+
+// ending is a FinishRequest with the public names of its sender.
+type ending struct {
+	*contract.FinishRequest
+	worker, disk string
+	// remote is set for the post-services of this process.
+	remote bool
+	// invalid is why the result is not stored.
+	invalid error
+}
+
+// current reports whether e ends the attempt that is running.
+func (e *ending) current(t *task) bool { return t.assignedTo(e.worker) && t.attempt == e.Attempt }
+
+// allowed reports whether the sender may end the task. A proof may have taken days, so it is accepted from the disk
+// with the data as long as there is none, also after the deadline or from a lost worker.
+func (e *ending) allowed(t *task) bool {
+	if e.Outcome != contract.TaskDone || !t.kind.OnDisk() {
+		return e.current(t)
+	}
+	hasData := e.remote || e.disk != "" && e.disk == t.disk
+	if t.kind == contract.PostProve {
+		return hasData && t.state != contract.TaskCompleted
+	}
+	return e.current(t) && (hasData || t.disk == "" && t.kind == contract.PostDelete)
+}
+
+// Finish ends an attempt of a worker. Its result is verified, and stored in the transaction that completes the task.
+// An invalid result reopens the task, and the error is BadRequest.
+func (q *Queue) Finish(ctx context.Context, r contract.FinishRequest) error {
+	e := &ending{FinishRequest: &r, worker: r.Worker.Name(), disk: contract.DiskName(r.Disk)}
+	if r.Outcome != contract.TaskDone {
+		return q.end(ctx, e)
+	}
+	t, err := lockTask(ctx, q.db, r.ID) // no lock is held during the verification
+	if err != nil {
+		return err
+	}
+	if !e.allowed(t) {
+		return errSuperseded
+	}
+	if e.invalid = q.verify(t, r.Result); e.invalid != nil && !isInvalid(e.invalid) {
+		return fmt.Errorf("verify result: %w", e.invalid)
+	}
+	if err := q.end(ctx, e); err != nil || e.invalid == nil {
+		return err
+	}
+	q.log.Error("invalid result of a worker refused", "kind", t.kind.String(), "smesher", t.node,
+		"worker", e.worker, "disk", e.disk, "err", e.invalid)
+	return bus.Errorf(bus.BadRequest, "result of %s: %v", t.kind, e.invalid)
+}
+
+// FinishRemote ends a task of AcquireRemote or OpenProofs. The caller has verified the proof.
+func (q *Queue) FinishRemote(ctx context.Context, worker string, r contract.FinishRequest) error {
+	return q.end(ctx, &ending{FinishRequest: &r, worker: worker, remote: true})
+}
+
+func (q *Queue) end(ctx context.Context, e *ending) error {
+	var t *task
+	var event string
+	err := store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
+		if t, err = lockTask(ctx, tx, e.ID); err != nil {
+			return err
+		}
+		if !e.allowed(t) {
+			return errSuperseded
+		}
+		event, err = e.apply(ctx, tx, t)
+		return err
+	})
+	if errors.Is(err, bus.Conflict) || errors.Is(err, bus.BadRequest) {
+		return err
+	}
+	if err != nil {
+		return fmt.Errorf("finish task: %w", err)
+	}
+	q.metrics.ended.WithLabelValues(t.kind.String(), event).Inc()
+	if e.Outcome == contract.TaskRetry || e.invalid != nil {
+		q.notifyWorkers(t.kind)
+	}
+	q.notifyWaiters()
+	return nil
+}
+
+// apply changes the rows, and returns the event for metrics.
+func (e *ending) apply(ctx context.Context, tx pgx.Tx, t *task) (event string, err error) {
+	switch {
+	case e.invalid != nil:
+		return eventInvalid, e.reopen(ctx, tx, t)
+	case e.Outcome == contract.TaskDone:
+		return "done", e.complete(ctx, tx, t)
+	case e.Outcome == contract.TaskFailed:
+		_, err = tx.Exec(ctx, failedSQL, int64(e.ID), message(e.Text))
+		return "failed", err
+	case e.Outcome != contract.TaskRetry:
+		return "", bus.Errorf(bus.BadRequest, "unknown outcome %d", e.Outcome)
+	}
+	if e.Release && t.kind == contract.PostInit {
+		if _, err := tx.Exec(ctx, releaseSQL, t.node[:]); err != nil {
+			return "", err
+		}
+	}
+	_, err = tx.Exec(ctx, retrySQL, int64(e.ID), message(e.Text), int64(min(e.Delay, uint64(maxDelay.Milliseconds()))))
+	return "retry", err
+}
+
+// reopen offers the task to others first. Workers that share a disk would return the same result.
+func (e *ending) reopen(ctx context.Context, tx pgx.Tx, t *task) error {
+	if !e.current(t) {
+		return nil
+	}
+	if t.kind == contract.PostInit {
+		if _, err := tx.Exec(ctx, releaseSQL, t.node[:]); err != nil {
+			return err
+		}
+	}
+	suspect := e.worker
+	if t.kind.OnDisk() {
+		suspect = e.disk
+	}
+	text := fmt.Sprintf("worker %s returned an invalid result: %v", e.worker, e.invalid)
+	_, err := tx.Exec(ctx, statement("reopen"), int64(e.ID), message(text), suspect)
+	return err
+}
+
+// complete stores a result and its consequences.
+func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
+	switch t.kind {
+	case contract.PostDelete:
+		_, err = tx.Exec(ctx, deletedSQL, t.node[:])
+	case contract.PostProve:
+		_, err = tx.Exec(ctx, statement("proved_by"), t.node[:], e.disk)
+	case contract.PostInit:
+		var data contract.PostData
+		if err = protobuf.Unmarshal(e.Result, &data); err == nil {
+			_, err = putData(ctx, tx, e.disk, []contract.PostData{data})
+		}
+	}
+	if err == nil {
+		_, err = tx.Exec(ctx, doneSQL, int64(e.ID), e.Result)
+	}
+	return err
+}

@@ -1,0 +1,150 @@
+package tasks
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// Verifier verifies what workers return. *post.Verifier implements it.
+type Verifier interface {
+	Params() post.Params
+	Verify(*post.Task) error
+	VerifyNonce(*post.NonceClaim) error
+	VerifySolution(task *post.PowTask, pow uint64) error
+}
+
+// errMismatch: a result cannot be decoded, or is not what the task asked for.
+var errMismatch = errors.New("it does not match the task")
+
+// isInvalid reports whether an error of verify is the worker's, and not an internal one.
+func isInvalid(err error) bool { return errors.Is(err, errMismatch) || post.RuleOf(err) != "" }
+
+// verify verifies a result. Checks and deletions concern only the worker's disk, and have nothing to verify.
+func (q *Queue) verify(t *task, result []byte) error {
+	switch t.kind {
+	case contract.PostInit:
+		return verifyAs(t, result, q.verifyInit)
+	case contract.PostProve:
+		return verifyAs(t, result, q.verifyProof)
+	case contract.K2Pow:
+		return verifyAs(t, result, q.verifyK2Pow)
+	}
+	var data contract.PostData
+	if protobuf.Unmarshal(result, &data) != nil || data.Node != t.node {
+		return fmt.Errorf("%w: expected the identity's data", errMismatch)
+	}
+	return nil
+}
+
+// verifyAs decodes input and result for the function that verifies their kind.
+func verifyAs[In, Out any, PIn protobuf.Pointer[In], POut protobuf.Pointer[Out]](
+	t *task, result []byte, verify func(*task, PIn, POut) error,
+) error {
+	in, out := PIn(new(In)), POut(new(Out))
+	if err := protobuf.Unmarshal(t.input, in); err != nil {
+		return fmt.Errorf("input: %w", err)
+	}
+	if err := protobuf.Unmarshal(result, out); err != nil {
+		return fmt.Errorf("%w: %w", errMismatch, err)
+	}
+	return verify(t, in, out)
+}
+
+// verifyInit accepts any commitment, because existing data retains its own.
+func (q *Queue) verifyInit(t *task, in *contract.PostInitInput, data *contract.PostData) error {
+	if data.Node != t.node || data.Units != in.Units {
+		return fmt.Errorf("%w: %d units of identity %s", errMismatch, data.Units, data.Node)
+	}
+	return q.verifyData(data)
+}
+
+func (q *Queue) verifyProof(t *task, in *contract.PostProveInput, r *contract.PostProveResult) error {
+	if r.Data.Node != t.node || r.Data.Commitment != t.commitment || r.Data.Units != t.units {
+		return fmt.Errorf("%w: the proof is of other data than was announced", errMismatch)
+	}
+	if err := q.verifyData(&r.Data); err != nil {
+		return err
+	}
+	return q.verifier.Verify(&post.Task{
+		Proof: post.Proof{Nonce: r.Post.Nonce, Indices: r.Post.Indices, Pow: r.Post.Pow}, Select: post.All(),
+		Statement: post.Statement{
+			NodeID: t.node, CommitmentATX: t.commitment, Challenge: in.Challenge, NumUnits: t.units,
+		},
+	})
+}
+
+func (q *Queue) verifyK2Pow(t *task, in *contract.K2PowInput, r *contract.K2PowResult) error {
+	return q.verifier.VerifySolution(&post.PowTask{
+		Group: in.Group, Challenge: in.Challenge, NodeID: t.node, Difficulty: in.Difficulty,
+	}, r.Pow)
+}
+
+// verifyData verifies the VRF nonce of complete data.
+func (q *Queue) verifyData(d *contract.PostData) error {
+	if !d.Complete || d.Nonce == nil || d.Units == 0 || d.LabelsPerUnit != q.verifier.Params().LabelsPerUnit {
+		return fmt.Errorf("%w: the data is incomplete, or of another network", errMismatch)
+	}
+	return q.verifier.VerifyNonce(&post.NonceClaim{
+		NodeID: d.Node, CommitmentATX: d.Commitment, NumUnits: d.Units, LabelsPerUnit: d.LabelsPerUnit, Nonce: *d.Nonce,
+	})
+}
+
+// announceTimeout bounds the labels that one announcement has computed.
+const announceTimeout = 10 * time.Second
+
+// verifyAnnounced moves complete data with an invalid VRF nonce to the damaged data: otherwise a worker could
+// announce what Finish has refused. Stored nonces are not verified again.
+func (q *Queue) verifyAnnounced(ctx context.Context, r *contract.AnnounceRequest) error {
+	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
+	defer cancel()
+	verified, err := q.verified(ctx, r.Disk)
+	if err != nil {
+		return err
+	}
+	all := r.Data
+	r.Data = nil
+	for _, d := range all {
+		err := ctx.Err()
+		if err == nil && d.Complete && d.Nonce != nil && !verified[post.NonceClaim{
+			NodeID: d.Node, CommitmentATX: d.Commitment, NumUnits: d.Units, LabelsPerUnit: d.LabelsPerUnit,
+			Nonce: *d.Nonce,
+		}] {
+			err = q.verifyData(&d)
+		}
+		switch {
+		case err == nil:
+			r.Data = append(r.Data, d)
+		case isInvalid(err):
+			r.Damaged = append(r.Damaged, contract.DamagedData{Node: d.Node, Reason: "its PoST data: " + err.Error()})
+		default:
+			return err
+		}
+	}
+	if invalid := len(all) - len(r.Data); invalid > 0 {
+		q.metrics.ended.WithLabelValues(contract.PostInit.String(), eventInvalid).Inc()
+		q.log.Error("invalid result of a worker refused", "kind", contract.PostInit.String(), "identities", invalid,
+			"worker", r.Worker.Name(), "disk", r.Disk, "err", r.Damaged[len(r.Damaged)-1].Reason)
+	}
+	return nil
+}
+
+func (q *Queue) verified(ctx context.Context, disk string) (map[post.NonceClaim]bool, error) {
+	claims, err := store.Collect(ctx, q.db, "VRF nonces", func(c *post.NonceClaim) []any {
+		return []any{
+			store.Fixed(c.NodeID[:]), store.Fixed(c.CommitmentATX[:]), &c.NumUnits, store.Unsigned(&c.LabelsPerUnit),
+			store.Unsigned(&c.Nonce),
+		}
+	}, statement("verified"), disk)
+	set := make(map[post.NonceClaim]bool, len(claims))
+	for _, c := range claims {
+		set[c] = true
+	}
+	return set, err
+}
