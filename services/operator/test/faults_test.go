@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -70,7 +69,7 @@ func TestFaults(t *testing.T) {
 	w.postgres.Stop(atOnce)
 	require.Contains(t, w.awaitReason(pool, "NodeUnavailable"), "Postgres is unavailable")
 	w.db = storetest.Open(t, standby.URL(standby.Database()), "")
-	require.Equal(t, 1, w.count("pg_promote() AS promoted WHERE promoted"))
+	storetest.Promote(t, standby)
 	w.awaitHealed("third")
 	w.awaitRows(1, held, first.Status.ID)
 	require.Zero(t, w.count(quarantined, first.Status.ID))
@@ -93,16 +92,9 @@ func (w *world) awaitHealed(name string) *api.Identity {
 
 // startStandby starts a synchronous one, and adds it to the URL for services.
 func (w *world) startStandby() *postgres.Server {
-	t, dir := w.t, w.t.TempDir()
-	programs, err := postgres.FindBinDir(t.Context(), "")
-	require.NoError(t, err)
-	data := filepath.Join(dir, "data")
-	w.run(filepath.Join(programs, "pg_basebackup"), "--dbname", w.postgres.URL("postgres"), "--pgdata", data,
-		"--write-recovery-conf", "--checkpoint=fast", "--no-sync")
-	w.run("chown", "--recursive", "--reference", w.postgres.SocketDir(), data)
-	standby := storetest.Server(t, dir, nil)
+	t, standby := w.t, storetest.Standby(w.t, w.postgres, "standby")
 	for _, sql := range []string{"ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()"} {
-		_, err = w.db.Exec(t.Context(), sql)
+		_, err := w.db.Exec(t.Context(), sql)
 		require.NoError(t, err)
 	}
 	w.awaitRows(1, "pg_stat_replication WHERE sync_state = 'sync'")

@@ -10,5 +10,6 @@
 // copies are faster than migrations. It is dropped after the test.
 //
 // Tests that stop Postgres, or measure it with production settings, use Server, which starts a
-// separate one. If PostgreSQL is not installed, tests fail and report what to install.
+// separate one. BaseBackup, Standby and Promote copy it, for tests of a fail-over. If PostgreSQL is
+// not installed, tests fail and report what to install.
 package storetest

@@ -1,0 +1,28 @@
+package storetest_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+func TestBaseBackup_LacksLaterCommitsWhenPromoted(t *testing.T) {
+	t.Parallel()
+	primary := storetest.Server(t, t.TempDir(), nil)
+	db := storetest.Open(t, primary.URL(primary.Database()), "")
+	_, err := db.Exec(t.Context(), "CREATE TABLE numbers AS SELECT 1 AS n")
+	require.NoError(t, err)
+	backup := storetest.BaseBackup(t, primary)
+	_, err = db.Exec(t.Context(), "INSERT INTO numbers VALUES (2)")
+	require.NoError(t, err)
+
+	standby := storetest.Server(t, backup, nil)
+	storetest.Promote(t, standby)
+	db = storetest.Open(t, standby.URL(standby.Database()), "")
+	var sum int
+	require.NoError(t, db.QueryRow(t.Context(), "UPDATE numbers SET n = (SELECT sum(n) FROM numbers) RETURNING n").
+		Scan(&sum))
+	require.Equal(t, 1, sum)
+}
