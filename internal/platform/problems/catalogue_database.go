@@ -47,6 +47,18 @@ var databaseProblems = []*Problem{
 			"DatabaseDown.",
 	},
 	{
+		Name: "StandbyAsynchronous", For: 5 * time.Minute, Severity: Warning,
+		Check:   exceeds(metric("activation_database_asynchronous_standbys"), 0),
+		Summary: "Commits do not wait for {count} of the standbys of Postgres",
+		Meaning: "A fail-over to such a standby loses the last commits. They may have the records of signatures, " +
+			"or the progress of identities towards their next ATXs.",
+		Diagnosis: "As a superuser, `select application_name, sync_state from pg_stat_replication`. As " +
+			"`smeshery_activation`, `show synchronous_standby_names` and `show synchronous_commit`. The node sees " +
+			"only standbys that are connected to the primary.",
+		Resolution: "Name every standby in synchronous_standby_names, such as `ANY 1 (a, b)`: a commit then waits " +
+			"for one of them. Set synchronous_commit to `on`; with `off` or `local`, most commits wait for no standby.",
+	},
+	{
 		Name: "DiskLow", For: time.Minute, Severity: Warning,
 		Check: func(m Metrics) Values {
 			size := m.Value(metric("process_disk_size_bytes").by("directory"))

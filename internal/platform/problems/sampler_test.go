@@ -107,6 +107,7 @@ var checks = [][4]string{
 	{`state_database_connections{state="%s"} 8; state_database_connections_limit 8`, "idle", "used", "PoolExhausted"},
 	{"state_database_oldest_transaction_seconds %s", "300", "301", "LongTransaction"},
 	{`state_database_query_errors_total{class="%s"} 1`, "23", "53", "DatabaseErrors"},
+	{"activation_database_asynchronous_standbys %s", "0", "2", "StandbyAsynchronous: Commits do not wait for 2 of"},
 	{disk + "1e12" + free + "%s", "1e11", "5e10", "DiskLow: 5% of the disk with the post directory is free"},
 	{disk + "2e9" + free + "%s", "1073741824", "536870912", "DiskFull: 512 MiB are free"},
 	{`api_gateway_calls_total{method="/a/B",code="OK"} 3; api_gateway_calls_total{method="/a/B",code="%s"} 1`,

@@ -29,6 +29,7 @@ type metrics struct {
 
 	connections, limit, acquires, waited, waits, canceled *prometheus.Desc
 	up, size, schemaSize, server, serverLimit, oldest     *prometheus.Desc
+	asynchronous                                          *prometheus.Desc
 
 	mu     sync.Mutex
 	read   time.Time
@@ -41,6 +42,7 @@ type server struct {
 	size, schema       int64
 	connections, limit int64
 	oldestTransaction  float64
+	asynchronous       int64
 }
 
 func newMetrics(service string) *metrics {
@@ -57,18 +59,19 @@ func newMetrics(service string) *metrics {
 			Name: prefix + "query_errors_total",
 			Help: "Queries that failed, by class of SQLSTATE, or connection if there was no reply.",
 		}, []string{"class"}),
-		connections: desc("connections", "Connections of the pool, by state.", "state"),
-		limit:       desc("connections_limit", "Maximum size of the pool."),
-		acquires:    desc("acquires_total", "Connections acquired from the pool."),
-		waited:      desc("acquire_seconds_total", "Time spent waiting for connections."),
-		waits:       desc("acquire_waits_total", "Connections acquired after a wait."),
-		canceled:    desc("acquires_canceled_total", "Acquisitions canceled before there was a connection."),
-		up:          desc("up", "1 if the server replied to the last query for these metrics."),
-		size:        desc("size_bytes", "Size of the whole database."),
-		schemaSize:  desc("schema_bytes", "Size of the service's tables and indexes."),
-		server:      desc("server_connections", "Connections to the server, of all clients."),
-		serverLimit: desc("server_connections_limit", "Maximum number of connections to the server."),
-		oldest:      desc("oldest_transaction_seconds", "Age of the oldest open transaction."),
+		connections:  desc("connections", "Connections of the pool, by state.", "state"),
+		limit:        desc("connections_limit", "Maximum size of the pool."),
+		acquires:     desc("acquires_total", "Connections acquired from the pool."),
+		waited:       desc("acquire_seconds_total", "Time spent waiting for connections."),
+		waits:        desc("acquire_waits_total", "Connections acquired after a wait."),
+		canceled:     desc("acquires_canceled_total", "Acquisitions canceled before there was a connection."),
+		up:           desc("up", "1 if the server replied to the last query for these metrics."),
+		size:         desc("size_bytes", "Size of the whole database."),
+		schemaSize:   desc("schema_bytes", "Size of the service's tables and indexes."),
+		server:       desc("server_connections", "Connections to the server, of all clients."),
+		serverLimit:  desc("server_connections_limit", "Maximum number of connections to the server."),
+		oldest:       desc("oldest_transaction_seconds", "Age of the oldest open transaction."),
+		asynchronous: desc("asynchronous_standbys", "Connected standbys that commits never wait for."),
 	}
 }
 
@@ -78,7 +81,7 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	m.failed.Describe(ch)
 	for _, d := range []*prometheus.Desc{
 		m.connections, m.limit, m.acquires, m.waited, m.waits, m.canceled,
-		m.up, m.size, m.schemaSize, m.server, m.serverLimit, m.oldest,
+		m.up, m.size, m.schemaSize, m.server, m.serverLimit, m.oldest, m.asynchronous,
 	} {
 		ch <- d
 	}
@@ -116,16 +119,8 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	gauge(m.server, float64(seen.connections))
 	gauge(m.serverLimit, float64(seen.limit))
 	gauge(m.oldest, seen.oldestTransaction)
+	gauge(m.asynchronous, float64(seen.asynchronous))
 }
-
-const serverSQL = `SELECT pg_database_size(current_database()),
-	(SELECT coalesce(sum(pg_total_relation_size(c.oid)), 0)::bigint FROM pg_class c JOIN pg_namespace n
-	ON n.oid = c.relnamespace
-	 WHERE n.nspname = $1 AND c.relkind IN ('r', 'm')),
-	(SELECT sum(numbackends)::bigint FROM pg_stat_database),
-	current_setting('max_connections')::bigint,
-	coalesce(extract(epoch FROM clock_timestamp() - (SELECT min(xact_start) FROM pg_stat_activity
-	WHERE pid <> pg_backend_pid())), 0)::float8`
 
 // readServer returns the cached metrics of the server, or queries them.
 func (m *metrics) readServer() server {
@@ -135,8 +130,11 @@ func (m *metrics) readServer() server {
 		ctx, cancel := context.WithTimeout(context.Background(), serverTimeout)
 		defer cancel()
 		var s server
-		err := m.pool.QueryRow(ctx, serverSQL, m.schema).Scan(&s.size, &s.schema, &s.connections, &s.limit,
+		err := m.pool.QueryRow(ctx, statement("load"), m.schema).Scan(&s.size, &s.schema, &s.connections, &s.limit,
 			&s.oldestTransaction)
+		if err == nil {
+			err = m.pool.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous)
+		}
 		s.up = err == nil
 		m.read, m.cached = now, s
 	}

@@ -1,0 +1,8 @@
+package store
+
+import "embed"
+
+//go:embed sql/*.sql
+var sqlFiles embed.FS
+
+var statement = MustLoadStatements(sqlFiles).Named
