@@ -183,10 +183,10 @@ func (c *Config) flagError(flag, url string, err error) error {
 	return fmt.Errorf("%s: %w", flag, err)
 }
 
-// openDatabase starts a private Postgres unless an external one is configured.
+// openDatabase starts a private Postgres, or waits for an external one that is starting.
 func (n *Node) openDatabase(ctx context.Context) (err error) {
 	if n.cfg.DatabaseURL != "" {
-		return nil
+		return n.awaitDatabase(ctx)
 	}
 	dir, err := filepath.Abs(n.cfg.DataDir)
 	if err != nil {
