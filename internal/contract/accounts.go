@@ -78,7 +78,7 @@ func contracts() map[string]contract {
 		APIService: {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
-				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(),
+				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
 				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"),
 			},
 			publishes:  []subject{LogLevels()},

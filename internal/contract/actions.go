@@ -9,6 +9,14 @@ func Audit() Endpoint[AuditRequest, AuditReply] {
 	}
 }
 
+// EndSession replies when it is stored that a session of the console has ended. A repeat changes nothing.
+func EndSession() Endpoint[EndSessionRequest, None] {
+	return Endpoint[EndSessionRequest, None]{
+		subject: "activation.actions.end_session", owner: ActivationService,
+		Request: message[EndSessionRequest](), Reply: message[None](),
+	}
+}
+
 // RequestData replies when the request is stored. Conflict: the data's state does not allow it. A
 // repeat joins the open task.
 func RequestData() Endpoint[DataRequest, None] {

@@ -5,6 +5,7 @@ package contract
 import (
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"time"
 )
 
 // AuditRequest has an operator's action before it begins, or with ID its result.
@@ -32,6 +33,21 @@ type AuditReply struct {
 // Fields implements protobuf.Message.
 func (m *AuditReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.Int)
+}
+
+// EndSessionRequest names a session of the console whose user signs out.
+type EndSessionRequest struct {
+	Session string `json:"session,omitzero"`
+	// Operator is the role of the session; otherwise it is that of a viewer.
+	Operator bool      `json:"operator,omitzero"`
+	Expires  time.Time `json:"expires,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *EndSessionRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "session", MaxLen: 64}, &m.Session, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "operator"}, &m.Operator, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "expires"}, &m.Expires, protobuf.Time)
 }
 
 // DataRequest requests work on an identity's PoST data: a check, or without one that missing data is

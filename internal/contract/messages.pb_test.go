@@ -12,6 +12,7 @@ import (
 var messages = map[string]protobuf.Message{
 	"AuditRequest":             new(contract.AuditRequest),
 	"AuditReply":               new(contract.AuditReply),
+	"EndSessionRequest":        new(contract.EndSessionRequest),
 	"DataRequest":              new(contract.DataRequest),
 	"LogLevel":                 new(contract.LogLevel),
 	"SignItem":                 new(contract.SignItem),

@@ -39,6 +39,9 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	if err != nil {
 		return fmt.Errorf("activation: %w", err)
 	}
+	if err := s.serveSessions(background); err != nil {
+		return fmt.Errorf("activation: %w", err)
+	}
 	s.lifecycle.Advance(telemetry.Serving)
 	s.deps.Log.Info("activation ready", "identities", len(s.keyring.All()))
 	select {

@@ -116,12 +116,6 @@ func TestConsole_Sessions(t *testing.T) {
 	v.expect(403, "another site", "POST /actions/stop", "Sec-Fetch-Site", "same-site")
 	v.expect(403, "another site", "POST /actions/stop", "Origin", "http://127.0.0.1:1")
 	v.expect(200, `name="coinbase" value=""`, "GET /actions/coinbase?coinbase=thief")
-
-	replica := visit(t, v.gateway, apigateway.ConsoleConfig{Auth: "session"})
-	replica.client = v.client
-	replica.expect(200, "Sign out", "GET /")
-	v.expect(303, "", "POST /logout")
-	v.expect(401, "Sign in", "GET /")
 }
 
 func TestConsole_Proxy(t *testing.T) {

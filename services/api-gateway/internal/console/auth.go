@@ -10,7 +10,6 @@ import (
 	"net/netip"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -21,11 +20,8 @@ const (
 	operator = "operator"
 )
 
-const (
-	sessionTTL = 12 * time.Hour
-	// minToken is the least length of a token, so that it cannot be guessed.
-	minToken = 32
-)
+// minToken is the least length of a token, so that it cannot be guessed.
+const minToken = 32
 
 // user is the sender of a request. Without a role, nothing may be read.
 type user struct {
@@ -37,8 +33,8 @@ type user struct {
 // Operator reports whether the user may act.
 func (u user) Operator() bool { return u.Role == operator }
 
-// gate authenticates users. It stores no sessions: a cookie is signed with the token of its role, so
-// all gateways accept it, and a new token ends all sessions.
+// gate authenticates users. A cookie is signed with the token of its role, so all gateways accept it,
+// and a new token ends all sessions. Only sessions that were ended are stored.
 type gate struct {
 	cfg     *Config
 	proxies []netip.Prefix
@@ -79,24 +75,6 @@ func (g *gate) sign(role, text string) string {
 	return hex.EncodeToString(mac.Sum(nil))
 }
 
-// session returns a cookie's value.
-func (g *gate) session(role string, expires int64) string {
-	text := fmt.Sprintf("%s.%d", role, expires)
-	return text + "." + g.sign(role, text)
-}
-
-// roleOfSession returns "" for a cookie that is not valid.
-func (g *gate) roleOfSession(value string, now time.Time) string {
-	role, rest, _ := strings.Cut(value, ".")
-	text, _, _ := strings.Cut(rest, ".")
-	expires, err := strconv.ParseInt(text, 10, 64)
-	if err != nil || g.tokens[role] == "" || now.Unix() >= expires ||
-		!hmac.Equal([]byte(value), []byte(g.session(role, expires))) {
-		return ""
-	}
-	return role
-}
-
 // roleOfToken returns "" for an unknown token.
 func (g *gate) roleOfToken(token string) string {
 	for role, expected := range g.tokens {
@@ -107,16 +85,14 @@ func (g *gate) roleOfToken(token string) string {
 	return ""
 }
 
-func (g *gate) user(r *http.Request) user {
-	if g.cfg.Auth == AuthProxy {
-		return g.proxied(r)
+func (c *Console) userOf(r *http.Request) user {
+	if c.Config.Auth == AuthProxy {
+		return c.gate.proxied(r)
 	}
-	if cookie, err := r.Cookie(g.cookie); err == nil {
-		if role := g.roleOfSession(cookie.Value, time.Now()); role != "" {
-			return user{Name: role, Role: role, Session: true}
-		}
+	if s, ok := c.gate.sessionOf(r); ok && !c.endedSessions(r.Context()).Contains(s.id, s.role == operator, s.expires) {
+		return user{Name: s.role, Role: s.role, Session: true}
 	}
-	if g.cfg.Auth == AuthLocal {
+	if c.Config.Auth == AuthLocal {
 		return user{Role: viewer}
 	}
 	return user{}

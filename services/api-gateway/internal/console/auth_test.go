@@ -13,15 +13,21 @@ import (
 // Only the exact cookie of a session gives a role, and only until it expires.
 func FuzzGate_Session(f *testing.F) {
 	g, now := &gate{tokens: map[string]string{operator: "o", viewer: "v"}}, time.Unix(100, 0)
-	valid := map[string]string{g.session(operator, 101): operator, g.session(viewer, 101): viewer}
+	cookie := func(role string, expires int64) string { return g.encode(session{role, "ID", time.Unix(expires, 0)}) }
+	valid := map[string]string{cookie(operator, 101): operator, cookie(viewer, 101): viewer}
 	for cookie := range valid {
 		f.Add(cookie)
 		f.Add(strings.Replace(cookie, viewer, operator, 1))
-		f.Add(strings.Replace(cookie, ".101.", ".999.", 1))
+		f.Add(strings.Replace(cookie, ".101", ".999", 1))
+		f.Add(strings.Replace(cookie, ".ID.", ".OTHER.", 1))
 	}
-	f.Add(g.session(operator, 100))
-	f.Add(g.session("a role without a token", 101))
-	f.Fuzz(func(t *testing.T, cookie string) { require.Equal(t, valid[cookie], g.roleOfSession(cookie, now)) })
+	f.Add(cookie(operator, 100))
+	f.Add(cookie("a role without a token", 101))
+	f.Fuzz(func(t *testing.T, cookie string) {
+		s, ok := g.decode(cookie, now)
+		require.Equal(t, valid[cookie] != "", ok)
+		require.True(t, !ok || s.role == valid[cookie])
+	})
 }
 
 func TestGate_RefusesWeakTokens(t *testing.T) {

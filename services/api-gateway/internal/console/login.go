@@ -1,10 +1,13 @@
 package console
 
 import (
+	"crypto/rand"
 	"net/http"
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 type loginView struct {
@@ -17,7 +20,7 @@ type loginView struct {
 // authenticated shows users without a role how to sign in, instead of the page.
 func (c *Console) authenticated(next func(http.ResponseWriter, *request)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		u := c.gate.user(r)
+		u := c.userOf(r)
 		if u.Role == "" {
 			c.showLogin(w, r, http.StatusUnauthorized, loginView{Next: r.URL.RequestURI()})
 			return
@@ -45,7 +48,8 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.Log.Info("console session started", "role", role, "address", r.RemoteAddr)
-	c.gate.setCookie(w, r, c.gate.session(role, time.Now().Add(sessionTTL).Unix()), sessionTTL)
+	s := session{role: role, id: rand.Text(), expires: time.Now().Add(sessionTTL)}
+	c.gate.setCookie(w, r, c.gate.encode(s), sessionTTL)
 	if !localPath.MatchString(next) {
 		next = "/"
 	}
@@ -55,7 +59,17 @@ func (c *Console) login(w http.ResponseWriter, r *http.Request) {
 // localPath matches addresses that no browser reads as those of another host.
 var localPath = regexp.MustCompile(`^/[a-z][\w./?&=%+*~-]*$`)
 
+// logout retains the cookie if the session could not be ended, so that the user can try again.
 func (c *Console) logout(w http.ResponseWriter, r *http.Request) {
+	if s, ok := c.gate.sessionOf(r); ok {
+		if err := c.endSession(r.Context(), s); err != nil {
+			c.Log.Warn("ending a console session failed", "role", s.role, telemetry.KeyErr, err)
+			http.Error(w, "You are still signed in, because activation did not store the end of your session. "+
+				"Reload this page to try again.", http.StatusServiceUnavailable)
+			return
+		}
+		c.Log.Info("console session ended", "role", s.role, "address", r.RemoteAddr)
+	}
 	c.gate.setCookie(w, r, "", -time.Second)
 	http.Redirect(w, r, "/", http.StatusSeeOther)
 }

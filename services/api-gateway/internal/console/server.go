@@ -13,7 +13,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -50,6 +52,8 @@ type Console struct {
 	gate      *gate
 	templates map[string]*template.Template
 	listener  *connlimit.Listener
+	// ended is the last copy of the ended sessions.
+	ended atomic.Pointer[activation.EndedSessions]
 
 	streams, exports atomic.Int64
 	seconds          *prometheus.HistogramVec
@@ -59,6 +63,7 @@ type Console struct {
 // Listen reads the tokens and opens the address; Run serves requests.
 func Listen(ctx context.Context, o Options) (c *Console, err error) {
 	c = &Console{Options: o}
+	c.ended.Store(activation.SessionsEndedThrough(time.Now().Add(sessionTTL))) // any earlier one may have ended
 	if c.gate, err = newGate(&c.Config); err != nil {
 		return nil, err
 	}
@@ -94,6 +99,9 @@ func (c *Console) Close() { _ = c.listener.Close() }
 
 // Run serves requests until ctx ends.
 func (c *Console) Run(ctx context.Context) error {
+	following, ctx := actor.NewGroup(ctx)
+	defer following.Stop()
+	following.Spawn(func() { c.followEndedSessions(ctx) })
 	server := c.listener.HTTP(&http.Server{
 		Handler: c.protect(c.routes()), ReadTimeout: ioTimeout, WriteTimeout: ioTimeout,
 		IdleTimeout: 2 * time.Minute, MaxHeaderBytes: maxRequest,

@@ -32,7 +32,7 @@ func (c *Console) stream(w http.ResponseWriter, r *request, p page) {
 	w.Header().Set("Content-Type", eventStream)
 	w.Header().Set("X-Accel-Buffering", "no") // for nginx
 	var sent [len(liveParts)][]byte
-	for c.gate.user(r.Request) == r.user {
+	for c.userOf(r.Request) == r.user {
 		f, events := c.load(r, p), []byte(":\n") // the comment keeps proxies from closing the stream
 		for i, part := range liveParts {
 			html, err := c.render(f, part)

@@ -21,6 +21,13 @@ END
 $$;
 CREATE TRIGGER record_step AFTER INSERT OR UPDATE ON steps FOR EACH ROW EXECUTE FUNCTION record_step();
 
+CREATE TABLE ended_sessions (
+	id       text PRIMARY KEY CHECK (octet_length(id) <= 64),
+	operator boolean NOT NULL,
+	expires  timestamptz NOT NULL
+);
+COMMENT ON TABLE ended_sessions IS 'The last sessions of the console whose users signed out, for each role.';
+
 CREATE TABLE missed_epochs (
 	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	epoch   bigint NOT NULL,

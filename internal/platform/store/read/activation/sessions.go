@@ -1,0 +1,55 @@
+package activation
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+// MaxEndedSessions bounds the rows of each role. If a role has that many, its sessions that do not expire after all of
+// them have ended, too. So a user who signs out again and again revives no session, and ends none of the other role.
+const MaxEndedSessions = 256
+
+// EndedSessions are the sessions of the console whose users have signed out.
+type EndedSessions struct {
+	ids map[string]bool
+	// through has the expiry up to which all sessions have ended: of operators for true, of viewers for false.
+	through map[bool]time.Time
+}
+
+// SessionsEndedThrough returns all sessions that do not expire after a time.
+func SessionsEndedThrough(t time.Time) *EndedSessions {
+	return &EndedSessions{through: map[bool]time.Time{false: t, true: t}}
+}
+
+// Contains reports whether a session has ended.
+func (e *EndedSessions) Contains(id string, operator bool, expires time.Time) bool {
+	return e.ids[id] || !expires.After(e.through[operator])
+}
+
+// ReadEndedSessions returns the sessions that were ended, or have expired by now.
+func ReadEndedSessions(ctx context.Context, q store.Querier, now time.Time) (*EndedSessions, error) {
+	rows, err := q.Query(ctx, statement("ended_sessions"), now)
+	if err != nil {
+		return nil, fmt.Errorf("read ended sessions: %w", err)
+	}
+	e, count := SessionsEndedThrough(now), make(map[bool]int)
+	e.ids = make(map[string]bool)
+	var id string
+	var operator bool
+	var expires time.Time
+	if _, err := pgx.ForEachRow(rows, []any{&id, &operator, &expires}, func() error {
+		e.ids[id] = true
+		if count[operator]++; count[operator] == MaxEndedSessions {
+			e.through[operator] = expires
+		}
+		return nil
+	}); err != nil {
+		return nil, fmt.Errorf("read ended sessions: %w", err)
+	}
+	return e, nil
+}

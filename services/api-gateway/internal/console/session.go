@@ -1,0 +1,91 @@
+package console
+
+import (
+	"context"
+	"crypto/hmac"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+)
+
+const (
+	sessionTTL = 12 * time.Hour
+	// Ended sessions are read for each request, with a short timeout because pages must show an outage of Postgres,
+	// and at an interval, so that the copy for such an outage is recent.
+	endedTimeout  = time.Second
+	endedInterval = 2 * time.Second
+	// endTimeout bounds the request that ends a session.
+	endTimeout = 5 * time.Second
+)
+
+// session is the content of a cookie.
+type session struct {
+	role, id string
+	expires  time.Time
+}
+
+// encode returns a cookie's value.
+func (g *gate) encode(s session) string {
+	text := fmt.Sprintf("%s.%s.%d", s.role, s.id, s.expires.UnixMicro())
+	return text + "." + g.sign(s.role, text)
+}
+
+// decode returns false for a cookie that is not valid.
+func (g *gate) decode(value string, now time.Time) (session, bool) {
+	parts := strings.SplitN(value, ".", 4)
+	if len(parts) < 4 {
+		return session{}, false
+	}
+	expires, err := strconv.ParseInt(parts[2], 10, 64)
+	s := session{role: parts[0], id: parts[1], expires: time.UnixMicro(expires)}
+	return s, err == nil && g.tokens[s.role] != "" && now.Before(s.expires) &&
+		hmac.Equal([]byte(value), []byte(g.encode(s)))
+}
+
+// sessionOf returns the session of a request's cookie, which may have been ended.
+func (g *gate) sessionOf(r *http.Request) (session, bool) {
+	cookie, err := r.Cookie(g.cookie)
+	if err != nil {
+		return session{}, false
+	}
+	return g.decode(cookie.Value, time.Now())
+}
+
+// endedSessions returns the last copy while Postgres is unavailable.
+func (c *Console) endedSessions(ctx context.Context) *activation.EndedSessions {
+	ctx, cancel := context.WithTimeout(ctx, endedTimeout)
+	defer cancel()
+	ended, err := activation.ReadEndedSessions(ctx, c.Node.DB, time.Now())
+	if err != nil {
+		return c.ended.Load()
+	}
+	c.ended.Store(ended)
+	return ended
+}
+
+// followEndedSessions renews the copy until ctx ends.
+func (c *Console) followEndedSessions(ctx context.Context) {
+	for {
+		c.endedSessions(ctx)
+		if actor.Sleep(ctx, endedInterval) != nil {
+			return
+		}
+	}
+}
+
+// endSession returns when no gateway accepts the session any more.
+func (c *Console) endSession(ctx context.Context, s session) error {
+	ctx, cancel := context.WithTimeout(ctx, endTimeout)
+	defer cancel()
+	_, err := bus.Request(ctx, c.Node.Bus, contract.EndSession(), contract.EndSessionRequest{
+		Session: s.id, Operator: s.role == operator, Expires: s.expires,
+	})
+	return err
+}
