@@ -20,6 +20,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
@@ -125,6 +126,15 @@ func TestPrivate_NeedsACertificate(t *testing.T) {
 	} {
 		require.Equal(t, codes.Unavailable, status.Code(ask(other)))
 	}
+
+	operators.CommonName = "kubernetes-operator"
+	confined := operators.Client(t, ca)
+	require.Equal(t, codes.PermissionDenied, status.Code(ask(confined)))
+	conn, err := grpc.NewClient(g.service.Addr("private").String(), grpc.WithTransportCredentials(confined))
+	require.NoError(t, err)
+	defer func() { _ = conn.Close() }()
+	_, err = pb.NewActionServiceClient(conn).RetireIdentity(within(t), new(pb.RetireIdentityRequest))
+	require.Equal(t, codes.InvalidArgument, status.Code(err))
 }
 
 func TestPrivate_RejectsExposedConfigurations(t *testing.T) {

@@ -26,6 +26,8 @@ type Authority struct {
 	key  *ecdsa.PrivateKey
 	// File is the path of its certificate.
 	File string
+	// CommonName is that of the certificates that it issues.
+	CommonName string
 }
 
 // New creates an authority with a self-signed certificate.
@@ -40,7 +42,7 @@ func New(t *testing.T) *Authority {
 	require.NoError(t, err)
 	cert, err = x509.ParseCertificate(der)
 	require.NoError(t, err)
-	a := &Authority{cert, key, filepath.Join(t.TempDir(), "ca.pem")}
+	a := &Authority{cert, key, filepath.Join(t.TempDir(), "ca.pem"), "localhost"}
 	writePEM(t, a.File, "CERTIFICATE", der)
 	return a
 }
@@ -59,7 +61,7 @@ func (a *Authority) IssueUntil(t *testing.T, end time.Time) (certFile, keyFile s
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	require.NoError(t, err)
 	cert := &x509.Certificate{
-		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "localhost"}, NotAfter: end,
+		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: a.CommonName}, NotAfter: end,
 		DNSNames: []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	}

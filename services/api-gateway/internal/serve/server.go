@@ -78,6 +78,9 @@ func Listen(ctx context.Context, o Options, services []Service) (*Server, error)
 	if o.Token != nil {
 		accept = append(accept, requireToken(o))
 	}
+	if o.TLS != nil {
+		accept = append(accept, confineOperator(o))
+	}
 	return newServer(lis, o, services, lis.GRPC(accept...)), nil
 }
 

@@ -1,0 +1,47 @@
+package serve
+
+import (
+	"context"
+	"slices"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
+	healthpb "google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/tap"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+// kubernetesOperator is the common name in the certificate of the Kubernetes operator.
+const kubernetesOperator = "kubernetes-operator"
+
+// operatorMethods are all that the Kubernetes operator calls (ADR 0031).
+var operatorMethods = []string{
+	healthpb.Health_Check_FullMethodName,
+	pb.NodeService_WatchStatus_FullMethodName, pb.NodeService_WatchIdentities_FullMethodName,
+	pb.ActionService_ImportKey_FullMethodName, pb.ActionService_RetireIdentity_FullMethodName,
+}
+
+// confineOperator rejects other calls with its certificate, such as those that change the node's coinbase.
+func confineOperator(o Options) tap.ServerInHandle {
+	return func(ctx context.Context, call *tap.Info) (context.Context, error) {
+		if commonName(ctx) != kubernetesOperator || slices.Contains(operatorMethods, call.FullMethodName) {
+			return ctx, nil
+		}
+		o.Metrics.calls.WithLabelValues(o.Name, "", codes.PermissionDenied.String()).Inc()
+		return ctx, status.Error(codes.PermissionDenied,
+			"the certificate of the Kubernetes operator does not permit this method; use another certificate")
+	}
+}
+
+// commonName returns that of a client's certificate; empty if it has none.
+func commonName(ctx context.Context) string {
+	if client, ok := peer.FromContext(ctx); ok {
+		if info, ok := client.AuthInfo.(credentials.TLSInfo); ok && len(info.State.PeerCertificates) > 0 {
+			return info.State.PeerCertificates[0].Subject.CommonName
+		}
+	}
+	return ""
+}
