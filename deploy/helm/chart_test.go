@@ -163,6 +163,24 @@ func TestChart_OperatorReachesOnlyThePrivateAPI(t *testing.T) {
 	require.Equal(t, map[any]any{9093: "operator"}, clients)
 }
 
+func TestChart_OperatorReadsOnlyItsOwnSecrets(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"]+" --set certificateSecret=a,postServices.caSecret=b")
+	var namespaces []any
+	for _, role := range slices.Concat(m.kind("Role"), m.kind("ClusterRole")) {
+		for _, rule := range role.list("rules") {
+			if slices.Contains(rule["resources"].([]any), "secrets") {
+				namespaces = append(namespaces, role.at("metadata", "namespace"))
+			}
+		}
+	}
+	require.Equal(t, []any{"default-n-keys"}, namespaces)
+	require.Equal(t, "keep", m["Namespace/default-n-keys"].at("metadata", "annotations", "helm.sh/resource-policy"))
+	require.Equal(t, map[string]string{
+		"a/tls.crt": "tls.crt", "b/ca.crt": "ca.crt",
+		"key-transfer": "key-transfer", "ca.crt": "api-ca.crt", "tls.crt": "operator.crt", "tls.key": "operator.key",
+	}, secretFiles(m.pods()["operator"]))
+}
+
 // entry returns a file of a Secret.
 func entry(t *testing.T, secret object, key string) []byte {
 	raw, err := base64.StdEncoding.DecodeString(secret.at("data", key).(string))

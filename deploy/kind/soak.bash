@@ -99,7 +99,7 @@ scenario_restore() {
 	install_node node-0 "$tag"
 	eventually "the identity asks for a key transfer" has .ticket
 	ticket=$(kubectl get identity farm-0 -o 'jsonpath={.status.ticket}')
-	kubectl annotate --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
+	kubectl annotate --namespace "$HELM_NAMESPACE-node-0-keys" --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
 	eventually "the identity reports its quarantine" has 'any(.conditions[]; .reason == "Quarantined")'
 	eventually "the identity publishes again" has ".epoch > $(($(layer) / 4))"
 	original=$({ grep -v node-0-keys <<<"$original" && files | grep node-0-keys; } | sort)

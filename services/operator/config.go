@@ -12,7 +12,7 @@ import (
 
 // config has the flags, which the chart sets.
 type config struct {
-	namespace, release, transferSecret, listener string
+	namespace, keyNamespace, release, transferSecret, listener string
 
 	node    node.Node
 	workers pool.Config
@@ -25,6 +25,7 @@ func parseFlags() (*config, error) {
 		name, usage string
 	}{
 		{&c.namespace, "namespace", "namespace of the node and its resources"},
+		{&c.keyNamespace, "key-namespace", "namespace of the identities' Secrets, and of no others"},
 		{&c.release, "release", "spec.release of the resources to reconcile"},
 		{&c.node.Address, "api", "address of the node's private API, as HOST:PORT"},
 		{&c.node.Certificates.CA, "ca-cert", "file with the authority of the node's certificate"},
@@ -38,9 +39,9 @@ func parseFlags() (*config, error) {
 	for _, f := range required {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
-	flag.Func("certificate-secret", "Secret with certificates whose expiry pools report; may be repeated",
-		func(name string) error {
-			c.workers.CertificateSecrets = append(c.workers.CertificateSecrets, name)
+	flag.Func("check-certificate", "file DIR/SECRET/ENTRY whose expiry pools report; may be repeated",
+		func(path string) error {
+			c.workers.Certificates = append(c.workers.Certificates, path)
 			return nil
 		})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")

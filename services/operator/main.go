@@ -50,7 +50,7 @@ func run(ctx context.Context, cfg *config) error {
 	}
 	c := &cluster.Client{
 		Client: m.GetClient(), Events: m.GetEventRecorder("smeshery-operator"),
-		Namespace: cfg.namespace, Release: api.Release(cfg.release),
+		Namespace: cfg.namespace, KeyNamespace: cfg.keyNamespace, Release: api.Release(cfg.release),
 	}
 	err = errors.Join(
 		identity.Register(m, c, n, keyfile.TransferSecret(cfg.transferSecret)),
@@ -84,7 +84,8 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
 			ByObject: map[client.Object]cache.ByObject{
-				&corev1.Pod{}: {Label: workers}, &corev1.Secret{}: {Label: keys},
+				&corev1.Pod{}:    {Label: workers},
+				&corev1.Secret{}: {Label: keys, Namespaces: map[string]cache.Config{cfg.keyNamespace: {}}},
 			},
 		},
 		// Keys are read only for a key transfer.

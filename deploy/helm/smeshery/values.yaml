@@ -80,7 +80,7 @@ workerPools: {}
 # Of mode split: identities as resources, each with its own volume, and workers only while there is
 # work. See docs/operations/operator.md.
 operator:
-  # Runs it. It may read and write all Secrets of the namespace.
+  # Runs it. The chart then creates the namespace NAMESPACE-RELEASE-keys, for the Secrets of its identities.
   enabled: false
   # One leader, and standbys.
   replicas: 2

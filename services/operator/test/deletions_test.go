@@ -51,17 +51,19 @@ func testDeletions(w *world) {
 	w.remove(definition)
 	w.awaitGone(definition)
 	w.run("helm", "uninstall", release, "--kubeconfig", w.kubeconfig, "--namespace", namespace)
-	space := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
-	w.remove(space)
-	w.await(space, func() bool {
-		return strings.Contains(fmt.Sprint(space.Status.Conditions), "not deleted with their namespace")
-	})
+	for _, name := range []string{namespace, keyNamespace} {
+		space := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		w.remove(space)
+		w.await(space, func() bool {
+			return strings.Contains(fmt.Sprint(space.Status.Conditions), "not deleted with their namespace")
+		})
+	}
 
 	for _, i := range all {
 		require.Equal(t, 1, w.count(retired, i.Status.ID), i.Name)
 		for _, o := range []client.Object{
-			w.secret(i.KeySecret()),
-			w.secret(i.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())},
+			w.identitySecret(i.KeySecret()),
+			w.identitySecret(i.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())},
 		} {
 			w.await(o, func() bool { return o.GetDeletionTimestamp() == nil })
 			w.remove(o) // people can

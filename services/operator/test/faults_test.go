@@ -14,7 +14,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -33,17 +32,16 @@ func TestFaults(t *testing.T) {
 	w.startServices("activation", "keys")
 	w.awaitRows(1, "activation.members")
 	gateway := w.startGateway("gateway")
-	w.startOperator("300ms", "--certificate-secret=tls", "--metrics-listener", metrics)
+	w.startOperator("300ms", "--check-certificate", w.dir+"/tls/tls.crt", "--metrics-listener", metrics)
 	w.create(kubernetesNode("m", 64, 0))
 	w.create(pool)
 
 	t.Log("the node's certificate")
-	w.create(&corev1.Secret{ObjectMeta: named("tls")})
 	w.awaitReason(pool, "InvalidCertificate")
-	w.setCertificate(oldCert, oldKey)
+	w.setCertificate(oldCert)
 	require.Contains(t, w.awaitReason(pool, "CertificateExpired"), "Secret tls")
 	w.awaitMetric(metrics, `smeshery_operator_resources{kind="WorkerPool",reason="CertificateExpired"} 1`)
-	w.setCertificate(newCert, newKey)
+	w.setCertificate(newCert)
 	first := w.awaitHealed("first")
 
 	t.Log("the API gateway")
@@ -105,12 +103,11 @@ func (w *world) startStandby() *postgres.Server {
 	return standby
 }
 
-func (w *world) setCertificate(certFile, keyFile string) {
-	cert, err := os.ReadFile(certFile)
-	require.NoError(w.t, err)
-	private, err := os.ReadFile(keyFile)
-	require.NoError(w.t, err)
-	w.patch(w.secret("tls"), `{"stringData": {"tls.crt": %q, "tls.key": %q}}`, cert, private)
+// setCertificate does what the kubelet does when the Secret changes.
+func (w *world) setCertificate(file string) {
+	require.NoError(w.t, os.MkdirAll(w.dir+"/tls", 0o700))
+	require.NoError(w.t, os.Symlink(file, w.dir+"/tls/next"))
+	require.NoError(w.t, os.Rename(w.dir+"/tls/next", w.dir+"/tls/tls.crt"))
 }
 
 func (w *world) awaitMetric(address, line string) {

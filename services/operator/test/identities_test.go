@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -53,7 +52,7 @@ func TestIdentities(t *testing.T) {
 		test func(*world)
 	}{
 		{"Set", testSet}, {"BroughtKey", testBroughtKey}, {"Stray", testStray}, {"Mistakes", testMistakes},
-		{"Permissions", testPermissions}, {"Upgrade", testUpgrade},
+		{"Upgrade", testUpgrade},
 		{"LostKeys", func(w *world) { testLostKeys(w, leader, a, b) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -90,10 +89,10 @@ func testSet(w *world) {
 	scale(2)
 	w.awaitGone(last)
 	require.Equal(t, 1, w.count(retired, id))
-	require.Contains(t, string(w.secret(last.RecordsSecret()).Data[api.RecordsEntry]), id)
+	require.Contains(t, string(w.identitySecret(last.RecordsSecret()).Data[api.RecordsEntry]), id)
 	for _, o := range []client.Object{
-		w.secret(last.KeySecret()),
-		w.secret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())},
+		w.identitySecret(last.KeySecret()),
+		w.identitySecret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())},
 	} {
 		w.await(o, func() bool { return o.GetOwnerReferences() == nil && o.GetDeletionTimestamp() == nil })
 	}
@@ -122,7 +121,7 @@ func testBroughtKey(w *world) {
 	i.Spec.ExistingKey = true
 	w.create(i)
 	w.awaitReason(i, "KeyMissing")
-	secret := &corev1.Secret{ObjectMeta: named(i.KeySecret())}
+	secret := &corev1.Secret{ObjectMeta: inKeys(i.KeySecret())}
 	w.create(secret)
 	w.await(i, func() bool { return strings.Contains(i.Status.Conditions[0].Message, "no valid entry") })
 	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`,
@@ -135,14 +134,14 @@ func testBroughtKey(w *world) {
 	require.NotZero(t, w.count(quarantined, i.Status.ID))
 
 	twin := newIdentity("twin")
-	w.create(&corev1.Secret{ObjectMeta: named(twin.KeySecret()), Data: secret.Data})
+	w.create(&corev1.Secret{ObjectMeta: inKeys(twin.KeySecret()), Data: secret.Data})
 	w.create(twin)
 	require.Contains(t, w.awaitReason(twin, "Refused"), "brought.key")
 	w.remove(twin)
 	w.awaitGone(twin)
 	require.Zero(t, w.count(retired, i.Status.ID))
 
-	require.Equal(t, i.Name, w.secret(secret.Name).Labels[api.LabelIdentity])
+	require.Equal(t, i.Name, w.identitySecret(secret.Name).Labels[api.LabelIdentity])
 	w.remove(secret)
 	w.awaitReason(i, "KeyMissing")
 	w.remove(i)
@@ -162,7 +161,7 @@ func testStray(w *world) {
 	id, file := i.Status.ID, w.dir+"/keys/identities/stray.key"
 	w.remove(i)
 	w.awaitGone(i)
-	records := w.secret(i.RecordsSecret()).Data
+	records := w.identitySecret(i.RecordsSecret()).Data
 	// The operator has read the retirement when it reports a step of a later identity.
 	later := newIdentity("later")
 	w.create(later)
@@ -178,7 +177,7 @@ func testStray(w *world) {
 		require.NoError(t, err)
 		w.awaitRows(1, retired+" AND reason = $2", id, read.RetiredExported)
 		require.Eventually(t, func() bool { _, err := os.Stat(file); return os.IsNotExist(err) }, patience, tick)
-		require.Equal(t, records, w.secret(i.RecordsSecret()).Data)
+		require.Equal(t, records, w.identitySecret(i.RecordsSecret()).Data)
 	}
 }
 
@@ -212,26 +211,6 @@ func testMistakes(w *world) {
 	}
 }
 
-func testPermissions(w *world) {
-	t, m := w.t, kubernetesNode("m", 1, 0)
-	w.create(m)
-	operator, err := client.New(w.operatorUser().Config(), client.Options{})
-	require.NoError(t, err)
-	require.NoError(t,
-		operator.Patch(t.Context(), m, merge(`{"metadata": {"labels": {"a.farm.opencl.smeshery.io/devices": "1"}}}`)))
-	for _, change := range []string{
-		`"spec": {"unschedulable": true}`, `"metadata": {"annotations": {"a": "b"}}`,
-		`"metadata": {"labels": {"a": "b"}}`, `"metadata": {"labels": {"kubernetes.io/hostname": null}}`,
-	} {
-		require.ErrorContains(t, operator.Patch(t.Context(), m, merge("{%s}", change)), "only its own labels", change)
-	}
-	for _, o := range []client.Object{
-		&corev1.Secret{ObjectMeta: named("a")}, &corev1.PersistentVolumeClaim{ObjectMeta: named("a")},
-	} {
-		require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), o)))
-	}
-}
-
 // What the chart generates stays the same.
 func testUpgrade(w *world) {
 	upgrade := func() map[string][]byte {
@@ -240,9 +219,9 @@ func testUpgrade(w *world) {
 			"--set", "certificateSecret=tls,postServices.caSecret=tls,postServices.generateFor={node.example}")
 		return w.secret("tls").Data
 	}
-	logins, certificates := w.secret(release+"-credentials").Data, upgrade()
+	logins, certificates := w.secret(credentials).Data, upgrade()
 	require.Equal(w.t, certificates, upgrade())
-	require.Equal(w.t, logins, w.secret(release+"-credentials").Data)
+	require.Equal(w.t, logins, w.secret(credentials).Data)
 }
 
 // testLostKeys replaces the operator's leader, and the volume with the keys.

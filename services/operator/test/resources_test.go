@@ -103,10 +103,16 @@ func (w *world) secret(name string) *corev1.Secret {
 	return s
 }
 
+func (w *world) identitySecret(name string) *corev1.Secret {
+	s := &corev1.Secret{ObjectMeta: inKeys(name)}
+	require.NoError(w.t, w.Get(w.t.Context(), client.ObjectKeyFromObject(s), s))
+	return s
+}
+
 // confirm does what the condition of an identity asks for.
 func (w *world) confirm(i *api.Identity, annotation string) {
 	w.t.Helper()
 	require.Contains(w.t, w.awaitReason(i, "KeyTransferRequired"), annotation)
-	w.patch(w.secret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, annotation, i.Status.Ticket)
+	w.patch(w.identitySecret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, annotation, i.Status.Ticket)
 	w.awaitReason(i, map[string]string{api.MovedTo: api.Ready, api.RecoveredTo: api.Quarantined}[annotation])
 }

@@ -66,7 +66,9 @@ const roomToStart = 4096
 // bringData creates a key's Secret and its PoST data, and returns a file of labels.
 func (w *world) bringData(i *api.Identity, genesis network.Genesis) string {
 	k := signing.NewKey([32]byte{2})
-	w.create(&corev1.Secret{ObjectMeta: named(i.KeySecret()), Data: map[string][]byte{api.KeyEntry: keyfile.Format(k)}})
+	w.create(&corev1.Secret{
+		ObjectMeta: inKeys(i.KeySecret()), Data: map[string][]byte{api.KeyEntry: keyfile.Format(k)},
+	})
 	dir := filepath.Join(w.dir, i.Claim(), "post", k.NodeID().String())
 	w.run(bin+"smeshery", "post", "init", "--preset=standalone", "--num-units=2", "--dir", dir,
 		"--id", k.NodeID().String(), "--commitment", genesis.GoldenATX().String())

@@ -38,10 +38,11 @@ import (
 )
 
 const (
-	namespace = "farm"
-	release   = "node"
-	bin       = "../../../bin/"
-	chart     = "../../../deploy/helm/smeshery"
+	namespace    = "farm"
+	release      = "node"
+	keyNamespace = namespace + "-" + release + "-keys"
+	bin          = "../../../bin/"
+	chart        = "../../../deploy/helm/smeshery"
 )
 
 // world is a control plane with the chart installed, and the servers of a node.
@@ -62,9 +63,15 @@ type world struct {
 
 func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: namespace, Name: name} }
 
+// inKeys is named for the Secrets of identities.
+func inKeys(name string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{Namespace: keyNamespace, Name: name}
+}
+
 func key(name string) client.ObjectKey { return client.ObjectKey{Namespace: namespace, Name: name} }
 
-func newWorld(t testing.TB) *world {
+// newCluster returns a world with only the API server and the chart.
+func newCluster(t testing.TB) *world {
 	w := &world{t: t, dir: t.TempDir()}
 	w.startControlPlane()
 	w.create(&corev1.Namespace{
@@ -81,9 +88,13 @@ func newWorld(t testing.TB) *world {
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
 		"--values", chart+"/examples/standalone.yaml",
 		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
+	return w
+}
 
+func newWorld(t testing.TB) *world {
+	w := newCluster(t)
 	w.api = strings.Replace(w.freeAddress(), "127.0.0.1", "localhost", 1)
-	for name, content := range w.secret(release + "-credentials").Data {
+	for name, content := range w.secret(credentials).Data {
 		w.file(name, content)
 	}
 

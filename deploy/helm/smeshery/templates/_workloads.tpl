@@ -127,6 +127,11 @@ podAffinity:
         matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [activation, toolbox]}]
 {{- end }}
 
+{{/* The namespace of the Secrets of the operator's identities. */}}
+{{- define "smeshery.keyNamespace" -}}
+{{ .Release.Namespace }}-{{ .Release.Name }}-keys
+{{- end }}
+
 {{- define "smeshery.priorityClass" -}}
 {{ .Values.priorityClassName | default (printf "smeshery.%s.%s" .Release.Namespace .Release.Name) }}
 {{- end }}

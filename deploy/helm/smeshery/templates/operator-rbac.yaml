@@ -6,7 +6,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 ---
-# It can delete no Secret and no claim.
+# It has no access to the Secrets of this namespace, and can delete no claim.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -14,7 +14,6 @@ rules:
   - {apiGroups: [smeshery.io], resources: [identities], verbs: [list, watch, create, update, patch, delete]}
   - {apiGroups: [smeshery.io], resources: [identitysets, workerpools], verbs: [list, watch]}
   - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, workerpools/status], verbs: [update]}
-  - {apiGroups: [""], resources: [secrets], verbs: [get, list, watch, create, update]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch, create]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
   - {apiGroups: [""], resources: [podtemplates], verbs: [list, watch]}
@@ -26,6 +25,25 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}}
+subjects: {{ toJson $subjects }}
+---
+{{- $keys := include "smeshery.keyNamespace" . }}
+{{- $inKeys := dict "name" (print $name "-keys") "namespace" $keys "labels" $global.labels }}
+# RBAC cannot select Secrets by label or prefix, so those of identities have a namespace. It stays after an uninstall.
+apiVersion: v1
+kind: Namespace
+metadata: {{ dict "name" $keys "labels" $global.labels "annotations" (dict "helm.sh/resource-policy" "keep") | toJson }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{ toJson $inKeys }}
+rules:
+  - {apiGroups: [""], resources: [secrets], verbs: [get, list, watch, create, update]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{ toJson $inKeys }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $inKeys.name }}}
 subjects: {{ toJson $subjects }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,5 +1,6 @@
 {{- if .Values.operator.enabled }}
 {{- $name := printf "smeshery.%s.%s.retain" .Release.Namespace .Release.Name }}
+{{- $keys := include "smeshery.keyNamespace" . }}
 {{- $labels := include "smeshery.selector" (dict "root" . "name" "operator") | fromYaml }}
 {{- /* It stays after an uninstall, like the keys and volumes. */}}
 {{- $metadata := dict "name" $name "labels" $labels "annotations" (dict "helm.sh/resource-policy" "keep") }}
@@ -9,11 +10,12 @@ kind: ValidatingAdmissionPolicy
 metadata: {{ toJson $metadata }}
 spec:
   matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: {{ quote .Release.Namespace }}}}
+    namespaceSelector:
+      matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ list .Release.Namespace $keys | toJson }}}]
     objectSelector: {matchExpressions: [{key: smeshery.io/identity, operator: Exists}]}
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [secrets, persistentvolumeclaims], operations: [DELETE]}]
   validations:
-    - message: "keys and PoST data are not deleted with their namespace; save them, then: kubectl -n {{ .Release.Namespace }} delete secrets,pvc -l smeshery.io/identity"
+    - message: "keys and PoST data are not deleted with their namespace; save them, then: kubectl -n NAMESPACE delete secrets,pvc -l smeshery.io/identity"
       expression: "!(request.userInfo.username in ['system:serviceaccount:kube-system:namespace-controller', 'system:kube-controller-manager'])"
 ---
 apiVersion: admissionregistration.k8s.io/v1

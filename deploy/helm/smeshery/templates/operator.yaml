@@ -6,6 +6,14 @@
 {{- $config := include "smeshery.config" $worker }}
 {{- $_ := set $worker "checksum" (sha256sum $config) }}
 {{- $low := printf "smeshery.%s.%s.low" .Release.Namespace $release }}
+{{- /* Only the public entries of these Secrets, by their paths. Pools report missing ones. */}}
+{{- $certificates := list }}{{ $sources := list }}
+{{- range list (list $v.certificateSecret "tls.crt") (list $v.postServices.caSecret "ca.crt") (list $v.privateAPI.caSecret "ca.crt") (list $v.operator.certificateSecret "tls.crt") (list $v.operator.certificateSecret "ca.crt") | uniq }}
+  {{- if first . }}
+    {{- $certificates = append $certificates (join "/" .) }}
+    {{- $sources = append $sources (dict "secret" (dict "name" (first .) "optional" true "items" (list (dict "key" (last .) "path" (join "/" .))))) }}
+  {{- end }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -23,14 +31,15 @@ spec:
           {{- include "smeshery.container" $c | nindent 10 }}
           args:
             - --namespace={{ .Release.Namespace }}
+            - --key-namespace={{ include "smeshery.keyNamespace" . }}
             - --release={{ $release }}
             - --api={{ $release }}-private-api:9093
             - --ca-cert=/secrets/ca.crt
             - --cert=/secrets/tls.crt
             - --key=/secrets/tls.key
             - --key-transfer-secret-file=/secrets/key-transfer
-            {{- range list $v.certificateSecret $v.postServices.caSecret $v.privateAPI.caSecret $v.operator.certificateSecret | compact | uniq }}
-            - --certificate-secret={{ . }}
+            {{- range $certificates }}
+            - --check-certificate=/certificates/{{ . }}
             {{- end }}
             - --worker-template={{ $release }}-post-workers
             - --opencl-image={{ (include "smeshery.container" (dict "root" . "image" "smeshery-opencl") | fromYaml).image }}
@@ -41,7 +50,9 @@ spec:
           {{- include "smeshery.probes" . | nindent 10 }}
           volumeMounts:
             - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: certificates, mountPath: /certificates, readOnly: true}
       volumes:
+        - {name: certificates, projected: {defaultMode: 0440, sources: {{ toJson $sources }}}}
         - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.operatorSecrets" . | fromYamlArray | toJson }}}}
 ---
 apiVersion: v1

@@ -28,6 +28,9 @@
 {{- if and $v.operator.enabled (not $v.identities.initialize) }}
   {{- fail "operator.enabled requires a pattern in identities.initialize, even one that matches no key file" }}
 {{- end }}
+{{- if and $v.operator.enabled (gt (len (include "smeshery.keyNamespace" .)) 63) }}
+  {{- fail (printf "the namespace of keys would be %s, expected at most 63 characters: use shorter names" (include "smeshery.keyNamespace" .)) }}
+{{- end }}
 {{- if regexMatch "@|password=|user=" (print $v.postgres.url $v.nats.url) }}
   {{- fail "postgres.url and nats.url must have no user or password: each service has its own login" }}
 {{- end }}

@@ -74,12 +74,19 @@ type Client struct {
 	client.Client
 	Events    events.EventRecorder
 	Namespace string
-	Release   api.Release
+	// KeyNamespace has the identities' Secrets. The operator has no access to any others.
+	KeyNamespace string
+	Release      api.Release
 }
 
 // Key returns that of an object in the namespace.
 func (c *Client) Key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: c.Namespace, Name: name}
+}
+
+// SecretKey returns that of an identity's Secret.
+func (c *Client) SecretKey(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: c.KeyNamespace, Name: name}
 }
 
 // Save sets Ready in the conditions of o, and writes its status if it differs from old. With a

@@ -5,4 +5,5 @@
 //   - It confirms a key transfer only for a key that it has just generated (ADR 0025).
 //   - A key is in its Secret before the node gets it.
 //   - Secrets and claims have no owner, and are never deleted. A key's Secret is never changed.
+//   - Secrets are in a namespace of their own, since RBAC cannot select them by label or prefix (ADR 0031).
 package identity

@@ -68,7 +68,7 @@ func (k *keyImport) run(ctx context.Context) (err error) {
 		return k.generate(ctx)
 	}
 	if err != nil {
-		return keyProblem(k.identity, err)
+		return k.keyProblem(k.identity, err)
 	}
 	reply, err := k.send(ctx)
 	if err != nil || reply.Imported {
@@ -88,7 +88,7 @@ func (k *keyImport) generate(ctx context.Context) error {
 		return err
 	}
 	secret := &corev1.Secret{
-		ObjectMeta: retained(k.identity, k.identity.KeySecret()), Immutable: new(true),
+		ObjectMeta: retained(k.identity, k.SecretKey(k.identity.KeySecret())), Immutable: new(true),
 		Data: map[string][]byte{api.KeyEntry: keyfile.Format(key)},
 	}
 	secret.Annotations = map[string]string{api.MovedTo: reply.Ticket}
@@ -103,7 +103,7 @@ func (k *keyImport) bring(ctx context.Context, ticket string) error {
 	i := k.identity
 	key, annotations, err := k.readKey(ctx, i)
 	if err != nil {
-		return keyProblem(i, err)
+		return k.keyProblem(i, err)
 	}
 	recovered := annotations[api.RecoveredTo] == ticket
 	if !recovered && annotations[api.MovedTo] != ticket {
@@ -112,7 +112,7 @@ func (k *keyImport) bring(ctx context.Context, ticket string) error {
 			"another node may sign with this key, which would cancel the identity. Make sure that none does. "+
 				"If the key never signed, or the Secret %s has all that it signed: "+
 				"kubectl -n %s annotate --overwrite secret %s %s=%s; otherwise use %s, which costs up to two epochs",
-			i.RecordsSecret(), i.Namespace, i.KeySecret(), api.MovedTo, ticket, api.RecoveredTo)
+			i.RecordsSecret(), k.KeyNamespace, i.KeySecret(), api.MovedTo, ticket, api.RecoveredTo)
 	}
 	records, err := k.readRecords(ctx, i)
 	if err != nil {

@@ -66,7 +66,7 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 		return fmt.Errorf("store records: %w", err)
 	}
 	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire",
-		"signing ended; no key or claim was deleted, and the Secret %s has the records", i.RecordsSecret())
+		"signing ended; no key or claim was deleted, and the Secret %s has the records", r.SecretKey(i.RecordsSecret()))
 	return nil
 }
 
@@ -96,7 +96,7 @@ func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snaps
 
 // storeRecords retains newer ones that were brought from another node, but never imported.
 func (r *reconciler) storeRecords(ctx context.Context, i *api.Identity, reply *pb.RetireIdentityResponse) error {
-	secret := &corev1.Secret{ObjectMeta: retained(i, i.RecordsSecret())}
+	secret := &corev1.Secret{ObjectMeta: retained(i, r.SecretKey(i.RecordsSecret()))}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, secret, func() error {
 		var stored struct{ Exported time.Time }
 		newer := json.Unmarshal(secret.Data[api.RecordsEntry], &stored) == nil &&

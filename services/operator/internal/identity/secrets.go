@@ -23,8 +23,10 @@ var (
 )
 
 // retained returns the metadata of an object that outlives its identity.
-func retained(i *api.Identity, name string) metav1.ObjectMeta {
-	return metav1.ObjectMeta{Namespace: i.Namespace, Name: name, Labels: map[string]string{api.LabelIdentity: i.Name}}
+func retained(i *api.Identity, key client.ObjectKey) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{api.LabelIdentity: i.Name},
+	}
 }
 
 // identify returns the id in hex. It reads the Secret only until the key is imported.
@@ -43,7 +45,7 @@ func (r *reconciler) readKey(
 	ctx context.Context, i *api.Identity,
 ) (key signing.Key, annotations map[string]string, err error) {
 	var secret corev1.Secret
-	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
+	switch err := r.Get(ctx, r.SecretKey(i.KeySecret()), &secret); {
 	case apierrors.IsNotFound(err):
 		return key, nil, errNoSecret
 	case err != nil:
@@ -57,18 +59,18 @@ func (r *reconciler) readKey(
 
 // retainKey gives the Secret of an imported key the label by which backups find it.
 func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
-	if r.cache.Get(ctx, r.Key(i.KeySecret()), &metav1.PartialObjectMetadata{
+	if r.cache.Get(ctx, r.SecretKey(i.KeySecret()), &metav1.PartialObjectMetadata{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
 	}) == nil {
 		return nil
 	}
 	var secret corev1.Secret
-	switch err := r.Get(ctx, r.Key(i.KeySecret()), &secret); {
+	switch err := r.Get(ctx, r.SecretKey(i.KeySecret()), &secret); {
 	case apierrors.IsNotFound(err):
 		return cluster.Problem("KeyMissing",
 			"the Secret %s was deleted, so backups lack the key; the node still signs. "+
-				"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox", i.KeySecret(),
-			api.KeyEntry, i.Name)
+				"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox",
+			r.SecretKey(i.KeySecret()), api.KeyEntry, i.Name)
 	case err != nil, secret.Labels[api.LabelIdentity] == i.Name:
 		return err
 	}
@@ -78,10 +80,10 @@ func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 
 func keyMissing(err error) bool { return errors.Is(err, errNoSecret) || errors.Is(err, errNoKey) }
 
-func keyProblem(i *api.Identity, err error) error {
+func (r *reconciler) keyProblem(i *api.Identity, err error) error {
 	if keyMissing(err) {
 		return cluster.Problem("KeyMissing", "the Secret %s %v; create it with --from-file=%s=FILE.key",
-			i.KeySecret(), err, api.KeyEntry)
+			r.SecretKey(i.KeySecret()), err, api.KeyEntry)
 	}
 	return err
 }
@@ -89,12 +91,13 @@ func keyProblem(i *api.Identity, err error) error {
 // readRecords returns nil only if there is no such Secret: records must not be overlooked.
 func (r *reconciler) readRecords(ctx context.Context, i *api.Identity) ([]byte, error) {
 	var secret corev1.Secret
-	if err := r.Get(ctx, r.Key(i.RecordsSecret()), &secret); err != nil {
+	if err := r.Get(ctx, r.SecretKey(i.RecordsSecret()), &secret); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
 	if len(secret.Data[api.RecordsEntry]) == 0 {
 		return nil, cluster.Problem("RecordsMissing",
-			"the Secret %s has no records; create it with --from-file=%s=FILE", secret.Name, api.RecordsEntry)
+			"the Secret %s has no records; create it with --from-file=%s=FILE",
+			r.SecretKey(secret.Name), api.RecordsEntry)
 	}
 	return secret.Data[api.RecordsEntry], nil
 }

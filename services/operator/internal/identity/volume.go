@@ -33,7 +33,7 @@ func newClaim(i *api.Identity, unitBytes uint64) *corev1.PersistentVolumeClaim {
 	labels := int64(i.Spec.Units) * int64(unitBytes)
 	// By default ext4 reserves 5 % for root, and uses 2 % itself.
 	mebibytes := (labels+labels/12)>>20 + 64
-	meta := retained(i, i.Claim())
+	meta := retained(i, client.ObjectKey{Namespace: i.Namespace, Name: i.Claim()})
 	meta.Annotations = map[string]string{api.Units: strconv.Itoa(int(i.Spec.Units))}
 	return &corev1.PersistentVolumeClaim{
 		ObjectMeta: meta,

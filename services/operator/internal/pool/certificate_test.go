@@ -2,12 +2,12 @@ package pool
 
 import (
 	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 )
@@ -20,21 +20,20 @@ func TestCertificateProblem(t *testing.T) {
 		require.NoError(t, err)
 		return cert, key
 	}
-	type files = map[string][]byte
-	check := func(f files) error { return certificateProblem(&corev1.Secret{Data: f}, time.Now()) }
+	dir := filepath.Join(t.TempDir(), "tls")
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	check := func(entry string, content ...[]byte) error {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, entry), slices.Concat(content...), 0o600))
+		return certificateProblem(filepath.Join(dir, entry), time.Now())
+	}
 	ca := certtest.New(t)
 	cert, key := read(ca.Issue(t))
-	old, oldKey := read(ca.IssueUntil(t, time.Now().Add(-time.Hour)))
+	old, _ := read(ca.IssueUntil(t, time.Now().Add(-time.Hour)))
 
-	require.NoError(t, check(files{"tls.crt": cert, "tls.key": key}))
-	require.NoError(t, check(files{"ca.crt": slices.Concat(old, cert, old)}))
-	for expected, f := range map[string]files{
-		"needs tls.crt":  {"ca.crt": key},
-		"does not match": {"tls.crt": cert, "tls.key": oldKey},
-		"of the Secret":  {"tls.crt": slices.Concat(old, cert), "tls.key": oldKey},
-		"of ca.crt":      {"ca.crt": old},
-		"of client.crt":  {"tls.crt": cert, "tls.key": key, "client.crt": old},
-	} {
-		require.ErrorContains(t, check(f), expected)
-	}
+	require.ErrorContains(t, certificateProblem(filepath.Join(dir, "ca.crt"), time.Now()), "is missing")
+	require.NoError(t, check("tls.crt", cert))
+	require.NoError(t, check("ca.crt", old, cert, old))
+	require.ErrorContains(t, check("ca.crt", key), "has no certificate")
+	require.ErrorContains(t, check("tls.crt", old, cert), "of tls.crt in the Secret tls is valid only")
+	require.ErrorContains(t, check("ca.crt", old), "of ca.crt in the Secret tls is valid only")
 }

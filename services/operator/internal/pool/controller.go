@@ -31,8 +31,8 @@ type Config struct {
 	OpenCLImage string
 	// LowPriority is a PriorityClass below 0, for workers that give way to proofs.
 	LowPriority string
-	// CertificateSecrets have the node's certificate, or the authorities of its remote clients.
-	CertificateSecrets []string
+	// Certificates are files with the node's certificate, or with the authorities of its remote clients.
+	Certificates []string
 }
 
 type reconciler struct {
@@ -122,7 +122,7 @@ func (p *pass) run(ctx context.Context) error {
 	}
 	capacity := p.checkKubernetesNodes(ctx)
 	return cmp.Or(p.writes.Wait(), p.deleteUnneeded(ctx), cluster.Unavailable(p.snapshot.Available()), capacity,
-		p.checkCertificates(ctx), p.checkNATS())
+		p.checkCertificates(), p.checkNATS())
 }
 
 func (p *pass) checkNATS() error {
