@@ -114,7 +114,7 @@ func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 }
 
 func (f *identityFlags) createKeyFiles(e *env, count int, total bool) error {
-	if err := datadir.CheckOwner(*f.dir); err != nil {
+	if err := datadir.Check(*f.dir); err != nil {
 		return err
 	}
 	names, err := f.newNames(count, total)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/node/datadir"
@@ -33,13 +35,19 @@ node before the node starts.
 DIR is the data directory of a go-spacemesh node of the same network. All its identities are
 imported, with their keys, the records of everything that they signed, and their progress
 towards the next ATX. Stop that node first, and never start it with these keys again. Its
-directory is not changed, and PoST data is not moved, unless flags request it. See "Importing
-from go-spacemesh" in docs/operations.`
+directory is not changed, and PoST data is not moved, unless flags request it. If this node
+has never run, name its network with the settings of smeshery run, such as --preset.
+
+Several directories become one node, which is what go-spacemesh's merge-nodes does. All are
+checked before any is imported. A key that is in several of them gets the records of all.
+See "Importing from go-spacemesh" in docs/operations.`
 
 // moveFlags are the flags for an import from a data directory.
 type moveFlags struct {
 	*identityFlags
-	postDirs                        []string
+	postDirs []string
+	// settings are the flags of smeshery run.
+	settings                        []string
 	post                            string
 	dry, rename, ignoreRun, isOlder bool
 }
@@ -48,7 +56,7 @@ func newMoveFlags(f *identityFlags) *moveFlags {
 	m := &moveFlags{identityFlags: f}
 	f.set.BoolVar(&m.dry, "dry-run", false, "show the plan without changing anything")
 	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
-		"DIR, and ~/post/data)", func(dir string) error {
+		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
 		m.postDirs = append(m.postDirs, dir)
 		return nil
 	})
@@ -60,6 +68,12 @@ func newMoveFlags(f *identityFlags) *moveFlags {
 		"import although a process, which is not the old node, has the databases open")
 	f.set.BoolVar(&m.isOlder, "older-copy", false,
 		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
+	recordSettings(&m.settings).VisitAll(func(s *pflag.Flag) {
+		if f.set.Lookup(s.Name) == nil && s.Name != "data-folder" {
+			s.Hidden = true
+			f.set.AddFlag(s)
+		}
+	})
 	return m
 }
 
@@ -74,6 +88,10 @@ func (m *moveFlags) directoryFlag() string {
 			return name
 		}
 	}
+	if len(m.settings) > 0 {
+		name, _, _ := strings.Cut(m.settings[0][len("--"):], "=")
+		return name
+	}
 	return ""
 }
 
@@ -82,10 +100,10 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	if !slices.Contains([]string{"link", "move", "leave"}, m.post) {
 		return exitError, usagef("--post %s, expected link, move or leave", m.post)
 	}
-	if err := datadir.CheckOwner(*m.dir); err != nil {
+	if err := datadir.Check(*m.dir); err != nil {
 		return exitError, err
 	}
-	cfg, err := m.settings()
+	cfg, err := m.nodeSettings()
 	if err != nil {
 		return exitError, err
 	}
@@ -93,11 +111,7 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	if err != nil {
 		return exitError, err
 	}
-	running, err := importer.Running(m.rest[0])
-	if err != nil {
-		return exitError, err
-	}
-	plan, err := m.read(ctx, cfg, params)
+	plans, err := m.readAll(ctx, cfg, params)
 	if err != nil {
 		return exitError, err
 	}
@@ -105,29 +119,75 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	if err != nil {
 		return exitError, err
 	}
-	m.show(e, plan, keys, &params)
-	for _, r := range running {
-		fmt.Fprintf(e.stdout, "the old node may still be running: %s\n", r)
+	for _, plan := range plans {
+		m.show(e, plan, keys, &params)
 	}
 	switch {
-	case len(running) > 0 && !m.ignoreRun:
+	case !m.ignoreRun && slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
 		return exitError,
 			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
 	case m.dry:
 		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
 		return exitOK, nil
 	}
-	description := fmt.Sprintf("Import %d identities of %.200q", len(plan.Identities), plan.Dir)
+	description := fmt.Sprintf("Import %d identities of %.200q", len(identitiesOf(plans)), strings.Join(m.rest, ", "))
 	return exitOK, m.changeStopped(ctx, description, func(db *store.DB) error {
-		return m.apply(ctx, e, db, cfg, plan, keys)
+		return m.apply(ctx, e, db, cfg, plans, keys)
 	})
 }
 
-func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network.Params) (*importer.Plan, error) {
+// nodeSettings returns the settings with which this node would start.
+func (m *moveFlags) nodeSettings() (*config.Config, error) {
+	cfg, _, err := config.Resolve(config.Input{
+		Path: *m.config, Optional: true, Environ: os.Environ(), Args: append(m.settings, "--data-dir", *m.dir),
+	})
+	if err != nil {
+		return nil, errUsage{err}
+	}
+	return asStarted(cfg)
+}
+
+func (m *moveFlags) readAll(
+	ctx context.Context, cfg *config.Config, params network.Params,
+) (plans []*importer.Plan, err error) {
+	var seen []fs.FileInfo
+	for _, dir := range m.rest {
+		switch info, err := os.Stat(dir); {
+		case err != nil:
+			return nil, err
+		case !info.IsDir():
+			return nil, usagef("%s is a file; only directories are imported together", dir)
+		case slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
+			return nil, usagef("%s is named twice", dir)
+		default:
+			seen = append(seen, info)
+		}
+		plan, err := m.read(ctx, dir, cfg, params)
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, plan)
+	}
+	importer.Unite(plans)
+	return plans, nil
+}
+
+func identitiesOf(plans []*importer.Plan) (all []*importer.Identity) {
+	for _, p := range plans {
+		all = append(all, p.Identities...)
+	}
+	return all
+}
+
+func (m *moveFlags) read(
+	ctx context.Context, old string, cfg *config.Config, params network.Params,
+) (*importer.Plan, error) {
 	dirs := m.postDirs
 	if dirs == nil {
 		home, _ := os.UserHomeDir()
-		for _, dir := range []string{filepath.Join(m.rest[0], "post"), filepath.Join(home, "post", "data")} {
+		for _, dir := range []string{
+			filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data"),
+		} {
 			if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
 				dirs = append(dirs, dir)
 			}
@@ -151,45 +211,23 @@ func (m *moveFlags) read(ctx context.Context, cfg *config.Config, params network
 		}
 	}
 	return importer.Read(ctx, importer.Options{
-		Dir: m.rest[0], Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(),
+		Dir: old, Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(),
 		Older: m.isOlder, PostDirs: dirs,
 	})
 }
 
-// postDir is the directory in which the node's post-worker expects PoST data.
-func (m *moveFlags) postDir(cfg *config.Config) string {
-	if cfg.IsSet("smeshing.smeshing-opts.smeshing-opts-datadir") {
-		return cfg.Smeshing.Opts.DataDir
-	}
-	return filepath.Join(*m.dir, config.PostDir)
-}
-
 // apply imports signing records, then PoST data, then keys. Each step can be repeated.
 func (m *moveFlags) apply(
-	ctx context.Context, e *env, db *store.DB, cfg *config.Config, plan *importer.Plan, keys *importer.Keys,
+	ctx context.Context, e *env, db *store.DB, cfg *config.Config, plans []*importer.Plan, keys *importer.Keys,
 ) error {
-	var all []*activation.Records
-	for _, i := range plan.Identities {
-		all = append(all, i.Records)
-	}
-	atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
-		found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
-		return err == nil && len(found) > 0
-	})
+	waiting, err := importRecords(ctx, e, db, plans)
 	if err != nil {
 		return err
 	}
-	if atxs > 0 {
-		fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n",
-			atxs)
-	}
-	waiting, err := activation.ImportIdentities(ctx, db, all...)
-	if err != nil {
-		return err
-	}
-	for _, i := range plan.Identities {
+	all := identitiesOf(plans)
+	for _, i := range all {
 		if i.Data != nil && i.Data.Stored.Complete && m.post != "leave" {
-			if err := i.Data.Use(m.postDir(cfg), m.post == "move"); err != nil {
+			if err := i.Data.Use(cfg.Smeshing.Opts.DataDir, m.post == "move"); err != nil {
 				return fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
 			}
 		}
@@ -197,23 +235,45 @@ func (m *moveFlags) apply(
 			return fmt.Errorf("%w; repeat the same command to resume", err)
 		}
 		if slices.Contains(waiting, i.Key.NodeID()) {
-			fmt.Fprintf(e.stdout, "%s builds no ATX until this node has synced its last one\n", i.Name)
+			fmt.Fprintf(e.stdout, "%s builds no ATX until this node has synced its last one\n", keys.NameFor(i))
 		}
 	}
-	fmt.Fprintf(e.stdout, "imported %d identities; this node uses them after its next start\n", len(plan.Identities))
+	fmt.Fprintf(e.stdout, "imported %d identities; this node uses them after its next start\n", len(all))
+	old := strings.Join(m.rest, ", ")
 	if !m.rename {
-		fmt.Fprintf(e.stdout,
-			"never start the old node with them again: run the same command with --rename-keys, or delete %s\n",
-			filepath.Join(plan.Dir, "identities"))
+		fmt.Fprintf(e.stdout, "never start an old node with them again: "+
+			"run the same command with --rename-keys, or delete the directory identities in %s\n", old)
 		return nil
 	}
-	for _, i := range plan.Identities {
-		if err := i.RenameKey(plan.Dir); err != nil {
+	for _, i := range all {
+		if err := i.RenameKey(); err != nil {
 			return err
 		}
 	}
-	fmt.Fprintf(e.stdout, "renamed the keys in %s to *.key.moved\n", plan.Dir)
+	fmt.Fprintf(e.stdout, "renamed the keys in %s to *.key.moved\n", old)
 	return nil
+}
+
+// importRecords imports those of all plans in one transaction, and returns the identities that lack their last ATX.
+func importRecords(ctx context.Context, e *env, db *store.DB, plans []*importer.Plan) ([]wire.NodeID, error) {
+	for _, plan := range plans {
+		atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
+			found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
+			return err == nil && len(found) > 0
+		})
+		if err != nil {
+			return nil, err
+		}
+		if atxs > 0 {
+			fmt.Fprintf(e.stdout, "copied %d ATXs that this node does not have; they are validated at its next start\n",
+				atxs)
+		}
+	}
+	var all []*activation.Records
+	for _, i := range identitiesOf(plans) {
+		all = append(all, i.Records)
+	}
+	return activation.ImportIdentities(ctx, db, all...)
 }
 
 // show prints the plan.
@@ -224,6 +284,9 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 	fmt.Fprintf(e.stdout, "%s: recorded up to layer %d of %s\n", plan.Dir, plan.Recorded, at(plan.Recorded))
 	for _, n := range plan.Notes {
 		fmt.Fprintf(e.stdout, "  %s\n", n)
+	}
+	for _, r := range plan.Running {
+		fmt.Fprintf(e.stdout, "  the old node may still be running: %s\n", r)
 	}
 	if path, runs := importer.OnThisMachine(); runs {
 		fmt.Fprintf(e.stdout,
@@ -239,6 +302,12 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 			line("cancelled", "the network has a malfeasance proof; this identity can never earn rewards again")
 		}
 		line("key", "%s", filepath.Join(m.keys(), keys.NameFor(i)))
+		for _, other := range i.Copies {
+			line("also in", "%s, whose records are added", other.Dir)
+		}
+		if i.Conflict != "" {
+			line("conflict", "its nodes signed different messages for %s, so the network may cancel it", i.Conflict)
+		}
 		if i.Last == nil {
 			line("last ATX", "none")
 		} else {

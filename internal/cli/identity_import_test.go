@@ -13,8 +13,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -126,6 +128,32 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.EqualValues(t, 3, records.LastATX.PublishEpoch)
 	require.Equal(t, int64(1), records.Progress.Data.Units)
 	require.Contains(t, identity(exitError, "import", file, "--dry-run"), "--dry-run is for the data directory")
+}
+
+func TestIdentityImport_SeveralDirectories(t *testing.T) {
+	t.Parallel()
+	dir, params := t.TempDir(), network.Testnet()
+	flags := commandsOf(t, "--preset", "testnet", "--data-dir", dir, "--rename-keys",
+		"--database", storetest.URL(t, node.Schemas()...))
+	command := func(code int, dirs ...string) string {
+		return flags(code, append([]string{"identity", "import"}, dirs...)...)
+	}
+	first, key, _ := formerNode(t, &params, keyfile.LocalName)
+	second := t.TempDir()
+	sourcetest.WriteNode(t, second, params.Genesis, keyfile.Identity{Name: "copy.key", Key: key},
+		keyfile.Identity{Name: keyfile.LocalName, Key: signing.NewKey([32]byte{8})})
+	foreign, _, _ := formerNode(t, new(network.Mainnet()), keyfile.LocalName)
+
+	require.Contains(t, command(exitError, second, first, foreign), "another network")
+	require.Contains(t, command(exitError, first, first+"/."), "named twice")
+	require.Empty(t, filesIn(t, dir))
+
+	text := command(exitOK, second, first)
+	require.Regexp(t, `also in +`+second+`.*\n(?s:.*)signed +1 atx\n`, text)
+	require.Contains(t, text, "imported 2 identities")
+	require.Equal(t, []string{"local-2.key", "local.key"}, filesIn(t, filepath.Join(dir, keyfile.Dir)))
+	require.Equal(t, []string{"copy.key.moved", "local.key.moved"}, filesIn(t, filepath.Join(second, keyfile.Dir)))
+	require.Equal(t, []string{"local.key.moved"}, filesIn(t, filepath.Join(first, keyfile.Dir)))
 }
 
 // --post=move moves PoST data; --post=leave leaves it to a post-service.

@@ -114,18 +114,18 @@ func isNew(path string) error {
 }
 
 func identityImport(e *env) *cobra.Command {
-	f := newIdentityFlags("import FILE|DIR [flags]", "import an identity, or all identities of a go-spacemesh node",
+	f := newIdentityFlags("import FILE|DIR... [flags]", "import an identity, or all identities of go-spacemesh nodes",
 		importText).withDatabase()
 	m := newMoveFlags(f)
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if err := f.parse(args, 1, 1); err != nil {
+		if err := f.parse(args, 1, -1); err != nil {
 			return exitError, err
 		}
 		st, err := os.Stat(f.rest[0])
 		if err != nil {
 			return exitError, err
 		}
-		if st.IsDir() {
+		if st.IsDir() || len(f.rest) > 1 {
 			return m.run(ctx, e)
 		}
 		if name := m.directoryFlag(); name != "" {

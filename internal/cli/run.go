@@ -43,6 +43,9 @@ func wholeNode(cfg *config.Config) bool {
 }
 
 func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
+	if err := refuseGoSpacemesh(cfg, e.args); err != nil {
+		return exitError, err
+	}
 	if wholeNode(cfg) {
 		return prepareNode(ctx, e, cfg)
 	}

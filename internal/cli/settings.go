@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/node"
@@ -38,6 +39,31 @@ func (e *env) configured(
 		}
 		return run(ctx, cfg)
 	})
+}
+
+// recordSettings returns the flags of all settings. Each one that is parsed is appended to args as --NAME=VALUE.
+func recordSettings(args *[]string) *pflag.FlagSet {
+	set := config.Flags()
+	set.VisitAll(func(f *pflag.Flag) {
+		r := recorded{Value: f.Value, name: f.Name, args: args}
+		if f.Name == "post-dir" { // identity import has another flag of that name
+			r.name = "smeshing-opts-datadir"
+		}
+		f.Value = r
+	})
+	return set
+}
+
+type recorded struct {
+	pflag.Value
+	name string
+	args *[]string
+}
+
+// Set implements pflag.Value.
+func (r recorded) Set(text string) error {
+	*r.args = append(*r.args, "--"+r.name+"="+text)
+	return nil
 }
 
 func completePresets(c *cobra.Command, more ...string) {

@@ -40,6 +40,9 @@ func standaloneCommand(e *env) *cobra.Command {
 }
 
 func prepareStandalone(ctx context.Context, e *env, cfg *config.Config) (int, error) {
+	if err := refuseGoSpacemesh(cfg, e.args); err != nil {
+		return exitError, err
+	}
 	if !cfg.Smeshing.Start {
 		return exitError, usagef("--smeshing-start=false: a network without smeshing identities makes no blocks")
 	}

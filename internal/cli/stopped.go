@@ -24,7 +24,7 @@ func reachDatabase(ctx context.Context, url, dir string) (_ string, stop func(),
 	if url != "" {
 		return url, func() {}, nil
 	}
-	if err := datadir.CheckOwner(dir); err != nil {
+	if err := datadir.Check(dir); err != nil {
 		return "", nil, err
 	}
 	server, err := postgres.Start(ctx, postgres.Config{Dir: filepath.Join(dir, "postgres")})

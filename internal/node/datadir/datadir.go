@@ -89,7 +89,7 @@ func Prepare(
 			p.Close()
 		}
 	}()
-	if err := CheckOwner(path); err != nil {
+	if err := Check(path); err != nil {
 		return nil, err
 	}
 	for _, step := range []func() error{p.acquireLock, p.network, p.coinbase, p.identities, p.check, p.write} {

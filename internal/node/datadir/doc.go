@@ -11,6 +11,7 @@
 //
 // Invariants:
 //   - Nothing is written before all settings were checked.
+//   - Nothing is written in the data directory of a go-spacemesh node, and no key is taken from one.
 //   - network.json is written last, atomically: without it the next start creates a network
 //     again, with the existing keys and wallet.
 //   - Key files and wallets are never overwritten or removed.

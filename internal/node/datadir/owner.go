@@ -14,9 +14,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
-// CheckOwner refuses root in the data directory of another user, who could not read the
+// checkOwner refuses root in the data directory of another user, who could not read the
 // files that root writes.
-func CheckOwner(dir string) error {
+func checkOwner(dir string) error {
 	if os.Geteuid() != 0 {
 		return nil
 	}

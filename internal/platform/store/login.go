@@ -48,8 +48,11 @@ func hasUser(conn string) bool {
 	return err == nil && (u.User.Username() != "" || u.Query().Get("user") != "")
 }
 
-// withUser adds a user to a connection string without one.
-func withUser(conn, user string) string {
+// WithUser adds a user to a connection string, unless it has one.
+func WithUser(conn, user string) string {
+	if hasUser(conn) {
+		return conn
+	}
 	if !isURL(conn) {
 		return conn + " user=" + user
 	}

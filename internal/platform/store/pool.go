@@ -52,8 +52,8 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, err
 	}
 	url := cfg.URL
-	if role != "" && !hasUser(url) {
-		url = withUser(url, role)
+	if role != "" {
+		url = WithUser(url, role)
 	}
 	pc, err := pgxpool.ParseConfig(url)
 	if err != nil {

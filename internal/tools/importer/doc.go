@@ -1,7 +1,7 @@
 // Package importer imports the identities of a go-spacemesh node from its data directory:
 // keys, signing records, progress towards the next ATX, and PoST data.
 //
-//	Read ─► Plan, for the operator to check ─► activation.ImportIdentities (one transaction) ─► Place
+//	Read (each directory) ─► Unite ─► activation.ImportIdentities (one transaction) ─► Place
 //
 // Invariants:
 //   - The old directory is only read. Its keys are renamed if the operator requests it, and

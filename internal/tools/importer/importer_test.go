@@ -299,7 +299,7 @@ func TestRead_ReturnsErrors(t *testing.T) {
 		},
 		"they were imported already": func(o *old) {
 			for _, i := range []*importer.Identity{o.plan(0, false)} {
-				require.NoError(o.t, i.RenameKey(o.dir))
+				require.NoError(o.t, i.RenameKey())
 			}
 		},
 	} {
@@ -330,11 +330,11 @@ func TestRead_OtherSchemas(t *testing.T) {
 	require.NotNil(t, p.Identities[0].Records.Progress.InitialPost)
 }
 
-func TestRunning_FindsProcessWithOpenDatabase(t *testing.T) {
+func TestRead_FindsProcessWithOpenDatabase(t *testing.T) {
 	o := newOld(t)
-	found, err := importer.Running(o.dir)
+	p, err := o.read(0, false)
 	require.NoError(t, err)
-	require.Empty(t, found)
+	require.Empty(t, p.Running)
 	f, err := os.Open(filepath.Join(o.dir, source.StateFile))
 	require.NoError(t, err)
 	defer f.Close()
@@ -343,10 +343,10 @@ func TestRunning_FindsProcessWithOpenDatabase(t *testing.T) {
 	in, err := holder.StdinPipe()
 	require.NoError(t, err)
 	require.NoError(t, holder.Start())
-	found, err = importer.Running(o.dir)
+	p, err = o.read(0, false)
 	require.NoError(t, err)
-	require.Len(t, found, 1)
-	require.Contains(t, found[0], "has the databases open")
+	require.Len(t, p.Running, 1)
+	require.Contains(t, p.Running[0], "has the databases open")
 	require.NoError(t, in.Close())
 	require.NoError(t, holder.Wait())
 }

@@ -59,12 +59,17 @@ func (k *Keys) Place(i *Identity) error {
 	return err
 }
 
-// RenameKey renames the key in the old directory, so that the old node cannot use it by
+// RenameKey renames the key in the old directories, so that no old node can use it by
 // mistake.
-func (i *Identity) RenameKey(dir string) error {
-	path := filepath.Join(dir, keyfile.Dir, i.Name)
-	if _, err := os.Lstat(path + movedSuffix); err == nil {
-		return fmt.Errorf("%s exists; rename %s manually", path+movedSuffix, i.Name)
+func (i *Identity) RenameKey() error {
+	for _, c := range append([]*Identity{i}, i.Copies...) {
+		path := filepath.Join(c.Dir, keyfile.Dir, c.Name)
+		if _, err := os.Lstat(path + movedSuffix); err == nil {
+			return fmt.Errorf("%s exists; rename %s manually", path+movedSuffix, c.Name)
+		}
+		if err := os.Rename(path, path+movedSuffix); err != nil {
+			return err
+		}
 	}
-	return os.Rename(path, path+movedSuffix)
+	return nil
 }

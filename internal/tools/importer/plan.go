@@ -40,6 +40,8 @@ type Plan struct {
 	Dir string
 	// Notes are warnings that concern all identities.
 	Notes []string
+	// Running is the evidence that a node still uses the directory.
+	Running []string
 	// Recorded is the last layer in the databases.
 	Recorded wire.LayerID
 	// Layer and Epoch are the last quarantined ones.
@@ -52,10 +54,10 @@ type Plan struct {
 
 // Identity is an identity to import.
 type Identity struct {
-	// Name is the name of its key file.
-	Name    string
-	Key     signing.Key
-	Records *activation.Records
+	// Dir is the old node's data directory, Name the name of the key file there.
+	Dir, Name string
+	Key       signing.Key
+	Records   *activation.Records
 	// Last is the latest ATX; nil if there is none.
 	Last *source.ATX
 	// first is the initial ATX, with the commitment.
@@ -72,6 +74,10 @@ type Identity struct {
 	Data *Data
 	// Missing lists what the identity needs to continue.
 	Missing []string
+	// Copies are the same key in other directories; see Unite.
+	Copies []*Identity
+	// Conflict is a slot for which two of them signed different messages; empty if there is none.
+	Conflict string
 }
 
 // ErrOtherNetwork is returned for a directory of another network.
@@ -104,6 +110,10 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 		}
 		return nil, fmt.Errorf("%s: %w", o.Dir, err)
 	}
+	running, err := findRunning(o.Dir)
+	if err != nil {
+		return nil, err
+	}
 	old, err := source.OpenNode(ctx, o.Dir)
 	if err != nil {
 		return nil, err
@@ -115,11 +125,13 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	}
 	genesis := o.Network.Genesis.ID()
 	clock := o.Network.Clock()
-	p := &Plan{Dir: o.Dir, network: o.Network, Notes: old.Notes, Layer: clock.LayerAt(o.Now.Add(clockOffset))}
-	p.Epoch = o.Network.Epoch(p.Layer)
+	p := &Plan{Dir: o.Dir, network: o.Network, Notes: old.Notes, Running: running}
 	if p.Recorded, err = old.LastLayer(ctx); err != nil {
 		return nil, err
 	}
+	// This machine's clock may be behind that of the old node.
+	p.Layer = max(p.Recorded, clock.LayerAt(o.Now.Add(clockOffset)))
+	p.Epoch = o.Network.Epoch(p.Layer)
 	r := &reader{
 		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),
 		verifier: signing.NewVerifier(genesis[:]), coinbase: o.Coinbase,
@@ -142,7 +154,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 // without a record.
 func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
 	id := k.Key.NodeID()
-	i := &Identity{Name: k.Name, Key: k.Key, Records: &activation.Records{Identity: id}}
+	i := &Identity{Dir: r.Dir, Name: k.Name, Key: k.Key, Records: &activation.Records{Identity: id}}
 	s := &signed{verifier: r.verifier, doc: i.Records}
 	atxs, err := r.node.ATXs(ctx, id)
 	if err != nil {

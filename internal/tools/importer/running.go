@@ -14,10 +14,10 @@ import (
 	"github.com/smeshery/smeshery/internal/tools/source"
 )
 
-// Running lists evidence that a node still uses a data directory: processes that have its
+// findRunning lists evidence that a node still uses a data directory: processes that have its
 // databases open, according to /proc, and locks on them, which also show processes in
 // containers. This process must not have the databases open.
-func Running(dir string) ([]string, error) {
+func findRunning(dir string) ([]string, error) {
 	var files []fs.FileInfo
 	var found []string
 	for _, name := range []string{source.LocalFile, source.StateFile} {
