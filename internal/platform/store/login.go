@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -60,9 +61,7 @@ func WithUser(conn, user string) string {
 	if err != nil {
 		return conn // pgx returns the error
 	}
-	q := u.Query()
-	q.Set("user", user)
-	u.RawQuery = q.Encode()
+	u.RawQuery = strings.Join(append(parametersWithout(u, "user"), "user="+user), "&")
 	return u.String()
 }
 
@@ -73,11 +72,17 @@ func WithoutUser(conn string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("database url: %w", err)
 	}
-	q := u.Query()
-	q.Del("user")
-	q.Del("password")
-	u.User, u.RawQuery = nil, q.Encode()
+	u.User, u.RawQuery = nil, strings.Join(parametersWithout(u, "user", "password"), "&")
 	return u.String(), nil
+}
+
+// parametersWithout returns the other parameters as they are written. url.Values would write a space as +, which
+// clients of Postgres do not read as one.
+func parametersWithout(u *url.URL, names ...string) []string {
+	return slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(parameter string) bool {
+		name, _, _ := strings.Cut(parameter, "=")
+		return name == "" || slices.Contains(names, name)
+	})
 }
 
 func isURL(conn string) bool {

@@ -185,7 +185,8 @@ func (s *Server) URL(database string) string { return urlOf(s.socket, database) 
 
 func urlOf(socket, database string) string {
 	q := url.Values{"host": {socket}, "user": {superuser}}
-	return "postgres:///" + url.PathEscape(database) + "?" + q.Encode()
+	// Clients of Postgres do not read + as a space.
+	return "postgres:///" + url.PathEscape(database) + "?" + strings.ReplaceAll(q.Encode(), "+", "%20")
 }
 
 // Database returns the name of the database.
