@@ -14,7 +14,8 @@
 // Invariants:
 //   - An object that no peer has is requested from each peer at most once.
 //   - Received bytes count against Config.Memory until their owner has validated them.
-//     Responses above it fail.
+//     A response above it is dropped and requested again later. Its objects fail only if it cannot
+//     fit beside those that wait for their dependencies.
 //   - Dependencies are fetched up to a maximum depth and number. No request waits for the place of
 //     another, so that objects which depend on each other cannot block.
 //   - Work for a hash ends when its last caller leaves.

@@ -63,11 +63,10 @@ type Deps struct {
 
 // Fetcher fetches objects while Run runs.
 type Fetcher struct {
-	cfg   Config
-	deps  Deps
-	peers *peers
-	// memory is held by received objects until they are validated.
-	memory   *semaphore.Weighted
+	cfg      Config
+	deps     Deps
+	peers    *peers
+	memory   *memory
 	requests *semaphore.Weighted
 	queued   chan struct{} // some hashes wait
 	full     chan struct{} // they wait for no others
@@ -97,8 +96,9 @@ func New(cfg Config, deps Deps) *Fetcher {
 	}
 	f := &Fetcher{
 		cfg: cfg, deps: deps, peers: newPeers(deps.Network),
-		memory: semaphore.NewWeighted(cfg.Memory), requests: semaphore.NewWeighted(maxRequests),
-		queued: make(chan struct{}, 1), full: make(chan struct{}, 1),
+		requests: semaphore.NewWeighted(maxRequests),
+		memory:   &memory{Weighted: semaphore.NewWeighted(cfg.Memory), limit: cfg.Memory},
+		queued:   make(chan struct{}, 1), full: make(chan struct{}, 1),
 		queue: fetch.NewQueue(cfg.Queue), objects: make(map[wire.Hash32]*object),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())

@@ -1,9 +1,11 @@
 package fetching_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -151,7 +153,17 @@ func TestFetch_CycleEndsWithDeadline(t *testing.T) {
 	defer cancel()
 	reply := w.Fetch(ctx, wire.HintATX, contract.FetchRequest{Hashes: []wire.Hash32{{1}}})
 	require.Equal(t, []contract.FetchOutcome{failed}, reply.Outcomes)
-	require.NoError(t, ctx.Err(), "the reply comes before the deadline")
+}
+
+func TestFetch_RepliesBeforeDeadline(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		idle := fetching.New(fetching.Config{}, fetching.Deps{Finished: func(wire.Hint, contract.FetchOutcome) {}})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		reply := idle.Fetch(ctx, wire.HintATX, contract.FetchRequest{Hashes: []wire.Hash32{{1}}})
+		require.Equal(t, []contract.FetchOutcome{failed}, reply.Outcomes)
+		require.NoError(t, ctx.Err())
+	})
 }
 
 func TestFetch_EndsWithItsLastCaller(t *testing.T) {
@@ -186,6 +198,40 @@ func TestFetch_ManyObjectsWithBoundedMemory(t *testing.T) {
 		require.Equal(t, stored, outcome, "object %d", i)
 	}
 	require.Len(t, w.owner.stored, count)
+}
+
+// It is no fault of a peer that the owner is slow.
+func TestFetch_WaitsForMemory(t *testing.T) {
+	w := start(t, fetching.Config{Memory: 1500, RetryDelay: time.Millisecond})
+	a, b := wire.Hash32{1}, wire.Hash32{2}
+	validating, proceed := make(chan struct{}, 2), make(chan struct{})
+	w.owner.validate = func(contract.FetchedObject) validation.Result {
+		validating <- struct{}{}
+		select {
+		case <-proceed:
+		case <-t.Context().Done():
+		}
+		return validation.Result{Action: validation.Accept}
+	}
+	p := w.join(1, having(string(make([]byte, 1000)), a, b), false)
+	outcomes := make(chan contract.FetchOutcome, 2)
+	go func() { outcomes <- w.fetchATXs(nil, a)[0] }()
+	<-validating
+	go func() { outcomes <- w.fetchATXs(nil, b)[0] }()
+	require.Eventually(t, func() bool { return len(p.requests()) > 20 || len(outcomes) > 0 }, patience, tick)
+	close(proceed)
+	require.Equal(t, []contract.FetchOutcome{stored, stored}, []contract.FetchOutcome{<-outcomes, <-outcomes})
+}
+
+func TestFetch_DoesNotWaitForMemoryInVain(t *testing.T) {
+	w := start(t, fetching.Config{Memory: 1500, RetryDelay: time.Millisecond})
+	w.owner.refersTo(wire.HintATX)
+	w.join(1, &store{blobs: map[wire.Hash32][]byte{
+		{1}: bytes.Repeat([]byte{2}, 1000), {2}: make([]byte, 1000), {3}: make([]byte, 2000),
+	}}, false)
+	require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs(nil, wire.Hash32{3}), "it never fits")
+	require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs(nil, wire.Hash32{1}), "nor does its dependency")
+	require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs(nil, wire.Hash32{2}))
 }
 
 func TestLists_OfPeers(t *testing.T) {

@@ -46,6 +46,7 @@ type object struct {
 	callers int
 	absent  map[peer.ID]bool // peers that do not have it, or sent an invalid one
 	failed  map[peer.ID]bool // peers whose last request failed
+	crowded bool             // one of those requests failed with errCrowded
 }
 
 // join returns the object for a hash, which the caller must leave. It is nil for a
@@ -131,7 +132,7 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 
 // download queues the hash until a peer has sent the object. ok is false if no peer has it.
 func (f *Fetcher) download(ctx context.Context, o *object) (d delivery, ok bool) {
-	for range maxRounds {
+	for rounds := 0; rounds < maxRounds; {
 		f.enqueue(o)
 		select {
 		case d := <-o.deliveries:
@@ -141,11 +142,12 @@ func (f *Fetcher) download(ctx context.Context, o *object) (d delivery, ok bool)
 		case <-ctx.Done():
 			return delivery{}, false
 		}
-		if !f.mayRetry(o) {
+		retry, crowded := f.mayRetry(o)
+		if !retry || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
 			return delivery{}, false
 		}
-		if actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
-			return delivery{}, false
+		if !crowded { // a slow owner is no reason to give up
+			rounds++
 		}
 	}
 	return delivery{}, false
@@ -164,13 +166,15 @@ func (f *Fetcher) enqueue(o *object) {
 	signal(f.queued)
 }
 
-// mayRetry reports whether some requests failed, and allows to send them again.
-func (f *Fetcher) mayRetry(o *object) bool {
+// mayRetry reports whether some requests failed, and whether one had to wait for memory. It allows
+// to send them again.
+func (f *Fetcher) mayRetry(o *object) (retry, crowded bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	retry := len(o.failed) > 0
+	retry, crowded = len(o.failed) > 0, o.crowded
 	clear(o.failed)
-	return retry
+	o.crowded = false
+	return retry, crowded
 }
 
 // deliver passes an object on. If a late response has brought a second copy, it is dropped.

@@ -6,8 +6,6 @@ import (
 	"io"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -16,10 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var (
-	errSlow   = errors.New("peer is too slow")
-	errMemory = errors.New("too many received bytes are not validated yet")
-)
+var errSlow = errors.New("peer is too slow")
 
 // flush sends the queued hashes to peers.
 func (f *Fetcher) flush() {
@@ -46,7 +41,7 @@ func (f *Fetcher) request(ctx context.Context, b *fetch.Batch) {
 	items, size, err := f.askBatch(ctx, b)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.exclude(b, err == nil)
+	f.exclude(b, err)
 	received := f.queue.Receive(b, items, noneStored)
 	signal(f.queued) // the response may lack some
 	for _, d := range received.Deliver {
@@ -80,14 +75,15 @@ func (f *Fetcher) askBatch(ctx context.Context, b *fetch.Batch) (items []wire.Re
 }
 
 // exclude has the hashes of a batch requested from others, if the response lacks them.
-func (f *Fetcher) exclude(b *fetch.Batch, replied bool) {
+func (f *Fetcher) exclude(b *fetch.Batch, err error) {
 	for _, m := range b.Request.Requests {
 		switch o := f.objects[m.Hash]; {
 		case o == nil:
-		case replied:
+		case err == nil:
 			o.absent[b.Peer] = true
 		default:
 			o.failed[b.Peer] = true
+			o.crowded = o.crowded || errors.Is(err, errCrowded)
 		}
 	}
 }
@@ -125,7 +121,7 @@ type response struct {
 	stream  io.Reader
 	timer   *time.Timer
 	timeout time.Duration
-	memory  *semaphore.Weighted
+	memory  *memory
 	size    int64
 }
 
@@ -136,8 +132,8 @@ func (r *response) Read(p []byte) (int, error) {
 		return n, err
 	}
 	r.timer.Reset(r.timeout)
-	if !r.memory.TryAcquire(int64(n)) {
-		return 0, errMemory
+	if err := r.memory.grow(r.size, int64(n)); err != nil {
+		return 0, err
 	}
 	r.size += int64(n)
 	return n, err

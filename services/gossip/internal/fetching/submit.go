@@ -28,7 +28,7 @@ const (
 // submit has the owner validate and store an object.
 func (f *Fetcher) submit(ctx context.Context, o *object, d delivery) (validation.Result, error) {
 	object := contract.FetchedObject{Peer: d.peer.String(), Hash: o.hash, Body: d.data}
-	r, err := f.complete(ctx, d.peer, o.depth, func() (validation.Result, error) {
+	r, err := f.complete(ctx, d.peer, o.depth, int64(len(d.data)), func() (validation.Result, error) {
 		return f.validate(ctx, o.kind, object)
 	})
 	if err != nil && ctx.Err() == nil {
@@ -61,17 +61,21 @@ func (f *Fetcher) Complete(
 	ctx context.Context, sender string, validate func() (validation.Result, error),
 ) (validation.Result, error) {
 	id, _ := peer.ParseID(sender) // without a valid id, others are asked
-	return f.complete(ctx, id, 0, validate)
+	return f.complete(ctx, id, 0, 0, validate)
 }
 
+// complete is Complete for a message that holds size bytes of f.memory.
 func (f *Fetcher) complete(
-	ctx context.Context, sender peer.ID, depth int, validate func() (validation.Result, error),
+	ctx context.Context, sender peer.ID, depth int, size int64, validate func() (validation.Result, error),
 ) (r validation.Result, err error) {
 	for range maxValidations {
 		if r, err = validate(); err != nil || len(r.Missing) == 0 {
 			return r, err
 		}
-		switch f.dependencies(ctx, sender, depth+1, r.Missing) {
+		f.memory.pinned.Add(size)
+		outcome := f.dependencies(ctx, sender, depth+1, r.Missing)
+		f.memory.pinned.Add(-size)
+		switch outcome {
 		case contract.FetchFailed:
 			return r, nil
 		case contract.FetchRejected:

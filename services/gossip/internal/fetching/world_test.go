@@ -69,7 +69,8 @@ func (s *store) Parts(_ wire.Hint, keys []wire.Hash32, offset, length int) (map[
 // node is a peer, with the hashes that it was asked for.
 type node struct {
 	*gossiptest.Node
-	id peer.ID
+	id   peer.ID
+	slow bool
 
 	mu    sync.Mutex
 	asked []wire.Hash32
@@ -122,6 +123,7 @@ type world struct {
 
 	mu       sync.Mutex
 	outcomes map[contract.FetchOutcome]int
+	nodes    sync.Map // by the text of their id
 }
 
 func start(t *testing.T, cfg fetching.Config) *world {
@@ -149,10 +151,27 @@ func start(t *testing.T, cfg fetching.Config) *world {
 	w.run(func(ctx context.Context) error { return w.network.Run(ctx, gossip.Handlers{}) })
 	w.Fetcher = fetching.New(cfg, fetching.Deps{
 		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler),
-		Network: w.network, Finished: w.finished,
+		Network: wires{w.network, &w.nodes}, Finished: w.finished,
 	})
 	w.run(w.Run)
 	return w
+}
+
+// wires is a network in which only slow peers time out, however slow the machine is.
+type wires struct {
+	*gossiptest.Node
+	nodes *sync.Map
+}
+
+func (w wires) Request(ctx context.Context, to, protocol string, request []byte, read func(io.Reader) error) error {
+	if n, ok := w.nodes.Load(to); ok {
+		p := n.(*node)
+		if p.record(protocol, request); p.slow {
+			<-ctx.Done()
+			return ctx.Err()
+		}
+	}
+	return w.Node.Request(context.WithoutCancel(ctx), to, protocol, request, read)
 }
 
 func (w *world) finished(_ wire.Hint, outcome contract.FetchOutcome) {
@@ -176,16 +195,12 @@ func identity(n byte) peer.ID { return peer.IDFromKey([32]byte{n}) }
 
 // join connects a peer. If slow is set, it never replies.
 func (w *world) join(n byte, s *store, slow bool) *node {
-	p := &node{Node: w.hub.Join(identity(n).String()), id: identity(n)}
+	p := &node{Node: w.hub.Join(identity(n).String()), id: identity(n), slow: slow}
+	w.nodes.Store(p.id.String(), p)
 	server := fetch.Server{Store: s, Streaming: true}
 	handlers := gossip.Handlers{Serve: make(map[string]gossip.ServeFunc)}
 	for _, protocol := range fetch.Protocols() {
-		handlers.Serve[protocol] = func(ctx context.Context, _ string, request []byte, response io.Writer) error {
-			p.record(protocol, request)
-			if slow {
-				<-ctx.Done()
-				return ctx.Err()
-			}
+		handlers.Serve[protocol] = func(_ context.Context, _ string, request []byte, response io.Writer) error {
 			_, err := server.Serve(response, protocol, request)
 			return err
 		}
@@ -201,7 +216,5 @@ func (w *world) fetchATXs(holders []*node, hashes ...wire.Hash32) []contract.Fet
 	for _, p := range holders {
 		r.Peers = append(r.Peers, p.id.String())
 	}
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*patience)
-	defer cancel()
-	return w.Fetch(ctx, wire.HintATX, r).Outcomes
+	return w.Fetch(w.t.Context(), wire.HintATX, r).Outcomes
 }
