@@ -163,6 +163,15 @@ func tcpAddress(h *Host) string {
 type flooded struct {
 	victim, honest *Host
 	delays         chan time.Duration
+	// stopped is the time of the victim's limits while their clock stands still.
+	stopped atomic.Pointer[time.Time]
+}
+
+func (f *flooded) now() time.Time {
+	if at := f.stopped.Load(); at != nil {
+		return *at
+	}
+	return time.Now()
 }
 
 func newFlooded(t testing.TB) *flooded {
@@ -171,6 +180,7 @@ func newFlooded(t testing.TB) *flooded {
 	c := localConfig(t)
 	c.Requests.Servers = map[string]peer.Rate{"a/1": {Queue: 64, Requests: 1000, Interval: time.Second}}
 	f.victim = listen(t, c)
+	f.victim.gate.floods.now = f.now
 	run(t, f.victim, gossip.Handlers{Validate: f.validate, Serve: map[string]gossip.ServeFunc{
 		"a/1": func(_ context.Context, _ string, _ []byte, response io.Writer) error {
 			_, err := response.Write(large)
@@ -263,6 +273,9 @@ func (f *flooded) during(t testing.TB, a *attack) (p99 time.Duration, memory uin
 	t.Logf("%-22s p99 %8s, memory %4d MiB, dropped %d times", a.name, p99.Round(time.Microsecond), memory>>20,
 		drops.Load())
 	if a.dropped {
+		// On a slow machine the attacker stays below the rates. In no time, it exceeds any.
+		f.stopped.Store(new(time.Now()))
+		defer f.stopped.Store(nil)
 		require.Eventually(t, func() bool { return drops.Load() > 0 }, patience, tick)
 	} else {
 		require.Zero(t, drops.Load())

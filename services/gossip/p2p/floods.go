@@ -25,6 +25,9 @@ const (
 // floods counts how often each peer exceeds a limit. Limits protect the other peers from it, but it
 // still costs processor time.
 type floods struct {
+	// now is the clock of the limits for gossip, and of their excesses.
+	now func() time.Time
+
 	mu     sync.Mutex
 	since  time.Time
 	counts map[libpeer.ID]int // since that time
@@ -33,7 +36,7 @@ type floods struct {
 }
 
 func newFloods() *floods {
-	return &floods{counts: make(map[libpeer.ID]int), excluded: make(map[libpeer.ID]time.Time)}
+	return &floods{now: time.Now, counts: make(map[libpeer.ID]int), excluded: make(map[libpeer.ID]time.Time)}
 }
 
 // exceed counts n excesses at a time. It returns true if the peer is excluded from now on.
@@ -65,7 +68,7 @@ func (f *floods) excludes(p libpeer.ID, now time.Time) bool {
 
 // exceed counts that a peer exceeded a limit n times, and disconnects it if it does so all the time.
 func (h *Host) exceed(p libpeer.ID, n int) {
-	if h.gate.floods.exceed(p, n, time.Now()) {
+	if h.gate.floods.exceed(p, n, h.gate.floods.now()) {
 		h.disconnect(p, "it exceeds limits all the time")
 	}
 }

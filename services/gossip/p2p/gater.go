@@ -4,7 +4,6 @@ import (
 	"net/netip"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/control"
@@ -41,7 +40,7 @@ func (g *gater) peers() int {
 
 // admits reports whether connections to a peer are allowed.
 func (g *gater) admits(p libpeer.ID) bool {
-	return !g.blocked.contains(p) && !g.floods.excludes(p, time.Now())
+	return !g.blocked.contains(p) && !g.floods.excludes(p, g.floods.now())
 }
 
 func (g *gater) InterceptPeerDial(p libpeer.ID) bool {

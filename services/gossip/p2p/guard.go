@@ -15,6 +15,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // Limits for the gossip of one peer. An honest peer sends each message once, and announces the ids
@@ -37,6 +39,7 @@ type guarded struct {
 	host.Host
 	ctx     context.Context //nolint:containedctx // of Run, for handlers
 	maxSize int
+	now     func() time.Time
 	exceed  func(p libpeer.ID, n int)
 }
 
@@ -94,12 +97,19 @@ func (s *guardedStream) next() error {
 	fields, n := firstFields(s.rpc.Bytes(), maxPart)
 	s.part.Write(binary.AppendUvarint(nil, uint64(fields)))
 	s.part.Write(s.rpc.Next(fields))
-	began := time.Now()
-	err := errors.Join(s.messages.WaitN(s.ctx, n), s.bytes.WaitN(s.ctx, fields))
-	if waited := int(time.Since(began).Milliseconds()); waited > 0 {
-		s.exceed(s.Conn().RemotePeer(), waited)
+	return s.wait(n, fields)
+}
+
+// wait delays a peer that is above its rates. The delay counts as an excess, but not the time for
+// which this process did not run.
+func (s *guardedStream) wait(messages, size int) error {
+	now := s.now()
+	delay := max(s.messages.ReserveN(now, messages).DelayFrom(now), s.bytes.ReserveN(now, size).DelayFrom(now))
+	if delay == 0 {
+		return context.Cause(s.ctx)
 	}
-	return err
+	s.exceed(s.Conn().RemotePeer(), int(delay.Milliseconds()))
+	return actor.Sleep(s.ctx, delay)
 }
 
 // receive reads an RPC. It excludes the peer if it has too many elements.

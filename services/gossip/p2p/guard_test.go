@@ -5,8 +5,10 @@ import (
 	"encoding/binary"
 	"io"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
+	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -19,6 +21,26 @@ type script struct {
 }
 
 func (s script) Read(p []byte) (int, error) { return s.in.Read(p) }
+
+func (script) Conn() network.Conn { return anonymous{} }
+
+type anonymous struct{ network.Conn }
+
+func (anonymous) RemotePeer() libpeer.ID { return "" }
+
+// A peer's excess is the time by which it is ahead of its rate, however slow this node is.
+func TestGuardedStream_ExcessIsTheDelay(t *testing.T) {
+	var excesses []int
+	now := time.Now()
+	g := guarded{
+		ctx: t.Context(), maxSize: 1 << 20, now: func() time.Time { return now },
+		exceed: func(_ libpeer.ID, n int) { excesses = append(excesses, n) },
+	}
+	in := framed(bytes.Repeat(publish(peer.TopicATX, nil), 12*maxPart)) // two parts above the burst
+	_, err := io.ReadAll(g.guard(script{in: bytes.NewReader(in)}))
+	require.NoError(t, err)
+	require.Equal(t, []int{5, 10}, excesses)
+}
 
 // Gossip reads all that a peer sent, in parts that each have whole fields.
 func FuzzGuardedStream(f *testing.F) {
@@ -33,7 +55,8 @@ func FuzzGuardedStream(f *testing.F) {
 			return
 		}
 		in := framed(rpc)
-		out, err := io.ReadAll(guarded{ctx: t.Context(), maxSize: 1 << 20}.guard(script{in: bytes.NewReader(in)}))
+		g := guarded{ctx: t.Context(), maxSize: 1 << 20, now: time.Now}
+		out, err := io.ReadAll(g.guard(script{in: bytes.NewReader(in)}))
 		require.NoError(t, err)
 		var got []byte
 		for parts := bytes.NewBuffer(out); parts.Len() > 0; {

@@ -39,7 +39,7 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 	if h.cfg.Gossip.Disable {
 		return p, nil
 	}
-	host := guarded{h.libp2p, ctx, h.cfg.Gossip.MaxMessageSize, h.exceed}
+	host := guarded{h.libp2p, ctx, h.cfg.Gossip.MaxMessageSize, h.gate.floods.now, h.exceed}
 	router := newRouter(host)
 	options := append(h.gossipOptions(), router.WithDefaultTagTracer(), pubsub.WithRawTracer(p.mesh), onlyTopics(names))
 	gossip, err := pubsub.NewGossipSubWithRouter(ctx, host, router, options...)
