@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,11 +23,12 @@ import (
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 )
 
-// quick is the timeout for requests of honest clients during attacks.
-const quick = time.Second
+// patience is how long a test waits. No timeout of small ends in that time, so honest clients are
+// served only if they do not wait for attackers.
+const patience = time.Minute
 
 func small() Limits {
-	return Limits{Connections: 20, PerAddress: 20, FirstRequest: time.Minute, Request: time.Minute, Incomplete: 1 << 20}
+	return Limits{Connections: 20, PerAddress: 20, FirstRequest: time.Hour, Request: time.Hour, Incomplete: 1 << 20}
 }
 
 func listen(t *testing.T, limits Limits) *Listener {
@@ -60,7 +62,7 @@ func client(t *testing.T, l *Listener) healthpb.HealthClient {
 // honest sends one request from a new client.
 func honest(t *testing.T, l *Listener) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), quick)
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	_, err := client(t, l).Check(ctx, &healthpb.HealthCheckRequest{})
 	require.NoError(t, err)
@@ -129,7 +131,7 @@ func (a *attacker) mustClose() {
 	a.t.Helper()
 	select {
 	case <-a.closed:
-	case <-time.After(10 * time.Second):
+	case <-time.After(patience):
 		a.t.Fatal("the connection stays open")
 	}
 }
@@ -162,7 +164,7 @@ func TestListener_ANewClientIsNext(t *testing.T) {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			return len(l.single)+len(l.complete) == n
-		}, 10*time.Second, time.Millisecond)
+		}, patience, time.Millisecond)
 	}
 	request("127.0.0.9")
 	waiting(1)
@@ -263,7 +265,7 @@ func TestListener_IncompleteCallsTimeOut(t *testing.T) {
 		require.NoError(t, f.WriteData(id, false, []byte{0, 0, 0, 4, 0, 1, 2}))
 		pending[id] = true
 	}
-	require.NoError(t, c.SetReadDeadline(time.Now().Add(10*time.Second)))
+	require.NoError(t, c.SetReadDeadline(time.Now().Add(patience)))
 	for len(pending) > 0 {
 		frame, err := f.ReadFrame()
 		require.NoError(t, err)
@@ -300,7 +302,7 @@ func TestListener_LimitsIncompleteMessages(t *testing.T) {
 			}
 		}
 		return closed >= 5 && l.incomplete.Load() <= l.limits.Incomplete
-	}, 10*time.Second, time.Millisecond)
+	}, patience, time.Millisecond)
 	honest(t, l)
 }
 
@@ -332,7 +334,7 @@ func TestListener_LimitsCallsWithoutRequests(t *testing.T) {
 			}
 		}
 		return open == 1 && l.incomplete.Load() == 14*openCost
-	}, 10*time.Second, time.Millisecond)
+	}, patience, time.Millisecond)
 	require.False(t, one.isClosed())
 	honest(t, l)
 }
@@ -373,6 +375,20 @@ func TestListener_ClosesFloods(t *testing.T) {
 // Clients that flood and reconnect are delayed together; other clients of the address are not.
 func TestListener_DelaysFloodingAddress(t *testing.T) {
 	l := serveGRPC(t, small())
+	// The address regains next to nothing, so the number of frames decides and not their speed, and a
+	// client that is delayed at all is never served.
+	l.floods.mu.Lock()
+	l.floods.perSecond = 0.001
+	l.floods.mu.Unlock()
+	t.Cleanup(func() { // the server cannot stop while it waits for a handshake
+		_ = l.Close()
+		l.mu.Lock()
+		served := slices.Clone(l.served.all)
+		l.mu.Unlock()
+		for _, c := range served {
+			_ = c.Close()
+		}
+	})
 	for range 8 {
 		a := attack(t, l)
 		go func() {
@@ -384,7 +400,7 @@ func TestListener_DelaysFloodingAddress(t *testing.T) {
 		}()
 	}
 	require.Eventually(t, func() bool { return l.floods.charge(&net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}, 0) > 0 },
-		10*time.Second, time.Millisecond)
+		patience, time.Millisecond)
 	for range 5 {
 		honest(t, l)
 	}
@@ -393,7 +409,7 @@ func TestListener_DelaysFloodingAddress(t *testing.T) {
 func serveHTTP(t *testing.T, limits Limits) *Listener {
 	t.Helper()
 	l := listen(t, limits)
-	s := l.HTTP(&http.Server{ReadHeaderTimeout: time.Minute, MaxHeaderBytes: 2 << 20,
+	s := l.HTTP(&http.Server{ReadHeaderTimeout: time.Hour, MaxHeaderBytes: 2 << 20,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			body, err := io.ReadAll(r.Body)
 			if err != nil {
@@ -408,7 +424,7 @@ func serveHTTP(t *testing.T, limits Limits) *Listener {
 
 func honestHTTP(t *testing.T, l *Listener) {
 	t.Helper()
-	c := http.Client{Timeout: quick, Transport: &http.Transport{}}
+	c := http.Client{Timeout: patience, Transport: &http.Transport{}}
 	defer c.CloseIdleConnections()
 	for range 3 {
 		r, err := c.Post("http://"+l.Addr().String(), "text/plain", strings.NewReader("hello"))
@@ -447,9 +463,9 @@ func TestListener_LimitsIncompleteBodies(t *testing.T) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		return len(l.served.all) <= 4 && l.incomplete.Load() <= l.limits.Incomplete
-	}, 10*time.Second, time.Millisecond)
+	}, patience, time.Millisecond)
 	honestHTTP(t, l)
-	require.Eventually(t, func() bool { return l.incomplete.Load() <= l.limits.Incomplete }, time.Second,
+	require.Eventually(t, func() bool { return l.incomplete.Load() <= l.limits.Incomplete }, patience,
 		time.Millisecond)
 }
 
