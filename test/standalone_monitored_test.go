@@ -3,8 +3,6 @@ package test
 import (
 	"bufio"
 	"context"
-	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring/check"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // quickNetwork has epochs of 16 seconds.
@@ -47,7 +46,8 @@ func TestStandaloneMonitored(t *testing.T) {
 	config := filepath.Join(dir, "quick.json")
 	require.NoError(t, os.WriteFile(config, []byte(quickNetwork), 0o600))
 	cmd := smeshery(t, "standalone", "-c", config, "--data-dir", filepath.Join(dir, "net"), "--identities", "2",
-		"--poet-listener", freeAddress(t), "--metrics-listener", "127.0.0.1:0", "--grpc-public-listener", "127.0.0.1:0",
+		"--poet-listener", porttest.Reserve(t),
+		"--metrics-listener", "127.0.0.1:0", "--grpc-public-listener", "127.0.0.1:0",
 		"--grpc-private-listener", "127.0.0.1:0", "--grpc-json-listener", "127.0.0.1:0")
 	metrics := launch(t, cmd, regexp.MustCompile(`^metrics +http://([0-9.:]+)/metrics$`))
 
@@ -146,13 +146,4 @@ func launch(t *testing.T, cmd *exec.Cmd, line *regexp.Regexp) string {
 		require.Fail(t, "it is not ready after a minute", errs.String())
 	}
 	return ""
-}
-
-// freeAddress returns a free address, for programs that do not support port 0.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer func() { require.NoError(t, l.Close()) }()
-	return fmt.Sprint(l.Addr())
 }

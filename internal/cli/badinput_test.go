@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // refused runs smeshery standalone, which must exit with an error, and returns its stderr.
@@ -22,7 +23,7 @@ func refused(t *testing.T, args ...string) string {
 	stderr := new(output)
 	code := run(t.Context(), &env{stdout: io.Discard, stderr: stderr}, append([]string{
 		"standalone", "--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-		"--metrics-listener", "127.0.0.1:0", "--poet-listener", "127.0.0.1:18232",
+		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t),
 	}, args...))
 	require.Equal(t, exitError, code, "%v: %s", args, stderr)
 	return stderr.String()
@@ -141,7 +142,7 @@ func TestStandalone_FullOrReadOnlyDisk_AsRoot(t *testing.T) {
 	require.NoError(t, unix.Mount("", disk, "", unix.MS_REMOUNT, "size=4g"))
 	out, stop := start(t, "standalone", "--data-dir", dir,
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-		"--metrics-listener", "127.0.0.1:0", "--poet-listener", "127.0.0.1:18232")
+		"--metrics-listener", "127.0.0.1:0", "--poet-listener", porttest.Reserve(t))
 	await(t, out, `identity local [0-9a-f]{8}: `)
 	require.Contains(t, out.String(), "resumed, genesis")
 	require.Zero(t, stop(), out)
@@ -159,8 +160,8 @@ func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
 			"--metrics-listener", "127.0.0.1:0", "--poet-listener", poet,
 		}
 	}
-	first, second := place(t), place(t)
-	out, stop := start(t, append(ports("127.0.0.1:18233"), "--data-dir", first)...)
+	first, second, poet := place(t), place(t), porttest.Reserve(t)
+	out, stop := start(t, append(ports(poet), "--data-dir", first)...)
 	await(t, out, `identity local [0-9a-f]{8}: waiting for the PoET`)
 	database := "host=" + filepath.Join(first, "postgres", "run") + " dbname=smeshery"
 	stderr := refused(t, "--data-dir", second, "--genesis-extra-data", "second", "--database", database)
@@ -178,7 +179,7 @@ func TestStandalone_DatabaseOrDataOfOthers(t *testing.T) {
 	require.NoError(t, os.CopyFS(dir(second, others[0]), os.DirFS(dir(first, ids[0]))))
 	before, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))
 	require.NoError(t, err)
-	out, stop = start(t, append(ports("127.0.0.1:18233"), "--data-dir", second)...)
+	out, stop = start(t, append(ports(poet), "--data-dir", second)...)
 	await(t, out, `identity local [0-9a-f]{8}: initializing \(.*the data belongs to another identity`)
 	require.Zero(t, stop(), out)
 	after, err := os.ReadFile(filepath.Join(dir(second, others[0]), "postdata_metadata.json"))

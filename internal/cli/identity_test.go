@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // commandsOf returns a function that runs a command with some flags, and requires its exit code.
@@ -27,9 +28,10 @@ func commandsOf(t *testing.T, flags ...string) func(code int, args ...string) st
 func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	dir, file := place(t), filepath.Join(t.TempDir(), "records.json")
 	command := commandsOf(t, "--data-dir", dir)
+	poet := porttest.Reserve(t)
 	standalone := func() (stop func() int) {
 		out, stop := start(t, "standalone", "--data-dir", dir, "--grpc-public-listener", "127.0.0.1:0",
-			"--grpc-private-listener", "", "--poet-listener", "127.0.0.1:18237", "--metrics-listener", "127.0.0.1:0")
+			"--grpc-private-listener", "", "--poet-listener", poet, "--metrics-listener", "127.0.0.1:0")
 		await(t, out, `identity local [0-9a-f]{8}: `)
 		return stop
 	}

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // output is a buffer that is safe for concurrent use.
@@ -67,7 +69,7 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	dir := place(t)
 	ports := []string{
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-		"--poet-listener", "127.0.0.1:18231",
+		"--poet-listener", porttest.Reserve(t),
 		"--metrics-listener", "127.0.0.1:0", "--data-dir", dir,
 	}
 	out, stop := start(t, append([]string{"standalone", "--identities", "2"}, ports...)...)

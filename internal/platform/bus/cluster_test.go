@@ -2,7 +2,6 @@ package bus_test
 
 import (
 	"context"
-	"net"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 func TestConnect_PrivateAuthority(t *testing.T) {
@@ -63,11 +63,7 @@ func TestReplicated_ServerLost(t *testing.T) {
 	for i := range servers {
 		dir := t.TempDir()
 		require.NoError(t, keys.Write(filepath.Join(dir, "nats-keys")))
-		servers[i] = natstest.New(t, dir)
-		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-		routes[i] = l.Addr().String()
-		require.NoError(t, l.Close())
+		servers[i], routes[i] = natstest.New(t, dir), porttest.Reserve(t)
 	}
 	for i, p := range servers {
 		p.Configure(t, "server_name: server-%d\ncluster { name: test, listen: %q, routes: [nats://%s] }",

@@ -3,7 +3,6 @@ package natstest
 import (
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // Server is the configuration of a server.
@@ -27,11 +27,9 @@ type Server struct {
 // that exist in dir/nats-keys are used.
 func New(t testing.TB, dir string) *Server {
 	t.Helper()
-	free, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	require.NoError(t, free.Close())
+	address := porttest.Reserve(t)
 	s := &Server{
-		File: filepath.Join(dir, "nats.conf"), URL: "nats://" + free.Addr().String(),
+		File: filepath.Join(dir, "nats.conf"), URL: "nats://" + address,
 		Credentials: filepath.Join(dir, "nats-keys"),
 	}
 	keys, err := bus.ReadKeys(s.Credentials)
@@ -39,7 +37,7 @@ func New(t testing.TB, dir string) *Server {
 	require.NoError(t, keys.Write(s.Credentials))
 	accounts, err := keys.Authorization()
 	require.NoError(t, err)
-	s.Configure(t, "listen: %q\nlog_file: %q", free.Addr(), filepath.Join(dir, "nats.log"))
+	s.Configure(t, "listen: %q\nlog_file: %q", address, filepath.Join(dir, "nats.log"))
 	s.Configure(t, "max_payload: %d\nmax_pending: %d", bus.MaxPayload, 8*bus.MaxPayload)
 	s.Configure(t, "ping_interval: \"5s\"\nping_max: 2\njetstream { store_dir: %q }\n%s", dir, accounts)
 	return s
@@ -57,7 +55,8 @@ func (s *Server) Configure(t testing.TB, format string, args ...any) {
 }
 
 // Run runs the server in this process, until stop is called or the test ends. It does not wait
-// until the server accepts connections.
+// until the server accepts connections. A server that cannot start ends the process, and says why
+// only in nats.log.
 func (s *Server) Run(t testing.TB) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup

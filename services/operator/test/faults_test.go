@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
@@ -27,7 +28,7 @@ func TestFaults(t *testing.T) {
 	t.Setenv("SSL_CERT_FILE", ca.File)
 	oldCert, oldKey := ca.IssueUntil(t, time.Now().Add(-time.Hour))
 	newCert, newKey := ca.Issue(t)
-	standby, metrics := w.startStandby(), w.freeAddress()
+	standby, metrics := w.startStandby(), porttest.Reserve(w.t)
 	w.configure(time.Now(), "")
 	w.startServices("activation", "keys")
 	w.awaitRows(1, "activation.members")

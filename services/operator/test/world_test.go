@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,6 +32,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
@@ -93,7 +93,7 @@ func newCluster(t testing.TB) *world {
 
 func newWorld(t testing.TB) *world {
 	w := newCluster(t)
-	w.api = strings.Replace(w.freeAddress(), "127.0.0.1", "localhost", 1)
+	w.api = strings.Replace(porttest.Reserve(w.t), "127.0.0.1", "localhost", 1)
 	for name, content := range w.secret(credentials).Data {
 		w.file(name, content)
 	}
@@ -185,7 +185,7 @@ func (w *world) startGateway(dir string) *process {
 
 // startNetwork starts all services but post-workers, with a PoET, and the operator.
 func (w *world) startNetwork() network.Genesis {
-	poet, genesis := w.freeAddress(), network.Standalone().Genesis
+	poet, genesis := porttest.Reserve(w.t), network.Standalone().Genesis
 	genesis.Time = time.Now().UTC().Truncate(time.Second)
 	w.configure(genesis.Time, fmt.Sprintf(`"main": {"poet-servers": [{"address": "http://%s"}]},`, poet))
 	w.startServices("activation", "keys")
@@ -195,13 +195,6 @@ func (w *world) startNetwork() network.Genesis {
 	w.startOperator("300ms")
 	w.runKubernetesNodes((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
 	return genesis
-}
-
-func (w *world) freeAddress() string {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(w.t, err)
-	require.NoError(w.t, free.Close())
-	return free.Addr().String()
 }
 
 func (w *world) operatorUser() *envtest.AuthenticatedUser {
