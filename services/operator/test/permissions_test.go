@@ -57,7 +57,8 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 	create := func(change func(*corev1.Pod)) error {
 		own := template.Template.DeepCopy()
 		pod := &corev1.Pod{ObjectMeta: named("a-worker"), Spec: own.Spec}
-		pod.Labels = own.Labels
+		// The test's API server lacks the admission plugin that sets the default account.
+		pod.Labels, pod.Spec.ServiceAccountName = own.Labels, "default"
 		change(pod)
 		return operator.Create(t.Context(), pod, client.DryRunAll)
 	}
