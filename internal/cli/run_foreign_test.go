@@ -20,10 +20,17 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-const (
-	realCases  = "../../testdata/go-spacemesh"
-	realConfig = realCases + "/config.json"
-)
+const realCases = "../../testdata/go-spacemesh"
+
+// realConfig returns the configuration file of the real node, with a free port on loopback. A flag would add a port.
+func realConfig(t *testing.T) string {
+	raw, err := os.ReadFile(realCases + "/config.json")
+	require.NoError(t, err)
+	text := strings.Replace(string(raw), `"p2p": {`, `"p2p": {"listen": ["/ip4/127.0.0.1/tcp/0"],`, 1)
+	path := filepath.Join(t.TempDir(), "config.json")
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
 
 // hashes returns those of all files below a directory.
 func hashes(t *testing.T, dir string) map[string][32]byte {
@@ -51,7 +58,7 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	old, command := place(t)+"'s old", commandsOf(t)
 	sourcetest.RealNode(t, realCases, old)
 	before := hashes(t, old)
-	commands := printed(t, command(exitError, "run", "-d", old, "-c", realConfig, "--listen", "/ip4/127.0.0.1/tcp/0"))
+	commands := printed(t, command(exitError, "run", "-d", old, "-c", realConfig(t)))
 	require.Equal(t, before, hashes(t, old))
 	require.Len(t, commands, 3)
 
@@ -68,11 +75,11 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	maps.DeleteFunc(after, func(path string, _ [32]byte) bool { return strings.HasSuffix(path, "-shm") }) // SQLite's
 	require.Equal(t, before, after)
 
-	// The node validates the ATXs that were copied before it is ready.
 	out, stop := start(t, append(commands[2], "--grpc-public-listener=", "--grpc-private-listener=",
 		"--grpc-post-listener=", "--console-listener=", "--metrics-listener=", "--bootstrap-url=")...)
 	await(t, out, `identities 1\n(?s:.*)identity local c8f47600`)
 	require.Zero(t, stop(), out)
+	require.Regexp(t, `preserved ATXs validated.* accepted=31 total=31`, logged(t, old+"-smeshery/smeshery.log"))
 }
 
 func TestRun_RefusesKeysOfGoSpacemesh(t *testing.T) {
