@@ -2,7 +2,6 @@ package apigateway_test
 
 import (
 	"io"
-	"log/slog"
 	"net/http"
 	"strconv"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
-	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
@@ -34,15 +32,6 @@ func (v *visitor) signIn(token string) string {
 	return cookie
 }
 
-func (g *gateway) runActivation(t *testing.T) {
-	s, err := activation.New(activation.Config{Network: g.Seed.Network(), Seed: []byte{1}}, activation.Deps{
-		DB: storetest.Open(t, g.URL, "activation"), Bus: g.Connect(contract.ActivationService),
-		Log: slog.New(slog.DiscardHandler), Now: g.Seed.Now,
-	})
-	require.NoError(t, err)
-	seedtest.Run(t, s)
-}
-
 func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
 	t.Parallel()
 	first := replica(t, nil)
@@ -51,7 +40,7 @@ func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
 	refused := first.expect(503, "You are still signed in", "POST /logout", "Cookie", copied)
 	require.Empty(t, refused.Get("Set-Cookie"), "the user needs the cookie to try again")
 
-	first.runActivation(t)
+	first.RunActivation()
 	page, err := http.NewRequest(http.MethodGet, "http://"+second.service.Addr(apigateway.Console).String(), nil)
 	require.NoError(t, err)
 	page.Header = http.Header{"Accept": {"text/event-stream"}, "Cookie": {copied}}
@@ -83,7 +72,7 @@ func TestConsole_SignOutEndsTheSessionEverywhere(t *testing.T) {
 func TestConsole_EndedSessionsAreBounded(t *testing.T) {
 	t.Parallel()
 	v := replica(t, nil)
-	v.runActivation(t)
+	v.RunActivation()
 	operator, copied := v.signIn(operatorToken), v.signIn(viewerToken)
 	v.expect(303, "", "POST /logout", "Cookie", copied)
 	conn := v.Connect(contract.APIService)

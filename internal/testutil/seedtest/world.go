@@ -2,6 +2,7 @@ package seedtest
 
 import (
 	"context"
+	"log/slog"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
 	"github.com/smeshery/smeshery/services/state"
 )
 
@@ -87,6 +89,16 @@ func (w *World) serve() {
 func (w *World) runState() {
 	s, err := state.New(state.Config{Network: w.Seed.Network()}, state.Deps{
 		DB: storetest.Open(w.tb, w.URL, "state"), Bus: w.Connect(contract.StateService), Now: w.Seed.Now,
+	})
+	require.NoError(w.tb, err)
+	Run(w.tb, s)
+}
+
+// RunActivation runs the activation service, without identities, until the test ends.
+func (w *World) RunActivation() {
+	s, err := activation.New(activation.Config{Network: w.Seed.Network(), Seed: []byte{1}}, activation.Deps{
+		DB: storetest.Open(w.tb, w.URL, "activation"), Bus: w.Connect(contract.ActivationService),
+		Log: slog.New(slog.DiscardHandler), Now: w.Seed.Now,
 	})
 	require.NoError(w.tb, err)
 	Run(w.tb, s)
