@@ -16,6 +16,7 @@ import (
 
 // A checkpoint is never replaced, since the operator may have published it.
 func TestCheckpointStream_NeverReplacesACheckpoint(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	layer := g.Seed.LatestLayer
 	download := func(layer uint32) (file []byte, err error) {

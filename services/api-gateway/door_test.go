@@ -84,6 +84,7 @@ func TestAudit_OfChangesOverSpacemeshV1(t *testing.T) {
 }
 
 func TestWatchStatus_IsAllOfThePublicPart(t *testing.T) {
+	t.Parallel()
 	socket := filepath.Join(t.TempDir(), "api", "socket")
 	g := start(t, func(c *apigateway.Config) { c.PublicServices, c.Socket = []string{apigateway.StatusAPI}, socket })
 	ctx, public := within(t), pb.NewNodeServiceClient(g.conn)

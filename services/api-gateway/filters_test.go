@@ -13,6 +13,7 @@ import (
 
 // An empty field of a form is no filter.
 func TestEmptyFilter_IsNone(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	for _, c := range []struct{ method, with, without, get string }{
 		{"TransactionService.List", `{"limit":5,"address":"","txid":[]}`, `{"limit":5}`, "limit=5&address="},

@@ -13,6 +13,7 @@ import (
 // The JSON listener replies to any malformed request with a JSON error that has a code
 // and a text, and never with an internal error.
 func TestJSON_Malformed(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	base := "http://" + g.service.Addr("json").String()
 	send := func(method, path, body string) (int, map[string]any) {

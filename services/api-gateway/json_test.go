@@ -48,6 +48,7 @@ func (g *gateway) exchange(t *testing.T, c exchange) {
 func space(text string) string { return strings.ReplaceAll(text, "\u00a0", " ") }
 
 func TestJSON_Vectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	submit(t, g)
 	vectors.Run(t, "api/json_gateway", g.exchange)

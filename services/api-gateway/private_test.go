@@ -78,6 +78,7 @@ func with(ctx context.Context, authorization ...string) context.Context {
 }
 
 func TestPrivate_NeedsTheToken(t *testing.T) {
+	t.Parallel()
 	conn, _ := private(t)
 	all := methods(t, conn)
 	require.Greater(t, len(all), 80, "the test needs methods")
@@ -101,12 +102,14 @@ func TestPrivate_NeedsTheToken(t *testing.T) {
 }
 
 func TestPrivate_WithoutAToken(t *testing.T) {
+	t.Parallel()
 	conn, _ := private(t, func(c *apigateway.Config) { c.PrivateAuth, c.Token = apigateway.AuthNone, "" })
 	_, err := v1.NewSmesherServiceClient(conn).IsSmeshing(within(t), &emptypb.Empty{})
 	require.NoError(t, err)
 }
 
 func TestPrivate_NeedsACertificate(t *testing.T) {
+	t.Parallel()
 	ca, operators := certtest.New(t), certtest.New(t)
 	_, g := private(t, func(c *apigateway.Config) {
 		c.PrivateAuth, c.Token = apigateway.AuthMTLS, ""

@@ -72,6 +72,7 @@ func (g *gateway) stream(t *testing.T, c streamed) {
 }
 
 func TestStreams_Vectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	vectors.Run(t, "api/v1_v2_stream", g.stream)
 }
@@ -150,6 +151,7 @@ func (g *gateway) happen(t testing.TB, h happening) {
 
 // TestStreams_LiveVectors opens all streams, then emits the events once for all.
 func TestStreams_LiveVectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	submit(t, g)
 	g.caughtUp(t, 1) // the events of the submission must precede the streams

@@ -25,6 +25,7 @@ import (
 )
 
 func TestListeners_HaveHealthAndReflection(t *testing.T) {
+	t.Parallel()
 	g := start(t, func(c *apigateway.Config) {
 		c.PrivateListener, c.PublicServices = "127.0.0.1:0", []string{"node_v2beta1"}
 		c.JSONListener = ""
@@ -49,6 +50,7 @@ func TestListeners_HaveHealthAndReflection(t *testing.T) {
 }
 
 func TestNew_RejectsInvalidConfigurations(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	for name, c := range map[string]struct {
 		change   func(*apigateway.Config)
@@ -81,6 +83,7 @@ func TestNew_RejectsInvalidConfigurations(t *testing.T) {
 }
 
 func TestJSON_V2betaOverGET(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	get := func(path string) (int, string) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet,
@@ -110,6 +113,7 @@ func TestJSON_V2betaOverGET(t *testing.T) {
 }
 
 func TestJSON_CORS(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		allowed  []string
 		origin   string
@@ -173,6 +177,7 @@ func TestPanic_EndsOneCall(t *testing.T) {
 }
 
 func TestRequest_TooLarge(t *testing.T) {
+	t.Parallel()
 	g := start(t, func(cfg *apigateway.Config) { cfg.ReceiveSize = 1 << 10 })
 	body := `{"limit":1,"addresses":["` + strings.Repeat("x", 2<<10) + `"]}`
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodPost,

@@ -95,6 +95,7 @@ func FuzzV1Requests(f *testing.F) {
 
 // TestStreams_RejectInvalidRequests sends invalid requests to streams.
 func TestStreams_RejectInvalidRequests(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	for path, request := range map[string]proto.Message{
 		"/spacemesh.v1.MeshService/AccountMeshDataStream": &v1.AccountMeshDataStreamRequest{
@@ -117,6 +118,7 @@ func TestStreams_RejectInvalidRequests(t *testing.T) {
 
 // TestLayersQuery_LimitsTheRange requests more layers than a message can have.
 func TestLayersQuery_LimitsTheRange(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	began := time.Now()
 	_, err := v1.NewMeshServiceClient(g.conn).LayersQuery(within(t), &v1.LayersQueryRequest{

@@ -53,6 +53,7 @@ func receive[T any](t testing.TB, stream grpc.ServerStreamingClient[T]) *T {
 // TestStreams_SendSubmittedTransactions covers the whole path: gRPC, bus, mempool,
 // outbox, JetStream, hub, gRPC.
 func TestStreams_SendSubmittedTransactions(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	ctx := within(t)
 	principal := wire.Address(g.Seed.Mempool.Raw[1:]) // behind the version
@@ -86,6 +87,7 @@ func TestStreams_SendSubmittedTransactions(t *testing.T) {
 // TestStreams_SendExecutedLayers expects the rows of a layer after the event that it was
 // executed.
 func TestStreams_SendExecutedLayers(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	ctx := within(t)
 	now := g.Seed.CurrentLayer
@@ -137,6 +139,7 @@ func TestStreams_SendExecutedLayers(t *testing.T) {
 
 // TestStreams_SlowClientsOverflow expects that the hub never waits for a slow client.
 func TestStreams_SlowClientsOverflow(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		open     func(g *gateway, ctx context.Context) (func() error, error)
 		emit     live.Event
@@ -202,6 +205,7 @@ func sequence(e *v1.Event) uint64 {
 
 // TestEventsStream_Replay resumes a stream at a sequence.
 func TestEventsStream_Replay(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	ctx := within(t)
 	consensus := g.Connect(contract.ConsensusService)
@@ -240,6 +244,7 @@ func TestEventsStream_Replay(t *testing.T) {
 // TestEventsStream_SurvivesRestarts expects that a new gateway loads past events from the
 // stream.
 func TestEventsStream_SurvivesRestarts(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	g.publish(t, g.Connect(contract.ConsensusService), "1", &events.Beacon{Epoch: 5})
 	g.caughtUp(t, 1)
@@ -250,6 +255,7 @@ func TestEventsStream_SurvivesRestarts(t *testing.T) {
 }
 
 func TestStreams_SendErrorsAndProposals(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	ctx := within(t)
 	errs, err := v1.NewNodeServiceClient(g.conn).ErrorStream(ctx, &v1.ErrorStreamRequest{})

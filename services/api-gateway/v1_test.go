@@ -30,6 +30,7 @@ import (
 func open(t testing.TB, url, schema string) *store.DB { return storetest.Open(t, url, schema) }
 
 func TestV1_Vectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	vectors.Run(t, "api/v1_query", func(t *testing.T, c query) {
 		g.query(t, c)

@@ -16,6 +16,7 @@ import (
 )
 
 func TestV2_Vectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	vectors.Run(t, "api/v2_query", func(t *testing.T, c query) {
 		g.query(t, c)
@@ -33,6 +34,7 @@ func TestV2_Vectors(t *testing.T) {
 
 // TestV2beta_Vectors sends the requests of v2alpha1 to v2beta1.
 func TestV2beta_Vectors(t *testing.T) {
+	t.Parallel()
 	g := start(t)
 	vectors.Run(t, "api/v2_query", func(t *testing.T, c query) {
 		c.Method = strings.Replace(c.Method, "v2alpha1", "v2beta1", 1)
