@@ -30,12 +30,12 @@ func refuseGoSpacemesh(cfg *config.Config, args []string) error {
 		return nil
 	}
 	dir, flags := []string{"--data-dir", old + "-smeshery"}, networkFlags(old, cfg, args)
-	migrate, imported := []string{commandLine([]string{"migrate"}, dir)}, withoutFlag(flags, "database")
+	commands, imported := []string{commandLine([]string{"migrate"}, dir)}, withoutFlag(flags, "database")
 	if url := cfg.Smeshery.Database; url != "" { // its owner has migrated it
-		migrate = nil
+		commands = nil
 		imported = append(imported, "--database="+store.WithUser(url, store.WriterRole(contract.ActivationService)))
 	}
-	commands := append(migrate,
+	commands = append(commands,
 		commandLine([]string{"identity", "import", old}, dir, imported, []string{"--rename-keys"}),
 		commandLine([]string{"run"}, dir, flags))
 	text := fmt.Sprintf(foreignText, old, strings.Join(commands, "\n  "))
