@@ -65,14 +65,14 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 	}
 	t := &leadership{
 		candidate: l, term: term, engine: e, beacons: e.Beacons(),
-		clock:      clock.Clock{Now: l.deps.Now, Timer: l.deps.Timer},
-		calendar:   l.cfg.Network.Clock(),
-		signer:     signer.New(l.deps.DB, l.deps.Bus, l.deps.Log),
-		hareLayers: new(hare.Layers),
-		due:        make(chan struct{}, 1),
-		missing:    make(chan []wire.BlockID, 32),
-		gossip:     bus.Poll(ctx, l.deps.Bus, contract.GossipStatus(), time.Second),
+		clock:    clock.Clock{Now: l.deps.Now, Timer: l.deps.Timer},
+		calendar: l.cfg.Network.Clock(),
+		signer:   signer.New(l.deps.DB, l.deps.Bus, l.deps.Log),
+		due:      make(chan struct{}, 1),
+		missing:  make(chan []wire.BlockID, 32),
+		gossip:   bus.Poll(ctx, l.deps.Bus, contract.GossipStatus(), time.Second),
 	}
+	t.hareLayers = &hare.Layers{Removed: t.notify}
 	current := t.calendar.LayerAt(t.clock.Now())
 	t.hareLayer = current
 	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, current)

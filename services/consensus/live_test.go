@@ -152,6 +152,41 @@ func TestLive_FirstEpoch(t *testing.T) {
 	n.end(p)
 }
 
+// Hare may run beyond its layer. When it fails, the layer does not wait for the start of another.
+func TestLive_ProcessesLayerWhenHareFails(t *testing.T) {
+	params := voterParams()
+	params.Hare3.RoundDuration = time.Second
+	n := newLiveNet(t, params, 0)
+	layer := n.genesis + 2
+	n.clock.Set(n.start(layer - 1))
+	p := n.run("a")
+	defer n.end(p)
+	n.awaitLeader(p)
+	for i := range wire.LayerID(2) {
+		n.clock.Set(n.start(layer + i))
+		n.await("the last duty", func() bool { return n.dutiesDone("old_proposals") > uint64(i) })
+	}
+	n.clock.Set(n.start(layer + 2).Add(-time.Second))
+	p.Notify()
+	n.await("processing", func() bool {
+		return n.query("SELECT FROM consensus.layers WHERE layer = $1 AND processed", int64(layer))
+	})
+}
+
+// dutiesDone returns how often the last process has done a duty.
+func (n *liveNet) dutiesDone(duty string) uint64 {
+	families, err := n.registry.Gather()
+	require.NoError(n.t, err)
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			if f.GetName() == "smeshery_consensus_duty_seconds" && m.GetLabel()[0].GetValue() == duty {
+				return m.GetHistogram().GetSampleCount()
+			}
+		}
+	}
+	return 0
+}
+
 // awaitLeader waits until a process leads.
 func (n *liveNet) awaitLeader(p *process) {
 	n.t.Helper()

@@ -111,6 +111,9 @@ func (s *Proposals) layer(layer wire.LayerID) []protocol.StoredProposal {
 // Layers are the layers that hare decides and that nothing else processes (spec 05 §6.1).
 // It is safe for concurrent use; the zero value is empty.
 type Layers struct {
+	// Removed is called when hare is done with a layer; optional. It must not block.
+	Removed func()
+
 	mu     sync.Mutex
 	layers protocol.Layers
 }
@@ -125,8 +128,11 @@ func (l *Layers) Add(layer wire.LayerID) {
 // Remove removes a layer's mark.
 func (l *Layers) Remove(layer wire.LayerID) {
 	l.mu.Lock()
-	defer l.mu.Unlock()
 	l.layers.Remove(layer)
+	l.mu.Unlock()
+	if l.Removed != nil {
+		l.Removed()
+	}
 }
 
 // Contains reports whether hare decides the layer.
