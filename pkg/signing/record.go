@@ -1,0 +1,110 @@
+package signing
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Record is all that a node must retain of an identity so that it never signs two messages for one slot: its
+// highest slots, and why it signs or not. Its size does not grow with time. The zero Record is that of an unknown key.
+//
+// A node stores each Record in two places. Merge of the two is as good as the newer one, in any order and however
+// often it is repeated, so either may be lost or set back. Records are comparable.
+type Record struct {
+	Reason Reason
+	// Since orders the changes of Reason. It is their time in microseconds since 1970, but only grows.
+	Since int64
+	kinds [SlotMarriage]marks // of the guarded kinds, from SlotATX on
+}
+
+// Generated returns the record of a key that has just been generated.
+func Generated() Record { return Record{Reason: Guarded, Since: 1} }
+
+// State returns the identity's signing state.
+func (r *Record) State() State { return r.Reason.State() }
+
+// Enter changes the reason at a time in microseconds since 1970. Malicious is final.
+func (r *Record) Enter(reason Reason, now int64) {
+	if r.Reason != Malicious && r.Reason != reason {
+		r.Reason, r.Since = reason, max(now, r.Since+1)
+	}
+}
+
+// Check returns what the marks permit in a guarded slot, whatever the state is.
+func (r *Record) Check(s Slot, hash wire.Hash32) Verdict {
+	return r.kinds[s.Kind-1].check(Mark{s.Major, s.Minor, hash})
+}
+
+// Add records a signature in a guarded slot. The hash is zero if the signed bytes are not known.
+func (r *Record) Add(s Slot, hash wire.Hash32) {
+	r.kinds[s.Kind-1].add(Mark{s.Major, s.Minor, hash}, depth(s.Kind))
+}
+
+// Close closes all slots of a guarded kind up to and including a layer or an epoch.
+func (r *Record) Close(kind SlotKind, through uint32) {
+	r.kinds[kind-1].merge(&marks{1, [maxDepth]Mark{{Major: through, Minor: AllRounds}}}, depth(kind))
+}
+
+// CloseVotes closes the slots of all messages up to the end of a layer of an epoch, except those of ATXs: an ATX
+// is worth an epoch, and a synced node knows whether there is one.
+func (r *Record) CloseVotes(layer wire.LayerID, epoch wire.EpochID) {
+	for _, kind := range [...]SlotKind{SlotProposal, SlotBallot, SlotHare, SlotCertify} {
+		r.Close(kind, uint32(layer))
+	}
+	r.Close(SlotBeaconFirst, uint32(epoch))
+	r.Close(SlotBeaconFollowup, uint32(epoch))
+}
+
+// Merge adds what another record of the identity knows.
+func (r *Record) Merge(other *Record) {
+	if slices.Compare(other.rank(), r.rank()) > 0 {
+		r.Reason, r.Since = other.Reason, other.Since
+	}
+	for i := range r.kinds {
+		r.kinds[i].merge(&other.kinds[i], depth(SlotKind(i+1)))
+	}
+}
+
+func (r *Record) rank() []int64 {
+	final := int64(0)
+	if r.Reason == Malicious {
+		final = 1
+	}
+	return []int64{final, r.Since, int64(r.Reason)}
+}
+
+// Explains reports whether a signature may be one that the record knows of. The hash is zero if the signed bytes
+// are not known.
+func (r *Record) Explains(s Slot, hash wire.Hash32) bool {
+	verdict := r.Check(s, hash)
+	return verdict != Open && (verdict != Conflict || wire.IsZero(hash))
+}
+
+// Marks returns the recorded slots with their hashes, in ascending order. Add of all of them, in that order, gives
+// a record with the same marks.
+func (r *Record) Marks() iter.Seq2[Slot, wire.Hash32] {
+	return func(yield func(Slot, wire.Hash32) bool) {
+		for i := range r.kinds {
+			for _, m := range slices.Backward(r.kinds[i].all()) {
+				if !yield(Slot{SlotKind(i + 1), m.Major, m.Minor}, m.Hash) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// SameMarks reports whether two records differ at most in their reasons.
+func (r *Record) SameMarks(other *Record) bool { return r.kinds == other.kinds }
+
+// Unexplained returns a signature that r knows of and other does not.
+func (r *Record) Unexplained(other *Record) (Slot, bool) {
+	for slot, hash := range r.Marks() {
+		if slot.Minor != AllRounds && !other.Explains(slot, hash) {
+			return slot, true
+		}
+	}
+	return Slot{}, false
+}
