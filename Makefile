@@ -125,7 +125,7 @@ kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
 	@deploy/kind/test $(SCENARIOS)
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
-	@deploy/kind/test isolation resources drain kubernetes-node servers restore post-service peers
+	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore post-service peers
 
 kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))

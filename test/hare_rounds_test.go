@@ -97,7 +97,9 @@ func (r *rounds) serve(b *testing.B, identities int, first wire.LayerID) *promet
 		var seed [32]byte
 		binary.BigEndian.PutUint32(seed[:], uint32(i+1))
 		key := signing.NewKey(seed)
-		require.NoError(b, keyfile.Store(dir, keyfile.Identity{Name: fmt.Sprintf("%04d.key", i), Key: key}))
+		file := keyfile.Identity{Name: fmt.Sprintf("%04d.key", i), Key: key}
+		require.NoError(b, activation.RecordGenerated(b.Context(), dir, file))
+		require.NoError(b, keyfile.Store(dir, file))
 		r.activate(b, admin, int64(i+1), key.NodeID(), first)
 	}
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: b.TempDir()})

@@ -22,6 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
 )
 
 // processes are the replicas of a split network. A name is that of the service, and a number if
@@ -53,6 +54,7 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 		var seed [32]byte
 		_, _ = rand.Read(seed[:]) // it never fails
 		identity := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+		require.NoError(t, activation.RecordGenerated(t.Context(), filepath.Join(s.dir, keyfile.Dir), identity))
 		require.NoError(t, keyfile.Store(filepath.Join(s.dir, keyfile.Dir), identity))
 	}
 	database, nats := s.startPostgres(), natstest.New(t, t.TempDir())

@@ -82,16 +82,15 @@ func (s *standalone) checkExport(name string) {
 	}, 2*time.Minute, 200*time.Millisecond)
 	s.cli(export("second.json")...)
 	require.Equal(s.t, before.Signed, readRecords(s.t, filepath.Join(dir, "second.json")).Signed)
-	s.refuse([]string{"identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir},
+	s.refuse([]string{"identity", "import", filepath.Join(dir, "first.json"), "--yes", "--data-dir", s.dir},
 		"stop the node first")
 	require.Less(s.t, s.interrupt(), 5*time.Second)
 	for range 2 {
-		require.Contains(s.t, s.cli("identity", "import", filepath.Join(dir, "first.json"), "--data-dir", s.dir),
+		require.Contains(s.t,
+			s.cli("identity", "import", filepath.Join(dir, "first.json"), "--yes", "--data-dir", s.dir),
 			before.Identity)
 	}
-	s.cli(export("third.json")...)
-	require.Subset(s.t, readRecords(s.t, filepath.Join(dir, "third.json")).Signed, before.Signed,
-		"an import adds, it replaces nothing")
+	s.refuse(export("third.json"), "it is listening")
 }
 
 // records is a file of identity export.

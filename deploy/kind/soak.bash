@@ -82,9 +82,27 @@ scenario_servers() {
 # toolbox [FLAG...] starts that of node-0.
 toolbox() { install_node node-0 "$tag" --set toolbox=true "$@" && kubectl rollout status deployment node-0-toolbox --timeout 5m; }
 
+# The commands of the guide for a database alone. The dump lacks an ATX, and the registration for the next one.
+scenario_restore-database() {
+	local epoch
+	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
+	epoch=$(sql "SELECT max(publish_epoch) + 1 FROM activation.atxs JOIN activation.identity_options USING (node_id)")
+	pause=1 eventually "the identity has published and registered again" holds "EXISTS (
+		SELECT FROM activation.challenges JOIN activation.registrations USING (node_id) JOIN activation.identity_options USING (node_id)
+		WHERE publish_epoch > $epoch)"
+	epoch=$(sql "SELECT max(publish_epoch) FROM activation.atxs JOIN activation.identity_options USING (node_id)")
+	sql "ALTER DATABASE postgres CONNECTION LIMIT 0" >/dev/null
+	sql "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename LIKE 'smeshery\_%'" >/dev/null
+	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists --single-transaction -d postgres <"$state/node-0.dump"
+	sql "ALTER DATABASE postgres CONNECTION LIMIT -1" >/dev/null
+	eventually "the identity publishes again" has ".epoch >= $epoch + 2 and .signing == \"active\""
+	holds "count(*) = 3 FROM activation.atxs JOIN activation.identity_options USING (node_id)
+		WHERE publish_epoch BETWEEN $epoch AND $epoch + 2" || fail "the restore has cost an ATX"
+	recovers
+}
+
 # The commands of the guide. The volume of the keys is lost, and the dump lacks what was signed after it.
 scenario_restore() {
-	local ticket
 	toolbox
 	kubectl exec deploy/node-0-toolbox -- tar -C /data/node -c identities >"$state/keys.tar"
 	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
@@ -95,13 +113,9 @@ scenario_restore() {
 	toolbox --set stopped=true
 	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists -d postgres <"$state/node-0.dump"
 	kubectl exec -i deploy/node-0-toolbox -- tar -C /data/node -x <"$state/keys.tar"
-	kubectl exec deploy/node-0-toolbox -- sh -c 'smeshery identity quarantine --data-dir /data/node --config /config/config.json --database "$DATABASE"'
+	kubectl exec deploy/node-0-toolbox -- sh -c 'smeshery identity resume --all --yes --data-dir /data/node --config /config/config.json --database "$DATABASE"'
 	install_node node-0 "$tag"
-	eventually "the identity asks for a key transfer" has .ticket
-	ticket=$(kubectl get identity farm-0 -o 'jsonpath={.status.ticket}')
-	kubectl annotate --namespace "$HELM_NAMESPACE-node-0-keys" --overwrite secret farm-0-key "smeshery.io/recovered-to=$ticket"
-	eventually "the identity reports its quarantine" has 'any(.conditions[]; .reason == "Quarantined")'
-	eventually "the identity publishes again" has ".epoch > $(($(layer) / 4))"
+	eventually "the identity publishes again" has ".epoch > $(($(layer) / 4)) and .signing == \"active\""
 	original=$({ grep -v node-0-keys <<<"$original" && files | grep node-0-keys; } | sort)
 	recovers
 }

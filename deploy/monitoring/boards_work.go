@@ -14,8 +14,8 @@ func identitiesBoard() Dashboard {
 			{Title: "ATXs published", Help: "In the selected time range.", Unit: "short", Stat: true, Queries: []Query{
 				{"sum(increase(smeshery_activation_atxs_published_total[$__range]))", ""},
 			}},
-			{Title: "Refusals of the guard", Help: "In the selected time range. Outside of a quarantine, " +
-				"more than 0 is a prevented equivocation.", Unit: "short", Stat: true, Queries: []Query{
+			{Title: "Refusals of the guard", Help: "In the selected time range. " +
+				"More than 0 is a prevented equivocation.", Unit: "short", Stat: true, Queries: []Query{
 				{`sum(increase(smeshery_activation_signatures_total{outcome="refused"}[$__range]))`, ""},
 			}},
 		}},

@@ -75,7 +75,7 @@ var external = []struct {
 	},
 	{
 		"max by (network, kind, reason) (" + OperatorResources +
-			`{reason!~"Ready|Probing|Quarantined|WaitingForKubernetesNode"}) > 0`,
+			`{reason!~"Ready|Probing|WaitingForKubernetesNode"}) > 0`,
 		problems.Problem{
 			Name: "ResourcesNotReady", For: 10 * time.Minute, Severity: problems.Critical,
 			Summary:    "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}",

@@ -23,7 +23,8 @@ signatures.
 // Runbook returns the runbook.
 func Runbook() []byte {
 	var b strings.Builder
-	b.WriteString(runbookHead + "Never delete rows of `activation.signed_slots`.\n\n" +
+	b.WriteString(runbookHead + "Never delete both copies of the signing records: `activation.signing_records` " +
+		"and `identities/signing`.\n\n" +
 		"Logs have the keys `service`, `layer`, `epoch`, `smesher`, `term`.\n")
 	outside := problems.Group{Title: "What a node cannot see itself"}
 	for i := range external {

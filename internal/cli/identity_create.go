@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/activation"
 )
 
 // maxCreated is the most key files that one command writes.
@@ -52,7 +53,7 @@ written to the data directory for the next start.`)
 				return exitOK, err
 			}
 		}
-		return exitOK, f.createKeyFiles(e, int(r.Count), *total)
+		return exitOK, f.createKeyFiles(ctx, e, int(r.Count), *total)
 	})
 }
 
@@ -113,7 +114,7 @@ func (f *identityFlags) newNames(count int, total bool) ([]string, error) {
 	return f.rest, nil
 }
 
-func (f *identityFlags) createKeyFiles(e *env, count int, total bool) error {
+func (f *identityFlags) createKeyFiles(ctx context.Context, e *env, count int, total bool) error {
 	if err := datadir.Check(*f.dir); err != nil {
 		return err
 	}
@@ -121,23 +122,26 @@ func (f *identityFlags) createKeyFiles(e *env, count int, total bool) error {
 	if err != nil {
 		return err
 	}
-	// Also without keys: replicas must agree on the directory's id before the operator asks for it.
 	if err := os.MkdirAll(f.keys(), 0o700); err != nil {
 		return err
 	}
-	for _, name := range names {
+	files := make([]keyfile.Identity, len(names))
+	for i, name := range names {
 		var seed [32]byte
-		if _, err := rand.Read(seed[:]); err != nil {
-			return err
-		}
-		k := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+		_, _ = rand.Read(seed[:]) // never fails
+		files[i] = keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+	}
+	if err := activation.RecordGenerated(ctx, f.keys(), files...); err != nil {
+		return err
+	}
+	for _, k := range files {
 		switch err := keyfile.Store(f.keys(), k); {
 		case total && errors.Is(err, os.ErrExist):
 			continue // created by another replica at the same time
 		case err != nil:
 			return err
 		}
-		fmt.Fprintf(e.stdout, "%s %s\n", name, k.Key.NodeID())
+		fmt.Fprintf(e.stdout, "%s %s\n", k.Name, k.Key.NodeID())
 	}
 	return nil
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/node/datadir"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/tools/importer"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -30,7 +29,7 @@ import (
 const importText = `Imports identities from another node. This node must be stopped.
 
 FILE was written by identity export. Copy the key file to the identities directory of this
-node before the node starts.
+node before the node starts. A FILE that lacks a signature which this node knows is refused.
 
 DIR is the data directory of a go-spacemesh node of the same network. All its identities are
 imported, with their keys, the records of everything that they signed, and their progress
@@ -45,6 +44,7 @@ See "Importing from go-spacemesh" in docs/operations.`
 // moveFlags are the flags for an import from a data directory.
 type moveFlags struct {
 	*identityFlags
+	yes      *bool
 	postDirs []string
 	// settings are the flags of smeshery run.
 	settings                        []string
@@ -53,7 +53,7 @@ type moveFlags struct {
 }
 
 func newMoveFlags(f *identityFlags) *moveFlags {
-	m := &moveFlags{identityFlags: f}
+	m := &moveFlags{identityFlags: f, yes: f.yesFlag()}
 	f.set.BoolVar(&m.dry, "dry-run", false, "show the plan without changing anything")
 	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
 		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
@@ -130,9 +130,12 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
 		return exitOK, nil
 	}
+	if err := confirm(e, *m.yes, soleSigner); err != nil {
+		return exitError, err
+	}
 	description := fmt.Sprintf("Import %d identities of %.200q", len(identitiesOf(plans)), strings.Join(m.rest, ", "))
-	return exitOK, m.changeStopped(ctx, description, func(db *store.DB) error {
-		return m.apply(ctx, e, db, cfg, plans, keys)
+	return exitOK, m.transfer(ctx, params, description, func(t activation.Transfer) error {
+		return m.apply(ctx, e, t, cfg, plans, keys)
 	})
 }
 
@@ -218,9 +221,9 @@ func (m *moveFlags) read(
 
 // apply imports signing records, then PoST data, then keys. Each step can be repeated.
 func (m *moveFlags) apply(
-	ctx context.Context, e *env, db *store.DB, cfg *config.Config, plans []*importer.Plan, keys *importer.Keys,
+	ctx context.Context, e *env, t activation.Transfer, cfg *config.Config, plans []*importer.Plan, keys *importer.Keys,
 ) error {
-	waiting, err := importRecords(ctx, e, db, plans)
+	waiting, err := importRecords(ctx, e, t, plans)
 	if err != nil {
 		return err
 	}
@@ -255,10 +258,10 @@ func (m *moveFlags) apply(
 }
 
 // importRecords imports those of all plans in one transaction, and returns the identities that lack their last ATX.
-func importRecords(ctx context.Context, e *env, db *store.DB, plans []*importer.Plan) ([]wire.NodeID, error) {
+func importRecords(ctx context.Context, e *env, t activation.Transfer, plans []*importer.Plan) ([]wire.NodeID, error) {
 	for _, plan := range plans {
 		atxs, err := plan.CopyMissing(ctx, func(id wire.ATXID) bool {
-			found, err := read.ATXsByID(ctx, db, []wire.ATXID{id})
+			found, err := read.ATXsByID(ctx, t.DB, []wire.ATXID{id})
 			return err == nil && len(found) > 0
 		})
 		if err != nil {
@@ -270,10 +273,14 @@ func importRecords(ctx context.Context, e *env, db *store.DB, plans []*importer.
 		}
 	}
 	var all []*activation.Records
+	var ids []wire.NodeID
 	for _, i := range identitiesOf(plans) {
-		all = append(all, i.Records)
+		all, ids = append(all, i.Records), append(ids, i.Key.NodeID())
 	}
-	return activation.ImportIdentities(ctx, db, all...)
+	if err := t.Import(ctx, all...); err != nil {
+		return nil, err
+	}
+	return t.Waiting(ctx, ids)
 }
 
 // show prints the plan.
@@ -321,7 +328,7 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 			line("coinbase", "%s, from that ATX", address.Text(params.HRP, *i.Coinbase))
 		}
 		line("signed", "%s", signedSummary(i.Records))
-		line("signs again", "in layer %d of %s; votes for beacons from epoch %d on",
+		line("signs again", "two layers after the sync, not before layer %d of %s; votes for beacons from epoch %d on",
 			plan.Layer+1, at(plan.Layer+1), plan.Epoch+1)
 		m.showData(line, i)
 		for _, missing := range i.Missing {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"crypto/rand"
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -24,7 +23,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation"
 )
 
 // prepared creates the data directory of a network that has not started.
@@ -101,13 +99,14 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.NoError(t, f.Close())
 	require.Contains(t, identity(exitError, "import", old), "stop the old node first")
 	require.Equal(t, before, filesIn(t, dir))
-	text = identity(exitOK, "import", old, "--post-dir", postDir, "--ignore-running")
+	text = identity(exitOK, "import", old, "--post-dir", postDir, "--ignore-running", "--yes")
 	require.Contains(t, text, "copied 1 ATXs")
 	require.Contains(t, text, "imported 1 identities")
 	require.NoError(t, in.Close())
 	require.NoError(t, holder.Wait())
 
-	require.Contains(t, identity(exitOK, "import", old, "--post-dir", postDir, "--rename-keys"), "to *.key.moved")
+	require.Contains(t, identity(exitOK, "import", old, "--post-dir", postDir, "--rename-keys", "--yes"),
+		"to *.key.moved")
 	found, err := keyfile.Load(filepath.Join(dir, keyfile.Dir))
 	require.NoError(t, err)
 	require.Len(t, found, 2, "a repeat must change nothing")
@@ -119,14 +118,8 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.Contains(t, identity(exitError, "import", old), "they were imported already")
 
 	file := filepath.Join(t.TempDir(), "records.json")
-	identity(exitOK, "export", key.NodeID().String(), file)
-	raw, err := os.ReadFile(file)
-	require.NoError(t, err)
-	var records activation.Records
-	require.NoError(t, json.Unmarshal(raw, &records))
-	require.Len(t, records.Signed, 1)
-	require.EqualValues(t, 3, records.LastATX.PublishEpoch)
-	require.Equal(t, int64(1), records.Progress.Data.Units)
+	require.Contains(t, identity(exitError, "export", key.NodeID().String(), file), "its signing history was imported")
+	require.NoError(t, os.WriteFile(file, []byte("{}"), 0o600))
 	require.Contains(t, identity(exitError, "import", file, "--dry-run"), "--dry-run is for the data directory")
 }
 
@@ -136,7 +129,7 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	flags := commandsOf(t, "--preset", "testnet", "--data-dir", dir, "--rename-keys",
 		"--database", storetest.URL(t, node.Schemas()...))
 	command := func(code int, dirs ...string) string {
-		return flags(code, append([]string{"identity", "import"}, dirs...)...)
+		return flags(code, append([]string{"identity", "import", "--yes"}, dirs...)...)
 	}
 	first, key, _ := formerNode(t, &params, keyfile.LocalName)
 	second := t.TempDir()
@@ -151,7 +144,7 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	text := command(exitOK, second, first)
 	require.Regexp(t, `also in +`+second+`.*\n(?s:.*)signed +1 atx\n`, text)
 	require.Contains(t, text, "imported 2 identities")
-	require.Equal(t, []string{"local-2.key", "local.key"}, filesIn(t, filepath.Join(dir, keyfile.Dir)))
+	require.Equal(t, []string{"local-2.key", "local.key", "signing"}, filesIn(t, filepath.Join(dir, keyfile.Dir)))
 	require.Equal(t, []string{"copy.key.moved", "local.key.moved"}, filesIn(t, filepath.Join(second, keyfile.Dir)))
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, filepath.Join(first, keyfile.Dir)))
 }
@@ -165,7 +158,7 @@ func TestIdentityImport_PostData(t *testing.T) {
 		old, key, postDir := formerNode(t, &params, keyfile.LocalName)
 		out := new(output)
 		code := run(t.Context(), &env{stdout: out, stderr: out}, []string{
-			"identity", "import", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
+			"identity", "import", "--yes", old, "--post-dir", postDir, "--post", where, "--data-dir", dir,
 		})
 		require.Equal(t, exitOK, code, out)
 		moved := filepath.Join(dir, "post", key.NodeID().String(), postdata.FileName(0))

@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 )
@@ -46,9 +47,9 @@ func (f *identityFlags) settings() (*config.Config, error) {
 func identityExport(e *env) *cobra.Command {
 	f := newIdentityFlags("export NAME.key FILE [flags]", "retire an identity and export its signing records",
 		`Retires an identity on this node and writes the records of what it signed to FILE, so
-	that another node can continue with it and never signs twice. FILE does not contain the
-	key: move the key file to the other node, then import FILE there. Only an import ends the
-	retirement.`).withDatabase()
+that another node can continue with it and never signs twice. FILE does not contain the
+key: move the key file to the other node, then import FILE there. Only an active identity is
+exported, because the records of any other may be incomplete.`).withDatabase()
 	n := newNodeClient(e, f.set, f.dir)
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 2, 2); err != nil {
@@ -93,12 +94,25 @@ func (f *identityFlags) export(ctx context.Context, n *nodeClient, name string) 
 		return nil, err
 	}
 	id := k.Key.NodeID()
-	err = f.changeStopped(ctx, fmt.Sprintf("Retire and export %s (%x)", k.Name, id[:5]),
-		func(db *store.DB) (err error) {
-			raw, err = activation.ExportRecords(ctx, db, time.Now(), params.Genesis.ID(), id)
+	err = f.transfer(ctx, params, fmt.Sprintf("Retire and export %s (%x)", k.Name, id[:5]),
+		func(t activation.Transfer) (err error) {
+			raw, _, err = t.Export(ctx, id)
 			return err
 		})
 	return raw, err
+}
+
+// transfer moves identities of a stopped node, with an entry in the audit.
+func (f *identityFlags) transfer(
+	ctx context.Context, params network.Params, description string, do func(activation.Transfer) error,
+) error {
+	cfg := activation.Config{Network: params, Identities: f.keys()}
+	if *f.database == "" {
+		cfg.DatabaseDir = filepath.Join(*f.dir, postgres.Dir)
+	}
+	return f.changeStopped(ctx, description, func(db *store.DB) error {
+		return do(activation.NewTransfer(&cfg, db, time.Now))
+	})
 }
 
 // isNew returns an error if a file exists, or if that cannot be checked.
@@ -144,16 +158,22 @@ func identityImport(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
+		if err := confirm(e, *m.yes, soleSigner); err != nil {
+			return exitError, err
+		}
 		description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
-		return exitOK, f.changeStopped(ctx, description, func(db *store.DB) error {
-			id, err := activation.ImportRecords(ctx, db, params.Genesis.ID(), raw)
+		return exitOK, f.transfer(ctx, params, description, func(t activation.Transfer) error {
+			doc, err := t.Parse(raw)
 			if err == nil {
-				fmt.Fprintf(e.stdout, "imported the records of %s\n", id)
+				err = t.Import(ctx, doc)
+			}
+			if err == nil {
+				fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
 			}
 			return err
 		})
 	})
 }
 
-// maxDocument is the most bytes of an exported file; a year of an identity is some megabytes.
+// maxDocument is the most bytes of an exported file, and of a reply of the node.
 const maxDocument = 256 << 20

@@ -39,16 +39,20 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Regexp(t, `new.key [0-9a-f]{64}`, command(exitOK, "identity", "create", "new.key"))
 	require.Contains(t, command(exitOK, "identity", "create", "--prefix", "rack"), "rack-0001.key")
 	require.Contains(t, command(exitOK, "identity", "export", "new", file), "new is retired")
-	require.Regexp(t, `new.key +[0-9a-f]{10} +retired`, command(exitOK, "identity", "list"))
+	require.Regexp(t, `new.key +[0-9a-f]{10} +retired +retired \(exported\)`, command(exitOK, "identity", "list"))
 	require.Regexp(t, `state +retired`, command(exitOK, "identity", "info", "new"))
-	for _, args := range [][]string{{"identity", "import", file}, {"identity", "quarantine", "--moved"}, {"migrate"}} {
+	for _, args := range [][]string{
+		{"identity", "import", file, "--yes"}, {"identity", "resume", "--all", "--yes"}, {"migrate"},
+	} {
 		require.Contains(t, command(exitError, args...), "stop the node first")
 	}
 	require.Zero(t, stop())
 
 	require.Regexp(t, `(?m)^new.key +[0-9a-f]{64}$`, command(exitOK, "identity", "list"))
 	require.Contains(t, command(exitError, "identity", "initialize", "new"), "no node is running")
-	require.Contains(t, command(exitOK, "identity", "import", file), "imported the records")
+	require.Contains(t, command(exitError, "identity", "import", file), "cancels the identities for ever")
+	require.Contains(t, command(exitOK, "identity", "import", file, "--yes"), "imported the records")
+	require.Contains(t, command(exitError, "identity", "export", "new", file+"2"), "it is listening")
 
 	stop = standalone()
 	audit := command(exitOK, "node", "audit")
@@ -70,7 +74,7 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 		_, err := owner.Exec(t.Context(), sql)
 		require.NoError(t, err)
 		for _, args := range [][]string{
-			{"export", "local", file + "2"}, {"import", file}, {"quarantine"}, {"quarantine", "--moved"},
+			{"export", "local", file + "2"}, {"import", file, "--yes"}, {"resume", "--all", "--yes"},
 		} {
 			require.Contains(t, command(exitError, append([]string{"identity"}, args...)...), reason)
 		}
@@ -79,5 +83,5 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 		VALUES ('one', '', now() + interval '1 hour')`, "activation runs on this database (one)")
 	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery migrate")
 	command(exitOK, "migrate")
-	command(exitOK, "identity", "quarantine")
+	command(exitOK, "identity", "resume", "local", "--yes")
 }

@@ -63,7 +63,8 @@ func TestRun_PrintsTheCommandsThatImportARealNode(t *testing.T) {
 	require.Len(t, commands, 3)
 
 	command(exitOK, commands[0]...)
-	text := command(exitOK, commands[1]...)
+	require.Contains(t, command(exitError, commands[1]...), "not confirmed; nothing was changed")
+	text := command(exitOK, append(commands[1], "--yes")...)
 	require.Regexp(t, `signed +31 atx, 119 ballot, 5 certify\n`, text)
 	require.Contains(t, text, "used in place")
 	require.Contains(t, text, "imported 1 identities")
@@ -119,7 +120,7 @@ func TestRun_PrintsTheImportForAnExternalDatabase(t *testing.T) {
 	commands := printed(t, command(exitError, "run", "-p", "testnet", "--data-dir", old, "--post-dir", postDir,
 		"--target", "activation", "--nats", "nats://127.0.0.1:1", "--database", url))
 	require.Len(t, commands, 2)
-	text := command(exitOK, commands[0]...)
+	text := command(exitOK, append(commands[0], "--yes")...)
 	require.Contains(t, text, "imported 1 identities")
 	require.Contains(t, text, postDir+": 1 units")
 	require.Contains(t, commands[1], "--database="+url)

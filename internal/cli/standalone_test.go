@@ -95,51 +95,28 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 		run(t.Context(), &env{stdout: io.Discard, stderr: other}, append([]string{"standalone"}, ports...)))
 	require.Contains(t, other.String(), "another smeshery uses the data directory")
 
-	quarantine := func(flags ...string) (int, string) {
-		text := new(output)
-		return run(t.Context(), &env{stdout: text, stderr: text},
-			append([]string{"identity", "quarantine", "--data-dir", dir}, flags...)), text.String()
-	}
-	code, text := quarantine()
-	require.Equal(t, exitError, code)
-	require.Contains(t, text, "stop the node first")
-
 	began := time.Now()
 	require.Zero(t, stop(), out)
 	require.Less(t, time.Since(began), 10*time.Second)
-
-	for range 2 {
-		code, text = quarantine()
-		require.Zero(t, code, text)
-		require.Regexp(t, `^signing is disabled for layers up to \d+, and for ATXs of epochs up to 1\n$`, text)
-	}
 
 	out, stop = start(t, append([]string{"standalone"}, ports...)...)
 	await(t, out, `identity b [0-9a-f]{8}: `)
 	require.Contains(t, out.String(), "resumed, genesis")
 	require.Contains(t, out.String(), "identities 2\n")
+	require.Eventually(t, func() bool {
+		return strings.Count(commandsOf(t, "--data-dir", dir)(exitOK, "identity", "list"), " active ") == 2
+	}, time.Minute, 200*time.Millisecond, "a restart is no copy")
 	require.Zero(t, stop(), out)
-	log := filepath.Join(dir, "smeshery.log")
-	require.NotContains(t, logged(t, log), "signing suspended")
 
-	// A copied node signs nothing until the operator confirms the move.
+	// A copy halts. If the original has signed nothing yet, the copy listens for it.
 	copied := place(t)
 	copyOutput, err := exec.Command("cp", "-a", dir, copied).CombinedOutput()
 	require.NoError(t, err, string(copyOutput))
 	dir = copied
 	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
 	await(t, out, `identity b [0-9a-f]{8}: `)
-	log = filepath.Join(copied, "smeshery.log")
-	require.Eventually(t, func() bool { return strings.Contains(logged(t, log), "signing suspended") }, time.Minute,
-		10*time.Millisecond)
 	require.Zero(t, stop(), out)
-	code, text = quarantine("--moved")
-	require.Zero(t, code, text)
-	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
-	await(t, out, `identity b [0-9a-f]{8}: `)
-	accepted := func() bool { return strings.Contains(logged(t, log), "key directory accepted") }
-	require.Eventually(t, accepted, time.Minute, 10*time.Millisecond)
-	require.Zero(t, stop(), out)
+	require.Regexp(t, `signing state changed.*(no_history|copied)`, logged(t, filepath.Join(copied, "smeshery.log")))
 }
 
 func logged(t *testing.T, path string) string {

@@ -27,7 +27,7 @@ func reachDatabase(ctx context.Context, url, dir string) (_ string, stop func(),
 	if err := datadir.Check(dir); err != nil {
 		return "", nil, err
 	}
-	server, err := postgres.Start(ctx, postgres.Config{Dir: filepath.Join(dir, "postgres")})
+	server, err := postgres.Start(ctx, postgres.Config{Dir: filepath.Join(dir, postgres.Dir)})
 	switch {
 	case errors.Is(err, postgres.ErrInUse):
 		return "", nil, fmt.Errorf("%w; stop the node first", err)

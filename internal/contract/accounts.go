@@ -48,7 +48,7 @@ func contracts() map[string]contract {
 			calls: append(each(Hints(), Fetch),
 				Sign("*"), ProveVRF("*"),
 				Execute(), ExecuteOptimistic(), Revert(), LinkProposal(), Select(), StoreBlock(), ReportMalfeasance(),
-				GossipStatus(), RequestFullList()),
+				GossipStatus(), RequestFullList(), Witness()),
 			publishes:  append(outgoing(ConsensusService), LayerTick(), Events(ConsensusService, "*")),
 			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*")},
 		},

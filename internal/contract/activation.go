@@ -14,6 +14,15 @@ func Sign(replica string) Endpoint[SignRequest, SignReply] {
 	}
 }
 
+// Witness has the guard compare signatures of local identities with its records. One that it did not make halts its
+// identity; an invalid one is ignored. A repeat changes nothing.
+func Witness() Endpoint[WitnessRequest, None] {
+	return Endpoint[WitnessRequest, None]{
+		subject: "activation.witness", owner: ActivationService,
+		Request: message[WitnessRequest](), Reply: message[None](),
+	}
+}
+
 // ReportMalfeasance has activation validate, store and publish a proof that consensus made. A
 // repeat finds the identity malicious.
 func ReportMalfeasance() Endpoint[wire.MalfeasanceProof, validation.Result] {

@@ -49,6 +49,32 @@ func (m *SignRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "items", MaxCount: 32768}, &m.Items, protobuf.Nested)
 }
 
+// SignedMessage is a signature of a local identity that came from the network. The other fields are as in SignItem.
+type SignedMessage struct {
+	NodeID    wire.NodeID      `json:"node_id,omitzero"`
+	Domain    uint8            `json:"domain,omitzero"`
+	Body      []byte           `json:"body,omitzero"`
+	Signature wire.EdSignature `json:"signature,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *SignedMessage) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node_id"}, &m.NodeID, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "domain"}, &m.Domain, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "body", MaxLen: 1024}, &m.Body, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "signature"}, &m.Signature, protobuf.ID)
+}
+
+// WitnessRequest shows the guard signatures that another node may have made.
+type WitnessRequest struct {
+	Messages []SignedMessage `json:"messages,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *WitnessRequest) Fields(c *protobuf.Coder) {
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "messages", MaxCount: 4096}, &m.Messages, protobuf.Nested)
+}
+
 // SignResult is the result of the item at the same index.
 type SignResult struct {
 	Outcome SignOutcome `json:"outcome,omitzero"`

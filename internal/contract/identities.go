@@ -8,8 +8,8 @@ func AddIdentity(replica string) Endpoint[AddIdentityRequest, IdentityReply] {
 	}
 }
 
-// ExportIdentity retires an identity permanently and returns its guard records. A repeat returns
-// the same records.
+// ExportIdentity retires an identity and returns its records. Conflict: the node may lack a part of them. A repeat
+// returns the same.
 func ExportIdentity(replica string) Endpoint[ExportIdentityRequest, IdentityDocument] {
 	return Endpoint[ExportIdentityRequest, IdentityDocument]{
 		subject: "activation.identity.export." + replica, owner: ActivationService,

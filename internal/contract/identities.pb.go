@@ -104,8 +104,6 @@ type SmeshingReply struct {
 	Supervised *wire.NodeID `json:"supervised,omitzero"`
 	// Data are the options that an operator gave last.
 	Data *DataOptions `json:"data,omitzero"`
-	// Suspended is why this process signs nothing; empty if it signs.
-	Suspended string `json:"suspended,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -114,7 +112,6 @@ func (m *SmeshingReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "coinbase"}, &m.Coinbase, protobuf.ID)
 	protobuf.Optional(c, protobuf.Field{Number: 3, Name: "supervised"}, &m.Supervised, protobuf.ID)
 	protobuf.Optional(c, protobuf.Field{Number: 4, Name: "data"}, &m.Data, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 5, Name: "suspended"}, &m.Suspended, protobuf.String)
 }
 
 // IdentityOptions are the settings of one identity. Zero values are those of the node.
@@ -179,15 +176,14 @@ func (m *ImportKeyRequest) Fields(c *protobuf.Coder) {
 
 // KeyTransfer is a key, with its owner's statement that no other node signs with it (ADR 0025).
 type KeyTransfer struct {
-	// Ticket is that of ImportKeyReply.
+	// Ticket is that of ImportKeyReply; empty after KeyMissing.
 	Ticket string `json:"ticket,omitzero"`
 	// Key is sealed with the keyfile.TransferSecret, for the other fields.
 	Key []byte `json:"key,omitzero"`
 	// Records is the document of the identity's last export; optional.
 	Records []byte `json:"records,omitzero"`
-	// Complete states that the key signed nothing but what Records has. Otherwise all slots until
-	// now are put in quarantine.
-	Complete bool `json:"complete,omitzero"`
+	// Generated states that the key has just been generated, so that it signs without listening.
+	Generated bool `json:"generated,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -195,26 +191,28 @@ func (m *KeyTransfer) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "ticket"}, &m.Ticket, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "key"}, &m.Key, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "records"}, &m.Records, protobuf.Bytes)
-	protobuf.Single(c, protobuf.Field{Number: 4, Name: "complete"}, &m.Complete, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "generated"}, &m.Generated, protobuf.Bool)
 }
 
 // ImportKeyReply has either Imported, or what a KeyTransfer needs.
 type ImportKeyReply struct {
 	Imported bool `json:"imported,omitzero"`
-	// Ticket is valid only on this node, and only until the identity is held or retired again.
+	// Ticket is valid only on this node, and only until the identity's signing state changes.
 	Ticket string `json:"ticket,omitzero"`
+	// KeyMissing: the identity belongs to this node, which has lost its key file. No ticket is needed.
+	KeyMissing bool `json:"key_missing,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ImportKeyReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "imported"}, &m.Imported, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "ticket"}, &m.Ticket, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "key_missing"}, &m.KeyMissing, protobuf.Bool)
 }
 
 // RetireReply has the records of a retired identity.
 type RetireReply struct {
-	// Records is a document of ExportIdentity that fits into a Secret: a quarantine replaces all slots
-	// but those of ATXs.
+	// Records is a document of ExportIdentity; empty if the identity could not be exported.
 	Records []byte `json:"records,omitzero"`
 	// Since is when signing ended.
 	Since time.Time `json:"since,omitzero"`

@@ -17,6 +17,8 @@ var messages = map[string]protobuf.Message{
 	"LogLevel":                 new(contract.LogLevel),
 	"SignItem":                 new(contract.SignItem),
 	"SignRequest":              new(contract.SignRequest),
+	"SignedMessage":            new(contract.SignedMessage),
+	"WitnessRequest":           new(contract.WitnessRequest),
 	"SignResult":               new(contract.SignResult),
 	"SignReply":                new(contract.SignReply),
 	"VRFItem":                  new(contract.VRFItem),

@@ -2,7 +2,9 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -36,8 +38,45 @@ func (n *Node) awaitDatabase(ctx context.Context) error {
 	}
 }
 
-// monitorDatabase logs once when Postgres becomes unavailable and when it is back, since
-// services do not log every failed statement.
+// errReplaced is why services restart when the database may have lost commits.
+var errReplaced = errors.New("the database was replaced")
+
+// databaseWatch ends the services that have read from a database when that is replaced. What they have in memory may
+// be ahead of the rows: a cursor would skip new ATXs, and sync would not fetch the lost ones.
+type databaseWatch struct {
+	mu    sync.Mutex
+	place string
+	// replaced is closed at the next change of the place.
+	replaced chan struct{}
+}
+
+func (w *databaseWatch) next() <-chan struct{} {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.replaced == nil {
+		w.replaced = make(chan struct{})
+	}
+	return w.replaced
+}
+
+// check reports whether the database is another one than at the last check.
+func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced bool, err error) {
+	place, err := store.Place(ctx, db)
+	if err != nil {
+		return false, err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if replaced = w.place != "" && w.place != place; replaced && w.replaced != nil {
+		close(w.replaced)
+		w.replaced = nil
+	}
+	w.place = place
+	return replaced, nil
+}
+
+// monitorDatabase logs once when Postgres becomes unavailable and when it is back, since services do not log every
+// failed statement. It notices a fail-over or a restore.
 func (n *Node) monitorDatabase(ctx context.Context) {
 	tick := time.NewTicker(pingInterval)
 	defer tick.Stop()
@@ -49,8 +88,10 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 		case <-tick.C:
 		}
 		ping, done := context.WithTimeout(ctx, pingTimeout)
-		err := n.reader.Ping(ping)
-		done()
+		replaced, err := n.watch.check(ping, n.reader)
+		if done(); replaced {
+			n.log.Warn("postgres was restored or failed over; restarting services")
+		}
 		switch {
 		case ctx.Err() != nil:
 			return

@@ -77,6 +77,7 @@ type Node struct {
 	database *postgres.Supervised // nil with a DatabaseURL
 	server   *bus.Server
 	reader   *store.DB
+	watch    databaseWatch
 	client   *bus.Conn
 
 	cancel     context.CancelFunc
@@ -197,7 +198,7 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 		return fmt.Errorf("data directory: %w", err)
 	}
 	if n.database, err = postgres.StartSupervised(ctx, postgres.Config{
-		Dir: filepath.Join(dir, "postgres"), Log: n.log,
+		Dir: filepath.Join(dir, postgres.Dir), Log: n.log,
 	}); err != nil {
 		if Full(err) {
 			err = fmt.Errorf("not enough disk space for a database in %s; at least 1.2 GiB must be free: %w", dir, err)
@@ -288,6 +289,9 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.database.Supervise(running, n.fail) })
 	}
 	if n.reader != nil {
+		if _, err := n.watch.check(ctx, n.reader); err != nil {
+			return err
+		}
 		n.spawn(func() { n.monitorDatabase(running) })
 	}
 	if n.cfg.Settings != nil {

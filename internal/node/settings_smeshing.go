@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
@@ -29,6 +30,9 @@ func (c *Config) activation() activation.Config {
 		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
+	}
+	if c.DatabaseURL == "" {
+		out.DatabaseDir = filepath.Join(c.DataDir, postgres.Dir)
 	}
 	if p := &out.PostServices; c.tlsForPost() {
 		p.TLS, p.CAFile, p.CertFile, p.KeyFile = s.API.TLSListener, s.API.TLSCACert, s.API.TLSCert, s.API.TLSKey

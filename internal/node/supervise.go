@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,8 +50,10 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: telemetry.NewRegistry(),
 		pow: n.pow, proofs: n.proofs,
 	}
+	var replaced <-chan struct{}
 	var err error
 	if !m.noDatabase {
+		replaced = n.watch.next()
 		conns := store.Config{
 			URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16,
 			Registry: w.registry, Service: m.name,
@@ -68,8 +71,8 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 		return err
 	}
 	defer w.bus.Close()
-	following, stop := context.WithCancel(ctx)
-	defer stop()
+	following, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
 	if err := followLogLevels(following, w); err != nil {
 		return err
 	}
@@ -88,8 +91,15 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 			}
 		}
 	})
+	watch.Spawn(func() {
+		select {
+		case <-replaced:
+			stop(errReplaced)
+		case <-starting.Done():
+		}
+	})
 	// A panic is an error here, so that the node stops if its service panics before it was ever ready.
-	return actor.Safely(func() error { return s.Run(following) })
+	return cmp.Or(actor.Safely(func() error { return s.Run(following) }), context.Cause(following))
 }
 
 func (n *Node) register(name string, r running) {

@@ -38,6 +38,9 @@ type Config struct {
 	// Identities is a directory of key files; without it the service validates only and signs
 	// nothing.
 	Identities string
+	// DatabaseDir is the directory of a Postgres that belongs to this node alone; empty for an external one. By it
+	// the node notices that its data directory is a copy.
+	DatabaseDir string
 	// TransferSecret opens the keys of the Kubernetes operator; without it none is imported.
 	TransferSecret keyfile.TransferSecret
 	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
@@ -120,7 +123,7 @@ type Service struct {
 func Schema() store.Schema {
 	return store.Schema{
 		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part(), db.ListsPart()},
-		AppendOnly: []string{"signed_slots", "audit"},
+		AppendOnly: []string{"audit"},
 	}
 }
 
@@ -179,9 +182,6 @@ func (c *Config) setDefaults() {
 
 // Degraded returns nil while this process holds the leases of its shard of the identities.
 func (s *Service) Degraded() error { return s.holder.Degraded() }
-
-// Stalled returns why no identity signs: they may be signing elsewhere, too.
-func (s *Service) Stalled() error { return s.holder.Stalled() }
 
 // Ready returns nil while the service validates and signs.
 func (s *Service) Ready() error {

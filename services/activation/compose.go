@@ -1,10 +1,13 @@
 package activation
 
 import (
+	"path/filepath"
+
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
@@ -24,6 +27,7 @@ func (s *Service) compose() error {
 	}
 	s.keyring, err = keys.NewKeyring(cfg.keys(), keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
+		Synced: s.synced,
 	})
 	if err != nil {
 		return err
@@ -52,7 +56,7 @@ func (s *Service) compose() error {
 func (c *Config) keys() keys.Config {
 	return keys.Config{
 		Network: c.Network, Dir: c.Identities, Replica: c.Replica, ExclusiveID: c.ExclusiveID, LeaseTTL: c.LeaseTTL,
-		TransferSecret: c.TransferSecret,
+		DatabaseDir: c.DatabaseDir, TransferSecret: c.TransferSecret,
 	}
 }
 
@@ -68,7 +72,7 @@ func (c *Config) scheduler() scheduler.Config {
 	return scheduler.Config{
 		Network: c.Network, Replica: c.Replica, Exclusive: c.ExclusiveID != "", SettingsInterval: c.LeaseTTL / 5,
 		Off: s.Off, Coinbase: c.Coinbase, InitKeys: s.InitKeys, Units: s.Units, DataRoots: s.DataRoots,
-		RetryInterval: s.RetryInterval,
+		RetryInterval: s.RetryInterval, BackupDir: filepath.Join(c.Identities, journal.Dir),
 		PoETAddresses: c.PoETs,
 		PoETs: poets.Config{
 			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: c.Network.Poet.RequestTimeout,

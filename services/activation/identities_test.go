@@ -1,7 +1,6 @@
 package activation
 
 import (
-	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -109,7 +108,7 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	}
 	require.Equal(t, contract.Signed, ballot(5, 1).Outcome)
 
-	gateway, genesis := connect(t, w.server, contract.APIService), w.cfg.Network.Genesis.ID()
+	gateway := connect(t, w.server, contract.APIService)
 	doc, err := bus.Request(t.Context(), gateway, contract.ExportIdentity(holder), contract.ExportIdentityRequest(made))
 	require.NoError(t, err)
 	require.NotEqual(t, contract.Signed, ballot(5, 1).Outcome, "it was exported")
@@ -119,60 +118,43 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, read.StepRetired, steps[0].Step)
 
-	for _, bad := range []string{"", "{}", `{"version":1,"network":"00"}`} {
-		_, err = ImportRecords(t.Context(), w.db, genesis, []byte(bad))
+	transfer := NewTransfer(&w.cfg, w.db, w.clock.Now)
+	for _, bad := range []string{"", "{}", `{"version":3,"network":"00"}`} {
+		_, err = transfer.Parse([]byte(bad))
 		require.True(t, errors.Is(err, records.ErrDocument) || errors.Is(err, records.ErrNetwork), "%v", err)
 	}
 	// On the other node it signed in another layer.
-	var grown records.Document
-	require.NoError(t, json.Unmarshal(doc.Document, &grown))
+	grown, err := transfer.Parse(doc.Document)
+	require.NoError(t, err)
 	require.Len(t, grown.Signed, 1)
-	grown.Signed = append(grown.Signed, records.Slot{Kind: "ballot", Major: 6, Hash: wire.Hash32{1}},
-		records.Slot{Kind: "ballot", Major: 5, Hash: wire.Hash32{2}})
-	grown.Quarantine = append(grown.Quarantine, records.Quarantined{Kind: "ballot", Through: 4, Reason: "restored"})
-	raw, err := json.Marshal(&grown)
-	require.NoError(t, err)
-	back, err := ImportRecords(t.Context(), w.db, genesis, raw)
-	require.NoError(t, err)
-	require.Equal(t, made.Node, back)
+	grown.Signed = append(grown.Signed, records.Slot{Kind: "ballot", Major: 6, Hash: wire.Hash32{1}})
+	require.NoError(t, transfer.Import(t.Context(), grown))
+	w.listen(t, made.Node)
 	holds(t, w, 1)
-	require.Equal(t, contract.Signed, ballot(5, 1).Outcome, "the same bytes")
 	require.Equal(t, contract.SignRefused, ballot(5, 2).Outcome)
 	require.Equal(t, contract.SignRefused, ballot(6, 1).Outcome)
-	require.Equal(t, contract.SignRefused, ballot(4, 1).Outcome)
 	require.Equal(t, contract.Signed, ballot(7, 1).Outcome)
 }
 
-func TestQuarantineRestored_CoversLostSlots(t *testing.T) {
-	dir, keys := identities(t, 2)
-	params := network.Fastnet()
-	w := start(t, params, func(s *setup) { s.config.Identities = dir })
-	ballot := func(id wire.NodeID, layer wire.LayerID) contract.SignOutcome {
-		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer})
-		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(w.cfg.Replica),
-			contract.SignRequest{Items: []contract.SignItem{
-				{NodeID: id, Domain: uint8(signing.Ballot), Body: body},
-			}})
+// holds waits until a process holds as many identities: on a busy machine leases may lapse.
+func holds(t *testing.T, w *world, n int) {
+	t.Helper()
+	require.Eventually(t, func() bool { return len(w.keyring.Terms()) == n }, time.Minute, 10*time.Millisecond)
+}
 
-		require.NoError(t, err)
-		return r.Results[0].Outcome
-	}
-	at := func(layer wire.LayerID) time.Time {
-		return params.Genesis.Time.Add(time.Duration(layer)*params.LayerDuration + params.LayerDuration/2)
-	}
-	now := 3*wire.LayerID(params.LayersPerEpoch) + 1
-	for _, moved := range []wire.LayerID{now, now - 9, 0} { // a clock that was set back shortens no quarantine
-		_, err := QuarantineRestored(t.Context(), w.db, &params, at(moved), "restored")
-		require.NoError(t, err)
-		for _, k := range keys {
-			require.Equal(t, contract.SignRefused, ballot(k.NodeID(), now))
-			require.Equal(t, contract.SignRefused, ballot(k.NodeID(), now+1), "another machine's clock was ahead")
-			require.Equal(t, contract.Signed, ballot(k.NodeID(), now+2))
-		}
-	}
-	q, err := QuarantineRestored(t.Context(), w.db, &params, params.Genesis.Time.Add(-time.Hour), "before genesis")
-	require.NoError(t, err)
-	require.Equal(t, Quarantine{Layer: 1, Epoch: 1}, q)
+func (w *world) reason(t *testing.T, id wire.NodeID) (r signing.Reason) {
+	require.NoError(t,
+		w.db.QueryRow(t.Context(), "SELECT reason FROM signing_records WHERE node_id = $1", id[:]).Scan(&r))
+	return r
+}
+
+// listen lets two layers pass, after which an identity that listens is active.
+func (w *world) listen(t *testing.T, id wire.NodeID) {
+	require.NoError(t, w.holder.Start(t.Context()))
+	require.Equal(t, signing.Listening, w.reason(t, id).State())
+	w.clock.Set(w.clock.Now().Add(2 * w.cfg.Network.LayerDuration))
+	require.NoError(t, w.holder.Start(t.Context()))
+	require.Equal(t, signing.Guarded, w.reason(t, id))
 }
 
 func TestSmeshing_StopAndCoinbase(t *testing.T) {

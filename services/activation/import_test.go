@@ -51,17 +51,17 @@ func (o *owner) importKey(h *contract.KeyTransfer) (contract.ImportKeyReply, err
 }
 
 // transfer returns a valid one.
-func (o *owner) transfer(records []byte, complete bool) *contract.KeyTransfer {
+func (o *owner) transfer(records []byte, generated bool) *contract.KeyTransfer {
 	reply, err := o.importKey(nil)
 	require.NoError(o.t, err)
 	require.False(o.t, reply.Imported)
-	return o.seal(keyfile.Statement{Ticket: reply.Ticket, Records: records, Complete: complete})
+	return o.seal(keyfile.Statement{Ticket: reply.Ticket, Records: records, Generated: generated})
 }
 
 func (o *owner) seal(s keyfile.Statement) *contract.KeyTransfer {
 	sealed, err := o.cfg.TransferSecret.Seal(o.key, s)
 	require.NoError(o.t, err)
-	return &contract.KeyTransfer{Ticket: s.Ticket, Key: sealed, Records: s.Records, Complete: s.Complete}
+	return &contract.KeyTransfer{Ticket: s.Ticket, Key: sealed, Records: s.Records, Generated: s.Generated}
 }
 
 func (o *owner) imported(h *contract.KeyTransfer) bool {
@@ -71,7 +71,7 @@ func (o *owner) imported(h *contract.KeyTransfer) bool {
 }
 
 func (o *owner) accepts(ticket string) bool {
-	return o.imported(o.seal(keyfile.Statement{Ticket: ticket, Complete: true}))
+	return o.imported(o.seal(keyfile.Statement{Ticket: ticket, Generated: true}))
 }
 
 func (o *owner) retire() (contract.RetireReply, error) {
@@ -107,97 +107,82 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 	require.True(t, o.accepts(first.Ticket))
 	require.True(t, o.imported(nil))
 	require.True(t, o.signs(1))
-	require.NoError(t, os.Remove(filepath.Join(o.cfg.Identities, o.name)))
-	require.False(t, o.accepts(first.Ticket), "the file was moved away")
 
-	second := o.transfer(nil, true)
-	require.True(t, o.imported(second))
 	_, err := o.retire()
 	require.NoError(t, err)
-	require.False(t, o.accepts(second.Ticket), "retired")
+	require.False(t, o.accepts(first.Ticket), "retired")
 	require.True(t, o.imported(o.transfer(nil, true)))
+	o.listen(t, o.key.NodeID()) // whatever the transfer states, the key is not new
 	require.True(t, o.signs(2))
-
-	o.stop()
-	o = newOwner(t, dir, "")
-	_, err = o.importKey(nil)
-	require.ErrorContains(t, err, "signing is suspended")
-	_, err = o.retire()
-	require.ErrorContains(t, err, "signing is suspended", "this database lacks the records")
 }
 
-func TestKeyImport_BackupDoesNotUndoRetirement(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
-	require.True(t, o.imported(o.transfer(nil, true)))
-	// Database and key file are from before the retirement.
-	require.NoError(t, keyfile.Store(o.cfg.Identities, keyfile.Identity{
-		Name: o.name + keyfile.RetiredSuffix, Key: o.key,
-	}))
-	_, err := keyfile.Load(o.cfg.Identities)
-	require.ErrorIs(t, err, keyfile.ErrNoKeys)
-	require.False(t, o.imported(nil))
-
-	require.True(t, o.imported(o.transfer(nil, false)))
-	_, err = keyfile.Load(o.cfg.Identities)
-	require.NoError(t, err)
-}
-
-func (o *owner) quarantine() Quarantine {
-	q, err := QuarantineRestored(o.t.Context(), o.db, &o.cfg.Network, o.cfg.Network.Genesis.Time, "restored")
-	require.NoError(o.t, err)
-	return q
-}
-
-// The backup lacks a retirement, and no operator runs that could repeat it.
-func TestKeyImport_RestoreRequiresKeyTransfer(t *testing.T) {
+// Either record shows that the identity belongs here, or has left.
+func TestKeyImport_OneLostRecordNeedsNoConfirmation(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.imported(o.transfer(nil, true)))
 	require.True(t, o.signs(1))
-	require.EqualValues(t, 1, o.quarantine().KeyTransfers)
-	var retired []byte
-	require.NoError(t, o.db.QueryRow(t.Context(), "SELECT node_id FROM retired").Scan(&retired))
-	require.Equal(t, o.key.NodeID(), wire.NodeID(retired))
+	o.stop()
 
-	require.True(t, o.imported(o.transfer(nil, false)))
+	dir := t.TempDir()
+	o = newOwner(t, dir, o.url)
+	reply, err := o.importKey(nil)
+	require.NoError(t, err)
+	require.Equal(t, contract.ImportKeyReply{KeyMissing: true}, reply)
+	require.True(t, o.imported(o.seal(keyfile.Statement{})))
 	require.True(t, o.signs(2))
+	o.stop()
+
+	o = newOwner(t, dir, "")
+	require.True(t, o.imported(nil))
+	require.True(t, o.signs(3))
+	_, err = o.retire()
+	require.NoError(t, err)
+	o.stop()
+
+	o = newOwner(t, dir, "")
+	require.False(t, o.imported(nil))
+	require.False(t, o.imported(o.seal(keyfile.Statement{})))
 }
 
-// Snapshots of both volumes are from before the key was generated. Its Secret still has the ticket.
+// Backups of both volumes are from before the key was generated. Its Secret still has the ticket.
 func TestKeyImport_RestoreInvalidatesTickets(t *testing.T) {
-	o := newOwner(t, t.TempDir(), "")
-	for range 2 {
-		ticket := o.transfer(nil, true).Ticket
-		o.quarantine()
-		require.False(t, o.accepts(ticket))
-	}
+	dir, restored := t.TempDir(), t.TempDir()
+	o := newOwner(t, dir, "")
+	ticket := o.transfer(nil, true).Ticket
+	o.stop()
+	require.NoError(t, os.CopyFS(restored, os.DirFS(dir)))
+	require.False(t, newOwner(t, restored, o.url).accepts(ticket))
 }
 
 func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
+	id := from.key.NodeID()
 	require.True(t, from.imported(from.transfer(nil, false)))
-	require.False(t, from.signs(1), "its records were lost")
-	require.True(t, from.signs(5))
 	retired, err := from.retire()
 	require.NoError(t, err)
-	require.Contains(t, string(retired.Records), `"signed":[]`)
+	require.Empty(t, retired.Records, "it was listening")
+	require.True(t, from.imported(from.transfer(nil, false)))
+	from.listen(t, id)
+	require.False(t, from.signs(1), "its records were lost")
+	require.True(t, from.signs(5))
+	retired, err = from.retire()
+	require.NoError(t, err)
 	again, err := from.retire()
 	require.NoError(t, err)
 	require.Equal(t, retired, again)
-	_, err = keyfile.Load(from.cfg.Identities)
-	require.ErrorIs(t, err, keyfile.ErrNoKeys, "for a start with an older database")
 
-	require.True(t, to.imported(to.transfer(retired.Records, true)))
-	require.False(t, to.signs(5))
+	require.True(t, to.imported(to.transfer(retired.Records, false)))
+	to.listen(t, id)
+	require.False(t, to.signs(4))
 	require.True(t, to.signs(6))
+	_, err = to.retire()
+	require.NoError(t, err)
+	_, err = to.importKey(to.transfer(retired.Records, false))
+	require.ErrorContains(t, err, "lack its signature ballot/6/0")
 
 	to.key, to.name = signing.NewKey([32]byte{8}), "b.key"
-	_, err = to.importKey(to.transfer(retired.Records, true))
+	_, err = to.importKey(to.transfer(retired.Records, false))
 	require.ErrorContains(t, err, "the records are of")
-	id := to.key.NodeID()
-	_, err = to.db.Exec(t.Context(), "INSERT INTO posts VALUES ($1, $1, NULL, 0, 1, 0, 1, 0)", id[:])
-	require.NoError(t, err)
-	require.True(t, to.imported(to.transfer(nil, true)))
-	require.False(t, to.signs(1), "its ATX shows that it is not new")
 }
 
 func TestKeyImport_OneNameForOneKey(t *testing.T) {
@@ -221,7 +206,7 @@ func TestKeyImport_OneNameForOneKey(t *testing.T) {
 func TestKeyImport_RefusesChangedTransfer(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	h := o.transfer(nil, false)
-	h.Complete = true
+	h.Generated = true
 	_, err := o.importKey(h)
 	require.ErrorContains(t, err, "another statement")
 

@@ -1,21 +1,15 @@
 package activation
 
-import (
-	"context"
-
-	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
-)
+import "github.com/smeshery/smeshery/services/activation/internal/keys/records"
 
 type (
 	// Records are the guard records and the progress of an identity that comes from another node,
-	// as in the document of ExportRecords.
+	// as in the document of Transfer.Export.
 	Records = records.Document
 	// RecordsSlot is a slot that the identity signed in.
 	RecordsSlot = records.Slot
-	// RecordsQuarantine are slots that the identity may have signed in.
-	RecordsQuarantine = records.Quarantined
+	// RecordsClosed are slots that the identity may have signed in.
+	RecordsClosed = records.Closed
 	// RecordsLastATX is the newest ATX that the identity published.
 	RecordsLastATX = records.LastATX
 	// RecordsProgress is what the identity has done for its next ATX.
@@ -40,13 +34,3 @@ type (
 	// RecordsData describes the PoST data that the identity has.
 	RecordsData = records.Data
 )
-
-// ImportIdentities adds the records of identities of another node, all or none, and returns those that cannot
-// build an ATX yet because their last one is not stored here. A repeat changes nothing. db connects
-// as activation.
-func ImportIdentities(ctx context.Context, db *store.DB, identities ...*Records) ([]wire.NodeID, error) {
-	if err := records.Import(ctx, db, identities...); err != nil {
-		return nil, err
-	}
-	return records.Waiting(ctx, db, store.Column(identities, func(r **Records) wire.NodeID { return (*r).Identity }))
-}

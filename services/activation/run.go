@@ -88,7 +88,7 @@ func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 // synced reports whether identities take part in the network.
 func (s *Service) synced() bool {
 	if s.gossip == nil {
-		return true
+		return !s.cfg.Live
 	}
 	status, _ := s.gossip.Latest()
 	return status.Synced

@@ -180,7 +180,9 @@ func identities(t testing.TB, n int) (dir string, keys []signing.Key) {
 	for i := range n {
 		key := signing.NewKey([32]byte{byte(i), 77})
 		keys = append(keys, key)
-		require.NoError(t, keyfile.Store(dir, keyfile.Identity{Name: string(rune('a'+i)) + ".key", Key: key}))
+		file := keyfile.Identity{Name: string(rune('a'+i)) + ".key", Key: key}
+		require.NoError(t, RecordGenerated(t.Context(), dir, file))
+		require.NoError(t, keyfile.Store(dir, file))
 	}
 	return dir, keys
 }

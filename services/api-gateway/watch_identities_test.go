@@ -47,8 +47,8 @@ func TestWatchIdentities_FollowsRows(t *testing.T) {
 		VALUES (2, sha256('b'), '', '', 'disk is full', now() + interval '1 h')`)
 	require.Equal(t, []string{"PostProve", "disk is full"}, []string{b.Storage.Task.Kind, b.Storage.Task.Error})
 
-	a = one(`INSERT INTO retired (node_id, reason) VALUES (sha256('a'), 'exported')`)
-	require.Equal(t, pb.Retirement_CAUSE_EXPORTED, a.Retirement.Cause)
+	a = one(`INSERT INTO signing_records VALUES (sha256('a'), 'retired', 'exported')`)
+	require.Equal(t, "retired (exported)", a.Signing.Text())
 
 	require.Equal(t, []string{b.Id}, after(`DELETE FROM steps`).Removed)
 }

@@ -36,6 +36,7 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	for _, topic := range []contract.GossipTopic{contract.TopicHare3, contract.TopicHare4} {
 		add(bus.Serve(ctx, c, contract.GossipIn(topic), sessions,
 			func(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+				t.witness.Hare(m.Body, topic == contract.TopicHare4)
 				return t.driver.Handle(ctx, topic, m)
 			}))
 	}
@@ -49,6 +50,7 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 
 // proposal validates and stores a proposal. A repeat is ignored as known.
 func (t *leadership) proposal(ctx context.Context, m contract.PeerMessage) (validation.Result, error) {
+	t.witness.Proposal(m.Body)
 	if !t.listening.Load() {
 		return validation.Result{Action: validation.Ignore, Rule: "not_listening"}, nil
 	}

@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 	"github.com/smeshery/smeshery/services/consensus/internal/proposing"
 	"github.com/smeshery/smeshery/services/consensus/internal/signer"
+	"github.com/smeshery/smeshery/services/consensus/internal/witness"
 )
 
 // fatal reports whether a retry cannot help.
@@ -39,6 +40,7 @@ type leadership struct {
 
 	engine     *engine.Engine
 	signer     *signer.Signer
+	witness    *witness.Witness
 	beacons    *beacons.Service
 	proposals  *hare.Proposals
 	hareLayers *hare.Layers
@@ -73,6 +75,8 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 		gossip:   bus.Poll(ctx, l.deps.Bus, contract.GossipStatus(), time.Second),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.notify}
+	t.witness = witness.New(l.cfg.Network,
+		witness.Deps{DB: l.deps.DB, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
 	current := t.calendar.LayerAt(t.clock.Now())
 	t.hareLayer = current
 	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, current)
@@ -161,6 +165,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Go(func() error { return t.processing(ctx) })
 	duties.Go(func() error { return t.fetching(ctx) })
 	duties.Spawn(func() { t.pruning(ctx) })
+	duties.Spawn(func() { t.witness.Run(ctx) })
 	t.candidate.Service.engine.Store(t.engine)
 	t.term.Serving()
 	t.leadership.Store(t)

@@ -46,9 +46,9 @@ INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, 
 SELECT e * 10000 + n, sha256(id || int4send(e)), e, id, coinbase, units * (9400 + e), 9400 * e, 9400 + e, e, 1, units,
 	extract(epoch FROM now() - (30 - e) * interval '14 days') * 1e9, 1, 1
 FROM active, generate_series(31 - {epochs}, 30) AS e WHERE e < 30 OR step <> 'proving';
-INSERT INTO activation.signed_slots
-SELECT id, kind, {layer} - 211 * k - n % 200, 0, sha256(id || int4send(k * 7 + kind)), 1, now() - (211 * k + n % 200) * interval '5 min'
-FROM active, generate_series(2, 5) AS kind, generate_series(1, 2) AS k WHERE n < 10 OR {epochs} > 2;
+INSERT INTO activation.signing_records (node_id, state, reason, since, marks)
+SELECT id, 'active', 'guarded', 1, string_agg(substr(int2send(kind::smallint), 2) || int4send({layer} - 211 - n::int % 200) || int4send(0) || sha256(id || int4send(kind)), '' ORDER BY kind)
+FROM active, generate_series(2, 5) AS kind GROUP BY id;
 
 -- The first eight bytes of a proof, in little endian, select its layer.
 CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, (n * 37 + k * 1009) % 4032 AS at FROM active, generate_series(1, units / 4) AS k;

@@ -519,8 +519,8 @@ type KeyTransfer struct {
 	SealedKey []byte `protobuf:"bytes,2,opt,name=sealed_key,json=sealedKey,proto3" json:"sealed_key,omitempty"`
 	// Those of the identity's last retirement or export; optional.
 	Records []byte `protobuf:"bytes,3,opt,name=records,proto3" json:"records,omitempty"`
-	// The key signed nothing but what the records have. Otherwise all slots until now are put in quarantine.
-	Complete      bool `protobuf:"varint,4,opt,name=complete,proto3" json:"complete,omitempty"`
+	// The key has just been generated, so it signs without listening.
+	Generated     bool `protobuf:"varint,4,opt,name=generated,proto3" json:"generated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -576,9 +576,9 @@ func (x *KeyTransfer) GetRecords() []byte {
 	return nil
 }
 
-func (x *KeyTransfer) GetComplete() bool {
+func (x *KeyTransfer) GetGenerated() bool {
 	if x != nil {
-		return x.Complete
+		return x.Generated
 	}
 	return false
 }
@@ -588,7 +588,9 @@ type ImportKeyResponse struct {
 	// Every running activation has the key and the options.
 	Imported bool `protobuf:"varint,1,opt,name=imported,proto3" json:"imported,omitempty"`
 	// Otherwise a transfer needs this ticket. It is valid only on this node, and only once.
-	Ticket        string `protobuf:"bytes,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	Ticket string `protobuf:"bytes,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
+	// The identity belongs to this node, which has only lost its key file: a transfer without a ticket is enough.
+	KeyMissing    bool `protobuf:"varint,3,opt,name=key_missing,json=keyMissing,proto3" json:"key_missing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -635,6 +637,13 @@ func (x *ImportKeyResponse) GetTicket() string {
 		return x.Ticket
 	}
 	return ""
+}
+
+func (x *ImportKeyResponse) GetKeyMissing() bool {
+	if x != nil {
+		return x.KeyMissing
+	}
+	return false
 }
 
 type RetireIdentityRequest struct {
@@ -692,7 +701,7 @@ func (x *RetireIdentityRequest) GetName() string {
 
 type RetireIdentityResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A document that fits into a Kubernetes Secret: a quarantine replaces all slots but those of ATXs.
+	// Those of ExportIdentity; empty if the identity could not be exported.
 	Records []byte `protobuf:"bytes,1,opt,name=records,proto3" json:"records,omitempty"`
 	// When signing ended.
 	Since         *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=since,proto3" json:"since,omitempty"`
@@ -1013,16 +1022,18 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x16\n" +
 	"\x06volume\x18\x05 \x01(\tR\x06volume\x124\n" +
-	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\"z\n" +
+	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +
 	"sealed_key\x18\x02 \x01(\fR\tsealedKey\x12\x18\n" +
-	"\arecords\x18\x03 \x01(\fR\arecords\x12\x1a\n" +
-	"\bcomplete\x18\x04 \x01(\bR\bcomplete\"G\n" +
+	"\arecords\x18\x03 \x01(\fR\arecords\x12\x1c\n" +
+	"\tgenerated\x18\x04 \x01(\bR\tgenerated\"h\n" +
 	"\x11ImportKeyResponse\x12\x1a\n" +
 	"\bimported\x18\x01 \x01(\bR\bimported\x12\x16\n" +
-	"\x06ticket\x18\x02 \x01(\tR\x06ticket\";\n" +
+	"\x06ticket\x18\x02 \x01(\tR\x06ticket\x12\x1f\n" +
+	"\vkey_missing\x18\x03 \x01(\bR\n" +
+	"keyMissing\";\n" +
 	"\x15RetireIdentityRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\"d\n" +

@@ -61,8 +61,8 @@ type ActionServiceClient interface {
 	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
 	// NOT_FOUND: the node has no such key of that name.
 	RetireIdentity(ctx context.Context, in *RetireIdentityRequest, opts ...grpc.CallOption) (*RetireIdentityResponse, error)
-	// ExportIdentity retires an identity and returns the records of what it signed, without its key. Only an import
-	// into the stopped node ends the retirement.
+	// ExportIdentity retires an identity and returns the records of what it signed, without its key.
+	// FAILED_PRECONDITION: it is not active, so the node may lack a part of the records; nothing was changed.
 	ExportIdentity(ctx context.Context, in *ExportIdentityRequest, opts ...grpc.CallOption) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
@@ -217,8 +217,8 @@ type ActionServiceServer interface {
 	// RetireIdentity ends signing for an identity of ImportKey until its next key transfer, and returns its records.
 	// NOT_FOUND: the node has no such key of that name.
 	RetireIdentity(context.Context, *RetireIdentityRequest) (*RetireIdentityResponse, error)
-	// ExportIdentity retires an identity and returns the records of what it signed, without its key. Only an import
-	// into the stopped node ends the retirement.
+	// ExportIdentity retires an identity and returns the records of what it signed, without its key.
+	// FAILED_PRECONDITION: it is not active, so the node may lack a part of the records; nothing was changed.
 	ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)

@@ -26,59 +26,63 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-type Retirement_Cause int32
+// SigningState is whether the node signs for an identity; see docs/signing.md.
+type SigningState int32
 
 const (
-	Retirement_CAUSE_UNSPECIFIED Retirement_Cause = 0
-	// It was retired on request. A key transfer or an import ends that.
-	Retirement_CAUSE_EXPORTED Retirement_Cause = 1
-	// It may have moved since the backup from which the node was restored. A key transfer ends that.
-	Retirement_CAUSE_RESTORED Retirement_Cause = 2
-	// Another node signs with its key, or it is proven malicious.
-	Retirement_CAUSE_UNSAFE Retirement_Cause = 3
+	SigningState_SIGNING_STATE_UNSPECIFIED SigningState = 0
+	SigningState_SIGNING_STATE_ACTIVE      SigningState = 1
+	// The node looks for signatures of another node. That ends by itself.
+	SigningState_SIGNING_STATE_LISTENING SigningState = 2
+	// Another node may be signing. Only an operator can end that.
+	SigningState_SIGNING_STATE_HALTED SigningState = 3
+	// The identity has left this node, or is proven malicious.
+	SigningState_SIGNING_STATE_RETIRED SigningState = 4
 )
 
-// Enum value maps for Retirement_Cause.
+// Enum value maps for SigningState.
 var (
-	Retirement_Cause_name = map[int32]string{
-		0: "CAUSE_UNSPECIFIED",
-		1: "CAUSE_EXPORTED",
-		2: "CAUSE_RESTORED",
-		3: "CAUSE_UNSAFE",
+	SigningState_name = map[int32]string{
+		0: "SIGNING_STATE_UNSPECIFIED",
+		1: "SIGNING_STATE_ACTIVE",
+		2: "SIGNING_STATE_LISTENING",
+		3: "SIGNING_STATE_HALTED",
+		4: "SIGNING_STATE_RETIRED",
 	}
-	Retirement_Cause_value = map[string]int32{
-		"CAUSE_UNSPECIFIED": 0,
-		"CAUSE_EXPORTED":    1,
-		"CAUSE_RESTORED":    2,
-		"CAUSE_UNSAFE":      3,
+	SigningState_value = map[string]int32{
+		"SIGNING_STATE_UNSPECIFIED": 0,
+		"SIGNING_STATE_ACTIVE":      1,
+		"SIGNING_STATE_LISTENING":   2,
+		"SIGNING_STATE_HALTED":      3,
+		"SIGNING_STATE_RETIRED":     4,
 	}
 )
 
-func (x Retirement_Cause) Enum() *Retirement_Cause {
-	p := new(Retirement_Cause)
+func (x SigningState) Enum() *SigningState {
+	p := new(SigningState)
 	*p = x
 	return p
 }
 
-func (x Retirement_Cause) String() string {
+func (x SigningState) String() string {
 	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
 }
 
-func (Retirement_Cause) Descriptor() protoreflect.EnumDescriptor {
+func (SigningState) Descriptor() protoreflect.EnumDescriptor {
 	return file_api_smeshery_v1_node_proto_enumTypes[0].Descriptor()
 }
 
-func (Retirement_Cause) Type() protoreflect.EnumType {
+func (SigningState) Type() protoreflect.EnumType {
 	return &file_api_smeshery_v1_node_proto_enumTypes[0]
 }
 
-func (x Retirement_Cause) Number() protoreflect.EnumNumber {
+func (x SigningState) Number() protoreflect.EnumNumber {
 	return protoreflect.EnumNumber(x)
 }
 
-// Deprecated: Use Retirement_Cause.Descriptor instead.
-func (Retirement_Cause) EnumDescriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20, 0}
+// Deprecated: Use SigningState.Descriptor instead.
+func (SigningState) EnumDescriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{0}
 }
 
 type GetStatusRequest struct {
@@ -1447,12 +1451,9 @@ type Identity struct {
 	NextDeadline  *Deadline        `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
 	Options       *IdentityOptions `protobuf:"bytes,20,opt,name=options,proto3" json:"options,omitempty"`
 	// How many running activations lack its key, or may not sign.
-	ReplicasWithoutKey uint32 `protobuf:"varint,21,opt,name=replicas_without_key,json=replicasWithoutKey,proto3" json:"replicas_without_key,omitempty"`
-	// Not set unless it is retired.
-	Retirement *Retirement `protobuf:"bytes,22,opt,name=retirement,proto3" json:"retirement,omitempty"`
-	// Not set unless it lasts.
-	Quarantine *Quarantine `protobuf:"bytes,23,opt,name=quarantine,proto3" json:"quarantine,omitempty"`
-	// Why its last attempt at a step failed. Empty for an ATX that its quarantine prevents.
+	ReplicasWithoutKey uint32   `protobuf:"varint,21,opt,name=replicas_without_key,json=replicasWithoutKey,proto3" json:"replicas_without_key,omitempty"`
+	Signing            *Signing `protobuf:"bytes,22,opt,name=signing,proto3" json:"signing,omitempty"`
+	// Why its last attempt at a step failed.
 	Failure string   `protobuf:"bytes,24,opt,name=failure,proto3" json:"failure,omitempty"`
 	Storage *Storage `protobuf:"bytes,25,opt,name=storage,proto3" json:"storage,omitempty"`
 	// The gap in which it has to prove; only set from its registration until it has the proof.
@@ -1583,16 +1584,9 @@ func (x *Identity) GetReplicasWithoutKey() uint32 {
 	return 0
 }
 
-func (x *Identity) GetRetirement() *Retirement {
+func (x *Identity) GetSigning() *Signing {
 	if x != nil {
-		return x.Retirement
-	}
-	return nil
-}
-
-func (x *Identity) GetQuarantine() *Quarantine {
-	if x != nil {
-		return x.Quarantine
+		return x.Signing
 	}
 	return nil
 }
@@ -1688,29 +1682,33 @@ func (x *IdentityOptions) GetVolume() string {
 	return ""
 }
 
-// Retirement is why the node signs nothing for an identity.
-type Retirement struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Cause         Retirement_Cause       `protobuf:"varint,1,opt,name=cause,proto3,enum=smeshery.v1.Retirement_Cause" json:"cause,omitempty"`
-	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+// Signing is an identity's signing state with its reason.
+type Signing struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	State SigningState           `protobuf:"varint,1,opt,name=state,proto3,enum=smeshery.v1.SigningState" json:"state,omitempty"`
+	// A code: guarded (active); no_history, imported or confirmed (listening); copied or other_signer (halted);
+	// exported, superseded or malicious (retired).
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// The reason for people, with what to do; empty if it is active.
+	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Retirement) Reset() {
-	*x = Retirement{}
+func (x *Signing) Reset() {
+	*x = Signing{}
 	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Retirement) String() string {
+func (x *Signing) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Retirement) ProtoMessage() {}
+func (*Signing) ProtoMessage() {}
 
-func (x *Retirement) ProtoReflect() protoreflect.Message {
+func (x *Signing) ProtoReflect() protoreflect.Message {
 	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -1722,76 +1720,30 @@ func (x *Retirement) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Retirement.ProtoReflect.Descriptor instead.
-func (*Retirement) Descriptor() ([]byte, []int) {
+// Deprecated: Use Signing.ProtoReflect.Descriptor instead.
+func (*Signing) Descriptor() ([]byte, []int) {
 	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
-func (x *Retirement) GetCause() Retirement_Cause {
+func (x *Signing) GetState() SigningState {
 	if x != nil {
-		return x.Cause
+		return x.State
 	}
-	return Retirement_CAUSE_UNSPECIFIED
+	return SigningState_SIGNING_STATE_UNSPECIFIED
 }
 
-func (x *Retirement) GetMessage() string {
+func (x *Signing) GetReason() string {
 	if x != nil {
-		return x.Message
+		return x.Reason
 	}
 	return ""
 }
 
-// Quarantine prevents ATXs for epochs in which the identity may have signed others.
-type Quarantine struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	LastEpoch     uint32                 `protobuf:"varint,1,opt,name=last_epoch,json=lastEpoch,proto3" json:"last_epoch,omitempty"`
-	Ends          *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=ends,proto3" json:"ends,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Quarantine) Reset() {
-	*x = Quarantine{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Quarantine) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Quarantine) ProtoMessage() {}
-
-func (x *Quarantine) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+func (x *Signing) GetMessage() string {
 	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
+		return x.Message
 	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Quarantine.ProtoReflect.Descriptor instead.
-func (*Quarantine) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
-}
-
-func (x *Quarantine) GetLastEpoch() uint32 {
-	if x != nil {
-		return x.LastEpoch
-	}
-	return 0
-}
-
-func (x *Quarantine) GetEnds() *timestamppb.Timestamp {
-	if x != nil {
-		return x.Ends
-	}
-	return nil
+	return ""
 }
 
 // Storage is the state of an identity's PoST data on the disk of a post-worker.
@@ -1812,7 +1764,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1824,7 +1776,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1837,7 +1789,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -1888,7 +1840,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1900,7 +1852,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1913,7 +1865,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -1947,7 +1899,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1959,7 +1911,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1972,7 +1924,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2000,7 +1952,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2012,7 +1964,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2025,7 +1977,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2056,7 +2008,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2068,7 +2020,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2081,7 +2033,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2124,7 +2076,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2136,7 +2088,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2149,7 +2101,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2186,7 +2138,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2198,7 +2150,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2211,7 +2163,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2294,7 +2246,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2306,7 +2258,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2319,7 +2271,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2376,7 +2328,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2388,7 +2340,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2401,7 +2353,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Step) GetName() string {
@@ -2428,7 +2380,8 @@ func (x *Step) GetFailure() string {
 // Signature is a record of the equivocation guard.
 type Signature struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Time  *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=time,proto3" json:"time,omitempty"`
+	// Only set for a refusal.
+	Time *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=time,proto3" json:"time,omitempty"`
 	// atx, ballot, hare and so on.
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	// An epoch or a layer, depending on the kind.
@@ -2443,7 +2396,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2455,7 +2408,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2468,7 +2421,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2523,7 +2476,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2535,7 +2488,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2548,7 +2501,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2576,7 +2529,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2588,7 +2541,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2601,7 +2554,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2684,7 +2637,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2696,7 +2649,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2709,7 +2662,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Task) GetId() int64 {
@@ -2808,7 +2761,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2820,7 +2773,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2833,7 +2786,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Worker) GetName() string {
@@ -2912,7 +2865,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2924,7 +2877,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2937,7 +2890,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3005,7 +2958,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3017,7 +2970,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3030,7 +2983,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3051,7 +3004,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3063,7 +3016,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3076,7 +3029,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3106,7 +3059,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3118,7 +3071,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3131,7 +3084,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3287,7 +3240,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xa7\x06\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xe5\x05\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -3303,13 +3256,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"lastReward\x12:\n" +
 	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\x126\n" +
 	"\aoptions\x18\x14 \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptions\x120\n" +
-	"\x14replicas_without_key\x18\x15 \x01(\rR\x12replicasWithoutKey\x127\n" +
-	"\n" +
-	"retirement\x18\x16 \x01(\v2\x17.smeshery.v1.RetirementR\n" +
-	"retirement\x127\n" +
-	"\n" +
-	"quarantine\x18\x17 \x01(\v2\x17.smeshery.v1.QuarantineR\n" +
-	"quarantine\x12\x18\n" +
+	"\x14replicas_without_key\x18\x15 \x01(\rR\x12replicasWithoutKey\x12.\n" +
+	"\asigning\x18\x16 \x01(\v2\x14.smeshery.v1.SigningR\asigning\x12\x18\n" +
 	"\afailure\x18\x18 \x01(\tR\afailure\x12.\n" +
 	"\astorage\x18\x19 \x01(\v2\x14.smeshery.v1.StorageR\astorage\x122\n" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
@@ -3317,21 +3265,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x16\n" +
-	"\x06volume\x18\x03 \x01(\tR\x06volume\"\xb5\x01\n" +
-	"\n" +
-	"Retirement\x123\n" +
-	"\x05cause\x18\x01 \x01(\x0e2\x1d.smeshery.v1.Retirement.CauseR\x05cause\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"X\n" +
-	"\x05Cause\x12\x15\n" +
-	"\x11CAUSE_UNSPECIFIED\x10\x00\x12\x12\n" +
-	"\x0eCAUSE_EXPORTED\x10\x01\x12\x12\n" +
-	"\x0eCAUSE_RESTORED\x10\x02\x12\x10\n" +
-	"\fCAUSE_UNSAFE\x10\x03\"[\n" +
-	"\n" +
-	"Quarantine\x12\x1d\n" +
-	"\n" +
-	"last_epoch\x18\x01 \x01(\rR\tlastEpoch\x12.\n" +
-	"\x04ends\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x04ends\"\xbc\x01\n" +
+	"\x06volume\x18\x03 \x01(\tR\x06volume\"l\n" +
+	"\aSigning\x12/\n" +
+	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xbc\x01\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
@@ -3445,7 +3383,13 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x18\n" +
 	"\abalance\x18\x02 \x01(\x04R\abalance\x12#\n" +
 	"\repoch_rewards\x18\x03 \x01(\x04R\fepochRewards\x12%\n" +
-	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards2\xa9\x04\n" +
+	"\x0erecent_rewards\x18\x04 \x01(\x04R\rrecentRewards*\x99\x01\n" +
+	"\fSigningState\x12\x1d\n" +
+	"\x19SIGNING_STATE_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14SIGNING_STATE_ACTIVE\x10\x01\x12\x1b\n" +
+	"\x17SIGNING_STATE_LISTENING\x10\x02\x12\x18\n" +
+	"\x14SIGNING_STATE_HALTED\x10\x03\x12\x19\n" +
+	"\x15SIGNING_STATE_RETIRED\x10\x042\xa9\x04\n" +
 	"\vNodeService\x12?\n" +
 	"\tGetStatus\x12\x1d.smeshery.v1.GetStatusRequest\x1a\x13.smeshery.v1.Status\x12E\n" +
 	"\vWatchStatus\x12\x1f.smeshery.v1.WatchStatusRequest\x1a\x13.smeshery.v1.Status0\x01\x12Y\n" +
@@ -3468,9 +3412,9 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
-	(Retirement_Cause)(0),          // 0: smeshery.v1.Retirement.Cause
+	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 3: smeshery.v1.Status
@@ -3491,32 +3435,31 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*IdentityChanges)(nil),        // 18: smeshery.v1.IdentityChanges
 	(*Identity)(nil),               // 19: smeshery.v1.Identity
 	(*IdentityOptions)(nil),        // 20: smeshery.v1.IdentityOptions
-	(*Retirement)(nil),             // 21: smeshery.v1.Retirement
-	(*Quarantine)(nil),             // 22: smeshery.v1.Quarantine
-	(*Storage)(nil),                // 23: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 24: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 25: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 26: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 27: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 28: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 29: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 30: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 31: smeshery.v1.Step
-	(*Signature)(nil),              // 32: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 33: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 34: smeshery.v1.Work
-	(*Task)(nil),                   // 35: smeshery.v1.Task
-	(*Worker)(nil),                 // 36: smeshery.v1.Worker
-	(*Disk)(nil),                   // 37: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 38: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 39: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 40: smeshery.v1.Coinbase
-	nil,                            // 41: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 42: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 43: google.protobuf.Duration
+	(*Signing)(nil),                // 21: smeshery.v1.Signing
+	(*Storage)(nil),                // 22: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 23: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 24: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 25: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 26: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 27: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 28: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 29: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 30: smeshery.v1.Step
+	(*Signature)(nil),              // 31: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 32: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 33: smeshery.v1.Work
+	(*Task)(nil),                   // 34: smeshery.v1.Task
+	(*Worker)(nil),                 // 35: smeshery.v1.Worker
+	(*Disk)(nil),                   // 36: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 37: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 38: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 39: smeshery.v1.Coinbase
+	nil,                            // 40: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 41: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 42: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	42, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	41, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	7,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	8,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	9,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
@@ -3525,76 +3468,74 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	4,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
 	5,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
 	6,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	42, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	43, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	42, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	42, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	42, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	41, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	42, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	41, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	41, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	41, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	11, // 14: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	12, // 15: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	42, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	42, // 17: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	41, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	41, // 17: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	19, // 18: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	19, // 19: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	42, // 20: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	27, // 21: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	41, // 20: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	26, // 21: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	12, // 22: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	14, // 23: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
 	7,  // 24: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
 	20, // 25: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	21, // 26: smeshery.v1.Identity.retirement:type_name -> smeshery.v1.Retirement
-	22, // 27: smeshery.v1.Identity.quarantine:type_name -> smeshery.v1.Quarantine
-	23, // 28: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	25, // 29: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	26, // 30: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 31: smeshery.v1.Retirement.cause:type_name -> smeshery.v1.Retirement.Cause
-	42, // 32: smeshery.v1.Quarantine.ends:type_name -> google.protobuf.Timestamp
-	24, // 33: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	43, // 34: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	42, // 35: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	42, // 36: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	42, // 37: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	19, // 38: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	31, // 39: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	30, // 40: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	35, // 41: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	32, // 42: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	14, // 43: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	31, // 44: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	12, // 45: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	42, // 46: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	42, // 47: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	35, // 48: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	35, // 49: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	36, // 50: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	37, // 51: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	43, // 52: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	27, // 53: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	42, // 54: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	42, // 55: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	42, // 56: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	41, // 57: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	43, // 58: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	40, // 59: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 60: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 61: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	15, // 62: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	17, // 63: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	28, // 64: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	33, // 65: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	38, // 66: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 67: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 68: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	16, // 69: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	18, // 70: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	29, // 71: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	34, // 72: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	39, // 73: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	67, // [67:74] is the sub-list for method output_type
-	60, // [60:67] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	21, // 26: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	22, // 27: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	24, // 28: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	25, // 29: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 30: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	23, // 31: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	42, // 32: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	41, // 33: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	41, // 34: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	41, // 35: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	19, // 36: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	30, // 37: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	29, // 38: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	34, // 39: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	31, // 40: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	14, // 41: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	30, // 42: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	12, // 43: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	41, // 44: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	41, // 45: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	34, // 46: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	34, // 47: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	35, // 48: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	36, // 49: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	42, // 50: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	26, // 51: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	41, // 52: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	41, // 53: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	41, // 54: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	40, // 55: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	42, // 56: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	39, // 57: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 58: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 59: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	15, // 60: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	17, // 61: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	27, // 62: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	32, // 63: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	37, // 64: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 65: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 66: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	16, // 67: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	18, // 68: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	28, // 69: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	33, // 70: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	38, // 71: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	65, // [65:72] is the sub-list for method output_type
+	58, // [58:65] is the sub-list for method input_type
+	58, // [58:58] is the sub-list for extension type_name
+	58, // [58:58] is the sub-list for extension extendee
+	0,  // [0:58] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3610,7 +3551,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   41,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

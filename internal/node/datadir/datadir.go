@@ -2,6 +2,7 @@ package datadir
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wallet"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
 )
 
 // Files in a data directory.
@@ -290,6 +292,9 @@ func (p *preparation) write() error {
 		if err := SaveWallet(p.Wallet, p.secrets, "", p.now, p.random); err != nil {
 			return err
 		}
+	}
+	if err := activation.RecordGenerated(context.Background(), p.In(keyfile.Dir), p.created...); err != nil {
+		return err
 	}
 	for _, f := range p.created {
 		if err := keyfile.Store(p.In(keyfile.Dir), f); err != nil {

@@ -63,7 +63,7 @@ func newWorld(t *testing.T) *world {
 	}))
 	t.Cleanup(server.Close)
 	w.cfg = Config{URI: server.URL + "/" + checkpoint.Name(layer), Layer: layer + 2, PreserveOwn: true}
-	w.exec(`INSERT INTO activation.signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, 1, 7, 0, $1, 3)`,
+	w.exec(`INSERT INTO activation.signing_records (node_id) VALUES ($1)`,
 		make([]byte, 32))
 	w.exec(`INSERT INTO consensus.built (node_id, layer) VALUES ($1, 7)`, make([]byte, 32))
 	return w
@@ -123,7 +123,7 @@ func (w *world) checkNew() {
 	require.Positive(w, w.count("activation.atxs"))
 	require.Zero(w,
 		w.count("activation.atxs WHERE received <> 0 OR blob IS NOT NULL OR weight <> effective_units * tick_count"))
-	require.Equal(w, 1, w.count("activation.signed_slots"))
+	require.Equal(w, 1, w.count("activation.signing_records"))
 	require.Equal(w, 1, w.count("consensus.built"))
 	last, found, err := state.LastApplied(w.Context(), w.admin)
 	require.NoError(w, err)

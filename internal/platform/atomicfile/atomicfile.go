@@ -16,31 +16,27 @@ func Replace(path string, content []byte, mode fs.FileMode) error {
 	return in(path, func(dir *os.Root, name string) error { return ReplaceIn(dir, name, content, mode) })
 }
 
-// ReplaceAfter is Replace, but calls prepare while the finished file has a temporary
-// name still. If that fails, nothing is replaced.
-func ReplaceAfter(path string, content []byte, mode fs.FileMode, prepare func(temporary string) error) error {
-	return in(path, func(dir *os.Root, name string) error {
-		return write(dir, name, content, mode, func(from, to string) error {
-			if err := prepare(filepath.Join(filepath.Dir(path), from)); err != nil {
-				return err
-			}
-			return dir.Rename(from, to)
-		})
-	})
+// ReplaceWith is Replace for content that depends on the file to which it is written, such as its inode.
+func ReplaceWith(path string, mode fs.FileMode, content func(*os.File) ([]byte, error)) error {
+	return in(path, func(dir *os.Root, name string) error { return write(dir, name, content, mode, dir.Rename) })
 }
 
 // Create writes a new file. It fails with fs.ErrExist if the file exists, also when two
 // callers create it at the same time.
 func Create(path string, content []byte, mode fs.FileMode) error {
 	return in(path, func(dir *os.Root, name string) error {
-		return write(dir, name, content, mode, dir.Link) // unlike a rename, a link replaces nothing
+		return write(dir, name, fixed(content), mode, dir.Link) // unlike a rename, a link replaces nothing
 	})
 }
 
 // ReplaceIn is like Replace, in an open directory. A symbolic link with the name is
 // replaced, not followed.
 func ReplaceIn(dir *os.Root, name string, content []byte, mode fs.FileMode) error {
-	return write(dir, name, content, mode, dir.Rename)
+	return write(dir, name, fixed(content), mode, dir.Rename)
+}
+
+func fixed(content []byte) func(*os.File) ([]byte, error) {
+	return func(*os.File) ([]byte, error) { return content, nil }
 }
 
 func in(path string, do func(dir *os.Root, name string) error) error {
@@ -56,7 +52,8 @@ func in(path string, do func(dir *os.Root, name string) error) error {
 }
 
 func write(
-	dir *os.Root, name string, content []byte, mode fs.FileMode, publish func(from, to string) error,
+	dir *os.Root, name string, content func(*os.File) ([]byte, error), mode fs.FileMode,
+	publish func(from, to string) error,
 ) (err error) {
 	temp := name + ".tmp" + rand.Text()[:10]
 	f, err := dir.OpenFile(temp, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
@@ -68,7 +65,10 @@ func write(
 			err = errors.Join(err, removed)
 		}
 	}()
-	_, err = f.Write(content)
+	b, err := content(f)
+	if err == nil {
+		_, err = f.Write(b)
+	}
 	if err == nil {
 		err = f.Chmod(mode)
 	}
@@ -82,17 +82,4 @@ func write(
 		return err
 	}
 	return hostos.SyncDir(dir)
-}
-
-// Rename renames a file within a directory, durably.
-func Rename(dir, from, to string) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	if err := root.Rename(from, to); err != nil {
-		return err
-	}
-	return hostos.SyncDir(root)
 }

@@ -1,7 +1,6 @@
 package keyfile
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -19,9 +18,6 @@ const (
 	Dir = "identities"
 	// LocalName is the name of the file of the identity that a node creates.
 	LocalName = "local.key"
-	// RetiredSuffix follows the name of a file whose key must not sign here, even with a database
-	// from before its retirement.
-	RetiredSuffix = ".retired"
 
 	extension = ".key"
 	dirMode   = 0o700
@@ -36,7 +32,7 @@ type Identity struct {
 
 // Load reads all key files of dir in lexical order. It fails with ErrNoKeys if the
 // directory is missing or empty, and with the other errors of this package for an
-// invalid key file. It leaves out retired keys.
+// invalid key file.
 func Load(dir string) ([]Identity, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -52,9 +48,6 @@ func Load(dir string) ([]Identity, error) {
 		if err != nil {
 			return nil, err
 		}
-		if Retired(dir, file) {
-			continue
-		}
 		if other, ok := names[file.Key.NodeID()]; ok {
 			return nil, fmt.Errorf("%w: %s and %s", ErrDuplicate, other, entry.Name())
 		}
@@ -65,15 +58,6 @@ func Load(dir string) ([]Identity, error) {
 		return nil, ErrNoKeys
 	}
 	return found, nil
-}
-
-// Retired reports whether the key is in a retired file, too: a backup was unpacked over dir.
-func Retired(dir string, file Identity) bool {
-	content, err := os.ReadFile(filepath.Join(dir, file.Name+RetiredSuffix))
-	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist)
-	}
-	return bytes.EqualFold(content, Format(file.Key))
 }
 
 // Read reads one key file. It fails with fs.ErrNotExist if there is none.

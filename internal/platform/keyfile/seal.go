@@ -21,16 +21,16 @@ type TransferSecret string
 
 // Statement is what the owner of a key states with its transfer (ADR 0025).
 type Statement struct {
-	// Ticket states that no other node signs with the key.
+	// Ticket states that no other node signs with the key. It is empty if the node only lacks the key file.
 	Ticket string
 	// Records is the document of the identity's last export; optional.
 	Records []byte
-	// Complete states that the key signed nothing but what Records has.
-	Complete bool
+	// Generated states that the key has just been generated.
+	Generated bool
 }
 
 func (s Statement) bytes() []byte {
-	return fmt.Appendf(nil, "%q %x %t", s.Ticket, sha256.Sum256(s.Records), s.Complete)
+	return fmt.Appendf(nil, "%q %x %t", s.Ticket, sha256.Sum256(s.Records), s.Generated)
 }
 
 // Seal encrypts a key, so that it opens only with the same statement.

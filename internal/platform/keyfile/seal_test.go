@@ -29,7 +29,7 @@ func TestSeal_OpensOnlyWithSecretAndStatement(t *testing.T) {
 	for _, forged := range []Statement{
 		{Ticket: "next", Records: stated.Records},
 		{Ticket: stated.Ticket},
-		{Ticket: stated.Ticket, Records: stated.Records, Complete: true},
+		{Ticket: stated.Ticket, Records: stated.Records, Generated: true},
 	} {
 		_, err = secret.Open(sealed, forged)
 		require.Error(t, err, forged)

@@ -89,10 +89,9 @@ var (
 		Check: func(m Metrics) Values {
 			return m.Value(metric("*_database_up")).below(1)
 		},
-		Summary:   "{service} cannot reach Postgres",
-		Meaning:   "Nothing is stored and, after the trust window of the leases, nothing is signed.",
-		Diagnosis: "The server's log; its disk (DiskLow); network and credentials.",
-		Resolution: "Restore it. Services reconnect automatically. After a restore from a backup run `smeshery " +
-			"identity quarantine` before any service starts.",
+		Summary:    "{service} cannot reach Postgres",
+		Meaning:    "Nothing is stored and, after the trust window of the leases, nothing is signed.",
+		Diagnosis:  "The server's log; its disk (DiskLow); network and credentials.",
+		Resolution: "Restore it. Services reconnect automatically, also to a database that was restored.",
 	}
 )

@@ -12,8 +12,18 @@ const (
 
 var identitiesProblems = []*Problem{
 	GuardRefusal,
-	SigningSuspended,
-	IdentityRetired,
+	SigningHalted,
+	IdentityMalicious,
+	{
+		Name: "SigningRecordsRepaired", Severity: Warning,
+		Check:   rises(metric("activation_signing_records_repaired_total"), 0, 10*time.Minute),
+		Summary: "{count} signing records were repaired from their other copy",
+		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that " +
+			"lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.",
+		Diagnosis: "Logs `signing records repaired` with the copy that was behind; whether all replicas of " +
+			"activation share one volume of keys.",
+		Resolution: "Nothing, if you know the cause. Never restore the other copy as well: see `docs/signing.md`.",
+	},
 	KeyMissing,
 	IdleKeyMissing,
 	{
@@ -48,35 +58,27 @@ var (
 		Name: "GuardRefusal", Severity: Critical,
 		Summary: "The guard refused {count} signatures of kind {subject}",
 		Meaning: "A second, different signature was requested for a slot. Signing it would have been " +
-			"equivocation, for which the network cancels the identity. The cause is a bug, a restored database, or a " +
-			"quarantine.",
-		Diagnosis: "The table `activation.audit` for outcome, slot and identity; logs with `not signed` and the " +
-			"reason (`conflict` or `quarantine`); whether consensus runs twice, or a backup was restored.",
-		Resolution: "In quarantine: wait until the slots have passed. Otherwise back up logs and database, and " +
-			"report it. Do not delete rows of `signed_slots`, do not move keys to another database.",
+			"equivocation, for which the network cancels the identity. The cause is a bug or a restored database.",
+		Diagnosis: "The table `activation.audit` for outcome, slot and identity; logs with `not signed`; whether " +
+			"consensus runs twice, or a backup was restored.",
+		Resolution: "After a restore, nothing: the slot is lost. Otherwise back up logs and database, and report it.",
 	}
-	SigningSuspended = &Problem{
-		Name: "SigningSuspended", Severity: Critical,
-		Summary: "Signing is suspended: the node may be a copy of another one",
-		Meaning: "The directory of keys and the database do not match: one of them was copied, moved or restored. " +
-			"If the original is running, or has signed since, signing here would be equivocation.",
-		Diagnosis: "Logs `signing suspended` with what differs; whether another node has these keys.",
-		Resolution: "Make sure that no other copy will ever start again, then run `smeshery identity quarantine " +
-			"--data-dir DATA_DIR`. If the node was stopped and moved, and no copy ran since, add `--moved`: it costs " +
-			"no rewards. See `docs/operations/running.md`, Restoring.",
+	SigningHalted = &Problem{
+		Name: "SigningHalted", Severity: Critical,
+		Summary: "{count} identities are halted, because another node may sign for them: {subject}",
+		Meaning: "`other_signer`: the network has a signature that this node has no record of. `copied`: keys and " +
+			"database were both copied, moved or restored. Two nodes with one key cancel the identity for ever.",
+		Diagnosis: "`smeshery identity list --state halted`; the rows `witnessed` of the table `activation.audit`; " +
+			"which other nodes have the keys.",
+		Resolution: "Stop every other node with these keys for ever. Then stop this node and run `smeshery identity " +
+			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/signing.md`.",
 	}
-	IdentityRetired = &Problem{
-		Name: "IdentityRetired", Severity: Critical,
-		Summary: "{count} identities sign nothing any more: {subject}",
-		Meaning: "`copied`: another node published an ATX with the identity's key, and two nodes with one key " +
-			"cancel it sooner or later. `malicious`: the network has a proof that the identity signed twice, and " +
-			"ignores it for ever.",
-		Diagnosis: "Logs `identity retired` and `smeshery identity list` for the identities; which other nodes have " +
-			"their keys.",
-		Resolution: "`copied`: stop the other node for ever, then run `smeshery identity quarantine` here. " +
-			"`malicious`: replace the identity with a new one, and protect its key. In Kubernetes each quarantine " +
-			"retires all `Identity` resources: do not repeat it, but confirm their key transfer " +
-			"(`docs/operations/operator.md`).",
+	IdentityMalicious = &Problem{
+		Name: "IdentityMalicious", Severity: Critical,
+		Summary:    "{count} identities are proven malicious",
+		Meaning:    "The network has a proof that the identity signed twice, and ignores it for ever.",
+		Diagnosis:  "Logs `identity retired` and `smeshery identity list`; which other nodes have the keys.",
+		Resolution: "Replace the identity with a new one, and protect its key.",
 	}
 	KeyMissing = &Problem{
 		Name: "KeyMissing", For: 2 * time.Minute, Severity: Critical,

@@ -76,6 +76,7 @@ var checks = [][4]string{
 	{epochs + `consensus_clock_layer 391; consensus_beacon_known{epoch="next"} %s`, "1", "0", "NextBeaconMissing"},
 	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "390", "391", "NextBeaconMissing"},
 	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "291", "391", "NextBeaconMissing"},
+	{`activation_signing_records_repaired_total{copy="file"} %s`, "0", "1", "SigningRecordsRepaired"},
 	{`activation_signatures_total{outcome="not_held"} %s`, "5", "6", "SigningWithoutLease"},
 	{`activation_poet_requests_total{outcome="failed"} %s`, "0", "1", "PoetUnreachable"},
 	{`activation_tasks_oldest_seconds{kind="PostProve",state="waiting"} %s`, "300", "301",

@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 )
 
-// Managed servers have no superuser, and `smeshery identity quarantine` must work there.
+// Managed servers have no superuser, and `smeshery identity resume` must work there.
 func TestMigrate_OwnerCanActAsServices(t *testing.T) {
 	server := storetest.Server(t, t.TempDir(), nil) // roles belong to a whole server
 	url := server.URL(server.Database())

@@ -63,7 +63,7 @@ BEGIN
 		EXCEPTION WHEN unique_violation THEN NULL;
 		END;
 	END IF;
-	-- For the owner's commands, such as the quarantine; optional, because another role may have
+	-- For the owner's commands, such as an import; optional, because another role may have
 	-- created these.
 	IF NOT pg_has_role('$writer', 'USAGE') THEN
 		BEGIN

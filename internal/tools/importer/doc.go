@@ -1,16 +1,16 @@
 // Package importer imports the identities of a go-spacemesh node from its data directory:
 // keys, signing records, progress towards the next ATX, and PoST data.
 //
-//	Read (each directory) ─► Unite ─► activation.ImportIdentities (one transaction) ─► Place
+//	Read (each directory) ─► Unite ─► activation.Transfer.Import (one transaction) ─► Place
 //
 // Invariants:
 //   - The old directory is only read. Its keys are renamed if the operator requests it, and
 //     PoST data is used in place, or moved within a file system, but never copied or deleted.
-//   - The guard's rows and the progress are committed before a key is stored: no key is ever
+//   - The signing records and the progress are committed before a key is stored: no key is ever
 //     used here without its signing records.
 //   - Every step can be repeated after a crash at any point.
 //
 // A node does not record everything that it signs (hare messages, beacon votes, proposals and
-// certify messages of the current layer). Therefore these slots are quarantined up to the
+// certify messages of the current layer). Therefore these slots are closed up to the
 // current layer and the current epoch. Nothing later can have been signed.
 package importer

@@ -183,7 +183,7 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 }
 
 // Recorded signatures are imported with their hashes; slots that may have been signed without
-// a record are quarantined, but no later ones.
+// a record are closed, but no later ones.
 func TestRead_Slots(t *testing.T) {
 	o := newOld(t)
 	a := o.publish(3)
@@ -223,18 +223,18 @@ func TestRead_Slots(t *testing.T) {
 		{Kind: "marriage", Hash: o.hash(signing.SignMarriage{Publisher: husband})},
 	}, records.Signed)
 	through := make(map[string]uint32)
-	for _, q := range records.Quarantine {
+	for _, q := range records.Closed {
 		through[q.Kind] = q.Through
 	}
 	require.Equal(t, map[string]uint32{
 		"proposal": 19, "ballot": 19, "hare": 19, "certify": 19, "beacon_first": 4, "beacon_followup": 4,
 	}, through, "its clock may have been ten seconds ahead")
 
-	// An ATX from a checkpoint, without its bytes, quarantines the epoch.
+	// An ATX from a checkpoint, without its bytes, closes the epoch.
 	sourcetest.Exec(t, filepath.Join(o.dir, source.StateFile), "UPDATE atx_blobs SET atx = NULL")
 	records = o.plan(0, false).Records
-	require.Contains(t, records.Quarantine, activation.RecordsQuarantine{
-		Kind: "atx", Through: 3, Reason: "published according to a checkpoint",
+	require.Contains(t, records.Closed, activation.RecordsClosed{
+		Kind: "atx", Through: 3,
 	})
 	require.Equal(t, id, records.LastATX.ID)
 }

@@ -28,7 +28,7 @@ type Options struct {
 	// unknown.
 	PoETs []string
 	Now   time.Time
-	// Older: the node ran after the directory was copied, so epochs are quarantined for which
+	// Older: the node ran after the directory was copied, so epochs are closed for which
 	// it may have published an ATX since.
 	Older bool
 	// PostDirs may contain PoST data, directly or in subdirectories.
@@ -44,7 +44,7 @@ type Plan struct {
 	Running []string
 	// Recorded is the last layer in the databases.
 	Recorded wire.LayerID
-	// Layer and Epoch are the last quarantined ones.
+	// Layer and Epoch are the last closed ones.
 	Layer      wire.LayerID
 	Epoch      wire.EpochID
 	Identities []*Identity
@@ -150,7 +150,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	return p, certifications(ctx, old, of)
 }
 
-// identity reads the records of an identity, and quarantines slots that it may have signed
+// identity reads the records of an identity, and closes slots that it may have signed
 // without a record.
 func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Identity, *signed, error) {
 	id := k.Key.NodeID()
@@ -194,7 +194,7 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 	if err := r.progress(ctx, i); err != nil {
 		return nil, nil, err
 	}
-	r.quarantine(p, s, i)
+	r.closeUnrecorded(p, s, i)
 	return i, s, nil
 }
 
@@ -215,21 +215,20 @@ func (i *Identity) noteData() {
 	}
 }
 
-// quarantine quarantines the slots that may have been signed without a record.
-func (r *reader) quarantine(p *Plan, s *signed, i *Identity) {
-	const reason = "may have been signed by the previous node"
+// closeUnrecorded closes the slots that may have been signed without a record.
+func (r *reader) closeUnrecorded(p *Plan, s *signed, i *Identity) {
 	for _, kind := range []signing.SlotKind{
 		signing.SlotProposal, signing.SlotBallot, signing.SlotHare, signing.SlotCertify,
 	} {
-		s.quarantine(kind, uint32(p.Layer), reason)
+		s.close(kind, uint32(p.Layer))
 	}
 	for _, kind := range []signing.SlotKind{signing.SlotBeaconFirst, signing.SlotBeaconFollowup} {
-		s.quarantine(kind, uint32(p.Epoch), reason)
+		s.close(kind, uint32(p.Epoch))
 	}
 	if !r.Older {
 		return
 	}
-	s.quarantine(signing.SlotATX, uint32(p.Epoch), reason)
+	s.close(signing.SlotATX, uint32(p.Epoch))
 	if c := i.Records.Progress.Challenge; c != nil && wire.EpochID(c.PublishEpoch) <= p.Epoch {
 		pr := i.Records.Progress
 		pr.Challenge, pr.Registrations, pr.NIPoST, pr.PoetProof = nil, nil, nil, nil

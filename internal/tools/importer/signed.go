@@ -35,18 +35,16 @@ func (s *signed) add(r signing.Request, domain signing.Domain, body []byte, sign
 	return nil
 }
 
-func (s *signed) quarantine(kind signing.SlotKind, through uint32, reason string) {
+func (s *signed) close(kind signing.SlotKind, through uint32) {
 	rule, _ := signing.RuleOf(kind)
-	s.doc.Quarantine = append(s.doc.Quarantine, activation.RecordsQuarantine{
-		Kind: rule.Name, Through: through, Reason: reason,
-	})
+	s.doc.Closed = append(s.doc.Closed, activation.RecordsClosed{Kind: rule.Name, Through: through})
 }
 
 // atx records an ATX. If it is from a checkpoint, without its bytes, its epoch is
-// quarantined.
+// closed.
 func (s *signed) atx(a *source.ATX) error {
 	if len(a.Blob) == 0 {
-		s.quarantine(signing.SlotATX, uint32(a.PublishEpoch), "published according to a checkpoint")
+		s.close(signing.SlotATX, uint32(a.PublishEpoch))
 		return nil
 	}
 	if a.Version == 1 {
@@ -82,7 +80,7 @@ func (s *signed) marriage(ctx context.Context, n *source.Node) error {
 		return err
 	}
 	if w.Target == nil {
-		s.quarantine(signing.SlotMarriage, math.MaxUint32, "married according to the database")
+		s.close(signing.SlotMarriage, math.MaxUint32)
 		return nil
 	}
 	hash, err := signing.SigningHash(s.verifier.Prefix(), signing.SignMarriage{Publisher: *w.Target})

@@ -52,14 +52,13 @@ func (i *Identity) absorb(other *Identity) {
 	i.Copies = append(i.Copies, other)
 	i.Malicious = i.Malicious || other.Malicious
 	i.addSigned(other.Records.Signed)
-	i.Records.Quarantine = append(i.Records.Quarantine, other.Records.Quarantine...)
+	i.Records.Closed = append(i.Records.Closed, other.Records.Closed...)
 
 	p, theirs := i.Records.Progress, other.Records.Progress
 	// With a NIPoST, the other node may have signed its ATX. This node would sign a different one.
 	if theirs.NIPoST != nil && !(reflect.DeepEqual(p.NIPoST, theirs.NIPoST) &&
 		reflect.DeepEqual(p.Challenge, theirs.Challenge)) {
-		(&signed{doc: i.Records}).quarantine(signing.SlotATX, theirs.Challenge.PublishEpoch,
-			"may have been signed by another of the previous nodes")
+		(&signed{doc: i.Records}).close(signing.SlotATX, theirs.Challenge.PublishEpoch)
 	}
 	p.InitialPost, i.first = cmp.Or(p.InitialPost, theirs.InitialPost), cmp.Or(i.first, other.first)
 	if i.Data == nil || !i.Data.Stored.Complete {

@@ -67,16 +67,16 @@ func TestUnite_SignsNoATXThatTheOtherNodeMayHaveSigned(t *testing.T) {
 	for _, o := range []*old{a, b} {
 		o.challenge(4, o.publish(3).ID())
 	}
-	quarantined := func(i *importer.Identity) bool {
-		return slices.ContainsFunc(i.Records.Quarantine, func(q activation.RecordsQuarantine) bool {
+	closed := func(i *importer.Identity) bool {
+		return slices.ContainsFunc(i.Records.Closed, func(q activation.RecordsClosed) bool {
 			return q.Kind == "atx" && q.Through == 4
 		})
 	}
 	a.nipost(1)
 	united(t, a, b, func(i *importer.Identity) {
 		require.Equal(t, a.dir, i.Dir)
-		require.False(t, quarantined(i))
+		require.False(t, closed(i))
 	})
 	b.nipost(2)
-	united(t, a, b, func(i *importer.Identity) { require.True(t, quarantined(i)) })
+	united(t, a, b, func(i *importer.Identity) { require.True(t, closed(i)) })
 }

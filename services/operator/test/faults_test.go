@@ -71,7 +71,7 @@ func TestFaults(t *testing.T) {
 	storetest.Promote(t, standby)
 	w.awaitHealed("third")
 	w.awaitRows(1, held, first.Status.ID)
-	require.Zero(t, w.count(quarantined, first.Status.ID))
+	require.Equal(t, 1, w.count(active, first.Status.ID))
 	w.awaitMetric(metrics, `smeshery_operator_resources{kind="Identity",reason="Ready"} 3`)
 
 	t.Log("deletions")

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -27,10 +26,11 @@ var coinbase = wire.Address{9: 1}
 
 // Continuations for count, with an identity's ID.
 const (
-	held        = "activation.lease WHERE name = 'identity/' || $1 AND expires_at > clock_timestamp()"
-	loaded      = "activation.members WHERE position(decode($1, 'hex') IN identities) > 0"
-	retired     = "activation.retired WHERE node_id = decode($1, 'hex')"
-	quarantined = "activation.quarantine WHERE node_id = decode($1, 'hex')"
+	held    = "activation.lease WHERE name = 'identity/' || $1 AND expires_at > clock_timestamp()"
+	loaded  = "activation.members WHERE position(decode($1, 'hex') IN identities) > 0"
+	record  = "activation.signing_records WHERE node_id = decode($1, 'hex')"
+	retired = record + " AND state = 'retired'"
+	active  = record + " AND state = 'active'"
 )
 
 // audited is a continuation for count, with a pattern of the descriptions of the operator's actions.
@@ -73,7 +73,7 @@ func testSet(w *world) {
 	w.await(last, func() bool { return last.Status.Phase == "WaitingForSync" })
 	id := last.Status.ID
 	w.awaitRows(2, loaded, id)
-	require.Zero(t, w.count(quarantined, id))
+	require.Equal(t, "active", last.Status.Signing)
 
 	w.patch(set, `{"spec": {"coinbase": %q, "units": 1}}`, address.Text("standalone", coinbase))
 	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 2", coinbase[:])
@@ -101,7 +101,8 @@ func testSet(w *world) {
 	scale(3)
 	require.Contains(t, w.awaitReason(set, "KeyTransferRequired"), "set-2")
 	require.Equal(t, 1, w.count(retired, id), "its key may have moved")
-	w.confirm(last, api.MovedTo)
+	w.confirm(last)
+	w.await(last, func() bool { return last.Status.Signing == "listening (imported)" })
 	require.EqualValues(t, 2, last.Spec.Units, "those of its data, not of the set")
 	w.awaitRows(1, held, id)
 	for action, n := range map[string]int{"Import the key of": 2, "Set the options of": 2, "Retire": 1} {
@@ -129,9 +130,9 @@ func testBroughtKey(w *world) {
 	w.awaitEvent(i.Name, "KeyTransferRequired")
 	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
 	require.Zero(t, w.count(audited, "%brought.key%"), "waiting for a confirmation changes nothing")
-	w.confirm(i, api.RecoveredTo)
+	w.confirm(i)
 	require.Equal(t, k.NodeID().String(), i.Status.ID)
-	require.NotZero(t, w.count(quarantined, i.Status.ID))
+	w.await(i, func() bool { return i.Status.Signing == "listening (confirmed)" })
 
 	twin := newIdentity("twin")
 	w.create(&corev1.Secret{ObjectMeta: inKeys(twin.KeySecret()), Data: secret.Data})
@@ -158,7 +159,7 @@ func testStray(w *world) {
 	t, i := w.t, newIdentity("stray")
 	w.create(i)
 	w.awaitReason(i, api.Ready)
-	id, file := i.Status.ID, w.dir+"/keys/identities/stray.key"
+	id := i.Status.ID
 	w.remove(i)
 	w.awaitGone(i)
 	records := w.identitySecret(i.RecordsSecret()).Data
@@ -167,16 +168,13 @@ func testStray(w *world) {
 	w.create(later)
 	w.await(later, func() bool { return later.Status.Phase == "WaitingForSync" })
 
-	// With the quarantine, and without.
-	for _, restore := range []string{
-		"UPDATE activation.retired SET reason = '" + read.RetiredRestored + "' WHERE node_id = decode($1, 'hex')",
-		"DELETE FROM " + retired,
-	} {
-		require.NoError(t, os.Rename(file+keyfile.RetiredSuffix, file))
-		_, err := w.db.Exec(t.Context(), restore, id)
+	// The node has noticed the restore, or it has not.
+	for _, restored := range []signing.Reason{signing.Copied, signing.Guarded} {
+		_, err := w.db.Exec(t.Context(), `UPDATE activation.signing_records
+			SET state = $2, reason = $3, since = since + 1
+			WHERE node_id = decode($1, 'hex')`, id, string(restored.State()), restored.String())
 		require.NoError(t, err)
-		w.awaitRows(1, retired+" AND reason = $2", id, read.RetiredExported)
-		require.Eventually(t, func() bool { _, err := os.Stat(file); return os.IsNotExist(err) }, patience, tick)
+		w.awaitRows(1, retired, id)
 		require.Equal(t, records, w.identitySecret(i.RecordsSecret()).Data)
 	}
 }
@@ -242,8 +240,7 @@ func testLostKeys(w *world, leader *process, activations ...*process) {
 
 	w.startServices("activation", "empty")
 	w.awaitGone(goes)
-	w.awaitReason(stays, "KeyTransferRequired")
-	require.Zero(w.t, w.count(loaded, stays.Status.ID))
-	w.confirm(stays, api.RecoveredTo)
+	w.awaitRows(1, loaded, stays.Status.ID) // the database shows that it belongs here
 	w.awaitRows(1, held, stays.Status.ID)
+	require.Equal(w.t, 1, w.count(active, stays.Status.ID))
 }

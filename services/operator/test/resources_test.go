@@ -110,9 +110,9 @@ func (w *world) identitySecret(name string) *corev1.Secret {
 }
 
 // confirm does what the condition of an identity asks for.
-func (w *world) confirm(i *api.Identity, annotation string) {
+func (w *world) confirm(i *api.Identity) {
 	w.t.Helper()
-	require.Contains(w.t, w.awaitReason(i, "KeyTransferRequired"), annotation)
-	w.patch(w.identitySecret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, annotation, i.Status.Ticket)
-	w.awaitReason(i, map[string]string{api.MovedTo: api.Ready, api.RecoveredTo: api.Quarantined}[annotation])
+	require.Contains(w.t, w.awaitReason(i, "KeyTransferRequired"), api.MovedTo)
+	w.patch(w.identitySecret(i.KeySecret()), `{"metadata": {"annotations": {%q: %q}}}`, api.MovedTo, i.Status.Ticket)
+	w.awaitReason(i, api.Ready)
 }

@@ -32,7 +32,7 @@ func TestVolumes_AsRoot(t *testing.T) {
 	before, err := os.Stat(labels)
 	require.NoError(t, err)
 	w.create(shared)
-	w.confirm(shared, api.MovedTo)
+	w.confirm(shared)
 	w.await(shared, func() bool {
 		return shared.Status.Initialized == api.Complete && shared.Status.KubernetesNode == "a"
 	})

@@ -22,6 +22,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
+// Dir is the name of the server's directory inside a node's data directory.
+const Dir = "postgres"
+
 // Server is a running private server.
 type Server struct {
 	cfg      Config

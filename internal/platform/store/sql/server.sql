@@ -23,3 +23,11 @@ WHERE NOT EXISTS (SELECT FROM synchronous WHERE name IN ('*', lower(r.applicatio
 	-- Backups and subscribers are never promoted.
 	AND application_name NOT IN ('pg_basebackup', 'pg_receivewal', 'barman_receive_wal', 'barman_streaming_backup')
 	AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE active_pid = r.pid AND slot_type = 'logical')
+
+-- name: place
+-- A standby that is promoted has another timeline, and a dump that is restored has other tables.
+SELECT format('system %s, timeline %s, database %s, table %s',
+	(SELECT system_identifier FROM pg_control_system()),
+	CASE WHEN NOT pg_is_in_recovery() THEN left(pg_walfile_name(pg_current_wal_lsn()), 8) END,
+	(SELECT oid FROM pg_database WHERE datname = current_database()),
+	(SELECT max(oid) FROM pg_class WHERE relname = 'schema_version'))

@@ -33,7 +33,7 @@ func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		h.deps.Metrics.Held.Set(float64(len(h.guard.Held())))
+		h.deps.Metrics.Held.Set(float64(len(h.guard.Terms())))
 		changes := h.changes.drain()
 		if err := h.guard.AuditLeases(ctx, h.deps.DB, changes); err != nil {
 			h.changes.add(changes...)

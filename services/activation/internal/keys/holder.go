@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/sharding"
 )
 
@@ -32,8 +31,6 @@ type Holder struct {
 	scheduler Scheduler
 	member    *sharding.Member
 	shard     shard
-	// installation is nil without a directory of keys.
-	installation *installation.Checker
 }
 
 // NewHolder returns the Holder of a Keyring; it does no I/O.
@@ -42,10 +39,6 @@ func NewHolder(k *Keyring, scheduler Scheduler) *Holder {
 	h.member = sharding.New(k.deps.DB, k.cfg.Replica, k.cfg.LeaseTTL, func() time.Duration {
 		return k.cfg.Network.UntilGracefulShutdown(k.deps.Now())
 	})
-	if k.cfg.Dir != "" {
-		leases := func() []string { return leaseNames(k.All()) }
-		h.installation = installation.New(k.deps.DB, k.cfg.Dir, leases, k.deps.Log)
-	}
 	return h
 }
 
@@ -63,32 +56,18 @@ func (h *Holder) Run(ctx context.Context) error {
 
 // Serve handles requests for signatures and about keys, until the connection drains.
 func (h *Holder) Serve(ctx context.Context) error {
-	return errors.Join(h.serveSigning(ctx), h.serveIdentities(ctx), h.serveImports(ctx), h.serveAudit(ctx))
+	return errors.Join(h.serveSigning(ctx), h.serveSightings(ctx), h.serveIdentities(ctx), h.serveImports(ctx),
+		h.serveAudit(ctx))
 }
 
 // Close leaves the identities to other processes. Call it after Run has returned.
 func (h *Holder) Close(ctx context.Context) error {
-	err := errors.Join(h.member.Leave(ctx), h.leases.Resign(ctx),
+	return errors.Join(h.member.Leave(ctx), h.leases.Resign(ctx),
 		h.guard.AuditLeases(ctx, h.deps.DB, h.changes.drain()))
-	if h.installation != nil {
-		h.installation.Close(ctx)
-	}
-	return err
-}
-
-// Stalled returns an error while signing is suspended.
-func (h *Holder) Stalled() error {
-	if err := h.Suspended(); err != nil {
-		return fmt.Errorf("signing is suspended: %w", err)
-	}
-	return nil
 }
 
 // Degraded returns nil while this process holds the leases of its shard.
 func (h *Holder) Degraded() error {
-	if err := h.Stalled(); err != nil {
-		return err
-	}
 	if n := h.leases.Missing(); n > 0 {
 		return fmt.Errorf("leases of %d identities not acquired", n)
 	}

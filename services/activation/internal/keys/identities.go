@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/signing"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
 func (h *Holder) serveIdentities(ctx context.Context) error {
@@ -31,7 +31,7 @@ func (h *Holder) addIdentity(ctx context.Context, r contract.AddIdentityRequest)
 		return reply, err
 	}
 	if r.Create {
-		if err := h.createKey(dir, r.Name); err != nil {
+		if err := h.createKey(ctx, r.Name); err != nil {
 			return reply, bus.Errorf(bus.BadRequest, "%v", err)
 		}
 	}
@@ -62,25 +62,39 @@ func (h *Holder) checkKeyName(name string) error {
 }
 
 // createKey validates the directory before it adds a key.
-func (h *Holder) createKey(dir, name string) error {
-	if _, err := keyfile.Load(dir); err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
+func (h *Holder) createKey(ctx context.Context, name string) error {
+	if _, err := keyfile.Load(h.cfg.Dir); err != nil && !errors.Is(err, keyfile.ErrNoKeys) {
 		return err
 	}
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {
 		return err
 	}
-	return keyfile.Store(dir, keyfile.Identity{Name: name, Key: signing.NewKey(seed)})
+	key := signing.NewKey(seed)
+	if err := h.guard.Generated(ctx, key.NodeID()); err != nil {
+		return err
+	}
+	return keyfile.Store(h.cfg.Dir, keyfile.Identity{Name: name, Key: key})
 }
 
 // exportIdentity retires the identity before it reads the records. A repeat returns the same.
 func (h *Holder) exportIdentity(
 	ctx context.Context, r contract.ExportIdentityRequest,
 ) (contract.IdentityDocument, error) {
-	id := h.cfg.Network.Genesis.ID()
-	doc, err := records.Export(ctx, h.deps.DB, id[:], r.Node, h.deps.Now())
+	if !h.HasKey(r.Node) {
+		return contract.IdentityDocument{}, bus.Errorf(bus.NotFound, "this node lacks the key of identity %s", r.Node)
+	}
+	doc, _, err := h.transfer.Export(ctx, r.Node)
 	if err != nil {
-		return contract.IdentityDocument{}, err
+		return contract.IdentityDocument{}, refusal(err)
 	}
 	return contract.IdentityDocument{Document: doc}, h.rebalance(ctx)
+}
+
+// refusal marks the errors that are decisions of the guard.
+func refusal(err error) error {
+	if errors.Is(err, guard.ErrIncomplete) || errors.Is(err, guard.ErrOutdated) || errors.Is(err, guard.ErrMalicious) {
+		return bus.Errorf(bus.Conflict, "%v", err)
+	}
+	return err
 }

@@ -3,17 +3,19 @@ package keys
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
+	"fmt"
 	"io/fs"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
-	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 )
 
 // serveImports subscribes to the subjects for keys that are stored elsewhere, too (ADR 0025).
@@ -32,45 +34,51 @@ func (h *Holder) importKey(
 	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(&r.Options)); err != nil {
 		return reply, err
 	}
-	history, err := records.HistoryOf(ctx, h.deps.DB, r.Node)
+	file, err := h.keyFile(r.NamedIdentity)
 	if err != nil {
 		return reply, err
 	}
-	file, err := h.keyFile(r.NamedIdentity, &history)
+	record, stamp, err := h.guard.Record(ctx, r.Node)
 	if err != nil {
 		return reply, err
-	}
-	if file != nil && file.Name == r.Name && !read.AwaitsKeyTransfer(history.Retired) {
-		if r.DryRun {
-			return contract.ImportKeyReply{Imported: true}, nil
-		}
-		// Also while signing is suspended: a new database needs the options before it resumes.
-		if err := h.scheduler.SaveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
-			return reply, err
-		}
-		h.add(*file)
-		return contract.ImportKeyReply{Imported: true}, h.checkSigning()
-	}
-	if history.Retired != "" && !read.AwaitsKeyTransfer(history.Retired) {
-		return reply, bus.Errorf(bus.Conflict, "the identity is retired: %s", history.Retired)
-	}
-	ticket, err := h.ticket(ctx, &history)
-	if err != nil || r.DryRun || r.KeyTransfer == nil || r.KeyTransfer.Ticket != ticket {
-		return contract.ImportKeyReply{Ticket: ticket}, err
-	}
-	return contract.ImportKeyReply{Imported: true}, h.accept(ctx, &r, &history, file)
-}
-
-// keyFile returns the present or retired one, or nil. It fails if name or key belong to another file.
-func (h *Holder) keyFile(id contract.NamedIdentity, history *records.History) (*keyfile.Identity, error) {
-	if name := cmp.Or(h.Name(id.Node), history.KeyFile, id.Name); name != id.Name {
-		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
-	}
-	file, err := keyfile.Read(h.cfg.Dir, id.Name)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && keyfile.Retired(h.cfg.Dir, file) {
-		file, err = keyfile.Read(h.cfg.Dir, id.Name+keyfile.RetiredSuffix)
 	}
 	switch {
+	case record.Reason == signing.Malicious:
+		return reply, refusal(guard.ErrMalicious)
+	case file != nil && record.State().Works():
+		reply.Imported = true
+	case record != signing.Record{} && record.State().Works():
+		reply.KeyMissing = true
+	default:
+		reply.Ticket = ticketOf(stamp, &record)
+	}
+	t := r.KeyTransfer
+	if r.DryRun || !reply.Imported && (t == nil || t.Ticket != reply.Ticket) {
+		return reply, nil
+	}
+	if !reply.Imported {
+		return contract.ImportKeyReply{Imported: true}, h.accept(ctx, &r, &record, file != nil)
+	}
+	if err := h.scheduler.SaveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
+		return reply, err
+	}
+	h.add(*file)
+	return reply, nil
+}
+
+// ticketOf is valid for one directory of keys, and until the identity's state changes. All identities that are new
+// here have the same ticket.
+func ticketOf(stamp string, r *signing.Record) string {
+	sum := wire.Sum(fmt.Appendf(nil, "%s/%d", stamp, r.Since))
+	return hex.EncodeToString(sum[:8])
+}
+
+// keyFile returns that of an identity, or nil. It fails if the name or the key belongs to another file.
+func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
+	if name := cmp.Or(h.Name(id.Node), id.Name); name != id.Name {
+		return nil, bus.Errorf(bus.Conflict, "the node has this key as %s, not %s; use that name", name, id.Name)
+	}
+	switch file, err := keyfile.Read(h.cfg.Dir, id.Name); {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err != nil:
@@ -78,109 +86,86 @@ func (h *Holder) keyFile(id contract.NamedIdentity, history *records.History) (*
 	case file.Key.NodeID() != id.Node:
 		return nil, bus.Errorf(bus.Conflict, "the node's file %s has the key of %s; use that key, or another name",
 			file.Name, file.Key.NodeID())
+	default:
+		return &file, nil
 	}
-	return &file, nil
 }
 
-func (h *Holder) checkSigning() error {
-	if err := h.Stalled(); err != nil {
-		return bus.Errorf(bus.Conflict, "%v", err)
-	}
-	return nil
-}
-
-func (h *Holder) ticket(ctx context.Context, history *records.History) (string, error) {
-	if err := h.checkSigning(); err != nil {
-		return "", err
-	}
-	stamp, err := h.installation.Stamp(ctx)
-	return history.Ticket(stamp), err
-}
-
-// accept writes the key file last: a process that finds it signs.
-func (h *Holder) accept(
-	ctx context.Context, r *contract.ImportKeyRequest, history *records.History, old *keyfile.Identity,
-) error {
+// accept stores the key of a transfer with the right ticket.
+func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, stored bool) error {
 	t := r.KeyTransfer
-	key, err := h.cfg.TransferSecret.Open(t.Key, keyfile.Statement{
-		Ticket: t.Ticket, Records: t.Records, Complete: t.Complete,
-	})
+	statement := keyfile.Statement{Ticket: t.Ticket, Records: t.Records, Generated: t.Generated}
+	key, err := h.cfg.TransferSecret.Open(t.Key, statement)
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}
 	if key.NodeID() != r.Node {
 		return bus.Errorf(bus.BadRequest, "expected the key of %s, got that of %s", r.Node, key.NodeID())
 	}
-	doc, err := h.recordsOf(r, history)
-	if err != nil {
-		return err
+	if err := h.applyStatement(ctx, r.Node, statement, record); err != nil {
+		return refusal(err)
 	}
 	if err := h.scheduler.SaveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
 		return err
 	}
-	if doc != nil {
-		if err := records.Import(ctx, h.deps.DB, doc); err != nil {
+	file := keyfile.Identity{Name: r.Name, Key: key}
+	if !stored {
+		if err := keyfile.Store(h.cfg.Dir, file); err != nil {
 			return err
 		}
 	}
-	file := keyfile.Identity{Name: r.Name, Key: key}
-	if old == nil {
-		err = keyfile.Store(h.cfg.Dir, file)
-	} else {
-		err = atomicfile.Rename(h.cfg.Dir, old.Name, file.Name)
-	}
-	if err == nil {
-		h.add(file)
-	}
-	return err
+	h.add(file)
+	return nil
 }
 
-// recordsOf returns what to import; nil for a new key, because imports delay all signatures.
-func (h *Holder) recordsOf(r *contract.ImportKeyRequest, history *records.History) (doc *records.Document, err error) {
-	doc = &records.Document{Identity: r.Node}
-	if raw, genesis := r.KeyTransfer.Records, h.cfg.Network.Genesis.ID(); len(raw) > 0 {
-		if doc, err = records.Parse(raw, genesis[:]); err != nil {
-			return nil, bus.Errorf(bus.BadRequest, "%v", err)
-		}
-	}
+// applyStatement does what the commands do for the same statement of an operator.
+func (h *Holder) applyStatement(
+	ctx context.Context, id wire.NodeID, s keyfile.Statement, record *signing.Record,
+) error {
 	switch {
-	case doc.Identity != r.Node:
-		return nil, bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, r.Node)
-	case !r.KeyTransfer.Complete || history.NewerThan(doc):
-		layer := h.cfg.Network.Clock().LayerAt(h.deps.Now())
-		doc.AddQuarantine(guard.LostUntil(layer, h.cfg.Network.Epoch(layer)), "handed over without complete records")
-	case len(r.KeyTransfer.Records) == 0 && history.Retired == "":
-		return nil, nil
+	case s.Ticket == "": // only the key file was missing
+		return nil
+	case s.Generated && *record == signing.Record{}:
+		return h.guard.Generated(ctx, id)
+	case len(s.Records) == 0:
+		return h.transfer.Resume(ctx, id)
 	}
-	return doc, nil
+	doc, err := h.transfer.Parse(s.Records)
+	if err != nil {
+		return bus.Errorf(bus.BadRequest, "%v", err)
+	}
+	if doc.Identity != id {
+		return bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, id)
+	}
+	return h.transfer.Import(ctx, doc)
 }
 
+// retire exports an identity. One that cannot be exported is retired without records.
 func (h *Holder) retire(ctx context.Context, id contract.NamedIdentity) (reply contract.RetireReply, err error) {
-	history, err := records.HistoryOf(ctx, h.deps.DB, id.Node)
+	name, err := h.nameOf(ctx, id.Node)
 	if err != nil {
 		return reply, err
 	}
-	if id.Name == "" || cmp.Or(h.Name(id.Node), history.KeyFile) != id.Name {
+	if id.Name == "" || name != id.Name {
 		return reply, bus.Errorf(bus.NotFound, "identity %s has no key file %s on this node", id.Node, id.Name)
 	}
-	if err := h.checkSigning(); err != nil {
-		return reply, err
+	reply.Records, reply.Since, err = h.transfer.Export(ctx, id.Node)
+	if errors.Is(err, guard.ErrIncomplete) {
+		var record signing.Record
+		record, err = h.guard.Retire(ctx, id.Node)
+		reply.Since = time.UnixMicro(record.Since)
 	}
-	genesis := h.cfg.Network.Genesis.ID()
-	raw, err := records.Export(ctx, h.deps.DB, genesis[:], id.Node, h.deps.Now())
 	if err != nil {
 		return reply, err
 	}
-	if history, err = records.HistoryOf(ctx, h.deps.DB, id.Node); err != nil {
-		return reply, err
+	return reply, h.scheduler.CancelTasks(ctx, id.Node)
+}
+
+// nameOf returns the name of an identity's key file, also if this process has not loaded it; empty if there is none.
+func (h *Holder) nameOf(ctx context.Context, id wire.NodeID) (name string, err error) {
+	if name = h.Name(id); name == "" {
+		err = h.deps.DB.QueryRow(ctx, `SELECT coalesce((SELECT key_file FROM identity_options WHERE node_id = $1), '')`,
+			id[:]).Scan(&name)
 	}
-	reply.Since = history.RetiredSince
-	if reply.Records, err = records.Compact(raw, genesis[:], reply.Since); err != nil {
-		return reply, err
-	}
-	file, err := h.keyFile(id, &history)
-	if file != nil {
-		err = atomicfile.Rename(h.cfg.Dir, file.Name, id.Name+keyfile.RetiredSuffix)
-	}
-	return reply, cmp.Or(err, h.scheduler.CancelTasks(ctx, id.Node))
+	return name, err
 }

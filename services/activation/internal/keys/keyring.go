@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,7 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
 
@@ -26,7 +25,7 @@ import (
 type Config struct {
 	Network network.Params
 	// Dir has the key files; without it nothing is signed.
-	Dir                  string
+	Dir, DatabaseDir     string
 	Replica, ExclusiveID string
 	LeaseTTL             time.Duration
 	TransferSecret       keyfile.TransferSecret
@@ -40,18 +39,19 @@ type Deps struct {
 	Registry prometheus.Registerer
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
+	// Synced reports whether the node has the network's history, and receives its gossip.
+	Synced func() bool
 }
 
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has
 // acquired. It is safe for concurrent use.
 type Keyring struct {
-	cfg     Config
-	deps    Deps
-	guard   *guard.Guard
-	leases  *lease.Holder
-	changes leaseChanges
-	// suspended is why signing is suspended; nil if it is not.
-	suspended atomic.Pointer[installation.MismatchError]
+	cfg      Config
+	deps     Deps
+	guard    *guard.Guard
+	leases   *lease.Holder
+	changes  leaseChanges
+	transfer records.Transfer
 
 	mu    sync.Mutex
 	names map[wire.NodeID]string // of key files
@@ -68,8 +68,9 @@ func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 	if err != nil {
 		return nil, err
 	}
-	genesis := cfg.Network.Genesis.ID()
-	k.guard = guard.New(deps.DB, k.leases, genesis[:], nil, deps.Metrics)
+	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Dir, DatabaseDir: cfg.DatabaseDir},
+		guard.Deps{DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now})
+	k.transfer = records.Transfer{DB: deps.DB, Guard: k.guard, Genesis: cfg.Network.Genesis.ID()}
 	return k, nil
 }
 
@@ -120,13 +121,4 @@ func (k *Keyring) Terms() map[wire.NodeID]lease.Term { return k.guard.Terms() }
 // Sign passes items to the guard, and returns a result for each.
 func (k *Keyring) Sign(ctx context.Context, items []guard.Item) ([]guard.SignResult, error) {
 	return k.guard.Sign(ctx, items)
-}
-
-// Suspended returns why no identity signs: they may be signing elsewhere, too. It returns nil while
-// signing is not suspended.
-func (k *Keyring) Suspended() error {
-	if mismatch := k.suspended.Load(); mismatch != nil {
-		return mismatch
-	}
-	return nil
 }

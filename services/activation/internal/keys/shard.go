@@ -2,14 +2,12 @@ package keys
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/installation"
 )
 
 // shard has the identities that this process should hold.
@@ -39,13 +37,13 @@ func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
 }
 
 // rebalance heartbeats, and acquires and resigns leases until this process holds its shard of the
-// identities. While signing is suspended, its shard is empty.
+// identities.
 func (h *Holder) rebalance(ctx context.Context) error {
 	keys := h.All()
-	if suspended, err := h.checkInstallation(ctx); err != nil {
-		return err
-	} else if suspended {
-		keys = nil
+	if h.cfg.Dir != "" {
+		if err := h.guard.Reconcile(ctx, h.deps.Synced()); err != nil {
+			return err
+		}
 	}
 	mine, err := h.member.Heartbeat(ctx, keys)
 	if err != nil {
@@ -87,23 +85,4 @@ func (h *Holder) runRebalancing(ctx context.Context) error {
 			h.deps.Log.Warn("rebalancing identities failed; retrying", "err", err)
 		}
 	}
-}
-
-// checkInstallation reports whether signing is suspended.
-func (h *Holder) checkInstallation(ctx context.Context) (bool, error) {
-	if h.installation == nil {
-		return false, nil
-	}
-	err := h.installation.Check(ctx)
-	var mismatch *installation.MismatchError
-	if err != nil && !errors.As(err, &mismatch) {
-		return false, err
-	}
-	if before := h.suspended.Swap(mismatch); mismatch != nil && before == nil {
-		h.deps.Log.Error("signing suspended", "err", mismatch)
-	} else if mismatch == nil && before != nil {
-		h.deps.Log.Info("signing resumed")
-	}
-	h.deps.Metrics.Suspended.Set(map[bool]float64{true: 1}[mismatch != nil])
-	return mismatch != nil, nil
 }

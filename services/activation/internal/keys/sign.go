@@ -64,7 +64,8 @@ func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignReques
 // outcomes maps the guard's outcomes to those of the contract.
 var outcomes = [...]contract.SignOutcome{
 	guard.Unknown: contract.SignUnknown, guard.Signed: contract.Signed,
-	guard.Refused: contract.SignRefused, guard.NotHeld: contract.SignNotHeld,
+	guard.Refused: contract.SignRefused, guard.Closed: contract.SignRefused, guard.Inactive: contract.SignRefused,
+	guard.NotHeld: contract.SignNotHeld,
 }
 
 // RequestOf decodes what another service requests to sign; nil if its domain is not accepted. ATXs,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
 
@@ -31,19 +32,19 @@ type Metrics struct {
 	Signing   *prometheus.CounterVec // by slot kind and outcome
 	Audited   prometheus.Counter
 	Held      prometheus.Gauge
-	// Suspended is 1 while signing is suspended.
-	Suspended prometheus.Gauge
-	// Retired counts local identities for which signing ended, by Malicious or Copied.
-	Retired  *prometheus.CounterVec
+	// States counts the identities that entered a signing state, by the code of its signing.Reason.
+	States *prometheus.CounterVec
+	// Repairs counts signing records that were behind their other copy, by Database or File.
+	Repairs  *prometheus.CounterVec
 	GuardRun prometheus.Histogram
 }
 
 const prefix = "smeshery_activation_"
 
-// Reasons of Retired.
+// The copies of a signing record.
 const (
-	Malicious = "malicious"
-	Copied    = "copied"
+	Database = "database"
+	File     = "file"
 )
 
 // New registers the metrics; registry may be nil.
@@ -72,11 +73,9 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 		Held: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: prefix + "identities", Help: "Identities held under a lease.",
 		}),
-		Suspended: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: prefix + "signing_suspended",
-			Help: "1 while nothing is signed because the node may be a copy of another.",
-		}),
-		Retired: counter("identities_retired_total", "Local identities for which signing ended, by reason.", "reason"),
+		States: counter("signing_state_changes_total", "Identities that entered a signing state, by reason.", "reason"),
+		Repairs: counter("signing_records_repaired_total",
+			"Signing records that were behind their other copy, by the copy that was repaired.", "copy"),
 		GuardRun: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: prefix + "guard_seconds", Help: "Time from a request for signatures to the commit of its rows.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 8),
@@ -85,15 +84,17 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	for _, object := range []string{"atx", "malfeasance", "poet"} {
 		m.objects.WithLabelValues(object, validation.Accept.String(), "")
 	}
-	for _, reason := range []string{Malicious, Copied} {
-		m.Retired.WithLabelValues(reason) // so that rate() sees the first one
+	for _, reason := range signing.Reasons() {
+		m.States.WithLabelValues(reason.String()) // so that rate() sees the first one
 	}
+	m.Repairs.WithLabelValues(Database)
+	m.Repairs.WithLabelValues(File)
 	if registry == nil {
 		return m, nil
 	}
 	for _, c := range []prometheus.Collector{
-		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.Suspended,
-		m.Retired, m.GuardRun,
+		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.States,
+		m.Repairs, m.GuardRun,
 	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("activation metrics: %w", err)

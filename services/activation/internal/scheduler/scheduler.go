@@ -42,6 +42,8 @@ type Config struct {
 	Units         uint32
 	DataRoots     postdata.Roots
 	RetryInterval time.Duration
+	// BackupDir is that of smeshing.Config.
+	BackupDir string
 
 	PoETAddresses []string
 	PoETs         poets.Config
@@ -56,7 +58,6 @@ type Keys interface {
 	Name(wire.NodeID) string
 	Terms() map[wire.NodeID]lease.Term
 	Sign(context.Context, []guard.Item) ([]guard.SignResult, error)
-	Suspended() error
 }
 
 // Deps are the dependencies of a Scheduler; all but Registry are required.
@@ -116,7 +117,7 @@ func (s *Scheduler) newSmesher() error {
 	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
-		RetryInterval: cfg.RetryInterval,
+		RetryInterval: cfg.RetryInterval, BackupDir: cfg.BackupDir,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: servers,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,

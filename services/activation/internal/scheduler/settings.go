@@ -114,9 +114,6 @@ func (s *Scheduler) smeshing(ctx context.Context, r contract.SmeshingRequest) (c
 	if o := s.smesher.DataOptions(); o != (contract.DataOptions{}) {
 		reply.Data = &o
 	}
-	if err := s.deps.Keys.Suspended(); err != nil {
-		reply.Suspended = err.Error()
-	}
 	return reply, nil
 }
 

@@ -13,9 +13,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/malfeasance"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
@@ -70,7 +70,7 @@ func validateATXs[Req any](
 		v.deps.Metrics.Batch("atx", len(items))
 		outcomes, err := pipeline.Handle(ctx, items, v.calendar.EpochAt(now))
 		if err == nil {
-			err = v.checkCopied(ctx, items, outcomes)
+			err = v.witness(ctx, items, outcomes)
 		}
 		if err != nil {
 			failAll(v, calls, "ATXs", err)
@@ -186,7 +186,7 @@ func (v *Validator) replyProof(reply func(validation.Result), fail func(error), 
 		return
 	}
 	if out.Effects != nil && v.deps.Keys.HasKey(out.Effects.NodeID) {
-		v.deps.Metrics.Retired.WithLabelValues(metrics.Malicious).Inc()
+		v.deps.Metrics.States.WithLabelValues(signing.Malicious.String()).Inc()
 		v.deps.Log.Error("identity retired: proven malicious", telemetry.KeySmesher, out.Effects.NodeID)
 	}
 	v.deps.Metrics.Validated("malfeasance", r.Action.String(), r.Rule)

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
@@ -32,8 +33,8 @@ type Config struct {
 type Keys interface {
 	// HasKey reports whether an identity is local.
 	HasKey(wire.NodeID) bool
-	// RetireCopied retires a local identity if another node signed this ATX of it.
-	RetireCopied(ctx context.Context, m *atx.Message, gossiped bool) error
+	// Witness halts local identities whose signatures another node made.
+	Witness(context.Context, ...guard.Sighting) error
 }
 
 // Deps are the dependencies of a Validator. Received, Pow and Proving may be nil; they are described

@@ -37,14 +37,14 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Volume)
 	if t := r.Transfer; t != nil {
 		k.request.KeyTransfer = &contract.KeyTransfer{
-			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Complete: t.Complete,
+			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Generated: t.Generated,
 		}
-		_, err := s.record(ctx, fmt.Sprintf("Import the key of %s with ticket %.40q, records complete: %t, %s",
-			describe(id), t.Ticket, t.Complete, options), k.run)
+		_, err := s.record(ctx, fmt.Sprintf("Import the key of %s with ticket %.40q, records: %d bytes, %s",
+			describe(id), t.Ticket, len(t.Records), options), k.run)
 		return &pb.ImportKeyResponse{Imported: true}, err
 	}
 	if reply, err := k.dryRun(ctx); err != nil || !reply.Imported {
-		return &pb.ImportKeyResponse{Ticket: reply.Ticket}, statusOf(err).Err()
+		return &pb.ImportKeyResponse{Ticket: reply.Ticket, KeyMissing: reply.KeyMissing}, statusOf(err).Err()
 	}
 	switch stored, err := activation.OptionsOf(ctx, s.Node.DB, id.Node); {
 	case err != nil:

@@ -141,7 +141,7 @@ func tone(name string) string {
 		return "busy"
 	case "waiting_for_data", "waiting_for_sync", "stopped", "ineffectual":
 		return "warn"
-	case "failed":
+	case "failed", "halted":
 		return "bad"
 	}
 	return "idle"

@@ -27,11 +27,11 @@ func (f *facts) addStepless() {
 	for i := range f.details {
 		switch d := &f.details[i]; {
 		case listed[d.Node], d.Volume == "":
-		case d.Retired == "":
+		case d.Signing.State().Works():
 			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile, Step: pending})
 		default:
 			f.steps = append(f.steps, activation.IdentityStep{
-				Node: d.Node, Name: d.KeyFile, Step: activation.StepRetired, Message: d.Retired, Since: *d.RetiredSince,
+				Node: d.Node, Name: d.KeyFile, Step: activation.Step(d.Signing.State()), Message: d.Signing.Message(),
 			})
 		}
 	}
@@ -67,13 +67,16 @@ func (v *Inventory) addDetails() {
 
 func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activation.LocalDetails) {
 	i.Options = &pb.IdentityOptions{Units: d.Units, Volume: d.Volume}
-	if s.Step == pending {
+	if s.Since.IsZero() {
 		i.Since = nil
 	}
 	if d.Coinbase != (wire.Address{}) {
 		i.Options.Coinbase = address.Text(f.network.HRP, d.Coinbase)
 	}
-	i.ReplicasWithoutKey, i.Retirement = f.copies.Replicas-f.copies.Loaded[d.Node], retirementOf(d.Retired)
+	i.ReplicasWithoutKey = f.copies.Replicas - f.copies.Loaded[d.Node]
+	i.Signing = &pb.Signing{
+		State: pb.SigningStateOf(string(d.Signing.State())), Reason: d.Signing.String(), Message: d.Signing.Message(),
+	}
 	i.Storage = &pb.Storage{Begun: d.DataBegun, Complete: d.DataComplete, Error: d.DataError}
 	if d.LongestProof > 0 {
 		i.Storage.LongestProof = durationpb.New(d.LongestProof)
@@ -81,28 +84,11 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 	if d.Weight > 0 {
 		i.LastAtx = &pb.PublishedATX{Epoch: uint32(d.Published), Weight: d.Weight}
 	}
-	if d.Quarantine > 0 && f.calendar.EpochAt(f.now) <= d.Quarantine {
-		ends := timestamppb.New(f.calendar.EpochStart(d.Quarantine + 1))
-		i.Quarantine = &pb.Quarantine{LastEpoch: uint32(d.Quarantine), Ends: ends}
-	}
-	if d.Retired == "" && !s.Unavailable && (s.Publish == 0 || s.Publish > d.Quarantine) {
+	if !s.Step.Silent() && !s.Unavailable {
 		i.Failure = s.Message
 	}
 	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {
 		opens, closes := f.calendar.RoundEnds(s.Publish), f.calendar.RoundStart(s.Publish+1)
 		i.CycleGap = &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
 	}
-}
-
-// retirementOf returns nil for the empty reason.
-func retirementOf(reason string) *pb.Retirement {
-	switch reason {
-	case "":
-		return nil
-	case activation.RetiredExported:
-		return &pb.Retirement{Cause: pb.Retirement_CAUSE_EXPORTED, Message: reason}
-	case activation.RetiredRestored:
-		return &pb.Retirement{Cause: pb.Retirement_CAUSE_RESTORED, Message: reason}
-	}
-	return &pb.Retirement{Cause: pb.Retirement_CAUSE_UNSAFE, Message: reason}
 }

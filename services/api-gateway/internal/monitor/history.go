@@ -101,10 +101,13 @@ func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wir
 	signed, e2 := activation.Signatures(ctx, m.node.DB, id)
 	h.Signatures = store.Column(signed, func(s *activation.Signature) *pb.Signature {
 		rule, _ := signing.RuleOf(s.Slot.Kind)
-		return &pb.Signature{
-			Time: timestamppb.New(s.At), Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor,
-			Hash: hex.EncodeToString(s.Hash), Refusal: s.Refusal,
+		out := &pb.Signature{
+			Kind: rule.Name, Slot: s.Slot.Major, Round: s.Slot.Minor, Hash: hex.EncodeToString(s.Hash),
 		}
+		if s.Refusal != "" {
+			out.Time, out.Refusal = timestamppb.New(s.At), s.Refusal
+		}
+		return out
 	})
 	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]},
 		state.Page{Limit: historyRewards, Descending: true})

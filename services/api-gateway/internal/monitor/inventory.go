@@ -30,7 +30,7 @@ var states = []activation.Step{
 	activation.StepWaitSync, activation.StepWaitWindow,
 	activation.StepRegister, activation.StepWaitPoet, activation.StepProve,
 	activation.StepWaitPublish, activation.StepPublish,
-	activation.StepPublished, activation.StepStopped, activation.StepRetired, noKey,
+	activation.StepPublished, activation.StepStopped, activation.StepHalted, activation.StepRetired, noKey,
 }
 
 // facts are the rows from which an Inventory follows.
@@ -89,8 +89,8 @@ func newInventory(f *facts) *Inventory {
 	}
 	for i := range f.steps {
 		s := &f.steps[i]
-		// Without any key, activation is unavailable or suspended.
-		if len(f.keys) > 0 && !f.keys[s.Node] && s.Step != activation.StepRetired && s.Step != pending {
+		// Without any key, activation is unavailable.
+		if len(f.keys) > 0 && !f.keys[s.Node] && !s.Step.Silent() && s.Step != pending {
 			s.Step, s.Message, s.Unavailable = noKey, "", false
 		}
 		labels := f.labels(uint64(s.Units))

@@ -76,9 +76,6 @@ func (v *vitals) smeshingProblems(totals *pb.Totals) (out []problem) {
 	if v.settings == nil {
 		return nil
 	}
-	if v.settings.Suspended != "" {
-		out = append(out, problemAt(problems.SigningSuspended, "", v.settings.Suspended))
-	}
 	if !v.settings.Smeshing && totals.Units > 0 { // a node without data may only serve the API
 		p := problemAt(problems.SmeshingStopped, "", "")
 		p.page = "/actions/start"

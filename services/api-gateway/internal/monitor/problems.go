@@ -15,7 +15,8 @@ import (
 
 // causes are the problems of identities, the worst first.
 var causes = []*problems.Problem{
-	problems.GuardRefusal, problems.IdentityRetired, problems.KeyMissing, problems.IdentityWithoutLease,
+	problems.GuardRefusal, problems.IdentityMalicious, problems.SigningHalted, problems.KeyMissing,
+	problems.IdentityWithoutLease,
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
 	problems.StepFailing, problems.ATXMissedEarlier, problems.ProposalsMissed,
@@ -82,9 +83,12 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		}
 		all.add(cause, finding{identity: i, note: "no running activation has its key"})
 		return
+	case s.Step == activation.StepHalted:
+		all.add(problems.SigningHalted, finding{identity: i, note: s.Message, subject: i.Signing.GetReason()})
+		return
 	case s.Step == activation.StepRetired:
-		if s.Message != activation.RetiredExported {
-			all.add(problems.IdentityRetired, finding{identity: i, note: s.Message, subject: s.Message})
+		if i.Signing.GetReason() == signing.Malicious.String() {
+			all.add(problems.IdentityMalicious, finding{identity: i, note: s.Message})
 		}
 		return
 	case s.Unavailable && !s.Connected:
@@ -128,7 +132,7 @@ func (v *Inventory) checkIncidents(all findings) {
 			f.subject = contract.TaskKind(in.Kind).String()
 			all.add(problems.TaskFailed, f)
 		case activation.IncidentLease:
-			if v.facts.keys[in.Node] && f.identity.GetState() != string(activation.StepRetired) {
+			if v.facts.keys[in.Node] && !activation.Step(f.identity.GetState()).Silent() {
 				all.add(problems.IdentityWithoutLease, f)
 			}
 		}

@@ -77,8 +77,13 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"1 identity is not held":                    incident(activation.IncidentLease, 0),
 		"Tasks of kind PostCheck failed":            incident(activation.IncidentTask, uint8(contract.PostCheck)),
 
-		"signs nothing any more: copied": func(f *facts) {
-			f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "copied"
+		"may sign for them: copied": func(f *facts) {
+			f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "why"
+			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Copied}}
+		},
+		"proven malicious": func(f *facts) {
+			f.steps[0].Step, f.steps[0].Message = activation.StepRetired, "why"
+			f.details = []activation.LocalDetails{{Node: f.steps[0].Node, Signing: signing.Malicious}}
 		},
 		"of 2 identities is missing": func(f *facts) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
@@ -126,9 +131,6 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"GossipUnavailable": func(v *vitals) { v.gossip = io.EOF },
 		"NATSDown":          func(v *vitals) { v.bus = io.EOF },
 		"NoLeaseHeld":       func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
-		"SigningSuspended": func(v *vitals) {
-			v.settings = &contract.SmeshingReply{Smeshing: true, Suspended: "copied"}
-		},
 		"NotSynced":         func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
 		"LayerNotProcessed": func(v *vitals) { v.layers.Processed -= 5 },
 		"LayerNotApplied":   func(v *vitals) { v.layers.Applied -= 5 },

@@ -65,9 +65,8 @@ func (v *vitals) read(ctx context.Context, n *node.Node) {
 	for _, replica := range v.replicas {
 		// Its row decides whether activation is available.
 		if reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), contract.SmeshingRequest{}); err == nil {
-			if v.settings = &reply; reply.Suspended != "" {
-				return
-			}
+			v.settings = &reply
+			return
 		}
 	}
 }

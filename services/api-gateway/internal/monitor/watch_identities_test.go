@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -75,16 +76,12 @@ func BenchmarkWatchIdentities_Update(b *testing.B) {
 	}
 }
 
-func TestDetails_QuarantineIsNoFailure(t *testing.T) {
-	for _, c := range []struct {
-		quarantine, publish wire.EpochID
-		quarantined         bool
-		failure             string
-	}{{0, 9, false, "refused"}, {8, 9, false, "refused"}, {9, 9, true, ""}, {9, 10, true, "refused"}} {
+func TestDetails_HaveTheSigningState(t *testing.T) {
+	for _, reason := range signing.Reasons() {
 		f := initializing(1)
-		f.details[0].Quarantine, f.steps[0].Publish, f.steps[0].Message = c.quarantine, c.publish, "refused"
-		i := newInventory(f).identities[0]
-		require.Equal(t, c.quarantined, i.Quarantine != nil, c)
-		require.Equal(t, c.failure, i.Failure, c)
+		f.details[0].Signing = reason
+		s := newInventory(f).identities[0].Signing
+		require.Contains(t, []string{"active", fmt.Sprintf("%s (%s)", reason.State(), reason)}, s.Text())
+		require.Equal(t, reason.Message(), s.Message)
 	}
 }

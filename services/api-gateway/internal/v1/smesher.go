@@ -14,7 +14,6 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
@@ -258,7 +257,7 @@ func (s *postInfoService) PostStates(ctx context.Context, _ *pb.PostStatesReques
 	}
 	out := &pb.PostStatesResponse{}
 	for i := range steps {
-		if steps[i].Step == activation.StepRetired {
+		if steps[i].Step.Silent() {
 			continue // another node's post-service has its work
 		}
 		state := pb.PostState_IDLE

@@ -59,7 +59,7 @@ const helpServiceUnproven = "The PoST service of identity %s did not prove when 
 // helpCopied is not in the specification either.
 const helpCopied = "Another node signs with the key of identity %s. This node signs nothing for it any more: " +
 	"two nodes with one key cancel the identity. " +
-	"Stop the other node, then stop this one and run `smeshery identity quarantine`."
+	"Stop the other node, then stop this one and run `smeshery identity resume`."
 
 // UserEvents translates events for AdminService.EventsStream (spec 09 §8). It reads the
 // proofs against local identities from db.

@@ -184,3 +184,19 @@ func one[T any](ctx context.Context, q store.Querier, sql string, args ...any) (
 	}
 	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[T])
 }
+
+// SignedBallot is what an identity signed of a ballot.
+type SignedBallot struct {
+	Node      wire.NodeID
+	Meta      wire.BallotMetadata
+	Signature wire.EdSignature
+}
+
+// SignedBallots reads the ballot with the highest layer of each ATX that has one.
+func SignedBallots(ctx context.Context, q store.Querier, atxs []wire.ATXID) ([]SignedBallot, error) {
+	return store.Collect(ctx, q, "last ballots", func(b *SignedBallot) []any {
+		return []any{
+			store.Fixed(b.Node[:]), &b.Meta.Layer, store.Fixed(b.Meta.MsgHash[:]), store.Fixed(b.Signature[:]),
+		}
+	}, statement("signed_ballots"), store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }))
+}

@@ -14,6 +14,7 @@ import (
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
 // +kubebuilder:validation:XValidation:rule="self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)",message="units cannot be changed after the key import: add another identity"
 // +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
+// +kubebuilder:printcolumn:name=Signing,type=string,JSONPath=.status.signing
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Init,type=string,JSONPath=.status.initialized
 // +kubebuilder:printcolumn:name=Labels/s,type=integer,JSONPath=.status.labelsPerSecond
@@ -71,8 +72,10 @@ type Volume struct {
 type IdentityStatus struct {
 	// The public key in hex, once the node has imported the key.
 	ID string `json:"id,omitempty"`
-	// Pending, Queued for initialization, Retired, or the step towards the next ATX.
+	// Pending, Queued for initialization, Halted, Retired, or the step towards the next ATX.
 	Phase string `json:"phase,omitempty"`
+	// The signing state: active, or listening, halted or retired with the code of the reason.
+	Signing string `json:"signing,omitempty"`
 	// The value for the annotation that confirms a key transfer, while one is required.
 	Ticket string `json:"ticket,omitempty"`
 	// The share of the labels that are written.

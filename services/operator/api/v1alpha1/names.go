@@ -25,14 +25,9 @@ const (
 	LabelRole = "smeshery.io/role"
 )
 
-// Annotations of a key's Secret. With an identity's ticket, they state that no other node signs with
-// the key.
-const (
-	// MovedTo also states that the key never signed, or that its records are complete.
-	MovedTo = "smeshery.io/moved-to"
-	// RecoveredTo puts all slots until now in quarantine.
-	RecoveredTo = "smeshery.io/recovered-to"
-)
+// MovedTo is an annotation of a key's Secret. With an identity's ticket as its value, it states that no other node
+// signs with the key, or ever will.
+const MovedTo = "smeshery.io/moved-to"
 
 // Units is an annotation of a claim: the size of its PoST data, with which a set creates its identity again.
 const Units = "smeshery.io/units"
@@ -54,13 +49,9 @@ const (
 	KeyImported = "KeyImported"
 )
 
-// Reasons that can last for weeks, and require no action.
-const (
-	// WaitingForKubernetesNode is that of the identities that are initialized next.
-	WaitingForKubernetesNode = "WaitingForKubernetesNode"
-	// Quarantined is that of an identity whose ATXs the guard refuses, since it may have signed others.
-	Quarantined = "Quarantined"
-)
+// WaitingForKubernetesNode is the reason of the identities that are initialized next. It can last for weeks, and
+// requires no action.
+const WaitingForKubernetesNode = "WaitingForKubernetesNode"
 
 // ClaimSuffix follows the name of an identity in that of its PersistentVolumeClaim.
 const ClaimSuffix = "-data"

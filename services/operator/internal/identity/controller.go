@@ -135,7 +135,7 @@ func (r *reconciler) maintain(ctx context.Context, i *api.Identity, s *node.Snap
 	i.Status.KubernetesNode = cmp.Or(pod.Spec.NodeName, i.Status.KubernetesNode)
 	if problem == nil {
 		problem = cmp.Or(r.claim(ctx, i, s), r.checkPool(ctx, i), r.checkKubernetesNode(ctx, i, &pod),
-			workerProblem(&pod, time.Now()), nodeProblem(&row), r.retainKey(ctx, i), quarantineProblem(&row))
+			workerProblem(&pod, time.Now()), nodeProblem(&row), r.retainKey(ctx, i))
 	}
 	result, err := r.Save(ctx, old, i, &i.Status.Conditions, problem)
 	if i.ResourceVersion != old.ResourceVersion && i.Status.Epoch > old.Status.Epoch {

@@ -37,7 +37,7 @@ func keyFile(i *api.Identity) string { return i.Name + ".key" }
 // importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
 func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
 	row := s.Identities[i.Status.ID]
-	if imported(i) && row.Loaded && row.Retired == "" && strings.EqualFold(row.Coinbase, i.Spec.Coinbase) {
+	if imported(i) && row.Loaded && !row.Signing.Stopped() && strings.EqualFold(row.Coinbase, i.Spec.Coinbase) {
 		return nil
 	}
 	i.Status.Ticket = ""
@@ -74,7 +74,7 @@ func (k *keyImport) run(ctx context.Context) (err error) {
 	if err != nil || reply.Imported {
 		return err
 	}
-	return k.bring(ctx, reply.Ticket)
+	return k.bring(ctx, reply)
 }
 
 // generate asks the node first: it refuses the name if it has the key of a Secret that was deleted.
@@ -95,30 +95,31 @@ func (k *keyImport) generate(ctx context.Context) error {
 	if err := k.Create(ctx, secret); err != nil {
 		return fmt.Errorf("store key: %w", err)
 	}
-	return k.transfer(ctx, key, keyfile.Statement{Ticket: reply.Ticket, Complete: true})
+	return k.transfer(ctx, key, keyfile.Statement{Ticket: reply.Ticket, Generated: true})
 }
 
-// bring transfers the key of an existing Secret, if that has the ticket.
-func (k *keyImport) bring(ctx context.Context, ticket string) error {
-	i := k.identity
+// bring transfers the key of an existing Secret, if the node has only lost its file, or if the Secret has the ticket.
+func (k *keyImport) bring(ctx context.Context, reply *pb.ImportKeyResponse) error {
+	i, ticket := k.identity, reply.Ticket
 	key, annotations, err := k.readKey(ctx, i)
 	if err != nil {
 		return k.keyProblem(i, err)
 	}
-	recovered := annotations[api.RecoveredTo] == ticket
-	if !recovered && annotations[api.MovedTo] != ticket {
+	if reply.KeyMissing {
+		return k.transfer(ctx, key, keyfile.Statement{})
+	}
+	if annotations[api.MovedTo] != ticket {
 		i.Status.Ticket = ticket
 		return cluster.Problem("KeyTransferRequired",
-			"another node may sign with this key, which would cancel the identity. Make sure that none does. "+
-				"If the key never signed, or the Secret %s has all that it signed: "+
-				"kubectl -n %s annotate --overwrite secret %s %s=%s; otherwise use %s, which costs up to two epochs",
-			i.RecordsSecret(), k.KeyNamespace, i.KeySecret(), api.MovedTo, ticket, api.RecoveredTo)
+			"another node may sign with this key, and the network would then cancel the identity for ever. "+
+				"Make sure that none does, or ever will. Then: kubectl -n %s annotate --overwrite secret %s %s=%s",
+			k.KeyNamespace, i.KeySecret(), api.MovedTo, ticket)
 	}
 	records, err := k.readRecords(ctx, i)
 	if err != nil {
 		return err
 	}
-	return k.transfer(ctx, key, keyfile.Statement{Ticket: ticket, Records: records, Complete: !recovered})
+	return k.transfer(ctx, key, keyfile.Statement{Ticket: ticket, Records: records})
 }
 
 func (k *keyImport) transfer(ctx context.Context, key signing.Key, s keyfile.Statement) error {
@@ -126,7 +127,9 @@ func (k *keyImport) transfer(ctx context.Context, key signing.Key, s keyfile.Sta
 	if err != nil {
 		return err
 	}
-	k.request.Transfer = &pb.KeyTransfer{Ticket: s.Ticket, SealedKey: sealed, Records: s.Records, Complete: s.Complete}
+	k.request.Transfer = &pb.KeyTransfer{
+		Ticket: s.Ticket, SealedKey: sealed, Records: s.Records, Generated: s.Generated,
+	}
 	_, err = k.send(ctx)
 	return err
 }
@@ -135,7 +138,7 @@ func (k *keyImport) send(ctx context.Context) (*pb.ImportKeyResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	reply, err := k.actions.ImportKey(ctx, k.request)
-	if err == nil && !reply.Imported && reply.Ticket == "" {
+	if err == nil && !reply.Imported && !reply.KeyMissing && reply.Ticket == "" {
 		// The empty ticket would equal a missing annotation.
 		err = errors.New("the node returned no ticket")
 	}

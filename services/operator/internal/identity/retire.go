@@ -62,6 +62,11 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 	if err != nil || reply == nil {
 		return err
 	}
+	if len(reply.Records) == 0 {
+		r.Events.Eventf(i, nil, corev1.EventTypeWarning, "Retired", "Retire",
+			"signing ended; no key or claim was deleted. It was not active, so the node has no complete records of it")
+		return nil
+	}
 	if err := r.storeRecords(ctx, i, reply); err != nil {
 		return fmt.Errorf("store records: %w", err)
 	}

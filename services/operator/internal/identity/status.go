@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
@@ -20,7 +19,8 @@ var phases = map[string]string{
 	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", node.StateWaitData: "WaitingForData",
 	"initializing": "Queued", "initial_proof": "InitialProof", "waiting_for_window": "WaitingForRound",
 	"registering": "Registering", "waiting_for_poet": "Registered", "proving": "Proving",
-	"waiting_to_publish": "Proved", "publishing": "Publishing", "published": "Published", "retired": "Retired",
+	"waiting_to_publish": "Proved", "publishing": "Publishing", "published": "Published", "halted": "Halted",
+	"retired": "Retired",
 }
 
 // describe sets the fields that come from the node; row is zero if that does not know the identity.
@@ -29,13 +29,14 @@ func describe(s *api.IdentityStatus, row *node.Identity) {
 	*s = api.IdentityStatus{
 		ID: s.ID, Ticket: s.Ticket, KubernetesNode: s.KubernetesNode, Conditions: s.Conditions,
 		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
+		Signing: row.Signing.Text,
 	}
 	if row.Complete {
 		s.Initialized = api.Complete
 	} else if p.Total > 0 {
 		s.Initialized = fmt.Sprintf("%d%%", min(99, 100*p.Done/p.Total))
 	}
-	if !p.At.IsZero() && row.Retired == "" {
+	if !p.At.IsZero() && !row.Signing.Stopped() {
 		s.Phase = "Initializing"
 	}
 	if !p.ETA.IsZero() {
@@ -55,10 +56,8 @@ func seconds(t time.Time) *metav1.Time { return new(metav1.Unix(t.Unix(), 0)) }
 // nodeProblem returns that of an imported identity.
 func nodeProblem(row *node.Identity) error {
 	switch {
-	case row.RetiredFor == pb.Retirement_CAUSE_EXPORTED, row.RetiredFor == pb.Retirement_CAUSE_RESTORED:
+	case row.Signing.Stopped(): // until then importKey has the problem
 		return cluster.Progress("Resuming", "the node has accepted the key transfer")
-	case row.Retired != "":
-		return cluster.Problem("Retired", "%s", row.Retired)
 	case row.DataError != "":
 		return cluster.Problem("DataUnavailable", "%s", row.DataError)
 	case row.TaskError != "":
@@ -71,16 +70,6 @@ func nodeProblem(row *node.Identity) error {
 		return cluster.Problem("AttemptFailed", "%s", row.Failure)
 	}
 	return nil
-}
-
-// quarantineProblem lasts for weeks and requires no action, so it must hide no other problem.
-func quarantineProblem(row *node.Identity) error {
-	if row.Quarantine == 0 {
-		return nil
-	}
-	return cluster.Problem(api.Quarantined,
-		"its signing records are incomplete, so it publishes no ATX before epoch %d; wait until %s",
-		row.Quarantine+1, row.QuarantineEnds.Format(time.RFC3339))
 }
 
 // lostAfter is how long after its grace period a deleted pod shows that its Kubernetes node is lost.

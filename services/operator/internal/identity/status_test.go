@@ -1,7 +1,6 @@
 package identity
 
 import (
-	"cmp"
 	"testing"
 	"time"
 
@@ -27,7 +26,9 @@ func TestDescribe(t *testing.T) {
 		{State: string(read.StepProve), Deadline: now, Complete: true}: {
 			Phase: "Proving", Initialized: "100%", Deadline: seconds(now),
 		},
-		{State: string(read.StepRetired), Retired: "copied"}: {Phase: "Retired"},
+		{State: string(read.StepHalted), Signing: node.Signing{Text: "halted (copied)"}}: {
+			Phase: "Halted", Signing: "halted (copied)",
+		},
 	} {
 		status := api.IdentityStatus{ETA: "outdated"}
 		describe(&status, &row)
@@ -36,17 +37,18 @@ func TestDescribe(t *testing.T) {
 }
 
 func TestNodeProblem(t *testing.T) {
+	in := func(state string) node.Signing { return node.Signing{State: pb.SigningStateOf(state)} }
 	for row, reason := range map[node.Identity]string{
-		{}:                                    api.Ready,
-		{Quarantine: 9}:                       api.Quarantined,
-		{Quarantine: 9, Failure: "no PoET"}:   "AttemptFailed",
-		{Quarantine: 9, DataError: "no data"}: "DataUnavailable",
-		{State: string(read.StepStopped)}:     "Stopped",
-		{Retired: "copied", RetiredFor: pb.Retirement_CAUSE_UNSAFE}:     "Retired",
-		{Retired: "exported", RetiredFor: pb.Retirement_CAUSE_EXPORTED}: "Resuming",
+		{}:                         api.Ready,
+		{Signing: in("listening")}: api.Ready,
+		{Signing: in("listening"), Failure: "no PoET"}:   "AttemptFailed",
+		{Signing: in("listening"), DataError: "no data"}: "DataUnavailable",
+		{State: string(read.StepStopped)}:                "Stopped",
+		{Signing: in("halted")}:                          "Resuming",
+		{Signing: in("retired")}:                         "Resuming",
 	} {
 		var i api.Identity
-		cluster.Set(&i, &i.Status.Conditions, api.Ready, cmp.Or(nodeProblem(&row), quarantineProblem(&row)))
+		cluster.Set(&i, &i.Status.Conditions, api.Ready, nodeProblem(&row))
 		require.Equal(t, reason, i.Status.Conditions[0].Reason, "%+v", row)
 	}
 }

@@ -129,8 +129,8 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
 
-// rank puts reasons last that are normal for weeks, so that they hide no other.
-var rank = map[string]int{api.Quarantined: 1, api.WaitingForKubernetesNode: 2}
+// rank puts reasons last that require no action, so that they hide no other.
+var rank = map[string]int{api.WaitingForKubernetesNode: 1}
 
 // sum sets the status, and returns why the set is not ready.
 func sum(set *api.IdentitySet, members map[string]*api.Identity) error {

@@ -21,17 +21,14 @@ type Identity struct {
 	Volume string
 	// Coinbase is empty for that of the node.
 	Coinbase string
-	// Loaded is set if every running activation has the key and may sign.
+	// Loaded is set if every running activation has the key.
 	Loaded bool
 
 	State    string
 	Deadline time.Time
-	// Failure is why it does not advance, Retired why it does not sign, DataError why its data cannot be used.
-	Failure, Retired, DataError string
-	RetiredFor                  pb.Retirement_Cause
-	// Quarantine is the last epoch for which it may not sign an ATX, or 0.
-	Quarantine     uint32
-	QuarantineEnds time.Time
+	// Failure is why it does not advance, DataError why its data cannot be used.
+	Failure, DataError string
+	Signing            Signing
 	// Begun and Complete are about its PoST data.
 	Begun, Complete bool
 
@@ -49,6 +46,20 @@ type Identity struct {
 	RewardTime          time.Time
 }
 
+// Signing is an identity's signing state. Text is as all clients show it.
+type Signing struct {
+	State pb.SigningState
+	Text  string
+}
+
+// Retired reports whether the identity has left the node, or is malicious.
+func (s Signing) Retired() bool { return s.State == pb.SigningState_SIGNING_STATE_RETIRED }
+
+// Stopped reports whether the node does no work for the identity.
+func (s Signing) Stopped() bool {
+	return s.Retired() || s.State == pb.SigningState_SIGNING_STATE_HALTED
+}
+
 // Progress is that of an initialization, in labels.
 type Progress struct {
 	Done, Total, PerSecond int64
@@ -64,9 +75,8 @@ func identityOf(i *pb.Identity, last Progress, now time.Time) Identity {
 	return Identity{
 		Volume: i.Options.GetVolume(), Coinbase: i.Options.GetCoinbase(), Loaded: i.ReplicasWithoutKey == 0,
 		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
-		Retired: i.Retirement.GetMessage(), RetiredFor: i.Retirement.GetCause(),
-		Quarantine: i.Quarantine.GetLastEpoch(), QuarantineEnds: timeOf(i.Quarantine.GetEnds()),
-		Begun: data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
+		Signing: Signing{i.Signing.GetState(), i.Signing.Text()},
+		Begun:   data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
 		Task: task.GetKind(), TaskError: task.GetError(), Progress: progressOf(i, last, now),
 		LongestProof: data.GetLongestProof().AsDuration(),
 		GapOpens:     timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),

@@ -57,7 +57,7 @@ func unavailable(status *pb.Status, name string) error {
 func activeOf(identities map[string]Identity) map[string]string {
 	active := make(map[string]string, len(identities))
 	for id, i := range identities {
-		if i.Retired == "" || i.RetiredFor == pb.Retirement_CAUSE_RESTORED {
+		if !i.Signing.Retired() {
 			active[i.Volume] = id
 		}
 	}

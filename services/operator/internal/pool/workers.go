@@ -49,7 +49,7 @@ func (p *pass) jobOf(i *api.Identity) (plan.Job, bool) {
 	row := p.snapshot.Identities[i.Status.ID]
 	job := plan.Job{Identity: i.Name, Takes: row.LongestProof, Blocked: row.Task == "" || row.DataError != ""}
 	switch {
-	case row.Retired != "":
+	case row.Signing.Stopped():
 		return job, false
 	case row.DataError != "", row.State == node.StateWaitData && row.Task == "":
 		return job, true // only a worker can find the data

@@ -42,3 +42,9 @@ func HeldIdentities(ctx context.Context, q store.Querier) ([]HeldIdentity, error
 	}
 	return out, nil
 }
+
+// RecentATXs reads the ids of the ATXs that identities published in an epoch or later.
+func RecentATXs(ctx context.Context, q store.Querier, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error) {
+	return store.Collect(ctx, q, "recent ATXs", func(id *wire.ATXID) []any { return []any{store.Fixed(id[:])} },
+		statement("recent_atxs"), store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }), int64(from))
+}

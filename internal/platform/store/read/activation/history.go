@@ -14,7 +14,8 @@ import (
 // SQL for what operators see of local identities.
 var (
 	stepHistorySQL = statement("step_history")
-	signaturesSQL  = statement("signatures")
+	refusalsSQL    = statement("refusals")
+	recordSQL      = statement("signing_record")
 	locationSQL    = statement("location")
 	weightsSQL     = statement("weights")
 	coinbasesSQL   = statement("coinbases")
@@ -39,7 +40,7 @@ func StepHistory(ctx context.Context, q store.Querier, id wire.NodeID, from, to 
 	}, stepHistorySQL, id[:], int64(from), int64(to))
 }
 
-// Signature is a record of the guard. Refusal is empty if the slot was signed.
+// Signature is a slot that was signed, or a refusal. Only a refusal has At and Refusal.
 type Signature struct {
 	At      time.Time
 	Slot    signing.Slot
@@ -47,12 +48,25 @@ type Signature struct {
 	Refusal string
 }
 
-// Signatures reads an identity's newest two signatures of each kind and its newest refusals,
-// descending by time.
+// Signatures reads an identity's newest refusals, and then the highest signed slots of each kind.
 func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signature, error) {
-	return store.Collect(ctx, q, "signatures", func(s *Signature) []any {
+	out, err := store.Collect(ctx, q, "refusals", func(s *Signature) []any {
 		return []any{&s.At, &s.Slot.Kind, &s.Slot.Major, &s.Slot.Minor, &s.Hash, &s.Refusal}
-	}, signaturesSQL, id[:], int(signing.SlotVRF))
+	}, refusalsSQL, id[:])
+	if err != nil {
+		return nil, err
+	}
+	var marks []byte
+	if err := q.QueryRow(ctx, recordSQL, id[:]).Scan(&marks); err != nil && !store.NotFound(err) {
+		return nil, fmt.Errorf("read signing record: %w", err)
+	}
+	record, err := signing.DecodeRecord(signing.NoHistory, 0, marks)
+	for slot, hash := range record.Marks() {
+		if !wire.IsZero(hash) {
+			out = append(out, Signature{Slot: slot, Hash: hash[:]})
+		}
+	}
+	return out, err
 }
 
 // Location reads the place of the disk with an identity's PoST data, and the data's commitment.

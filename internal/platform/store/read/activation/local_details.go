@@ -20,11 +20,8 @@ type LocalDetails struct {
 	Units    uint32
 	Coinbase wire.Address
 	Volume   string
-	// Retired is why nothing is signed for it; empty if it is not retired.
-	Retired      string
-	RetiredSince *time.Time
-	// Quarantine is the last epoch for which it may not sign an ATX, or 0.
-	Quarantine wire.EpochID
+	// Signing is why it signs or not.
+	Signing signing.Reason
 	// DataBegun, DataComplete and DataError are about its data on a post-worker's disk.
 	DataBegun, DataComplete bool
 	DataError               string
@@ -35,18 +32,18 @@ type LocalDetails struct {
 	Weight    uint64
 }
 
-// AllLocalDetails reads the details of all identities that have a step or options.
+// AllLocalDetails reads the details of all identities that have a step, options, or a reason not to sign.
 func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, error) {
 	return store.Collect(ctx, q, "details of identities", func(d *LocalDetails) []any {
 		return []any{
 			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Volume,
-			&d.Retired, &d.RetiredSince, (*uint32)(&d.Quarantine), &d.DataBegun, &d.DataComplete, &d.DataError,
+			&d.Signing, &d.DataBegun, &d.DataComplete, &d.DataError,
 			&d.LongestProof, (*uint32)(&d.Published), store.Unsigned(&d.Weight),
 		}
-	}, localDetailsSQL, int16(signing.SlotATX))
+	}, localDetailsSQL)
 }
 
-// KeyCopies states how many of the running activations have each key, and may sign with it.
+// KeyCopies states how many of the running activations have each key.
 type KeyCopies struct {
 	Replicas uint32
 	Loaded   map[wire.NodeID]uint32

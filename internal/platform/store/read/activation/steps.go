@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -32,10 +33,13 @@ const (
 	StepWaitPublish Step = "waiting_to_publish"
 	StepPublish     Step = "publishing"
 	StepPublished   Step = "published"
-	// StepRetired: nothing is signed for the identity, though its key is here; Message has the
-	// reason.
-	StepRetired Step = "retired"
+	// StepHalted and StepRetired are the signing states in which an identity has no step. Message has the reason.
+	StepHalted  = Step(signing.Halted)
+	StepRetired = Step(signing.Retired)
 )
+
+// Silent reports whether the identity is halted or retired.
+func (s Step) Silent() bool { return s == StepHalted || s == StepRetired }
 
 // Proving reports whether the step needs a PoST proof. PostInfoService reports this state, in which
 // post-services are started (spec 04 §6.6).
@@ -100,7 +104,12 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 		if s.Step.Proving() && s.Units == 0 {
 			s.Step = StepWaitData
 		}
-		return s, nil
+		if s.Step.Silent() {
+			var reason signing.Reason
+			err = reason.Scan(s.Message)
+			s.Message = reason.Message()
+		}
+		return s, err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read steps: %w", err)

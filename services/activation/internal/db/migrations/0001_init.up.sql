@@ -90,37 +90,6 @@ CREATE TABLE malfeasance_v2 (
 );
 COMMENT ON TABLE malfeasance_v2 IS 'What was found of the second generation, of which nothing is told to others.';
 
-CREATE TABLE signed_slots (
-	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
-	kind      smallint NOT NULL CHECK (kind > 0),
-	major     bigint NOT NULL CHECK (major >= 0),
-	minor     bigint NOT NULL CHECK (minor >= 0),
-	hash      bytea NOT NULL CHECK (length(hash) = 32),
-	term      bigint NOT NULL CHECK (term > 0),
-	signed_at timestamptz NOT NULL DEFAULT clock_timestamp(),
-	PRIMARY KEY (node_id, kind, major, minor)
-);
-COMMENT ON TABLE signed_slots IS 'The only bytes that an identity may sign in a slot (blake3, with prefix and domain).';
-
-CREATE FUNCTION signed_slots_stay() RETURNS trigger LANGUAGE plpgsql AS $$
-BEGIN
-	RAISE EXCEPTION 'a signed slot is never changed or deleted';
-END
-$$;
-CREATE TRIGGER signed_slots_stay BEFORE UPDATE OR DELETE OR TRUNCATE ON signed_slots
-	FOR EACH STATEMENT EXECUTE FUNCTION signed_slots_stay();
-
-CREATE TABLE quarantine (
-	-- Empty: every identity.
-	node_id       bytea NOT NULL CHECK (length(node_id) IN (0, 32)),
-	kind          smallint NOT NULL CHECK (kind > 0),
-	through_major bigint NOT NULL,
-	reason        text NOT NULL,
-	since         timestamptz NOT NULL DEFAULT clock_timestamp(),
-	PRIMARY KEY (node_id, kind)
-);
-COMMENT ON TABLE quarantine IS 'Slots up to through_major may have been signed in rows that were lost; they are not signed any more.';
-
 CREATE TABLE audit (
 	id      bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
 	at      timestamptz NOT NULL DEFAULT clock_timestamp(),

@@ -94,10 +94,3 @@ CREATE TABLE members (
 	expires_at timestamptz NOT NULL
 );
 COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
-
-CREATE TABLE retired (
-	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
-	since   timestamptz NOT NULL DEFAULT clock_timestamp(),
-	reason  text NOT NULL
-);
-COMMENT ON TABLE retired IS 'Identities that moved elsewhere; nothing is signed for them here.';

@@ -1,31 +1,27 @@
 // Package guard holds the keys of identities and signs with them, once for each slot.
 //
-// An identity that signs two messages for one slot (two ATXs of an epoch, two ballots of
-// a layer) is malicious to the network for ever. The guard prevents that, whatever
-// crashes, and even if another process assumes that it holds the identity:
+// An identity that signs two messages for one slot (two ATXs of an epoch, two ballots of a layer) is malicious to
+// the network for ever. The guard prevents that with two copies of a signing.Record for each identity: a row in
+// Postgres, and an entry of the journal beside the keys. Every operation has the same steps:
 //
-//	request ─► lease trusted? ─► one transaction:                      ─► sign
-//	            (local clock)     lease still has the term · slot       (after the
-//	                              not in quarantine · row is new, or     commit)
-//	                              has the same bytes · audit
+//	lock the rows ─► lock the journal ─► merge both ─► decide ─► sync the journal ─► commit rows and audit ─► sign
 //
-// The row (identity, kind of slot, slot) → blake3 of the exact bytes, including network
-// prefix and domain, is committed durably before the signature is computed. The same
-// bytes may be signed again, others never. The table of pkg/signing defines the slot of a
-// request, and whether it needs one. Other requests are refused; arbitrary bytes cannot be
-// signed.
+// So either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
+// identities that do not sign. docs/signing.md has the states, and what each accident costs.
 //
-// Batches. Thousands of requests use one statement, and each has its result. In a batch
-// the first request for a slot wins.
+// Both copies may be old. A process cannot tell a crash from a snapshot of the whole machine that was set back, so it
+// signs nothing new in the layer in which it started. If it can see that neither copy is in its place, the identity
+// halts, because the originals may still be in use.
 //
-// Ownership. The statement that writes the row compares the lease's term, with the lease
-// locked for share: a process that lost its lease without noticing writes nothing, and
-// the next holder's term begins after all rows in progress.
+// The network is the third witness. A signature that the record does not explain halts the identity (Witness), and an
+// identity without a complete history listens for such signatures before it signs.
 //
-// Backups. A restored database lacks the newest rows. Quarantine marks how far slots may
-// have been signed in them; up to there nothing is signed, in each kind of slot. Losing a
-// reward is acceptable, malfeasance is not.
+// Batches. Thousands of requests use one transaction and one sync, and each has its result. In a batch the first
+// request for a slot wins.
 //
-// Failure: after any error nothing is signed, and a retry is harmless. After a crash
-// behind the commit the slot has its row, and a retry signs the same bytes.
+// Ownership. The transaction compares the term of the identity's lease, and holds a shared lock on the lease. Safety
+// does not depend on that: processes that both assume that they hold an identity still take turns at its record.
+//
+// Failure: after any error nothing is signed, and a retry is harmless. After a crash the slot may be recorded, and
+// then a retry signs the same bytes only.
 package guard

@@ -30,7 +30,7 @@ func (g *Guard) Terms() map[wire.NodeID]lease.Term {
 	keys := *g.keys.Load()
 	held := make(map[wire.NodeID]lease.Term, len(keys))
 	for id := range keys {
-		if term, ok := g.terms.Term(LeaseName(id)); ok {
+		if term, ok := g.deps.Terms.Term(LeaseName(id)); ok {
 			held[id] = term
 		}
 	}

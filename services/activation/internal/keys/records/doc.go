@@ -2,18 +2,17 @@
 // it signed, and its progress to the next ATX. The other node publishes the same ATX byte
 // by byte.
 //
-// Export retires the identity first: from that commit on nothing is signed for it here, so
-// the document is complete. Import adds rows and never changes one. Where both nodes signed
-// other bytes in a slot, only those of the importing node may be signed again. Only an
-// import ends a retirement.
+// Export retires the identity first: from that commit on nothing is signed for it here, so the document is complete.
+// It is refused while the node cannot know that its history is complete. Import merges the slots into the identity's
+// record, and is refused if the node knows a signature that the document lacks.
 //
 //	{
-//	  "version": 2,
+//	  "version": 3,
 //	  "network": "<genesis id, 20 bytes in hex>",
 //	  "identity": "<node id in hex>",
 //	  "exported": "2026-01-02T03:04:05Z",
 //	  "signed": [{"kind": "ballot", "major": 12, "minor": 0, "hash": "<blake3 in hex>"}, …],
-//	  "quarantine": [{"kind": "atx", "through": 9, "reason": "…"}, …],
+//	  "closed": [{"kind": "hare", "through": 9}, …],
 //	  "last_atx": {"id": "<hex>", "publish_epoch": 8},
 //	  "progress": {"challenge": {…}, "registrations": […], "nipost": {…}, …}
 //	}
@@ -23,6 +22,8 @@
 //
 // The importing node builds no ATX until it has the last one that the identity published.
 // Progress is ignored where the identity has some already.
+//
+// Of each kind only the highest slots matter, so a document does not grow with time.
 //
 // Kinds are the names of pkg/signing; major and minor are epoch or layer, and round. The
 // document does not contain the key.

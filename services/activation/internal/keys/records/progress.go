@@ -11,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
-	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
@@ -207,9 +206,8 @@ func poetProofs(docs []*Document) ([]db.PoetProof, error) {
 	return out, nil
 }
 
-// importProgress writes the rows, unless the identity has its own for this epoch or a later one, or
-// has signed another ATX in it. It runs before the document's slots are written. Rows from before
-// the identity moved away are replaced.
+// importProgress writes the rows, unless the identity has a challenge here. Rows from before the identity moved away
+// are replaced.
 func importProgress(ctx context.Context, tx pgx.Tx, doc *Document) error {
 	if doc.Progress == nil {
 		return nil
@@ -220,20 +218,10 @@ func importProgress(ctx context.Context, tx pgx.Tx, doc *Document) error {
 	if err != nil {
 		return err
 	}
-	var publish int64
-	var signed []byte
-	if p.Challenge != nil {
-		publish = int64(p.Challenge.PublishEpoch)
-		for i := range doc.Signed {
-			if s := &doc.Signed[i]; s.Kind == nameOf(int16(signing.SlotATX)) && s.Major == p.Challenge.PublishEpoch {
-				signed = s.Hash[:]
-			}
-		}
-	}
 	for _, name := range []string{"forget", "import"} {
 		args := []any{doc.Identity[:]}
 		if name == "import" {
-			args = append(args, string(raw), publish, int16(signing.SlotATX), signed)
+			args = append(args, string(raw))
 		}
 		if _, err := tx.Exec(ctx, statement(name), args...); err != nil {
 			return fmt.Errorf("%s progress: %w", name, err)

@@ -17,9 +17,9 @@ func id(b byte) Bytes { return append(Bytes{b}, make(Bytes, 31)...) }
 func document() Document {
 	return Document{
 		Version: version, Network: "010203", Identity: wire.NodeID{7}, Exported: time.Unix(9, 0).UTC(),
-		Signed:     []Slot{{Kind: "atx", Major: 3, Hash: wire.Hash32{5}}},
-		Quarantine: []Quarantined{{Kind: "ballot", Through: 8, Reason: "restored"}},
-		LastATX:    &LastATX{ID: wire.ATXID{4}, PublishEpoch: 3},
+		Signed:  []Slot{{Kind: "atx", Major: 3, Hash: wire.Hash32{5}}},
+		Closed:  []Closed{{Kind: "ballot", Through: 8}},
+		LastATX: &LastATX{ID: wire.ATXID{4}, PublishEpoch: 3},
 		Progress: &Progress{
 			Challenge: &Challenge{
 				PublishEpoch: 4, Sequence: 1, Previous: id(4), Positioning: id(5),
@@ -39,7 +39,7 @@ func encode(t testing.TB, d Document) []byte {
 
 func TestParse(t *testing.T) {
 	want := document()
-	got, err := Parse(encode(t, want), genesis)
+	got, err := parse(encode(t, want), genesis)
 	require.NoError(t, err)
 	require.Equal(t, &want, got)
 	for _, spoil := range []func(*Document){
@@ -49,7 +49,7 @@ func TestParse(t *testing.T) {
 		func(d *Document) { d.Identity = wire.NodeID{} },
 		func(d *Document) { d.Signed[0].Kind = "of the next release" },
 		func(d *Document) { d.Signed[0].Kind = "poet" },
-		func(d *Document) { d.Quarantine[0].Kind = "" },
+		func(d *Document) { d.Closed[0].Kind = "" },
 		func(d *Document) { d.Progress.Challenge.Positioning = Bytes{1} },
 		func(d *Document) { d.Progress.Challenge.Previous = nil },
 		func(d *Document) { d.Progress.Challenge.MemberIndex = nil },
@@ -58,22 +58,24 @@ func TestParse(t *testing.T) {
 	} {
 		d := document()
 		spoil(&d)
-		_, err := Parse(encode(t, d), genesis)
+		_, err := parse(encode(t, d), genesis)
 		require.Error(t, err)
 	}
-	_, err = Parse([]byte(`{"version":1,"network":"010203","more":1}`), genesis)
+	_, err = parse([]byte(`{"version":1,"network":"010203","more":1}`), genesis)
 	require.ErrorIs(t, err, ErrDocument)
 }
 
 func FuzzParse(f *testing.F) {
 	f.Add(encode(f, document()))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		doc, err := Parse(raw, genesis)
+		doc, err := parse(raw, genesis)
 		if err != nil {
 			return
 		}
-		again, err := Parse(encode(t, *doc), genesis)
+		again, err := parse(encode(t, *doc), genesis)
 		require.NoError(t, err)
-		require.Equal(t, len(doc.Signed), len(again.Signed))
+		require.Equal(t, doc.record(), again.record())
+		again.Signed, again.Closed = slotsOf(doc.record())
+		require.Equal(t, doc.record(), again.record())
 	})
 }

@@ -5,74 +5,132 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
-// History is what the database has of an identity's past.
-type History struct {
-	// KeyFile is the name with which its options were stored; empty without options.
-	KeyFile string
-	// Retired is why it is retired; empty if it is not.
-	Retired      string
-	RetiredSince time.Time
-
-	term      int64   // of its lease; 0 if it was never held
-	published *uint32 // the epoch of its last ATX
+// Transfer moves identities out of a node and into it. Commands for a stopped node, the API and the key transfers of
+// the Kubernetes operator all use it.
+type Transfer struct {
+	DB      *store.DB
+	Guard   *guard.Guard
+	Genesis [20]byte
 }
 
-// HistoryOf reads the history of any identity.
-func HistoryOf(ctx context.Context, conn *store.DB, id wire.NodeID) (h History, err error) {
-	err = conn.QueryRow(ctx, statement("history"), id[:], guard.LeaseName(id)).Scan(&h.KeyFile, &h.term, &h.Retired,
-		&h.RetiredSince, &h.published)
+// Export retires an identity, and returns its document and when signing ended. A repeat returns the same slots. It
+// fails with guard.ErrIncomplete, and changes nothing, if the node may lack a part of the history.
+func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time, error) {
+	r, err := t.Guard.Export(ctx, id)
 	if err != nil {
-		return h, fmt.Errorf("read history of identity: %w", err)
+		return nil, time.Time{}, err
 	}
-	return h, nil
+	doc := Document{
+		Version: version, Network: hex.EncodeToString(t.Genesis[:]), Identity: id,
+		Exported: time.UnixMicro(r.Since).UTC(),
+	}
+	doc.Signed, doc.Closed = slotsOf(&r)
+	if doc.Progress, doc.LastATX, err = exportProgress(ctx, t.DB, id); err != nil {
+		return nil, time.Time{}, err
+	}
+	out, err := json.MarshalIndent(&doc, "", "  ")
+	return append(out, '\n'), doc.Exported, err
 }
 
-// Ticket returns that of a key transfer to the key directory with this stamp. It changes before the
-// identity signs, and when it is retired. All identities that are new here have the same one.
-func (h *History) Ticket(stamp string) string {
-	sum := wire.Sum(fmt.Appendf(nil, "%s/%d/%d", stamp, h.term, h.RetiredSince.UnixMicro()))
-	return hex.EncodeToString(sum[:8])
-}
+// Parse decodes a document of the node's network.
+func (t Transfer) Parse(raw []byte) (*Document, error) { return parse(raw, t.Genesis[:]) }
 
-// NewerThan reports whether the identity has an ATX that the document lacks.
-func (h *History) NewerThan(doc *Document) bool {
-	return h.published != nil && (doc.LastATX == nil || doc.LastATX.PublishEpoch < *h.published)
-}
-
-// AddQuarantine adds slots that the identity may have signed in.
-func (doc *Document) AddQuarantine(through guard.Through, reason string) {
-	for _, kind := range signing.Kinds() {
-		if major, ok := through[kind]; ok {
-			doc.Quarantine = append(doc.Quarantine, Quarantined{nameOf(int16(kind)), major, reason})
+// Import adds documents, all or none. Their identities then listen, and sign. The operator has confirmed that no
+// other node does. It fails with guard.ErrOutdated if the node knows a signature that the documents lack.
+func (t Transfer) Import(ctx context.Context, docs ...*Document) error {
+	all := make(map[wire.NodeID]*signing.Record, len(docs))
+	for _, doc := range docs {
+		if err := doc.Check(); err != nil {
+			return fmt.Errorf("%w: identity %s: %w", ErrDocument, doc.Identity, err)
 		}
+		r := doc.record()
+		if other := all[doc.Identity]; other != nil {
+			r.Merge(other)
+		}
+		all[doc.Identity] = r
 	}
-}
-
-// Compact returns a document whose size does not grow with each layer: slots are replaced by a
-// quarantine. Those of ATXs stay, because one that was signed may not be published yet.
-func Compact(raw, network []byte, exported time.Time) ([]byte, error) {
-	doc, err := Parse(raw, network)
+	proofs, err := poetProofs(docs)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	through := make(guard.Through)
-	doc.Signed = slices.DeleteFunc(doc.Signed, func(s Slot) bool {
-		kind, _ := kindOf(s.Kind)
-		if kind != signing.SlotATX {
-			through[kind] = max(through[kind], s.Major)
+	return t.Guard.Import(ctx, all, func(tx pgx.Tx) error {
+		if err := db.StorePoets(ctx, tx, proofs); err != nil {
+			return err
 		}
-		return kind != signing.SlotATX
+		for _, doc := range docs {
+			if err := importTx(ctx, tx, doc); err != nil {
+				return fmt.Errorf("identity %s: %w", doc.Identity, err)
+			}
+		}
+		return nil
 	})
-	doc.AddQuarantine(through, "signed before its retirement")
-	doc.Exported = exported.UTC()
-	return json.Marshal(doc)
+}
+
+// Resume has identities listen, and then sign, without a document: the operator has confirmed that no other node
+// signs for them. Without identities it resumes all that are halted.
+func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (err error) {
+	if len(ids) == 0 {
+		if ids, err = t.Guard.Halted(ctx); err != nil {
+			return err
+		}
+	}
+	return t.Guard.Resume(ctx, ids...)
+}
+
+func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {
+	if err := importProgress(ctx, tx, doc); err != nil {
+		return err
+	}
+	if c := doc.Chain; c != nil {
+		// They are validated before identity workers start.
+		_, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
+			SELECT id, received, blob FROM unnest($1::bytea[], $2::bigint[], $3::bytea[]) WITH ORDINALITY AS c (id,
+			received, blob, n)
+			WHERE NOT EXISTS (SELECT FROM atxs WHERE id = c.id) AND NOT EXISTS (SELECT FROM preserved WHERE id = c.id)
+			ORDER BY n`,
+			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.ID[:] }),
+			store.Column(c.ATXs, func(a *ChainATX) int64 { return a.Received }),
+			store.Column(c.ATXs, func(a *ChainATX) []byte { return a.Blob }))
+		if err != nil {
+			return err
+		}
+	}
+	if a := doc.LastATX; a != nil {
+		_, err := tx.Exec(ctx, `INSERT INTO awaited_atxs AS a (node_id, atx, publish_epoch) VALUES ($1, $2, $3)
+			ON CONFLICT (node_id) DO UPDATE
+			SET atx = excluded.atx, publish_epoch = excluded.publish_epoch
+			WHERE excluded.publish_epoch > a.publish_epoch`,
+			doc.Identity[:], a.ID[:], int64(a.PublishEpoch))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Waiting returns those identities whose last ATX is neither stored here nor part of the import.
+func (t Transfer) Waiting(ctx context.Context, ids []wire.NodeID) ([]wire.NodeID, error) {
+	rows, err := t.DB.Query(ctx, `SELECT node_id FROM awaited_atxs AS w
+		WHERE node_id = ANY ($1::bytea[]) AND NOT EXISTS (SELECT FROM atxs WHERE id = w.atx)
+			AND NOT EXISTS (SELECT FROM preserved WHERE id = w.atx) ORDER BY node_id`,
+		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
+	if err != nil {
+		return nil, fmt.Errorf("read awaited atxs: %w", err)
+	}
+	found, err := pgx.CollectRows(rows, pgx.RowTo[[]byte])
+	if err != nil {
+		return nil, fmt.Errorf("read awaited atxs: %w", err)
+	}
+	return store.Column(found, func(id *[]byte) wire.NodeID { return wire.NodeID(*id) }), nil
 }

@@ -36,7 +36,7 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 	}
 	var others []other
 	var waits bool
-	retired := make(map[wire.NodeID]bool)
+	stopped := make(map[wire.NodeID]bool)
 	b := new(pgx.Batch)
 	b.Queue(`INSERT INTO members (instance, identities, expires_at, waits_until)
 		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3), now() + make_interval(secs => $4))
@@ -52,15 +52,15 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 			others, err = pgx.CollectRows(rows, scanOther)
 			return err
 		})
-	b.Queue(`SELECT node_id FROM retired`).Query(func(rows pgx.Rows) error {
+	b.Queue(`SELECT node_id FROM signing_records WHERE stopped`).Query(func(rows pgx.Rows) error {
 		var id []byte
-		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { retired[wire.NodeID(id)] = true; return nil })
+		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { stopped[wire.NodeID(id)] = true; return nil })
 		return err
 	})
 	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("share identities: %w", err)
 	}
-	return m.shard(keys, waits, others, retired), nil
+	return m.shard(keys, waits, others, stopped), nil
 }
 
 // other is another member whose heartbeat has not expired.
@@ -82,10 +82,10 @@ func scanOther(row pgx.CollectableRow) (o other, err error) {
 	return o, nil
 }
 
-func (m *Member) shard(keys []wire.NodeID, waits bool, others []other, retired map[wire.NodeID]bool) []wire.NodeID {
+func (m *Member) shard(keys []wire.NodeID, waits bool, others []other, stopped map[wire.NodeID]bool) []wire.NodeID {
 	mine := make([]wire.NodeID, 0, len(keys))
 	for _, id := range keys {
-		if !retired[id] && m.wins(id, waits, others) {
+		if !stopped[id] && m.wins(id, waits, others) {
 			mine = append(mine, id)
 		}
 	}

@@ -56,7 +56,7 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, share, len(keys))
 	// Members get neither exported identities nor those without a key.
-	_, err = database.Exec(t.Context(), "INSERT INTO retired VALUES ($1, now(), 'exported')", keys[7][:])
+	_, err = database.Exec(t.Context(), "INSERT INTO signing_records VALUES ($1, 'retired')", keys[7][:])
 	require.NoError(t, err)
 	_, err = members[1].Heartbeat(t.Context(), keys[:10])
 	require.NoError(t, err)

@@ -40,7 +40,7 @@ func (c *challenge) v1() wire.NIPostChallengeV1 {
 	return v1
 }
 
-// errAwaited: the identity published an ATX on another node that is not stored here yet.
+// errAwaited: the identity published an ATX that is not stored here.
 var errAwaited = errors.New("the last ATX of the identity has not arrived")
 
 // previous returns the identity's last ATX, or nil. It fails while a later one is known to exist:
@@ -56,7 +56,15 @@ func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
 	if !errors.Is(err, pgx.ErrNoRows) {
 		return nil, fmt.Errorf("read awaited ATX: %w", err)
 	}
-	return w.lastATX(ctx)
+	last, err := w.lastATX(ctx)
+	if err != nil {
+		return nil, err
+	}
+	b, err := w.readBackup()
+	if b.isAheadOf(last) {
+		return nil, fmt.Errorf("%w: %v of epoch %d, which the database has lost", errAwaited, b.ATX.ID, b.ATX.Publish)
+	}
+	return last, err
 }
 
 func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {

@@ -47,7 +47,7 @@ func TestMoved_KeepsItsEpoch(t *testing.T) {
 			a.PublishEpoch = 1
 			v, err := w.guard.Sign(t.Context(), []guard.Item{{NodeID: a.SmesherID, Request: signing.SignATXv1{ATX: a}}})
 			require.NoError(t, err)
-			require.Equal(t, guard.SignResult{Outcome: guard.Refused, Reason: guard.ReasonConflict}, v[0])
+			require.Equal(t, guard.Closed, v[0].Outcome)
 		})
 	}
 }
@@ -106,18 +106,27 @@ func (p *site) startUntil(t *testing.T, place string, nth int) *store.DB {
 	return db
 }
 
-// move exports all identities from a database and imports them into another, twice.
+// move exports all identities from a database and imports them into another, twice. They are active afterwards.
 func (p *site) move(t *testing.T, from, to *store.DB) {
-	genesis := p.network.Genesis.ID()
+	transfer := func(db *store.DB) records.Transfer {
+		return records.Transfer{DB: db, Guard: p.newGuard(t, db, nil), Genesis: p.network.Genesis.ID()}
+	}
+	home, now := transfer(to), p.clock.Now()
 	for range 2 {
 		for _, k := range p.keys {
-			raw, err := records.Export(t.Context(), from, genesis[:], k.NodeID(), p.clock.Now())
+			raw, _, err := transfer(from).Export(t.Context(), k.NodeID())
 			require.NoError(t, err)
-			doc, err := records.Parse(raw, genesis[:])
+			doc, err := home.Parse(raw)
 			require.NoError(t, err, string(raw))
-			require.NoError(t, records.Import(t.Context(), to, doc))
+			require.NoError(t, home.Import(t.Context(), doc))
 		}
 	}
+	// Two layers are half an epoch here, so they pass for the guard alone.
+	for _, at := range []time.Time{now, now.Add(2 * p.network.LayerDuration)} {
+		p.clock.Set(at)
+		require.NoError(t, home.Guard.Reconcile(t.Context(), true))
+	}
+	p.clock.Set(now)
 }
 
 // sync sends what another node has stored, as peers do.

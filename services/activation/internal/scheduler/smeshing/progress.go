@@ -160,7 +160,7 @@ func scanNipost(row pgx.Row, n *nipost) error {
 }
 
 // tx runs f in a transaction, if the identity's lease still has the worker's term and the identity
-// was not exported. The lease's row is locked until the commit, so that the next holder reads what
+// has not stopped. The lease's row is locked until the commit, so that the next holder reads what
 // f wrote.
 func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) error {
 	if err := w.step("before " + place); err != nil {
@@ -169,8 +169,8 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 	err := store.RetryTx(ctx, w.deps.DB, func(tx pgx.Tx) error {
 		var held bool
 		err := tx.QueryRow(ctx, `SELECT true FROM lease WHERE name = $1 AND term = $2
-			AND NOT EXISTS (SELECT FROM retired WHERE node_id = $3) FOR SHARE OF lease`, w.lease, int64(w.term),
-			w.id[:]).Scan(&held)
+			AND NOT EXISTS (SELECT FROM signing_records WHERE stopped AND node_id = $3) FOR SHARE OF lease`,
+			w.lease, int64(w.term), w.id[:]).Scan(&held)
 		if errors.Is(err, pgx.ErrNoRows) {
 			return errLost
 		}
@@ -207,11 +207,17 @@ func (w *worker) retryTx(ctx context.Context, place string, f func(pgx.Tx) error
 
 // reset deletes the challenge and the progress for it.
 func (w *worker) reset(ctx context.Context) error {
+	if err := w.backUpChallenge(nil, nil); err != nil {
+		return err
+	}
 	return w.tx(ctx, "reset", func(tx pgx.Tx) error { return w.clear(ctx, tx) })
 }
 
 // resetAll deletes the initial PoST proof, too.
 func (w *worker) resetAll(ctx context.Context) error {
+	if err := w.backUpChallenge(nil, nil); err != nil {
+		return err
+	}
 	return w.tx(ctx, "forget", func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, `DELETE FROM initial_posts WHERE node_id = $1`, w.id[:]); err != nil {
 			return err

@@ -20,13 +20,8 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// publish assembles the ATX, waits for its epoch, has it validated and stored like any other, and
-// submits it to gossip (spec 04 §5.11).
-func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) error {
-	id, blob, err := w.assemble(ctx, c, n)
-	if err != nil {
-		return err
-	}
+// publish waits for the ATX's epoch, signs it and releases it (spec 04 §5.11).
+func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err error) {
 	start := w.calendar.EpochStart(c.Publish)
 	if w.now().Before(start) {
 		w.setStep(ctx, read.StepWaitPublish, c.Publish, start)
@@ -34,21 +29,35 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) error {
 			return err
 		}
 	}
-	w.setStep(ctx, read.StepPublish, c.Publish, time.Time{})
-	if err := w.storeLocal(ctx, id, blob); err != nil {
+	a := &signedATX{Publish: c.Publish}
+	if a.ID, a.Blob, err = w.assemble(ctx, c, n); err != nil {
 		return err
 	}
-	gossip, err := contract.GossipOut(contract.TopicATX).Outgoing(blob)
+	if err := w.backUp(func(b *backup) { b.ATX = a }); err != nil {
+		return err
+	}
+	return w.release(ctx, a)
+}
+
+// release has an ATX validated and stored like any other, and submits it to gossip. A repeat is harmless.
+func (w *worker) release(ctx context.Context, a *signedATX) error {
+	w.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
+	if err := w.storeLocal(ctx, a.ID, a.Blob); errors.Is(err, errPermanent) {
+		return errors.Join(err, w.backUp(func(b *backup) { b.ATX = nil })) // no node accepts it
+	} else if err != nil {
+		return err
+	}
+	gossip, err := contract.GossipOut(contract.TopicATX).Outgoing(a.Blob)
 	if err != nil {
 		return err
 	}
-	end := w.calendar.PublishEnds(c.Publish)
+	end := w.calendar.PublishEnds(a.Publish)
 	err = w.tx(ctx, "publish", func(tx pgx.Tx) error {
 		if err := outbox.AddTx(ctx, tx, gossip); err != nil {
 			return err
 		}
-		if err := w.emitTx(ctx, tx, fmt.Sprint(c.Publish), &events.ATXPublished{
-			Node: w.id, Publish: c.Publish, ID: id, Wait: end.Sub(w.now()), Until: end,
+		if err := w.emitTx(ctx, tx, fmt.Sprint(a.Publish), &events.ATXPublished{
+			Node: w.id, Publish: a.Publish, ID: a.ID, Wait: end.Sub(w.now()), Until: end,
 		}); err != nil {
 			return err
 		}
@@ -56,7 +65,7 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) error {
 	})
 	if err == nil {
 		w.metrics.published.Inc()
-		w.setStep(ctx, read.StepPublished, c.Publish, end)
+		w.setStep(ctx, read.StepPublished, a.Publish, end)
 	}
 	return err
 }

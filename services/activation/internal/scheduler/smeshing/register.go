@@ -72,12 +72,7 @@ func (w *worker) registerAt(
 	}
 	r := registration{Poet: name, Round: got.Round, Challenge: request.Challenge, End: got.End}
 	return r, w.retryTx(ctx, "registration", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx,
-			`INSERT INTO registrations (node_id, poet, challenge, round, round_end) VALUES ($1, $2, $3, $4, $5)
-			ON CONFLICT (node_id, poet) DO UPDATE SET challenge = excluded.challenge, round = excluded.round,
-			round_end = excluded.round_end`,
-			w.id[:], r.Poet, r.Challenge[:], r.Round, r.End.UnixNano())
-		if err != nil {
+		if err := w.insertRegistration(ctx, tx, &r); err != nil {
 			return err
 		}
 		return w.emitTx(ctx, tx, fmt.Sprintf("%d/%s", c.Publish, name), &events.PoetRegistered{
@@ -86,7 +81,16 @@ func (w *worker) registerAt(
 	})
 }
 
-// sign requests a signature from the guard. A refusal is permanent.
+func (w *worker) insertRegistration(ctx context.Context, tx pgx.Tx, r *registration) error {
+	_, err := tx.Exec(ctx,
+		`INSERT INTO registrations (node_id, poet, challenge, round, round_end) VALUES ($1, $2, $3, $4, $5)
+		ON CONFLICT (node_id, poet) DO UPDATE SET challenge = excluded.challenge, round = excluded.round,
+		round_end = excluded.round_end`,
+		w.id[:], r.Poet, r.Challenge[:], r.Round, r.End.UnixNano())
+	return err
+}
+
+// sign requests a signature from the guard. A refusal of the slot is permanent.
 func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature, error) {
 	v, err := w.signing.Do(ctx, guard.Item{NodeID: w.id, Request: r})
 	if err != nil {
@@ -97,6 +101,8 @@ func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature,
 		return v.Signature, nil
 	case guard.NotHeld:
 		return wire.EdSignature{}, fmt.Errorf("%w: %s", errLost, v.Reason)
+	case guard.Inactive:
+		return wire.EdSignature{}, fmt.Errorf("the identity does not sign now: %s", v.Reason)
 	default:
 		return wire.EdSignature{}, fmt.Errorf("%w: %v: %s", errPermanent, r.Slot(), v.Reason)
 	}

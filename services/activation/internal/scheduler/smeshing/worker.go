@@ -138,11 +138,7 @@ func (w *worker) attempt(ctx context.Context) error {
 	if err := w.waitSynced(ctx); err != nil {
 		return err
 	}
-	var rows *rows
-	err := w.inTime(ctx, "progress", func(ctx context.Context) (err error) {
-		rows, err = w.load(ctx)
-		return err
-	})
+	rows, err := w.progress(ctx)
 	if err != nil {
 		return err
 	}
@@ -171,6 +167,9 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
 	registered := rows.registrations
 	for rows.nipost == nil {
+		if err := w.backUpChallenge(c, registered); err != nil {
+			return err
+		}
 		progress.Registered = progress.Registered[:0]
 		for i := range registered {
 			progress.Registered = append(progress.Registered, registered[i].Poet)

@@ -58,6 +58,8 @@ type site struct {
 	poets   []*poetstest.Server
 	disk    *disk
 	keys    []signing.Key
+	// homes are the directories of keys of the nodes, by their databases.
+	homes map[*store.DB]string
 	// intercept, if set, sees each request to a PoET or certifier first, in the goroutine that sends it.
 	intercept func(*http.Request) error
 }
@@ -74,6 +76,7 @@ func (p *site) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func newSite(t testing.TB, n network.Params, identities int, leaves ...uint64) *site {
 	p := &site{network: n, clock: clocktest.At(n.Genesis.Time), disk: newDisk(t, postParams(&n))}
+	p.homes = make(map[*store.DB]string)
 	for _, l := range leaves {
 		p.poets = append(p.poets, poetstest.Start(t, p.clock, &n, l))
 	}
@@ -88,6 +91,19 @@ func (p *site) addresses() (out []string) {
 		out = append(out, s.URL)
 	}
 	return out
+}
+
+// newGuard returns one of the node with a database.
+func (p *site) newGuard(t testing.TB, db *store.DB, terms guard.Terms) *guard.Guard {
+	if p.homes[db] == "" {
+		p.homes[db] = t.TempDir()
+	}
+	metrics, err := guardmetrics.New(nil)
+	require.NoError(t, err)
+	g := guard.New(guard.Config{Network: p.network, Keys: p.homes[db]},
+		guard.Deps{DB: db, Terms: terms, Log: slog.New(slog.DiscardHandler), Metrics: metrics, Now: p.clock.Now})
+	g.Add(p.keys...)
+	return g
 }
 
 // process is one activation's smeshing.
@@ -114,7 +130,8 @@ func (p *site) startWith(
 	leases, err := lease.New(db, lease.Config{Replica: "test", ExclusiveID: "one", TTL: time.Hour}, nil)
 	require.NoError(t, err)
 	prefix := p.network.Genesis.ID()
-	g := guard.New(db, leases, prefix[:], p.keys, metrics)
+	g := p.newGuard(t, db, leases)
+	require.NoError(t, g.Generated(t.Context(), g.All()...))
 	for _, k := range p.keys {
 		leases.Request(guard.LeaseName(k.NodeID()))
 	}
@@ -150,7 +167,7 @@ func (p *site) startWith(
 	require.NoError(t, err)
 	cfg := Config{
 		Network: p.network, Coinbase: wire.Address{1, 2, 3},
-		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second,
+		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second, BackupDir: p.homes[db],
 	}
 	if change != nil {
 		change(&cfg)
@@ -250,7 +267,8 @@ func (w *process) published(t testing.TB) int {
 func (w *process) sane(t testing.TB) {
 	require.Zero(t, w.count(t, "audit WHERE event = 'refused'"))
 	require.Zero(t, w.count(t, "malicious"))
-	require.Equal(t, w.count(t, "atxs"), w.count(t, fmt.Sprintf("signed_slots WHERE kind = %d", signing.SlotATX)))
+	require.Equal(t, w.count(t, "atxs"), w.count(t, fmt.Sprintf(`(SELECT node_id, publish_epoch FROM atxs UNION
+		SELECT node_id, major FROM audit WHERE event = 'signed' AND kind = %d) AS signed`, signing.SlotATX)))
 }
 
 func newDB(t testing.TB) *store.DB { return storetest.DB(t, schema) }

@@ -24,7 +24,7 @@ func (in *Intake) recordTx(
 	if local := slices.DeleteFunc(slices.Clone(fresh), func(id wire.NodeID) bool {
 		return !in.isLocal(id)
 	}); len(local) > 0 {
-		if err := guard.RetireTx(ctx, tx, local, guard.ReasonMalicious); err != nil {
+		if err := guard.CancelTx(ctx, tx, local); err != nil {
 			return err
 		}
 	}

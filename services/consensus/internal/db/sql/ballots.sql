@@ -23,6 +23,10 @@ FROM ballots
 WHERE layer BETWEEN $1 AND $2
 ORDER BY node_id, layer, id
 
+-- name: signed_ballots
+SELECT b.node_id, b.layer, b.hash, b.signature
+FROM unnest($1::bytea[]) AS a (atx), LATERAL (SELECT * FROM ballots WHERE atx = a.atx ORDER BY layer DESC LIMIT 1) AS b
+
 -- name: insert_ballots
 INSERT INTO ballots (id, hash, layer, atx, node_id, signature, slots, blob)
 SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bytea[], $7::bigint[], $8::bytea[])

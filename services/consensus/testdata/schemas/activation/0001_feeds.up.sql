@@ -6,3 +6,4 @@ CREATE TABLE atxs (
 );
 CREATE TABLE lease (name text PRIMARY KEY, holder text NOT NULL, expires_at timestamptz NOT NULL);
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
+CREATE TABLE members (identities bytea NOT NULL, expires_at timestamptz NOT NULL);

@@ -7,21 +7,21 @@ FROM activation.identity_options
 WHERE node_id = $1
 
 -- name: local_details
--- $1 is the kind of the slots of ATXs.
 WITH proofs AS (
 	SELECT node_id, max(ended_at - taken_at) AS took FROM activation.tasks WHERE state = 3 AND kind = 2 GROUP BY node_id
 )
 SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.volume, ''),
-	coalesce(r.reason, ''), r.since,
-	coalesce(greatest(q.through_major, (SELECT through_major FROM activation.quarantine WHERE node_id = '' AND kind = $1)), 0),
+	coalesce(r.reason, 'no_history'),
 	d.disk IS NOT NULL, coalesce(d.complete, false), coalesce(d.trouble, ''),
 	coalesce(p.took, '0'), coalesce(a.publish_epoch, 0), coalesce(a.weight, 0)
-FROM (SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options) AS n
+FROM (
+	SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options
+	UNION SELECT node_id FROM activation.signing_records WHERE stopped
+) AS n
 LEFT JOIN activation.identity_options AS o USING (node_id)
-LEFT JOIN activation.retired AS r USING (node_id)
+LEFT JOIN activation.signing_records AS r USING (node_id)
 LEFT JOIN activation.post_data AS d USING (node_id)
 LEFT JOIN proofs AS p USING (node_id)
-LEFT JOIN (SELECT node_id, through_major FROM activation.quarantine WHERE kind = $1) AS q USING (node_id)
 LEFT JOIN LATERAL (
 	SELECT publish_epoch, weight FROM activation.atxs WHERE node_id = n.node_id ORDER BY publish_epoch DESC LIMIT 1
 ) AS a ON true
@@ -36,6 +36,12 @@ ORDER BY name
 SELECT identities
 FROM activation.members
 WHERE expires_at > clock_timestamp()
+
+-- name: recent_atxs
+SELECT id FROM activation.atxs WHERE node_id = ANY ($1::bytea[]) AND publish_epoch >= $2
+
+-- name: signing_record
+SELECT marks FROM activation.signing_records WHERE node_id = $1
 
 -- name: replicas
 SELECT instance
@@ -66,19 +72,20 @@ ORDER BY began
 -- name: steps
 -- Missing or damaged data replaces the message of the identity.
 WITH s AS (
-	SELECT node_id, name, step, publish_epoch, until, message, since, remote
+	SELECT node_id, name, step, publish_epoch, until, message, since, remote, false AS stopped
 	FROM activation.steps
-	WHERE node_id NOT IN (SELECT node_id FROM activation.retired)
+	WHERE node_id NOT IN (SELECT node_id FROM activation.signing_records WHERE stopped)
 	UNION ALL
-	SELECT r.node_id, coalesce(s.name, ''), 'retired', 0, 0, r.reason, r.since, false
-	FROM activation.retired AS r
-	LEFT JOIN activation.steps AS s ON s.node_id = r.node_id
-	WHERE EXISTS (
+	SELECT r.node_id, coalesce(s.name, o.key_file, ''), r.state, 0, 0, r.reason, to_timestamp(r.since / 1e6), false, true
+	FROM activation.signing_records AS r
+	LEFT JOIN activation.steps AS s USING (node_id)
+	LEFT JOIN activation.identity_options AS o USING (node_id)
+	WHERE r.stopped AND EXISTS (
 		SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(r.node_id IN m.identities) > 0
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
-	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND s.step <> 'retired' THEN d.trouble ELSE s.message END, s.since, s.remote,
+	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND NOT s.stopped THEN d.trouble ELSE s.message END, s.since, s.remote,
 	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> ''
 FROM s
 LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'

@@ -20,7 +20,7 @@ LEFT JOIN LATERAL (
 -- name: forget
 -- Progress from before the identity moved away is outdated.
 WITH moved AS (
-	SELECT node_id FROM retired WHERE node_id = $1
+	SELECT node_id FROM signing_records WHERE stopped AND node_id = $1
 ), r AS (
 	DELETE FROM registrations WHERE node_id IN (SELECT node_id FROM moved)
 ), n AS (
@@ -28,21 +28,13 @@ WITH moved AS (
 )
 DELETE FROM challenges WHERE node_id IN (SELECT node_id FROM moved)
 
--- name: history
-SELECT coalesce((SELECT key_file FROM identity_options WHERE node_id = $1), ''),
-	coalesce((SELECT term FROM lease WHERE name = $2), 0),
-	coalesce(r.reason, ''), coalesce(r.since, 'epoch'),
-	(SELECT max(publish_epoch) FROM posts WHERE node_id = $1)
-FROM (SELECT) AS one LEFT JOIN retired AS r ON r.node_id = $1
-
 -- name: import
--- $1 identity, $2 its progress, $3 the epoch of its challenge, $4 the kind of slot of ATXs, $5 the hash in it, if it was signed
+-- $1 identity, $2 its progress
 WITH p AS (
 	SELECT $2::jsonb AS progress, jsonb_build_object('node_id', $1::bytea) AS owner
 ), fresh AS (
 	SELECT p.* FROM p
 	WHERE NOT EXISTS (SELECT FROM challenges WHERE node_id = $1)
-		AND NOT EXISTS (SELECT FROM signed_slots WHERE node_id = $1 AND kind = $4 AND major = $3 AND hash IS DISTINCT FROM $5::bytea)
 ), i AS (
 	INSERT INTO initial_posts
 	SELECT r.* FROM p, jsonb_populate_record(NULL::initial_posts, progress -> 'initial_post' || owner) AS r

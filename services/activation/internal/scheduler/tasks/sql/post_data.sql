@@ -116,7 +116,7 @@ SELECT coalesce(commitment, ''), units FROM requested
 
 -- name: report_data
 UPDATE post_data AS s SET reported = trouble WHERE reported <> trouble
-	AND NOT EXISTS (SELECT FROM retired AS r WHERE r.node_id = s.node_id)
+	AND NOT EXISTS (SELECT FROM signing_records AS r WHERE r.stopped AND r.node_id = s.node_id)
 RETURNING node_id, trouble, coalesce(commitment, '\x0000000000000000000000000000000000000000000000000000000000000000')
 
 -- name: see_disk
@@ -138,7 +138,7 @@ SELECT EXISTS (SELECT FROM others WHERE served)
 -- Exported identities, and those without a key on this node, need no data.
 SELECT count(*)::float8 FROM post_data AS s WHERE trouble <> ''
 	AND EXISTS (SELECT FROM members AS m WHERE position(s.node_id IN m.identities) > 0)
-	AND NOT EXISTS (SELECT FROM retired AS r WHERE r.node_id = s.node_id)
+	AND NOT EXISTS (SELECT FROM signing_records AS r WHERE r.stopped AND r.node_id = s.node_id)
 
 -- name: verified
 -- The VRF nonces that are stored for a disk.

@@ -19,7 +19,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
 	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
@@ -53,14 +52,14 @@ func TestReportedMalfeasance_OfALocalIdentity(t *testing.T) {
 	steps, err := read.Steps(t.Context(), w.db)
 	require.NoError(t, err)
 	require.Equal(t, keys[0].NodeID(), steps[0].Node)
-	require.Equal(t, guard.ReasonMalicious, steps[0].Message)
+	require.Equal(t, signing.Malicious.Message(), steps[0].Message)
 	require.Empty(t, published, "once")
-	require.EqualValues(t, 1, w.metric(t, "smeshery_activation_identities_retired_total", "reason", "malicious"))
+	require.EqualValues(t, 1, w.metric(t, "smeshery_activation_signing_state_changes_total", "reason", "malicious"))
 }
 
 // Another node signs an ATX with the key of an identity that has published here. The identity signs
 // nothing any more, so that it is not proven malicious by its next ballot.
-func TestCopiedKey_IsRetired(t *testing.T) {
+func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 	for _, version := range []uint8{atx.Version1, atx.Version2} {
 		t.Run(fmt.Sprintf("v%d", version), func(t *testing.T) {
 			n := network.Fastnet()
@@ -90,8 +89,9 @@ func TestCopiedKey_IsRetired(t *testing.T) {
 			f.offer(t, contract.TopicATX, "peer", otherATX(t, own, &n, keys[0]))
 			steps, err := read.Steps(t.Context(), f.db)
 			require.NoError(t, err)
-			require.Equal(t, guard.ReasonCopied, steps[0].Message)
-			require.EqualValues(t, 1, f.metric(t, "smeshery_activation_identities_retired_total", "reason", "copied"))
+			require.Equal(t, signing.OtherSigner.Message(), steps[0].Message)
+			require.EqualValues(t, 1,
+				f.metric(t, "smeshery_activation_signing_state_changes_total", "reason", "other_signer"))
 		})
 	}
 }
@@ -111,4 +111,25 @@ func otherATX(t *testing.T, blob []byte, n *network.Params, key signing.Key) []b
 	m.V2.Signature, err = key.Sign(prefix[:], signing.SignATXv2{ATX: m.V2})
 	require.NoError(t, err)
 	return codec.MustEncode(m.V2)
+}
+
+// Only the key makes evidence, so a service that lies halts nothing.
+func TestWitness_VerifiesSignatures(t *testing.T) {
+	dir, keys := identities(t, 1)
+	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities = dir })
+	genesis, id, meta := w.cfg.Network.Genesis.ID(), keys[0].NodeID(), wire.HareMetadata{Layer: 1}
+	m := contract.SignedMessage{NodeID: id, Domain: uint8(signing.Hare), Body: codec.MustEncode(&meta)}
+	for _, expected := range []signing.Reason{signing.Guarded, signing.OtherSigner} {
+		_, err := bus.Request(t.Context(), w.consensus, contract.Witness(),
+			contract.WitnessRequest{Messages: []contract.SignedMessage{m}})
+		require.NoError(t, err)
+		require.Equal(t, expected, w.reason(t, id))
+		m.Signature, err = keys[0].Sign(genesis[:], signing.SignHare{Meta: meta})
+		require.NoError(t, err)
+	}
+	holds(t, w, 0)
+
+	require.NoError(t, NewTransfer(&w.cfg, w.db, w.clock.Now).Resume(t.Context()))
+	w.listen(t, id)
+	holds(t, w, 1)
 }

@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+// soleSigner is the only thing about signing that an operator is asked, because no node can know it.
+const soleSigner = `Confirm that no other node signs with these keys, and that none ever will: no original of this
+node, no copy, no backup that may be started, and no go-spacemesh node. If that is wrong, two
+nodes sign for one slot, and the network cancels the identities for ever.`
+
+const listensFirst = "signing begins when the node has been synced for two layers without a sign of another node"
+
+func (f *identityFlags) yesFlag() *bool {
+	return f.set.Bool("yes", false, "confirm that no other node signs with the keys, or ever will")
+}
+
+func identityResume(e *env) *cobra.Command {
+	f := newIdentityFlags("resume NAME | --all [flags]", "confirm that no other node signs, so that this node does",
+		`An identity halts if another node may be signing for it: the network has a signature that this
+node did not make, or the node is a copy. Stop every other node with the key, and this
+node, then run this command.
+It also brings back a retired identity whose last node is lost with its records.
+
+The identity first listens for two layers, and halts again at a sign of another node. It signs
+for no earlier layer. See docs/signing.md.`).withDatabase()
+	yes, all := f.yesFlag(), f.set.Bool("all", false, "resume all identities that are halted")
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		names := 1 - bit(*all)
+		err := f.parse(args, names, names)
+		if err == nil {
+			err = confirm(e, *yes, soleSigner)
+		}
+		if err == nil {
+			err = f.resume(ctx, args)
+		}
+		if err == nil {
+			fmt.Fprintln(e.stdout, "confirmed; "+listensFirst)
+		}
+		return exitOK, err
+	})
+}
+
+// resume resumes the named identity, or all halted ones.
+func (f *identityFlags) resume(ctx context.Context, names []string) error {
+	var ids []wire.NodeID
+	whom := "the halted identities"
+	for _, name := range names {
+		k, err := findKey(*f.dir, name)
+		if err != nil {
+			return err
+		}
+		id := k.Key.NodeID()
+		ids, whom = []wire.NodeID{id}, fmt.Sprintf("%s (%x)", k.Name, id[:5])
+	}
+	params, err := f.params()
+	if err != nil {
+		return err
+	}
+	return f.transfer(ctx, params, "Confirm that no other node signs for "+whom, func(t activation.Transfer) error {
+		return t.Resume(ctx, ids...)
+	})
+}

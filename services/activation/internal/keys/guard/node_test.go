@@ -1,0 +1,206 @@
+package guard
+
+import (
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
+)
+
+var (
+	schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
+	params = network.Fastnet() // epochs have four layers
+	keys   = []signing.Key{signing.NewKey([32]byte{1}), signing.NewKey([32]byte{2})}
+	a, b   = keys[0].NodeID(), keys[1].NodeID()
+
+	errCrash = errors.New("crash")
+)
+
+// terms are leases that a test sets.
+type terms struct{ byName sync.Map }
+
+func (h *terms) Term(name string) (lease.Term, bool) {
+	t, _ := h.byName.Load(name)
+	term, ok := t.(lease.Term)
+	return term, ok
+}
+
+// layerClock is at the start of a layer.
+type layerClock struct{ layer atomic.Uint32 }
+
+func (c *layerClock) now() time.Time { return params.Clock().Start(wire.LayerID(c.layer.Load())) }
+
+// node is a database and a directory of keys.
+type node struct {
+	t     testing.TB
+	db    *store.DB
+	dir   string
+	clock *layerClock
+	terms *terms
+}
+
+// newNode returns one that holds the leases of both keys, and knows nothing of them.
+func newNode(t testing.TB, database *store.DB, clock *layerClock) *node {
+	n := &node{t: t, db: database, dir: t.TempDir(), clock: clock, terms: new(terms)}
+	n.acquire(a, b)
+	return n
+}
+
+// generated returns a node that has generated both keys in layer 0, and its process.
+func generated(t testing.TB) (*node, *Guard) {
+	n := newNode(t, storetest.DB(t, schema), new(layerClock))
+	require.NoError(t, journal.New(n.dir).Generated(t.Context(), a, b))
+	return n, n.start()
+}
+
+// acquire gives leases new terms.
+func (n *node) acquire(ids ...wire.NodeID) {
+	for _, id := range ids {
+		var term lease.Term
+		require.NoError(n.t, n.db.QueryRow(n.t.Context(), `INSERT INTO lease AS l (name, term, holder, expires_at)
+			VALUES ($1, 1, 'test', now()) ON CONFLICT (name) DO UPDATE SET term = l.term + 1 RETURNING term`,
+			LeaseName(id)).Scan(&term))
+		n.terms.byName.Store(LeaseName(id), term)
+	}
+}
+
+// process returns one that has done nothing yet.
+func (n *node) process(keys ...signing.Key) *Guard {
+	unregistered, _ := metrics.New(nil)
+	g := New(Config{Network: params, Keys: n.dir}, Deps{
+		DB: n.db, Terms: n.terms, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: n.clock.now,
+	})
+	g.Add(keys...)
+	return g
+}
+
+func (n *node) start() *Guard {
+	g := n.process(keys...)
+	n.reconcile(g, false)
+	return g
+}
+
+func (n *node) reconcile(g *Guard, synced bool) {
+	require.NoError(n.t, g.Reconcile(n.t.Context(), synced))
+}
+
+// pass has a synced process see the present layer and the next ones.
+func (n *node) pass(g *Guard, layers int) {
+	n.reconcile(g, true)
+	for range layers {
+		n.clock.layer.Add(1)
+		n.reconcile(g, true)
+	}
+}
+
+func (n *node) sign(g *Guard, requests ...signing.Request) (out []Outcome) {
+	results, err := g.Sign(n.t.Context(), store.Column(requests, func(r *signing.Request) Item { return Item{a, *r} }))
+	require.NoError(n.t, err)
+	return outcomes(results)
+}
+
+func outcomes(results []SignResult) []Outcome {
+	return store.Column(results, func(r *SignResult) Outcome { return r.Outcome })
+}
+
+// reason returns that of the first key, as other services read it.
+func (n *node) reason() (r signing.Reason) {
+	require.NoError(n.t, n.db.QueryRow(n.t.Context(), "SELECT reason FROM signing_records WHERE node_id = $1", a[:]).
+		Scan(&r))
+	return r
+}
+
+// dump has the guard's tables as JSON.
+type dump struct{ records, place string }
+
+func (n *node) dump() (d dump) {
+	require.NoError(n.t, n.db.QueryRow(n.t.Context(), `SELECT
+		(SELECT coalesce(json_agg(r), '[]')::text FROM signing_records AS r),
+		coalesce((SELECT place FROM signing_database), '')`).Scan(&d.records, &d.place))
+	return d
+}
+
+// load sets the tables back. Unless it is a snapshot, the database is then another one, as after a restore of a dump
+// or a promotion. TestFailover_WithLostCommits and TestRestore_OfBothHalts show that with real servers.
+func (n *node) load(d dump, snapshot bool) {
+	if !snapshot {
+		d.place += ", elsewhere"
+	}
+	_, err := n.db.Exec(n.t.Context(), "DELETE FROM signing_records; DELETE FROM signing_database")
+	require.NoError(n.t, err)
+	_, err = n.db.Exec(n.t.Context(), `WITH p AS (INSERT INTO signing_database (place) VALUES ($2))
+		INSERT INTO signing_records SELECT node_id, state, reason, since, marks, digest
+		FROM json_populate_recordset(NULL::signing_records, coalesce(nullif($1, ''), '[]')::json)`, d.records, d.place)
+	require.NoError(n.t, err)
+}
+
+// archive is a backup of the journal. link is another name of its inode.
+type archive struct {
+	content []byte
+	link    string
+}
+
+func (n *node) file() string { return filepath.Join(n.dir, journal.Dir, journal.File) }
+
+var links atomic.Int64
+
+func (n *node) archive() (k archive) {
+	var err error
+	if k.content, err = os.ReadFile(n.file()); errors.Is(err, os.ErrNotExist) {
+		return archive{}
+	}
+	require.NoError(n.t, err)
+	k.link = filepath.Join(n.dir, time.Duration(links.Add(1)).String())
+	require.NoError(n.t, os.Link(n.file(), k.link))
+	return k
+}
+
+// unpack sets the journal back: as tar does, or as a snapshot of its volume does, with the same inode.
+func (n *node) unpack(k archive, snapshot bool) {
+	require.NoError(n.t, os.RemoveAll(n.file()))
+	if k.content == nil {
+		return
+	}
+	require.NoError(n.t, os.MkdirAll(filepath.Dir(n.file()), 0o700))
+	if snapshot {
+		require.NoError(n.t, os.Link(k.link, n.file()))
+	}
+	require.NoError(n.t, os.WriteFile(n.file(), k.content, 0o600))
+}
+
+func ballot(layer wire.LayerID, what byte) signing.Request {
+	return signing.SignBallot{Meta: wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}}}
+}
+
+func hare(layer wire.LayerID, round uint32, what byte) signing.Request {
+	return signing.SignHare{Meta: wire.HareMetadata{Layer: layer, Round: round, MsgHash: wire.Hash32{what}}}
+}
+
+func atx(publish wire.EpochID, what byte) signing.Request {
+	m := new(wire.ActivationTxV1)
+	m.PublishEpoch, m.NumUnits = publish, uint32(what)
+	return signing.SignATXv1{ATX: m}
+}
+
+func sighting(r signing.Request, gossiped bool) Sighting {
+	genesis := params.Genesis.ID()
+	hash, _ := signing.SigningHash(genesis[:], r)
+	return Sighting{NodeID: a, Slot: r.Slot(), Hash: hash, Gossiped: gossiped}
+}

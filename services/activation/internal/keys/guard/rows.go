@@ -1,0 +1,88 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func bytesOf(ids []wire.NodeID) [][]byte {
+	return store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })
+}
+
+// digestOf only decides how soon a difference is repaired, never whether something is signed.
+func digestOf(marks []byte) int64 { return int64(crc32.ChecksumIEEE(marks)) }
+
+// lockRows reads the rows of distinct identities, and creates those that are missing, since only a row can be locked.
+func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error) {
+	c, err := readRows(ctx, tx, ids)
+	if err == nil && len(c.entries) < len(ids) {
+		if _, err = tx.Exec(ctx, statement("create_records"), bytesOf(ids)); err == nil {
+			c, err = readRows(ctx, tx, ids)
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("lock signing records: %w", err)
+	}
+	return c, nil
+}
+
+func readRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error) {
+	c := &change{entries: make([]entry, 0, len(ids)), index: make(map[wire.NodeID]int, len(ids))}
+	var id wire.NodeID
+	var reason signing.Reason
+	var since int64
+	var marks pgtype.DriverBytes
+	rows, _ := tx.Query(ctx, statement("lock_records"), bytesOf(ids))
+	_, err := pgx.ForEachRow(rows, []any{store.Fixed(id[:]), &reason, &since, &marks}, func() error {
+		row, err := signing.DecodeRecord(reason, since, marks)
+		if err != nil {
+			return fmt.Errorf("identity %s: %w", id, err)
+		}
+		c.index[id], c.entries = len(c.entries), append(c.entries, entry{id: id, row: row})
+		return nil
+	})
+	return c, err
+}
+
+// writeRows stores the changed records, and the audit.
+func (g *Guard) writeRows(ctx context.Context, tx pgx.Tx, c *change) error {
+	var ids, marks [][]byte
+	var states, reasons []string
+	var since, digests []int64
+	for i := range c.entries {
+		if e := &c.entries[i]; e.record != e.row {
+			encoded := e.record.AppendMarks(make([]byte, 0, 512))
+			ids, marks, digests = append(ids, e.id[:]), append(marks, encoded), append(digests, digestOf(encoded))
+			states, reasons = append(states, string(e.record.State())), append(reasons, e.record.Reason.String())
+			since = append(since, e.record.Since)
+			c.events = e.appendEvents(c.events)
+		}
+	}
+	b := new(pgx.Batch)
+	if len(ids) > 0 {
+		b.Queue(statement("update_records"), ids, states, reasons, since, marks, digests)
+	}
+	queueAudit(b, c.events)
+	if err := tx.SendBatch(ctx, b).Close(); err != nil {
+		return fmt.Errorf("store signing records: %w", err)
+	}
+	return g.announce(ctx, tx, c)
+}
+
+// CancelTx retires identities that are proven malicious. Reconcile copies that to the journal.
+func CancelTx(ctx context.Context, tx store.Execer, ids []wire.NodeID) error {
+	_, err := tx.Exec(ctx, statement("cancel"), bytesOf(ids), string(signing.Malicious.State()),
+		signing.Malicious.String())
+	if err != nil {
+		return fmt.Errorf("retire malicious identities: %w", err)
+	}
+	return nil
+}

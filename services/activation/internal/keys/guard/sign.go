@@ -1,0 +1,184 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/parallel"
+)
+
+// Item is a request for one signature.
+type Item struct {
+	NodeID  wire.NodeID
+	Request signing.Request
+}
+
+// Outcome of an item. The zero Outcome is an internal error: nothing is signed.
+type Outcome uint8
+
+// Outcomes.
+const (
+	Unknown Outcome = iota
+	Signed
+	// Refused: the slot was signed with other bytes, or no rule defines it. The caller has a bug.
+	Refused
+	// Closed: the slot has passed, or may have been signed.
+	Closed
+	// Inactive: the identity's signing state is not active.
+	Inactive
+	// NotHeld: the guard lacks the key or the lease of the identity.
+	NotHeld
+)
+
+func (o Outcome) String() string {
+	return [...]string{"unknown", "signed", "refused", "closed", "inactive", "not_held"}[min(o, NotHeld)]
+}
+
+// SignResult is the result of an item. Signature is set if Outcome is Signed, Reason otherwise.
+type SignResult struct {
+	Outcome   Outcome
+	Reason    string
+	Signature wire.EdSignature
+}
+
+// Reasons. That of Inactive is the message of the identity's signing.Reason.
+const (
+	ReasonNoKey     = "no key on this node"
+	ReasonNoLease   = "lease not held"
+	ReasonStaleTerm = "lease has a newer term"
+	ReasonConflict  = "slot signed with other bytes"
+	ReasonClosed    = "slot has passed, or may have been signed"
+	ReasonStarted   = "slot began before this process started"
+	ReasonNoRule    = "no rule for the request's slot"
+)
+
+// Sign returns a result for each item, in their order. After an error nothing is signed. A repeat is harmless.
+func (g *Guard) Sign(ctx context.Context, items []Item) ([]SignResult, error) {
+	start := time.Now()
+	claims := g.claims(items)
+	if err := g.record(ctx, claims); err != nil {
+		return nil, fmt.Errorf("guard %d signatures: %w", len(items), err)
+	}
+	g.deps.Metrics.GuardRun.Observe(time.Since(start).Seconds())
+	results := make([]SignResult, len(items))
+	_ = parallel.Spread(context.Background(), len(items), 64, func(from, to int) {
+		for i := from; i < to; i++ {
+			results[i] = g.sign(&items[i], &claims[i])
+			rule, _ := signing.RuleOf(claims[i].slot.Kind)
+			g.deps.Metrics.Signing.WithLabelValues(rule.Name, results[i].Outcome.String()).Inc()
+		}
+	})
+	return results, nil
+}
+
+// claim is an item with its decision. term is 0 if it was decided without a record.
+type claim struct {
+	event
+	outcome Outcome
+}
+
+func (c *claim) decide(o Outcome, reason string) { c.outcome, c.name, c.detail = o, o.String(), reason }
+
+// claims checks what needs no record.
+func (g *Guard) claims(items []Item) []claim {
+	claims := make([]claim, len(items))
+	for i, it := range items {
+		c := &claims[i]
+		c.id, c.slot = it.NodeID, it.Request.Slot()
+		var err error
+		if !g.HasKey(c.id) {
+			c.decide(NotHeld, ReasonNoKey)
+		} else if c.hash, err = signing.SigningHash(g.prefix, it.Request); err != nil {
+			c.decide(Refused, ReasonNoRule)
+		} else if c.term, _ = g.deps.Terms.Term(LeaseName(c.id)); c.term == 0 {
+			c.decide(NotHeld, ReasonNoLease)
+		}
+	}
+	return claims
+}
+
+// record decides the claims, and stores the decisions.
+func (g *Guard) record(ctx context.Context, claims []claim) error {
+	var ids []wire.NodeID
+	for i := range claims {
+		if claims[i].term != 0 {
+			ids = append(ids, claims[i].id)
+		}
+	}
+	var terms map[wire.NodeID]lease.Term
+	return g.update(ctx, ids, operation{
+		prepare: func(tx pgx.Tx) (err error) {
+			terms, err = lockLeases(ctx, tx, ids)
+			return err
+		},
+		decide: func(c *change) error {
+			unsure := g.unsure.Load()
+			for i := range claims {
+				switch claim := &claims[i]; claim.term {
+				case 0:
+				case terms[claim.id]:
+					claim.decide(permit(c.record(claim.id), unsure, claim.slot, claim.hash))
+				default:
+					claim.decide(NotHeld, ReasonStaleTerm)
+				}
+				c.events = append(c.events, claims[i].event)
+			}
+			return nil
+		},
+	})
+}
+
+// permit adds the slot to the record if it may be signed.
+func permit(r, unsure *signing.Record, slot signing.Slot, hash wire.Hash32) (Outcome, string) {
+	switch {
+	case !slot.Guarded() && r.State().Works():
+		return Signed, ""
+	case r.State() != signing.Active:
+		return Inactive, r.Reason.Message()
+	}
+	switch verdict := r.Check(slot, hash); {
+	case verdict == signing.Conflict:
+		return Refused, ReasonConflict
+	case verdict == signing.Closed:
+		return Closed, ReasonClosed
+	case verdict == signing.Open && unsure.Check(slot, hash) != signing.Open:
+		return Closed, ReasonStarted
+	}
+	r.Add(slot, hash)
+	return Signed, ""
+}
+
+// lockLeases returns the terms of leases, which do not change until the transaction ends.
+func lockLeases(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (map[wire.NodeID]lease.Term, error) {
+	terms := make(map[wire.NodeID]lease.Term, len(ids))
+	rows, _ := tx.Query(ctx, statement("lock_leases"),
+		store.Column(ids, func(id *wire.NodeID) string { return LeaseName(*id) }))
+	var at, term int64
+	_, err := pgx.ForEachRow(rows, []any{&at, &term}, func() error {
+		terms[ids[at-1]] = lease.Term(term)
+		return nil
+	})
+	return terms, err
+}
+
+// sign checks the trust window again, because signatures may be published at once.
+func (g *Guard) sign(it *Item, c *claim) SignResult {
+	if c.outcome != Signed {
+		return SignResult{Outcome: c.outcome, Reason: c.detail}
+	}
+	if term, ok := g.deps.Terms.Term(LeaseName(c.id)); !ok || term != c.term {
+		return SignResult{Outcome: NotHeld, Reason: ReasonNoLease}
+	}
+	signature, err := (*g.keys.Load())[c.id].Sign(g.prefix, it.Request)
+	if err != nil {
+		return SignResult{Outcome: Refused, Reason: ReasonNoRule}
+	}
+	return SignResult{Outcome: Signed, Signature: signature}
+}

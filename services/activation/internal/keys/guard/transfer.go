@@ -1,0 +1,143 @@
+package guard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Reasons for which an identity does not move.
+var (
+	ErrIncomplete = errors.New("this node may lack a part of the identity's signing history")
+	ErrOutdated   = errors.New("the records are outdated")
+	ErrMalicious  = errors.New("the identity is proven malicious")
+)
+
+// one runs an operation on one identity, and returns its record afterwards.
+func (g *Guard) one(
+	ctx context.Context, id wire.NodeID, decide func(*signing.Record, *change) error,
+) (after signing.Record, err error) {
+	err = g.update(ctx, []wire.NodeID{id}, operation{decide: func(c *change) error {
+		err := decide(c.record(id), c)
+		after = *c.record(id)
+		return err
+	}})
+	return after, err
+}
+
+// Record returns an identity's record, and a stamp that no copy of the node has.
+func (g *Guard) Record(ctx context.Context, id wire.NodeID) (r signing.Record, stamp string, err error) {
+	r, err = g.one(ctx, id, func(_ *signing.Record, c *change) error {
+		stamp = c.journal.Stamp()
+		return nil
+	})
+	return r, stamp, err
+}
+
+// Generated records that keys have just been generated, so that they sign without listening. It changes no identity
+// of which something is known.
+func (g *Guard) Generated(ctx context.Context, ids ...wire.NodeID) error {
+	return g.update(ctx, ids, operation{decide: func(c *change) error {
+		for _, id := range ids {
+			if r := c.record(id); *r == (signing.Record{}) {
+				*r = signing.Generated()
+			}
+		}
+		return nil
+	}})
+}
+
+// Export retires an identity, and returns the record of all that it has signed. If the node may not have that, Export
+// changes nothing, and fails with ErrIncomplete. A repeat returns the same.
+func (g *Guard) Export(ctx context.Context, id wire.NodeID) (signing.Record, error) {
+	if err := g.witnessStored(ctx, []wire.NodeID{id}); err != nil {
+		return signing.Record{}, err
+	}
+	return g.one(ctx, id, func(r *signing.Record, c *change) error {
+		if r.Reason != signing.Guarded && r.Reason != signing.Exported {
+			return fmt.Errorf("%w, so it is not exported: it is %s, because %s", ErrIncomplete, r.State(),
+				r.Reason.Message())
+		}
+		r.Enter(signing.Exported, c.now)
+		return nil
+	})
+}
+
+// Retire retires an identity in any state, without its record.
+func (g *Guard) Retire(ctx context.Context, id wire.NodeID) (signing.Record, error) {
+	return g.one(ctx, id, func(r *signing.Record, c *change) error {
+		r.Enter(signing.Superseded, c.now)
+		return nil
+	})
+}
+
+// Import adds the marks of records from other nodes, all or none, and has the identities listen. The operator has
+// confirmed that no other node signs for them. It fails with ErrOutdated if this node knows a signature that a record
+// lacks. with runs in the same transaction, and sees the states from before.
+func (g *Guard) Import(ctx context.Context, records map[wire.NodeID]*signing.Record, with func(pgx.Tx) error) error {
+	ids := slices.Collect(maps.Keys(records))
+	stored, err := g.storedATXs(ctx, ids)
+	if err != nil {
+		return err
+	}
+	return g.update(ctx, ids, operation{prepare: with, decide: func(c *change) error {
+		for _, s := range stored {
+			if !records[s.NodeID].Explains(s.Slot, s.Hash) {
+				c.record(s.NodeID).Add(s.Slot, s.Hash) // so that the check below fails
+			}
+		}
+		for id, imported := range records {
+			r := c.record(id)
+			if slot, found := r.Unexplained(imported); found {
+				return fmt.Errorf("identity %s: %w: they lack its signature %v, which this node knows. Export it "+
+					"again on the node that signed last. If that node is lost for ever, resume without records",
+					id, ErrOutdated, slot)
+			}
+			marks := *imported
+			marks.Reason, marks.Since = signing.NoHistory, 0
+			r.Merge(&marks)
+			r.Enter(signing.Imported, c.now)
+		}
+		return nil
+	}})
+}
+
+// Resume has identities listen, and then sign: the operator has confirmed that no other node signs for them, or ever
+// will. It changes no active identity, and fails with ErrMalicious for a malicious one.
+func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
+	layer, epoch := g.layer()
+	return g.update(ctx, ids, operation{decide: func(c *change) error {
+		for _, id := range ids {
+			switch r := c.record(id); r.Reason {
+			case signing.Malicious:
+				return fmt.Errorf("identity %s: %w", id, ErrMalicious)
+			case signing.Guarded:
+			default:
+				r.CloseVotes(layer, epoch)
+				r.Enter(signing.Confirmed, c.now)
+			}
+		}
+		return nil
+	}})
+}
+
+// Halted returns the identities that wait for an operator.
+func (g *Guard) Halted(ctx context.Context) (ids []wire.NodeID, err error) {
+	if err := g.verify(ctx); err != nil {
+		return nil, err
+	}
+	rows, err := g.summaries(ctx)
+	for _, row := range rows {
+		if row.reason.State() == signing.Halted {
+			ids = append(ids, row.id)
+		}
+	}
+	return ids, err
+}

@@ -1,0 +1,106 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
+)
+
+// databasePlace returns where the database is, and where it was when it was verified last.
+func (g *Guard) databasePlace(ctx context.Context, q store.Querier) (is, was string, err error) {
+	if is, err = store.Place(ctx, q); err == nil {
+		err = q.QueryRow(ctx, statement("place")).Scan(&was)
+	}
+	if err != nil || g.cfg.DatabaseDir == "" {
+		return is, was, err
+	}
+	dir, err := journal.Place(g.cfg.DatabaseDir)
+	return fmt.Sprintf("%s, %s, machine %s", is, dir, journal.Machine()), was, err
+}
+
+// verify merges all records, halts the identities of which neither copy is in its place, and then accepts both
+// places. It runs before a process's first operation, and when a copy has been replaced.
+func (g *Guard) verify(ctx context.Context) error {
+	ids, err := g.recorded(ctx)
+	if err != nil {
+		return err
+	}
+	var databaseInPlace bool
+	return g.transact(ctx, ids, operation{
+		verifies: true,
+		prepare: func(tx pgx.Tx) error {
+			is, was, err := g.databasePlace(ctx, tx)
+			if databaseInPlace = is == was; err == nil && !databaseInPlace {
+				_, err = tx.Exec(ctx, statement("store_place"), is)
+			}
+			return err
+		},
+		decide: func(c *change) error {
+			// Replicas with an external database may share the keys across machines.
+			fileInPlace := c.journal.InPlace() && (g.cfg.DatabaseDir == "" || c.journal.OnThisMachine())
+			for i := range c.entries {
+				if e := &c.entries[i]; !e.vouched(databaseInPlace, fileInPlace) {
+					distrust(&e.record, c.now)
+				}
+			}
+			if !c.journal.InPlace() || g.unsure.Load() == nil {
+				g.doubtUntilNow()
+			}
+			c.journal.Adopt()
+			return nil
+		},
+	})
+}
+
+// recorded returns the identities with a record in either copy.
+func (g *Guard) recorded(ctx context.Context) ([]wire.NodeID, error) {
+	rows, err := g.summaries(ctx)
+	if err != nil {
+		return nil, err
+	}
+	ids := store.Column(rows, func(s *summary) wire.NodeID { return s.id })
+	return ids, g.journal.Update(ctx, func(tx *journal.Tx) error {
+		ids = slices.AppendSeq(ids, tx.Identities())
+		return nil
+	})
+}
+
+// vouched reports whether a copy is in its place and not known to be old. Then the node is no copy of another one,
+// and has all that the identity signed.
+func (e *entry) vouched(databaseInPlace, fileInPlace bool) bool {
+	var none signing.Record
+	both := e.merged()
+	// The file is written first. So a crash can leave the row behind it, but never ahead of it.
+	return fileInPlace && e.file != none && both.SameMarks(&e.file) ||
+		databaseInPlace && e.row != none && (!fileInPlace || both.SameMarks(&e.row))
+}
+
+// distrust changes the state of an identity whose record may be old.
+func distrust(r *signing.Record, now int64) {
+	switch {
+	case r.Reason == signing.Exported: // it may have returned and signed since
+		r.Enter(signing.Superseded, now)
+	case !r.State().Works():
+	case r.SameMarks(new(signing.Record)):
+		r.Enter(signing.NoHistory, now)
+	default:
+		r.Enter(signing.Copied, now)
+	}
+}
+
+// doubtUntilNow closes the present layer for this process: it may have been signed in records that are lost.
+func (g *Guard) doubtUntilNow() {
+	var unsure signing.Record
+	if before := g.unsure.Load(); before != nil {
+		unsure = *before // the clock may have been set back
+	}
+	unsure.CloseVotes(g.layer())
+	g.unsure.Store(&unsure)
+}

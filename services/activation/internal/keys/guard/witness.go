@@ -1,0 +1,131 @@
+package guard
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Sighting is a valid signature of a local identity that came from the network.
+type Sighting struct {
+	NodeID wire.NodeID
+	Slot   signing.Slot
+	// Hash is the signing.SigningHash; zero if it is not known.
+	Hash wire.Hash32
+	// Gossiped is set if the message was published just now.
+	Gossiped bool
+}
+
+// Witness adds signatures to the records that do not explain them. If such a signature is recent, another node may
+// still be signing, and the identity halts. A repeat changes nothing.
+func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
+	if len(seen) == 0 {
+		return nil
+	}
+	_, epoch := g.layer()
+	err := g.update(ctx, store.Column(seen, func(s *Sighting) wire.NodeID { return s.NodeID }), operation{
+		decide: func(c *change) error {
+			for _, s := range seen {
+				if r := c.record(s.NodeID); !r.Explains(s.Slot, s.Hash) {
+					r.Add(s.Slot, s.Hash)
+					r.Enter(g.afterSighting(r.Reason, &s, epoch), c.now)
+					c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
+				}
+			}
+			return nil
+		},
+	})
+	if err != nil {
+		return fmt.Errorf("record signatures from the network: %w", err)
+	}
+	return nil
+}
+
+// afterSighting returns the reason of an identity after a signature that it cannot explain.
+func (g *Guard) afterSighting(before signing.Reason, s *Sighting, current wire.EpochID) signing.Reason {
+	signedIn := wire.EpochID(s.Slot.Major)
+	if s.Slot.Kind != signing.SlotATX {
+		signedIn = g.cfg.Network.Epoch(wire.LayerID(s.Slot.Major))
+	}
+	switch {
+	case before == signing.Exported:
+		return signing.Superseded
+	case !before.State().Works(),
+		signedIn+1 < current, // a node that still ran would have signed since
+		// The confirmation covers the past, and has closed all its slots but those of ATXs.
+		before == signing.Confirmed && s.Slot.Kind == signing.SlotATX && !s.Gossiped:
+		return before
+	}
+	return signing.OtherSigner
+}
+
+// storedATXs returns the last stored ATX of each identity that has one. It may have arrived before the key.
+func (g *Guard) storedATXs(ctx context.Context, ids []wire.NodeID) ([]Sighting, error) {
+	return store.Collect(ctx, g.deps.DB, "last ATXs", func(s *Sighting) []any {
+		return []any{store.Fixed(s.NodeID[:]), &s.Slot.Kind, &s.Slot.Major}
+	}, statement("last_atxs"), bytesOf(ids), int16(signing.SlotATX))
+}
+
+func (g *Guard) witnessStored(ctx context.Context, ids []wire.NodeID) error {
+	seen, err := g.storedATXs(ctx, ids)
+	if err != nil {
+		return err
+	}
+	return g.Witness(ctx, seen...)
+}
+
+// listener is an identity that listens.
+type listener struct {
+	// since is that of its record; a new confirmation starts again.
+	since int64
+	// until is the layer in which it signs; 0 while the node is not synced.
+	until wire.LayerID
+}
+
+// listenLayers is the rest of a layer and a whole one. It is short because a longer wait would show little more: on
+// mainnet an identity signs about one ballot in an epoch. What shows another node is the history that sync brings.
+const listenLayers = 2
+
+// listen activates the identities that have listened long enough.
+func (g *Guard) listen(ctx context.Context, records []summary, synced bool) error {
+	layer, _ := g.layer()
+	next := make(map[wire.NodeID]listener, len(records))
+	var fresh, done []wire.NodeID
+	for _, r := range records {
+		l, known := g.listening[r.id]
+		if !known || l.since != r.since {
+			l, fresh = listener{since: r.since}, append(fresh, r.id)
+		}
+		switch {
+		case !synced:
+			l.until = 0
+		case l.until == 0:
+			l.until = layer + listenLayers
+		case layer >= l.until:
+			done = append(done, r.id)
+		}
+		next[r.id] = l
+	}
+	if look := slices.Concat(fresh, done); len(look) > 0 {
+		if err := g.witnessStored(ctx, look); err != nil {
+			return err
+		}
+	}
+	if g.listening = next; len(done) == 0 {
+		return nil
+	}
+	return g.update(ctx, done, operation{decide: func(c *change) error {
+		for _, id := range done {
+			if r := c.record(id); r.State() == signing.Listening && r.Since == next[id].since {
+				// A node that stopped before this one listened may have had a clock that was a layer ahead.
+				r.CloseVotes(layer-1, g.cfg.Network.Epoch(layer-1))
+				r.Enter(signing.Guarded, c.now)
+			}
+		}
+		return nil
+	}})
+}

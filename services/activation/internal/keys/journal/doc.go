@@ -1,0 +1,18 @@
+// Package journal stores the signing records of identities in a file beside their keys. It is the second record;
+// Postgres has the first (docs/signing.md).
+//
+// The file is a header and frames, each with a checksum. A frame has the records that one batch of signatures
+// changed, and is synced before any of them is computed. Since records merge in any order, reading is merging all
+// frames, and an incomplete last frame is ignored. When the file has grown, it is replaced by one with a single frame.
+//
+// Processes that share the directory take turns by a lock. Each reads what the others have appended before it
+// decides, so the file alone prevents two signatures for a slot, even for processes with different databases.
+//
+// The header names the inode and the birth time of the file itself. A file that was copied or restored has others,
+// and is then not in place: its records are true, but newer ones may exist.
+//
+// Invariants:
+//   - When Update returns nil, all that was read and put is on disk.
+//   - A process forgets no record that it has read. If the file loses one, the file is not in place.
+//   - Only Adopt turns a file that is not in place into one that is.
+package journal

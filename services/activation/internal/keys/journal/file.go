@@ -1,0 +1,145 @@
+package journal
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+)
+
+// position is the end of the last frame that was read or written.
+type position struct {
+	place  string
+	offset int64
+	// last are the bytes before offset. A file that was set back and has grown again has others.
+	last []byte
+}
+
+// lastSize covers the marks of at least one record.
+const lastSize = 1024
+
+func (p *position) advance(b []byte) {
+	p.offset += int64(len(b))
+	p.last = append(p.last, b[max(0, len(b)-lastSize):]...)
+	p.last = p.last[max(0, len(p.last)-lastSize):]
+}
+
+// full reports whether the file is to be replaced. A record has less than 1 KiB, so at least three quarters of a
+// full file are outdated.
+func (p *position) full(records int) bool {
+	return p.offset == 0 || p.offset > 1<<20+int64(records)<<12
+}
+
+func (j *Journal) path() string { return filepath.Join(j.dir, File) }
+
+// catchUp reads what other processes have appended, or the whole file if it is not the one that was read last.
+func (j *Journal) catchUp() error {
+	f, err := os.Open(j.path())
+	if errors.Is(err, fs.ErrNotExist) {
+		j.header, j.inPlace, j.read = header{}, false, position{}
+		return nil
+	} else if err != nil {
+		return err
+	}
+	defer f.Close()
+	place, err := placeOf(f)
+	if err != nil {
+		return err
+	}
+	if j.read.offset > 0 && place == j.read.place {
+		b, err := readFrom(f, j.read.offset-int64(len(j.read.last)))
+		if err != nil {
+			return err
+		}
+		if added, ok := bytes.CutPrefix(b, j.read.last); ok {
+			return j.readFrames(j.known, added)
+		}
+	}
+	return j.reload(f, place)
+}
+
+func readFrom(f *os.File, offset int64) ([]byte, error) {
+	if _, err := f.Seek(offset, io.SeekStart); err != nil {
+		return nil, err
+	}
+	return io.ReadAll(f)
+}
+
+func (j *Journal) readFrames(into records, b []byte) error {
+	rest, err := into.readFrames(b)
+	if j.read.advance(b); err != nil || len(rest) > 0 {
+		j.read = position{} // a frame behind an incomplete one would never be read
+	}
+	return err
+}
+
+func (j *Journal) reload(f *os.File, place string) error {
+	j.inPlace, j.read = false, position{}
+	b, err := readFrom(f, 0)
+	if err != nil {
+		return err
+	}
+	var frames []byte
+	if j.header, frames, err = cutHeader(b); err != nil || j.header.Version == 0 {
+		return err
+	}
+	j.read = position{place: place}
+	j.read.advance(b[:len(b)-len(frames)])
+	found := records{}
+	if err := j.readFrames(found, frames); err != nil {
+		return err
+	}
+	j.inPlace = place != "" && place == j.header.Place
+	for id, r := range j.known {
+		onDisk := found[id]
+		if onDisk != nil {
+			r.Merge(onDisk)
+		}
+		if onDisk == nil || *r != *onDisk {
+			j.inPlace, j.read = false, position{}
+		}
+		found[id] = r
+	}
+	j.known = found
+	return nil
+}
+
+func (j *Journal) append(changed records) error {
+	f, err := os.OpenFile(j.path(), os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	frame := changed.appendTo(nil)
+	if _, err = f.Write(frame); err == nil {
+		err = f.Sync()
+	}
+	j.read.advance(frame)
+	return errors.Join(err, f.Close())
+}
+
+// replace writes all records to a new file.
+func (j *Journal) replace(h header, inPlace bool) error {
+	var at position
+	h.Version, h.Place = version, ""
+	err := atomicfile.ReplaceWith(j.path(), 0o600, func(f *os.File) (content []byte, err error) {
+		if at.place, err = placeOf(f); err != nil {
+			return nil, err
+		}
+		if inPlace {
+			h.Place = at.place
+		}
+		first, err := json.Marshal(h)
+		content = j.known.appendTo(appendFrame(nil, first))
+		at.advance(content)
+		return content, err
+	})
+	if err == nil {
+		j.header, j.inPlace, j.read = h, inPlace, at
+	}
+	return err
+}

@@ -1,0 +1,150 @@
+package smeshing
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// backup is the part of an identity's progress that cannot be made again, in a file beside the keys. A database that
+// was restored may lack it: the PoET would prove a challenge that nobody knows any more, and the next ATX would build
+// on an older one than the last, which is malfeasance.
+type backup struct {
+	// Restored is that of the network's parameters. A checkpoint decides anew which ATXs exist.
+	Restored wire.LayerID `json:"restored,omitempty"`
+	// ATX is the last one that may have left the node.
+	ATX *signedATX `json:"atx,omitempty"`
+	// Challenge is without its PoET proof, which is fetched again.
+	Challenge     *challenge     `json:"challenge,omitempty"`
+	Registrations []registration `json:"registrations,omitempty"`
+}
+
+type signedATX struct {
+	Publish wire.EpochID `json:"publish_epoch"`
+	ID      wire.ATXID   `json:"id"`
+	Blob    []byte       `json:"blob"`
+}
+
+func (w *worker) backupPath() string { return filepath.Join(w.cfg.BackupDir, w.id.String()+".json") }
+
+// readBackup returns the empty backup for a file that is missing or damaged: the database has the same.
+func (w *worker) readBackup() (b backup, err error) {
+	raw, err := os.ReadFile(w.backupPath())
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return b, fmt.Errorf("read backup of progress: %w", err)
+	}
+	if json.Unmarshal(raw, &b) != nil || b.Restored != w.cfg.Network.Restored {
+		b = backup{Restored: w.cfg.Network.Restored}
+	}
+	return b, nil
+}
+
+// backUp changes the backup durably.
+func (w *worker) backUp(change func(*backup)) error {
+	b, err := w.readBackup()
+	if err != nil {
+		return err
+	}
+	before, _ := json.Marshal(&b)
+	change(&b)
+	raw, err := json.Marshal(&b)
+	if bytes.Equal(raw, before) {
+		return err
+	}
+	if err == nil {
+		err = os.MkdirAll(w.cfg.BackupDir, 0o700)
+	}
+	if err == nil {
+		err = atomicfile.Replace(w.backupPath(), raw, 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("back up progress: %w", err)
+	}
+	return nil
+}
+
+// backUpChallenge retains a challenge, or none.
+func (w *worker) backUpChallenge(c *challenge, registered []registration) error {
+	return w.backUp(func(b *backup) {
+		if b.Challenge, b.Registrations = nil, registered; c != nil {
+			b.Challenge = new(*c)
+			b.Challenge.Ref, b.Challenge.Membership = nil, wire.MerkleProofV1{}
+		}
+	})
+}
+
+// progress returns the identity's rows, after it has given the database what only the backup has.
+func (w *worker) progress(ctx context.Context) (*rows, error) {
+	b, err := w.readBackup()
+	for err == nil {
+		var rows *rows
+		var last *atx.Row
+		if err := w.inTime(ctx, "progress", func(ctx context.Context) (err error) {
+			if rows, err = w.load(ctx); err == nil {
+				last, err = w.lastATX(ctx)
+			}
+			return err
+		}); err != nil {
+			return nil, err
+		}
+		switch {
+		case b.hasUnpublishedATX(rows.challenge, last):
+			err, b.ATX = w.release(ctx, b.ATX), nil
+		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.calendar.EpochAt(w.now()):
+			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
+			err, b.Challenge = w.restoreChallenge(ctx, &b, rows.challenge), nil
+		default:
+			return rows, nil
+		}
+	}
+	return nil, err
+}
+
+// hasUnpublishedATX reports whether the database is from before the end of the ATX's publication.
+func (b *backup) hasUnpublishedATX(c *challenge, last *atx.Row) bool {
+	if b.ATX != nil && c != nil {
+		return c.Publish <= b.ATX.Publish
+	}
+	return b.isAheadOf(last)
+}
+
+func (b *backup) isAheadOf(last *atx.Row) bool {
+	return b.ATX != nil && (last == nil || last.PublishEpoch < b.ATX.Publish)
+}
+
+// hasNewerChallenge reports whether the database lacks the challenge on its last ATX, or registrations of it.
+func (b *backup) hasNewerChallenge(r *rows, last *atx.Row) bool {
+	switch c := b.Challenge; {
+	case c == nil, (c.Previous == nil) != (last == nil), last != nil && *c.Previous != last.ID:
+		return false
+	case r.challenge == nil || r.challenge.Publish < c.Publish:
+		return true
+	default:
+		return r.challenge.Publish == c.Publish && len(r.registrations) < len(b.Registrations)
+	}
+}
+
+func (w *worker) restoreChallenge(ctx context.Context, b *backup, stored *challenge) error {
+	return w.tx(ctx, "restore", func(tx pgx.Tx) (err error) {
+		if stored == nil || stored.Publish < b.Challenge.Publish {
+			if err = w.clear(ctx, tx); err == nil {
+				err = w.insertChallenge(ctx, tx, b.Challenge)
+			}
+		}
+		for i := 0; err == nil && i < len(b.Registrations); i++ {
+			err = w.insertRegistration(ctx, tx, &b.Registrations[i])
+		}
+		return err
+	})
+}

@@ -1,0 +1,40 @@
+package validator
+
+import (
+	"context"
+	"errors"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
+)
+
+// witness shows the guard the ATXs of local identities that came from the network. A repeat changes nothing.
+func (v *Validator) witness(ctx context.Context, items []intake.Item, outcomes []atx.Outcome) error {
+	genesis := v.cfg.Network.Genesis.ID()
+	var seen []guard.Sighting
+	for i := range outcomes {
+		out := &outcomes[i]
+		stored := out.Effects != nil && out.Effects.Row != nil && v.deps.Keys.HasKey(out.Effects.Row.NodeID)
+		if !stored && !errors.Is(out.Err, atx.ErrLocalDoublePublish) && !errors.Is(out.Err, atx.ErrLocalWrongPrevious) {
+			continue
+		}
+		m, err := atx.Decode(items[i].Blob, v.cfg.Network.ATXVersions)
+		if err != nil {
+			return err
+		}
+		request := signing.Request(signing.SignATXv2{ATX: m.V2})
+		if m.V1 != nil {
+			request = signing.SignATXv1{ATX: m.V1}
+		}
+		s := guard.Sighting{NodeID: m.NodeID(), Slot: request.Slot(), Gossiped: !items[i].Source.Sync}
+		if s.Hash, err = signing.SigningHash(genesis[:], request); err != nil {
+			return err
+		}
+		if v.deps.Keys.HasKey(s.NodeID) {
+			seen = append(seen, s)
+		}
+	}
+	return v.deps.Keys.Witness(ctx, seen...)
+}

@@ -1,0 +1,9 @@
+// Package witness shows the guard of activation what the network has of this node's identities, so that it notices
+// another node with the same keys (docs/signing.md).
+//
+// Hare messages and proposals are shown as gossip delivers them, whether they are valid or not: a signature is enough.
+// Ballots that arrive otherwise, or before their key, are found in the table.
+//
+// Peers may replay messages of local identities. So only a higher slot than before is verified and shown, and at most
+// one message waits for each identity and domain. A request that fails is repeated.
+package witness

@@ -1,0 +1,174 @@
+package witness
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
+)
+
+// Deps are the dependencies of a Witness; all are required.
+type Deps struct {
+	DB  *store.DB
+	Bus *bus.Conn
+	Log *slog.Logger
+	Now func() time.Time
+}
+
+// Witness is safe for concurrent use.
+type Witness struct {
+	params   network.Params
+	deps     Deps
+	verifier signing.Verifier
+	wake     chan struct{}
+
+	mu      sync.Mutex
+	local   map[wire.NodeID]bool
+	highest map[source]uint64 // signing.Slot.Number
+	waiting map[source]contract.SignedMessage
+}
+
+type source struct {
+	id     wire.NodeID
+	domain signing.Domain
+}
+
+// New returns a Witness that knows no identity until it runs.
+func New(params network.Params, deps Deps) *Witness {
+	genesis := params.Genesis.ID()
+	return &Witness{
+		params: params, deps: deps, verifier: signing.NewVerifier(genesis[:]), wake: make(chan struct{}, 1),
+		highest: make(map[source]uint64), waiting: make(map[source]contract.SignedMessage),
+	}
+}
+
+// Hare looks at a gossiped hare message. It does not block.
+func (w *Witness) Hare(raw []byte, hare4 bool) {
+	if m, err := wire.DecodeHare(raw, hare4); err == nil && w.isLocal(m.Sender) {
+		meta := m.Body.Metadata()
+		w.add(source{m.Sender, signing.Hare}, signing.SignHare{Meta: meta}.Slot(), m.SignedBytes(), m.Signature)
+	}
+}
+
+// Proposal looks at the ballot of a gossiped proposal. It does not block.
+func (w *Witness) Proposal(raw []byte) {
+	var b wire.Ballot // a proposal begins with it
+	if _, err := codec.DecodePrefix(raw, &b); err == nil && w.isLocal(b.SmesherID) {
+		w.ballot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
+	}
+}
+
+func (w *Witness) ballot(id wire.NodeID, meta wire.BallotMetadata, signature wire.EdSignature) {
+	w.add(source{id, signing.Ballot}, signing.SignBallot{Meta: meta}.Slot(), codec.MustEncode(&meta), signature)
+}
+
+func (w *Witness) isLocal(id wire.NodeID) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.local[id]
+}
+
+func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wire.EdSignature) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if slot.Number() <= w.highest[from] || !w.verifier.Verify(from.domain, from.id, body, signature) {
+		return
+	}
+	w.highest[from] = slot.Number()
+	w.waiting[from] = contract.SignedMessage{
+		NodeID: from.id, Domain: uint8(from.domain), Body: body, Signature: signature,
+	}
+	select {
+	case w.wake <- struct{}{}:
+	default:
+	}
+}
+
+// Run shows the guard what was found, until ctx ends.
+func (w *Witness) Run(ctx context.Context) {
+	// Twice in a layer, so that an identity that listens for two layers is looked at several times.
+	interval := min(max(w.params.LayerDuration/2, time.Second), time.Minute)
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	err := w.scan(ctx)
+	for {
+		if err == nil {
+			err = w.show(ctx, interval)
+		}
+		if err != nil && ctx.Err() == nil {
+			w.deps.Log.Warn("looking for other signers failed; retrying", telemetry.KeyErr, err)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-w.wake:
+			err = nil
+		case <-tick.C:
+			err = w.scan(ctx)
+		}
+	}
+}
+
+// scan reads which identities are local, and their last ballots of this epoch and the one before.
+func (w *Witness) scan(ctx context.Context) error {
+	local, err := activation.LocalIdentities(ctx, w.deps.DB)
+	if err != nil || len(local) == 0 { // the last ones stay while activation is unavailable
+		return err
+	}
+	w.mu.Lock()
+	w.local = local
+	w.mu.Unlock()
+	epoch := w.params.Epoch(w.params.Clock().LayerAt(w.deps.Now()))
+	atxs, err := activation.RecentATXs(ctx, w.deps.DB, slices.Collect(maps.Keys(local)), max(epoch, 2)-2)
+	if err != nil {
+		return err
+	}
+	ballots, err := db.SignedBallots(ctx, w.deps.DB, atxs)
+	for _, b := range ballots {
+		w.ballot(b.Node, b.Meta, b.Signature)
+	}
+	return err
+}
+
+// batch is the limit of a contract.WitnessRequest.
+const batch = 4096
+
+func (w *Witness) show(ctx context.Context, timeout time.Duration) error {
+	w.mu.Lock()
+	all := slices.Collect(maps.Values(w.waiting))
+	w.mu.Unlock()
+	for messages := range slices.Chunk(all, batch) {
+		ctx, cancel := context.WithTimeout(ctx, max(timeout, 10*time.Second))
+		_, err := bus.Request(ctx, w.deps.Bus, contract.Witness(), contract.WitnessRequest{Messages: messages})
+		if cancel(); err != nil {
+			return err
+		}
+		w.forget(messages)
+	}
+	return nil
+}
+
+// forget retains the messages that have replaced the shown ones meanwhile.
+func (w *Witness) forget(shown []contract.SignedMessage) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for i := range shown {
+		if from := (source{shown[i].NodeID, signing.Domain(shown[i].Domain)}); w.waiting[from].Signature ==
+			shown[i].Signature {
+			delete(w.waiting, from)
+		}
+	}
+}
