@@ -3,6 +3,7 @@ package postworker
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -82,10 +83,26 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	require.Empty(t, left)
 	require.NoError(t, os.Remove(dir))
 	require.NoError(t, os.Rename(disk, dir))
-	require.Eventually(t, func() bool { return w.disk.lastSecret() != "" }, 20*time.Second, time.Millisecond)
-	w.give(initTask(3, 1, 2))
+	last := initTask(3, 1, 2)
+	w.untilAsksWithDisk(t, &last)
+	w.give(last)
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+}
+
+// untilAsksWithDisk waits for a new request for such tasks that names a disk. Those without one
+// have been answered by then.
+func (w *world) untilAsksWithDisk(t *testing.T, task *contract.Task) {
+	w.queue.mu.Lock()
+	seen := len(w.queue.requests)
+	w.queue.mu.Unlock()
+	require.Eventually(t, func() bool {
+		w.queue.mu.Lock()
+		defer w.queue.mu.Unlock()
+		return slices.ContainsFunc(w.queue.requests[seen:], func(r contract.AcquireRequest) bool {
+			return r.Disk != "" && slices.Contains(r.Kinds, task.Kind)
+		})
+	}, 20*time.Second, time.Millisecond)
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.
