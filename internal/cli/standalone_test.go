@@ -108,15 +108,18 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	}, time.Minute, 200*time.Millisecond, "a restart is no copy")
 	require.Zero(t, stop(), out)
 
-	// A copy halts. If the original has signed nothing yet, the copy listens for it.
+	// A copy of the node halts until the operator confirms that the original has stopped.
 	copied := place(t)
 	copyOutput, err := exec.Command("cp", "-a", dir, copied).CombinedOutput()
 	require.NoError(t, err, string(copyOutput))
-	dir = copied
-	out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
-	await(t, out, `identity b [0-9a-f]{8}: `)
-	require.Zero(t, stop(), out)
-	require.Regexp(t, `signing state changed.*(no_history|copied)`, logged(t, filepath.Join(copied, "smeshery.log")))
+	command := commandsOf(t, "--data-dir", copied)
+	for _, state := range []string{`halted \(copied\)`, `listening \(confirmed\)|active`} {
+		out, stop = start(t, append([]string{"standalone", "--data-dir", copied}, ports[:len(ports)-2]...)...)
+		await(t, out, `identity b [0-9a-f]{8}: `)
+		require.Regexp(t, state, command(exitOK, "identity", "list"))
+		require.Zero(t, stop(), out)
+		command(exitOK, "identity", "resume", "--all", "--yes")
+	}
 }
 
 func logged(t *testing.T, path string) string {

@@ -21,7 +21,7 @@ func TestServices_RestartWithAReplacedDatabase(t *testing.T) {
 	n, err := node.Start(t.Context(), node.Config{
 		DatabaseURL: storetest.Services(t, url), Network: network.Fastnet(), Seed: []byte("seed"),
 		Targets: []string{contract.ActivationService}, Now: time.Now,
-		Log:     slog.New(slog.NewTextHandler(watchedLog{"activation ready", func() { starts <- struct{}{} }}, nil)),
+		Log: slog.New(slog.NewTextHandler(watchedLog{"activation ready", func() { starts <- struct{}{} }}, nil)),
 	})
 	require.NoError(t, err)
 	defer n.Stop(context.WithoutCancel(t.Context()))

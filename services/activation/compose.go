@@ -1,13 +1,10 @@
 package activation
 
 import (
-	"path/filepath"
-
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
-	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
@@ -72,7 +69,7 @@ func (c *Config) scheduler() scheduler.Config {
 	return scheduler.Config{
 		Network: c.Network, Replica: c.Replica, Exclusive: c.ExclusiveID != "", SettingsInterval: c.LeaseTTL / 5,
 		Off: s.Off, Coinbase: c.Coinbase, InitKeys: s.InitKeys, Units: s.Units, DataRoots: s.DataRoots,
-		RetryInterval: s.RetryInterval, BackupDir: filepath.Join(c.Identities, journal.Dir),
+		RetryInterval: s.RetryInterval, KeysDir: c.Identities,
 		PoETAddresses: c.PoETs,
 		PoETs: poets.Config{
 			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: c.Network.Poet.RequestTimeout,

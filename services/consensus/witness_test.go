@@ -58,10 +58,11 @@ func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
 	m := &wire.HareMessage{Sender: id}
 	m.Body.Layer = 99
 	gossip(contract.TopicHare3, codec.MustEncode(m))
-	m.Body.Layer = 9
-	m.Signature = sign(signing.SignHare{Meta: m.Body.Metadata()})
-	gossip(contract.TopicHare3, codec.MustEncode(m))
-	require.Equal(t, m.Signature, next())
+	for m.Body.Layer = 9; m.Body.Eligibility.Count < 2; m.Body.Eligibility.Count++ { // two for one slot
+		m.Signature = sign(signing.SignHare{Meta: m.Body.Metadata()})
+		gossip(contract.TopicHare3, codec.MustEncode(m))
+		require.Equal(t, m.Signature, next())
+	}
 
 	p := new(wire.Proposal)
 	p.SmesherID, p.Layer = id, 9

@@ -20,6 +20,9 @@ spec:
     - jsonPath: .status.phase
       name: Phase
       type: string
+    - jsonPath: .status.signing
+      name: Signing
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Status
       type: string
@@ -241,8 +244,12 @@ spec:
                 - time
                 type: object
               phase:
-                description: Pending, Queued for initialization, Retired, or the step
-                  towards the next ATX.
+                description: Pending, Queued for initialization, Halted, Retired,
+                  or the step towards the next ATX.
+                type: string
+              signing:
+                description: 'The signing state: active, or listening, halted or retired
+                  with the code of the reason.'
                 type: string
               ticket:
                 description: The value for the annotation that confirms a key transfer,

@@ -42,8 +42,8 @@ type Config struct {
 	Units         uint32
 	DataRoots     postdata.Roots
 	RetryInterval time.Duration
-	// BackupDir is that of smeshing.Config.
-	BackupDir string
+	// KeysDir is the directory of the keys.
+	KeysDir string
 
 	PoETAddresses []string
 	PoETs         poets.Config
@@ -117,7 +117,7 @@ func (s *Scheduler) newSmesher() error {
 	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
-		RetryInterval: cfg.RetryInterval, BackupDir: cfg.BackupDir,
+		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: servers,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,

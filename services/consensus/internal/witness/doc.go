@@ -4,6 +4,6 @@
 // Hare messages and proposals are shown as gossip delivers them, whether they are valid or not: a signature is enough.
 // Ballots that arrive otherwise, or before their key, are found in the table.
 //
-// Peers may replay messages of local identities. So only a higher slot than before is verified and shown, and at most
-// one message waits for each identity and domain. A request that fails is repeated.
+// Peers may replay messages of local identities. So only the highest slot is verified and shown, and at most
+// two messages wait for each identity and domain. A request that fails is repeated.
 package witness

@@ -37,8 +37,8 @@ type Witness struct {
 
 	mu      sync.Mutex
 	local   map[wire.NodeID]bool
-	highest map[source]uint64 // signing.Slot.Number
-	waiting map[source]contract.SignedMessage
+	highest map[source]sighting
+	waiting map[source][]contract.SignedMessage // of the highest slot
 }
 
 type source struct {
@@ -46,12 +46,22 @@ type source struct {
 	domain signing.Domain
 }
 
+// sighting has the signatures that were seen in a slot. Of two different ones, at least one is another node's.
+type sighting struct {
+	slot       uint64 // signing.Slot.Number
+	signatures []wire.EdSignature
+}
+
+func (s sighting) covers(slot uint64, signature wire.EdSignature) bool {
+	return slot < s.slot || slot == s.slot && (len(s.signatures) > 1 || slices.Contains(s.signatures, signature))
+}
+
 // New returns a Witness that knows no identity until it runs.
 func New(params network.Params, deps Deps) *Witness {
 	genesis := params.Genesis.ID()
 	return &Witness{
 		params: params, deps: deps, verifier: signing.NewVerifier(genesis[:]), wake: make(chan struct{}, 1),
-		highest: make(map[source]uint64), waiting: make(map[source]contract.SignedMessage),
+		highest: make(map[source]sighting), waiting: make(map[source][]contract.SignedMessage),
 	}
 }
 
@@ -83,14 +93,26 @@ func (w *Witness) isLocal(id wire.NodeID) bool {
 
 func (w *Witness) add(from source, slot signing.Slot, body []byte, signature wire.EdSignature) {
 	w.mu.Lock()
-	defer w.mu.Unlock()
-	if slot.Number() <= w.highest[from] || !w.verifier.Verify(from.domain, from.id, body, signature) {
+	known := w.highest[from].covers(slot.Number(), signature)
+	w.mu.Unlock()
+	// Without the lock, for which every message of hare waits.
+	if known || !w.verifier.Verify(from.domain, from.id, body, signature) {
 		return
 	}
-	w.highest[from] = slot.Number()
-	w.waiting[from] = contract.SignedMessage{
-		NodeID: from.id, Domain: uint8(from.domain), Body: body, Signature: signature,
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	seen := w.highest[from]
+	if seen.covers(slot.Number(), signature) {
+		return
 	}
+	if seen.slot != slot.Number() {
+		seen, w.waiting[from] = sighting{slot: slot.Number()}, nil
+	}
+	seen.signatures = append(seen.signatures, signature)
+	w.highest[from] = seen
+	w.waiting[from] = append(w.waiting[from], contract.SignedMessage{
+		NodeID: from.id, Domain: uint8(from.domain), Body: body, Signature: signature,
+	})
 	select {
 	case w.wake <- struct{}{}:
 	default:
@@ -148,7 +170,7 @@ const batch = 4096
 
 func (w *Witness) show(ctx context.Context, timeout time.Duration) error {
 	w.mu.Lock()
-	all := slices.Collect(maps.Values(w.waiting))
+	all := slices.Concat(slices.Collect(maps.Values(w.waiting))...)
 	w.mu.Unlock()
 	for messages := range slices.Chunk(all, batch) {
 		ctx, cancel := context.WithTimeout(ctx, max(timeout, 10*time.Second))
@@ -166,9 +188,9 @@ func (w *Witness) forget(shown []contract.SignedMessage) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for i := range shown {
-		if from := (source{shown[i].NodeID, signing.Domain(shown[i].Domain)}); w.waiting[from].Signature ==
-			shown[i].Signature {
-			delete(w.waiting, from)
-		}
+		from := source{shown[i].NodeID, signing.Domain(shown[i].Domain)}
+		w.waiting[from] = slices.DeleteFunc(w.waiting[from], func(m contract.SignedMessage) bool {
+			return m.Signature == shown[i].Signature
+		})
 	}
 }

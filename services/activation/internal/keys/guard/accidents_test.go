@@ -121,6 +121,13 @@ func TestListening_FindsStoredATX(t *testing.T) {
 	require.Equal(t, signing.OtherSigner, n.reason())
 }
 
+func TestSign_LooksForAnATXThatWitnessMissed(t *testing.T) {
+	t.Parallel()
+	n, g := generated(t)
+	n.storeATX(1)
+	require.Equal(t, []Outcome{Inactive}, n.sign(g, atx(1, 1)))
+}
+
 func TestWitness_HaltsForWhatItHasNotSigned(t *testing.T) {
 	t.Parallel()
 	for _, foreign := range []signing.Request{atx(5, 2), atx(6, 1), ballot(20, 2), ballot(21, 1), hare(20, 3, 1)} {

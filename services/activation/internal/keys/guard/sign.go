@@ -106,11 +106,17 @@ func (g *Guard) claims(items []Item) []claim {
 
 // record decides the claims, and stores the decisions.
 func (g *Guard) record(ctx context.Context, claims []claim) error {
-	var ids []wire.NodeID
+	var ids, publishing []wire.NodeID
 	for i := range claims {
-		if claims[i].term != 0 {
-			ids = append(ids, claims[i].id)
+		if c := &claims[i]; c.term != 0 {
+			if ids = append(ids, c.id); c.slot.Kind == signing.SlotATX {
+				publishing = append(publishing, c.id)
+			}
 		}
+	}
+	// A crash may have come between storing another node's ATX and Witness.
+	if err := g.witnessStored(ctx, publishing); err != nil {
+		return err
 	}
 	var terms map[wire.NodeID]lease.Term
 	return g.update(ctx, ids, operation{

@@ -47,7 +47,7 @@ func (g *Guard) verify(ctx context.Context) error {
 			fileInPlace := c.journal.InPlace() && (g.cfg.DatabaseDir == "" || c.journal.OnThisMachine())
 			for i := range c.entries {
 				if e := &c.entries[i]; !e.vouched(databaseInPlace, fileInPlace) {
-					distrust(&e.record, c.now)
+					e.distrust(c.now)
 				}
 			}
 			if !c.journal.InPlace() || g.unsure.Load() == nil {
@@ -83,12 +83,13 @@ func (e *entry) vouched(databaseInPlace, fileInPlace bool) bool {
 }
 
 // distrust changes the state of an identity whose record may be old.
-func distrust(r *signing.Record, now int64) {
-	switch {
+func (e *entry) distrust(now int64) {
+	var none signing.Record
+	switch r := &e.record; {
 	case r.Reason == signing.Exported: // it may have returned and signed since
 		r.Enter(signing.Superseded, now)
 	case !r.State().Works():
-	case r.SameMarks(new(signing.Record)):
+	case e.row == none && r.SameMarks(&none): // no node has run with it
 		r.Enter(signing.NoHistory, now)
 	default:
 		r.Enter(signing.Copied, now)

@@ -71,6 +71,9 @@ func (g *Guard) storedATXs(ctx context.Context, ids []wire.NodeID) ([]Sighting, 
 }
 
 func (g *Guard) witnessStored(ctx context.Context, ids []wire.NodeID) error {
+	if len(ids) == 0 {
+		return nil
+	}
 	seen, err := g.storedATXs(ctx, ids)
 	if err != nil {
 		return err
@@ -110,10 +113,8 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 		}
 		next[r.id] = l
 	}
-	if look := slices.Concat(fresh, done); len(look) > 0 {
-		if err := g.witnessStored(ctx, look); err != nil {
-			return err
-		}
+	if err := g.witnessStored(ctx, slices.Concat(fresh, done)); err != nil {
+		return err
 	}
 	if g.listening = next; len(done) == 0 {
 		return nil

@@ -24,6 +24,11 @@ const (
 	File = "records"
 )
 
+// ProgressFile returns the file in a directory of keys in which an identity's worker backs up its progress.
+func ProgressFile(keys string, id wire.NodeID) string {
+	return filepath.Join(keys, Dir, id.String()+".json")
+}
+
 // Journal is one process's access to the file. It is safe for concurrent use.
 type Journal struct {
 	dir string

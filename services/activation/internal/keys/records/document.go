@@ -25,6 +25,9 @@ type Document struct {
 	// LastATX is nil for an identity that has published none.
 	LastATX  *LastATX  `json:"last_atx,omitempty"`
 	Progress *Progress `json:"progress,omitempty"`
+	// Backup is the file in which the identity's worker retains its last ATX and its challenge. It is ahead of
+	// Progress if the database was restored.
+	Backup json.RawMessage `json:"backup,omitempty"`
 	// Chain may serve the other documents of an import, too.
 	Chain *Chain `json:"chain,omitempty"`
 }

@@ -4,16 +4,21 @@ import (
 	"context"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
 // Transfer moves identities out of a node and into it. Commands for a stopped node, the API and the key transfers of
@@ -22,6 +27,8 @@ type Transfer struct {
 	DB      *store.DB
 	Guard   *guard.Guard
 	Genesis [20]byte
+	// Keys is the directory of the keys.
+	Keys string
 }
 
 // Export retires an identity, and returns its document and when signing ended. A repeat returns the same slots. It
@@ -38,6 +45,12 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	doc.Signed, doc.Closed = slotsOf(&r)
 	if doc.Progress, doc.LastATX, err = exportProgress(ctx, t.DB, id); err != nil {
 		return nil, time.Time{}, err
+	}
+	if doc.Backup, err = os.ReadFile(journal.ProgressFile(t.Keys, id)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, time.Time{}, err
+	}
+	if !json.Valid(doc.Backup) { // the worker ignores a damaged file, too
+		doc.Backup = nil
 	}
 	out, err := json.MarshalIndent(&doc, "", "  ")
 	return append(out, '\n'), doc.Exported, err
@@ -64,7 +77,7 @@ func (t Transfer) Import(ctx context.Context, docs ...*Document) error {
 	if err != nil {
 		return err
 	}
-	return t.Guard.Import(ctx, all, func(tx pgx.Tx) error {
+	err = t.Guard.Import(ctx, all, func(tx pgx.Tx) error {
 		if err := db.StorePoets(ctx, tx, proofs); err != nil {
 			return err
 		}
@@ -75,6 +88,19 @@ func (t Transfer) Import(ctx context.Context, docs ...*Document) error {
 		}
 		return nil
 	})
+	for i := 0; err == nil && i < len(docs); i++ {
+		err = t.replaceBackup(docs[i])
+	}
+	return err
+}
+
+// replaceBackup leaves nothing from before the identity moved away.
+func (t Transfer) replaceBackup(doc *Document) error {
+	path := journal.ProgressFile(t.Keys, doc.Identity)
+	if len(doc.Backup) == 0 {
+		return os.RemoveAll(path)
+	}
+	return atomicfile.Replace(path, doc.Backup, 0o600)
 }
 
 // Resume has identities listen, and then sign, without a document: the operator has confirmed that no other node

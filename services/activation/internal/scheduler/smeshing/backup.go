@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
 // backup is the part of an identity's progress that cannot be made again, in a file beside the keys. A database that
@@ -36,7 +37,7 @@ type signedATX struct {
 	Blob    []byte       `json:"blob"`
 }
 
-func (w *worker) backupPath() string { return filepath.Join(w.cfg.BackupDir, w.id.String()+".json") }
+func (w *worker) backupPath() string { return journal.ProgressFile(w.cfg.Keys, w.id) }
 
 // readBackup returns the empty backup for a file that is missing or damaged: the database has the same.
 func (w *worker) readBackup() (b backup, err error) {
@@ -63,7 +64,7 @@ func (w *worker) backUp(change func(*backup)) error {
 		return err
 	}
 	if err == nil {
-		err = os.MkdirAll(w.cfg.BackupDir, 0o700)
+		err = os.MkdirAll(filepath.Dir(w.backupPath()), 0o700)
 	}
 	if err == nil {
 		err = atomicfile.Replace(w.backupPath(), raw, 0o600)
@@ -104,11 +105,23 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.calendar.EpochAt(w.now()):
 			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
 			err, b.Challenge = w.restoreChallenge(ctx, &b, rows.challenge), nil
+		case last != nil && (b.ATX == nil || b.ATX.Publish < last.PublishEpoch):
+			return rows, w.backUpStored(ctx, last)
 		default:
 			return rows, nil
 		}
 	}
 	return nil, err
+}
+
+// backUpStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
+func (w *worker) backUpStored(ctx context.Context, last *atx.Row) error {
+	a := &signedATX{Publish: last.PublishEpoch, ID: last.ID}
+	err := w.deps.DB.QueryRow(ctx, "SELECT blob FROM atxs WHERE id = $1", last.ID[:]).Scan(&a.Blob)
+	if err != nil || a.Blob == nil {
+		return err
+	}
+	return w.backUp(func(b *backup) { b.ATX = a })
 }
 
 // hasUnpublishedATX reports whether the database is from before the end of the ATX's publication.

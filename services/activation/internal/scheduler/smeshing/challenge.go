@@ -67,6 +67,19 @@ func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
 	return last, err
 }
 
+// checkPrevious fails permanently if the identity has got an ATX after the one that the challenge builds on, as from
+// another node with its key. Two ATXs on the same previous one are malfeasance.
+func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
+	var outdated bool
+	err := w.deps.DB.QueryRow(ctx, `SELECT EXISTS (SELECT FROM atxs WHERE node_id = $1 AND publish_epoch < $2
+		AND ($3::bytea IS NULL OR publish_epoch > (SELECT publish_epoch FROM atxs WHERE id = $3)))`,
+		w.id[:], int64(c.Publish), bytesOf(c.Previous)).Scan(&outdated)
+	if err == nil && outdated {
+		err = fmt.Errorf("%w: the challenge does not build on the identity's last ATX", errPermanent)
+	}
+	return err
+}
+
 func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
 	var id []byte
 	var publish, base, ticks, sequence, nonce int64

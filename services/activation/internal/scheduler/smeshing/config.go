@@ -32,8 +32,8 @@ type Config struct {
 	Units    uint32
 	// RetryInterval is the pause after all PoETs failed; default 25 s.
 	RetryInterval time.Duration
-	// BackupDir, which is beside the keys, retains the progress that a restored database may lack.
-	BackupDir string
+	// Keys is the directory of the keys. It retains the progress that a restored database may lack.
+	Keys string
 }
 
 // Intake validates and stores local ATXs like all others.

@@ -41,10 +41,10 @@ func (w *worker) prepare(ctx context.Context) error {
 	}
 	if rows.initial == nil && rows.challenge == nil {
 		known, err := w.previous(ctx)
-		if err != nil {
+		if err != nil && !errors.Is(err, errAwaited) { // then it has an ATX, which an attempt restores or waits for
 			return err
 		}
-		if known == nil {
+		if known == nil && err == nil {
 			if err := w.initialPost(ctx); err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package smeshing
 
 import (
 	"fmt"
+	"os"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/records"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
@@ -57,6 +59,7 @@ func TestMoved_WaitsForItsLastATX(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	old := p.startUntil(t, "after publish", 2)
 	other := newDB(t)
+	require.NoError(t, os.Remove(journal.ProgressFile(p.homes[old], p.keys[0].NodeID()))) // go-spacemesh has none
 	p.move(t, old, other)
 	_, err := other.Exec(t.Context(), "DELETE FROM initial_posts") // as on nodes that have cleared it
 	require.NoError(t, err)
@@ -109,7 +112,8 @@ func (p *site) startUntil(t *testing.T, place string, nth int) *store.DB {
 // move exports all identities from a database and imports them into another, twice. They are active afterwards.
 func (p *site) move(t *testing.T, from, to *store.DB) {
 	transfer := func(db *store.DB) records.Transfer {
-		return records.Transfer{DB: db, Guard: p.newGuard(t, db, nil), Genesis: p.network.Genesis.ID()}
+		g := p.newGuard(t, db, nil)
+		return records.Transfer{DB: db, Guard: g, Genesis: p.network.Genesis.ID(), Keys: p.homes[db]}
 	}
 	home, now := transfer(to), p.clock.Now()
 	for range 2 {

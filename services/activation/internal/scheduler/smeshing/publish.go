@@ -29,6 +29,9 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err erro
 			return err
 		}
 	}
+	if err := w.checkPrevious(ctx, c); err != nil {
+		return err
+	}
 	a := &signedATX{Publish: c.Publish}
 	if a.ID, a.Blob, err = w.assemble(ctx, c, n); err != nil {
 		return err
@@ -43,7 +46,7 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err erro
 func (w *worker) release(ctx context.Context, a *signedATX) error {
 	w.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
 	if err := w.storeLocal(ctx, a.ID, a.Blob); errors.Is(err, errPermanent) {
-		return errors.Join(err, w.backUp(func(b *backup) { b.ATX = nil })) // no node accepts it
+		return errors.Join(err, w.backUp(func(b *backup) { b.ATX = nil })) // it must never leave
 	} else if err != nil {
 		return err
 	}
@@ -81,7 +84,8 @@ func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) err
 		case err != nil:
 		case out.Action == validation.Accept || errors.Is(out.Err, atx.ErrKnown):
 			return w.Smesher.step("after store")
-		case out.Action == validation.Reject && len(out.Missing.ATXs)+len(out.Missing.Poets) == 0:
+		case out.Action == validation.Reject && len(out.Missing.ATXs)+len(out.Missing.Poets) == 0,
+			errors.Is(out.Err, atx.ErrLocalDoublePublish), errors.Is(out.Err, atx.ErrLocalWrongPrevious):
 			return fmt.Errorf("%w: ATX %v rejected: %w", errPermanent, id, out.Err)
 		default:
 			err = out.Err

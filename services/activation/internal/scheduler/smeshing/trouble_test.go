@@ -164,9 +164,10 @@ func TestWorker_SlotSignedBefore(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	db := newDB(t)
 	id := p.keys[0].NodeID()
-	_, err := db.Exec(t.Context(),
-		"INSERT INTO signed_slots (node_id, kind, major, minor, hash, term) VALUES ($1, $2, 1, 0, $3, 1)",
-		id[:], int(signing.SlotATX), make([]byte, 32))
+	require.NoError(t, p.newGuard(t, db, nil).Generated(t.Context(), id))
+	var record signing.Record
+	record.Add(signing.Slot{Kind: signing.SlotATX, Major: 1}, wire.Hash32{1})
+	_, err := db.Exec(t.Context(), "UPDATE signing_records SET marks = $1", record.AppendMarks(nil))
 	require.NoError(t, err)
 	w := p.start(t, db, nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 1 })

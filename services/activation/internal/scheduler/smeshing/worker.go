@@ -147,9 +147,12 @@ func (w *worker) attempt(ctx context.Context) error {
 		return atx.ErrChallengeExpired
 	}
 	if c == nil {
-		if c, err = w.challenge(ctx); err != nil {
-			return err
-		}
+		c, err = w.challenge(ctx)
+	} else {
+		err = w.inTime(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
+	}
+	if err != nil {
+		return err
 	}
 	end := w.calendar.PublishEnds(c.Publish)
 	ctx, cancel := w.deps.Clock.WithDeadline(ctx, end)

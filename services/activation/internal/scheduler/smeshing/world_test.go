@@ -167,7 +167,7 @@ func (p *site) startWith(
 	require.NoError(t, err)
 	cfg := Config{
 		Network: p.network, Coinbase: wire.Address{1, 2, 3},
-		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second, BackupDir: p.homes[db],
+		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second, Keys: p.homes[db],
 	}
 	if change != nil {
 		change(&cfg)

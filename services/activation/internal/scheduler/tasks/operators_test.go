@@ -40,7 +40,7 @@ func TestReportWorker_RetainsOnlyLostWorkers(t *testing.T) {
 		_, e2 := q.ReportWorker(t.Context(), contract.ReportRequest{Worker: worker(r.Name), Report: r})
 		rows, e3 := read.Workers(t.Context(), q.db)
 		require.NoError(t, errors.Join(e1, e2, e3))
-		return store.Column(rows, func(w *read.Worker) string { return w.Name[:strings.Index(w.Name, "-")] })
+		return store.Column(rows, func(w *read.Worker) string { return strings.Split(w.Name, "-")[0] })
 	}
 	report(contract.WorkerReport{Name: "lost", Place: "a"})
 	report(contract.WorkerReport{Name: "crashed", Place: "b"})
