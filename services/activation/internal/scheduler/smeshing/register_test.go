@@ -58,9 +58,12 @@ func TestRegister_StatementWithoutReply(t *testing.T) {
 			t.Parallel()
 			url := storetest.URL(t, schema)
 			admin := storetest.Open(t, url, "")
+			p, db := newSite(t, testNetwork(), 3, 300), storetest.Open(t, url, schema.Name)
+			g := p.newGuard(t, db, nil)
+			require.NoError(t, g.Generated(t.Context(), g.All()...)) // it writes to the audit, too
 			_, err := admin.Exec(t.Context(), fmt.Sprintf(hangOnce, table))
 			require.NoError(t, err)
-			w := newSite(t, testNetwork(), 3, 300).start(t, storetest.Open(t, url, schema.Name), nil, nil)
+			w := p.start(t, db, nil, nil)
 			w.requireRegistered(t, func() (hung bool) {
 				err := admin.QueryRow(t.Context(), "SELECT is_called FROM activation.inserts").Scan(&hung)
 				return err == nil && hung
