@@ -298,6 +298,7 @@ func (w *world) restore(m *machine, rows, journal bool) {
 			return
 		}
 		m.synced, m.received, m.twin = false, 0, w.other(m).used
+		m.left = false // its operator cannot state any more that it will never sign
 	}
 	if m.rows, m.journal = newRows, newJournal; rows {
 		m.load(d.data, newRows.snapshot)
