@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
+	protocols "github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -249,6 +250,10 @@ func localHost(t testing.TB, bootnodes ...string) *p2p.Host {
 	c := p2p.DefaultConfig(network.Fastnet())
 	c.Dir, c.Listen, c.Bootnodes = t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}, bootnodes
 	c.PrivateNetwork, c.DisableNATPort, c.DisableDHT = true, true, true
+	// With go-spacemesh's rate, BenchmarkFetch would measure that limit. A node has this one from its settings.
+	byHash := protocols.ServerRate(fetch.ByHash)
+	byHash.Requests = 500
+	c.Requests.Servers = map[string]protocols.Rate{fetch.ByHash: byHash}
 	h, err := p2p.Listen(c, p2p.Deps{})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = h.Close() })
