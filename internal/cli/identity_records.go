@@ -45,7 +45,7 @@ func (f *identityFlags) settings() (*config.Config, error) {
 }
 
 func identityExport(e *env) *cobra.Command {
-	f := newIdentityFlags("export NAME.key FILE [flags]", "retire an identity and export its signing records",
+	f := newIdentityFlags("export NAME FILE [flags]", "retire an identity and export its signing records",
 		`Retires an identity on this node and writes the records of what it signed to FILE, so
 that another node can continue with it and never signs twice. FILE does not contain the
 key: move the key file to the other node, then import FILE there. Only an active identity is
@@ -158,12 +158,12 @@ func identityImport(e *env) *cobra.Command {
 		if err != nil {
 			return exitError, err
 		}
-		if err := confirm(e, *m.yes, soleSigner); err != nil {
-			return exitError, err
-		}
 		description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
 		return exitOK, f.transfer(ctx, params, description, func(t activation.Transfer) error {
 			doc, err := t.Parse(raw)
+			if err == nil {
+				err = confirm(e, *m.yes, soleSigner)
+			}
 			if err == nil {
 				err = t.Import(ctx, doc)
 			}

@@ -35,10 +35,7 @@ for no earlier layer. See docs/signing.md.`).withDatabase()
 		names := 1 - bit(*all)
 		err := f.parse(args, names, names)
 		if err == nil {
-			err = confirm(e, *yes, soleSigner)
-		}
-		if err == nil {
-			err = f.resume(ctx, args)
+			err = f.resume(ctx, e, args, *yes)
 		}
 		if err == nil {
 			fmt.Fprintln(e.stdout, "confirmed; "+listensFirst)
@@ -48,7 +45,7 @@ for no earlier layer. See docs/signing.md.`).withDatabase()
 }
 
 // resume resumes the named identity, or all halted ones.
-func (f *identityFlags) resume(ctx context.Context, names []string) error {
+func (f *identityFlags) resume(ctx context.Context, e *env, names []string, yes bool) error {
 	var ids []wire.NodeID
 	whom := "the halted identities"
 	for _, name := range names {
@@ -64,6 +61,9 @@ func (f *identityFlags) resume(ctx context.Context, names []string) error {
 		return err
 	}
 	return f.transfer(ctx, params, "Confirm that no other node signs for "+whom, func(t activation.Transfer) error {
+		if err := confirm(e, yes, soleSigner); err != nil {
+			return err
+		}
 		return t.Resume(ctx, ids...)
 	})
 }

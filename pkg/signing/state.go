@@ -45,15 +45,16 @@ type reasonEntry struct {
 
 func (r Reason) entry() reasonEntry {
 	const listens = "; it signs after the node has been synced for two layers without a sign of another node"
+	const resume = ". Then stop this node, and run smeshery identity resume --all --data-dir DATA_DIR"
 	return [reasons]reasonEntry{
 		NoHistory: {"no_history", Listening, "this node has no signing history of the key" + listens},
 		Guarded:   {"guarded", Active, ""},
 		Imported:  {"imported", Listening, "its signing history was imported" + listens},
 		Confirmed: {"confirmed", Listening, "an operator confirmed that no other node signs" + listens},
 		Copied: {"copied", Halted, "the keys and the database were both copied, moved or restored; " +
-			"make sure that no other copy runs, then run smeshery identity resume"},
+			"make sure that no other copy runs" + resume},
 		OtherSigner: {"other_signer", Halted, "the network has a signature that this node has no record of; " +
-			"stop every other node with this key, then run smeshery identity resume"},
+			"stop every other node with this key" + resume},
 		Exported:   {"exported", Retired, "it was exported"},
 		Superseded: {"superseded", Retired, "it has left this node, which lacks a part of its signing history"},
 		Malicious:  {"malicious", Retired, "it is proven malicious: nothing that it signs counts any more"},
