@@ -24,7 +24,7 @@ func DiskName(secret string) string {
 	return fingerprint(secret)
 }
 
-// fingerprint has 100 bits: nobody can find a second secret for it, and it fits into a table.
+// fingerprint has 100 bits: no worker can find a second secret for it, and it fits into a table.
 func fingerprint(secret string) string {
 	sum := sha256.Sum256([]byte(secret))
 	return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:])[:20])

@@ -16,7 +16,10 @@
 //
 // Failure handling: a service whose Run returns or panics is restarted with backoff, with
 // new connections and a new metrics registry. A private Postgres that exits is restarted on
-// the same socket. Errors that a restart cannot fix (a schema of another release, a service
+// the same socket. After a fail-over or a restore of the database, all services that use it
+// restart, because their memory may be ahead of its rows.
+//
+// Errors that a restart cannot fix (a schema of another release, a service
 // that fails before it was ever ready) stop the node: Failed is closed and Err returns the
 // reason. A data directory is used by one process at a time.
 package node

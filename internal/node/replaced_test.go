@@ -14,7 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-// A restore creates all tables anew. What a service has read from the old ones may no longer exist.
+// A restore recreates all tables. What a service has read from the old ones may no longer exist.
 func TestServices_RestartWithAReplacedDatabase(t *testing.T) {
 	t.Parallel()
 	url, starts := storetest.URL(t, node.Schemas()...), make(chan struct{}, 9)

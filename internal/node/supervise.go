@@ -23,7 +23,7 @@ var errExited = errors.New("service exited unexpectedly")
 
 // supervise runs a service until ctx ends, and restarts it when it fails or panics. ready is
 // closed when the service is ready for the first time. An error before that stops the node,
-// unless Postgres or NATS is unavailable.
+// unless Postgres or NATS is unavailable, or the database was replaced.
 func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 	first := true
 	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
@@ -36,7 +36,8 @@ func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 		if err == nil {
 			err = errExited
 		}
-		if ctx.Err() == nil && (permanent(err) || first && !unavailable(err) && !bus.Unreachable(err)) {
+		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, errReplaced)
+		if ctx.Err() == nil && (permanent(err) || first && !transient) {
 			n.fail(fmt.Errorf("service %s: %w", m.name, err))
 			return nil
 		}

@@ -23,7 +23,7 @@ func Check(dir string) error {
 func GoSpacemesh(dir string) string {
 	keys := filepath.Join(dir, keyfile.Dir)
 	old := cmp.Or(goSpacemeshAround(dir), goSpacemeshAround(keys))
-	entries, _ := os.ReadDir(keys) // whoever loads the keys reports that error
+	entries, _ := os.ReadDir(keys) // keyfile.Load reports that error
 	for _, e := range entries {
 		if old == "" && e.Type() == os.ModeSymlink {
 			old = goSpacemeshAround(filepath.Join(keys, e.Name()))

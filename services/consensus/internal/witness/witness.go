@@ -2,6 +2,7 @@ package witness
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"maps"
 	"slices"
@@ -127,10 +128,7 @@ func (w *Witness) Run(ctx context.Context) {
 	defer tick.Stop()
 	err := w.scan(ctx)
 	for {
-		if err == nil {
-			err = w.show(ctx, interval)
-		}
-		if err != nil && ctx.Err() == nil {
+		if err = errors.Join(err, w.show(ctx)); err != nil && ctx.Err() == nil {
 			w.deps.Log.Warn("looking for other signers failed; retrying", telemetry.KeyErr, err)
 		}
 		select {
@@ -144,8 +142,13 @@ func (w *Witness) Run(ctx context.Context) {
 	}
 }
 
+// timeout bounds a scan and a request, so that a statement that hangs does not hold back what gossip has brought.
+const timeout = 30 * time.Second
+
 // scan reads which identities are local, and their last ballots of this epoch and the one before.
 func (w *Witness) scan(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
 	local, err := activation.LocalIdentities(ctx, w.deps.DB)
 	if err != nil || len(local) == 0 { // the last ones stay while activation is unavailable
 		return err
@@ -168,12 +171,12 @@ func (w *Witness) scan(ctx context.Context) error {
 // batch is the limit of a contract.WitnessRequest.
 const batch = 4096
 
-func (w *Witness) show(ctx context.Context, timeout time.Duration) error {
+func (w *Witness) show(ctx context.Context) error {
 	w.mu.Lock()
 	all := slices.Concat(slices.Collect(maps.Values(w.waiting))...)
 	w.mu.Unlock()
 	for messages := range slices.Chunk(all, batch) {
-		ctx, cancel := context.WithTimeout(ctx, max(timeout, 10*time.Second))
+		ctx, cancel := context.WithTimeout(ctx, timeout)
 		_, err := bus.Request(ctx, w.deps.Bus, contract.Witness(), contract.WitnessRequest{Messages: messages})
 		if cancel(); err != nil {
 			return err

@@ -146,7 +146,7 @@ func (f *Fetcher) download(ctx context.Context, o *object) (d delivery, ok bool)
 		if !retry || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
 			return delivery{}, false
 		}
-		if !crowded { // a slow owner is no reason to give up
+		if !crowded { // a slow owner is no reason to abort
 			rounds++
 		}
 	}

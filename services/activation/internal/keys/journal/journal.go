@@ -51,7 +51,7 @@ func New(keys string) *Journal {
 type Tx struct {
 	j       *Journal
 	changed records
-	// durable is set if the caller acts on what it has read; adopted after Adopt.
+	// durable is set after Put, and adopted after Adopt.
 	durable, adopted bool
 }
 

@@ -19,10 +19,10 @@ import (
 )
 
 // backup is the part of an identity's progress that cannot be made again, in a file beside the keys. A database that
-// was restored may lack it: the PoET would prove a challenge that nobody knows any more, and the next ATX would build
+// was restored may lack it: the PoET would prove a challenge that the node has lost, and the next ATX would build
 // on an older one than the last, which is malfeasance.
 type backup struct {
-	// Restored is that of the network's parameters. A checkpoint decides anew which ATXs exist.
+	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
 	Restored wire.LayerID `json:"restored,omitempty"`
 	// ATX is the last one that may have left the node.
 	ATX *signedATX `json:"atx,omitempty"`
