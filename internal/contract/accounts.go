@@ -50,13 +50,13 @@ func contracts() map[string]contract {
 				Execute(), ExecuteOptimistic(), Revert(), LinkProposal(), Select(), StoreBlock(), ReportMalfeasance(),
 				GossipStatus(), RequestFullList(), Witness()),
 			publishes:  append(outgoing(ConsensusService), LayerTick(), Events(ConsensusService, "*")),
-			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*")},
+			subscribes: []subject{NewRows(ActivationService, "*"), NewRows(StateService, "*"), GossipChanged()},
 		},
 		ActivationService: {
 			calls: []subject{GossipStatus()},
 			publishes: append(outgoing(ActivationService), NewRows(ActivationService, "*"), Work("*"),
 				Events(ActivationService, "*")),
-			subscribes: []subject{NewRows(ActivationService, "*"), Work("*")},
+			subscribes: []subject{NewRows(ActivationService, "*"), Work("*"), GossipChanged()},
 		},
 		StateService: {
 			publishes: append(outgoing(StateService), NewRows(StateService, "*"), Events(StateService, "*")),
@@ -65,7 +65,7 @@ func contracts() map[string]contract {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportBallots(), ImportLayer(), ProcessLayer(), ServeFullList(),
 			}),
-			publishes: []subject{Events(GossipService, "*")},
+			publishes: []subject{Events(GossipService, "*"), GossipChanged()},
 			consumes:  each(GossipTopics(), GossipOut),
 			measures:  []subject{AllEvents()},
 		},

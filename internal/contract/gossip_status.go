@@ -1,12 +1,18 @@
 package contract
 
 // GossipStatus returns the status of the connection to the network. It is read-only;
-// services poll it.
+// services poll it, and at once after GossipChanged.
 func GossipStatus() Endpoint[None, GossipReply] {
 	return Endpoint[None, GossipReply]{
 		subject: "gossip.status", owner: GossipService,
 		Request: message[None](), Reply: message[GossipReply](),
 	}
+}
+
+// GossipChanged notifies that the node has become synced, has begun to listen, or the reverse. It
+// may be lost.
+func GossipChanged() Topic[None] {
+	return Topic[None]{subject: "gossip.changed", owner: GossipService, Form: message[None]()}
 }
 
 // Names in HostReply.Traffic beside those of protocols.

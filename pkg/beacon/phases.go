@@ -62,6 +62,11 @@ func (p *Protocol) becomeProposing(now time.Time, s *epochState) {
 
 // endPhase ends the current phase and starts the next.
 func (p *Protocol) endPhase(now time.Time) error {
+	if !p.listening {
+		// Without the votes of peers, the result would be a beacon that only this node has.
+		p.becomeIdle()
+		return nil
+	}
 	switch p.phase {
 	case Proposing:
 		p.running.phaseEnd = now

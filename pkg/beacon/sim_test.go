@@ -156,6 +156,16 @@ func TestProtocol_DoesNotRunUnsyncedOrInGenesis(t *testing.T) {
 	require.Equal(t, Idle, protocol.Phase())
 }
 
+func TestProtocol_EndsWhenTheNodeNoLongerListens(t *testing.T) {
+	p := testParams(4, time.Second)
+	protocol, _, _ := start(t, p, crowd(p, 3, 3))
+	protocol.SetSync(false, false)
+	effects, err := protocol.Tick(protocol.deadline)
+	require.NoError(t, err)
+	require.Equal(t, Idle, protocol.Phase())
+	require.Empty(t, effects.Persist)
+}
+
 // A repeated proposal resets the votes for the value (§21.7).
 func TestProtocol_RepeatedProposalResetsMargin(t *testing.T) {
 	p := testParams(4, time.Second)

@@ -1,6 +1,10 @@
 package network
 
-import "time"
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // busyRounds: hare has its output 7 rounds after the preround if its first iteration succeeds
 // (spec 05 §6.2). One more is for the block and its certificate.
@@ -27,4 +31,12 @@ func (p *Params) UntilGracefulShutdown(now time.Time) time.Duration {
 	default:
 		return p.LayerDuration - at + opens
 	}
+}
+
+// Preround returns for how long after the layer's start hare accepts proposals.
+func (p *Params) Preround(layer wire.LayerID) time.Duration {
+	if h := p.Hare4; h.Enable && layer >= h.EnableLayer && layer < h.DisableLayer {
+		return h.PreroundDelay
+	}
+	return p.Hare3.PreroundDelay
 }

@@ -27,7 +27,11 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	group, background := actor.NewGroup(background)
 	defer func() { err = errors.Join(err, s.drain(stop, group)) }()
 	if s.cfg.Live {
-		s.gossip = bus.Poll(background, s.deps.Bus, contract.GossipStatus(), time.Second)
+		s.gossip, err = bus.Watch(background, s.deps.Bus, contract.GossipStatus(), contract.GossipChanged(),
+			time.Second, func(contract.GossipReply) {})
+		if err != nil {
+			return fmt.Errorf("activation: %w", err)
+		}
 	}
 	group.Go(func() error { return s.outbox.Run(background) })
 	group.Go(func() error { return s.holder.Run(background) })

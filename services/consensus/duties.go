@@ -42,7 +42,9 @@ func newDuties(r prometheus.Registerer) *duties {
 			Help: "How long duties of a layer took.", Buckets: prometheus.ExponentialBuckets(0.001, 2, 15),
 		}, []string{"duty"}),
 	}
-	for _, duty := range []string{"lease", "identities", "follow", "beacon", "hare", "proposals", "processing"} {
+	for _, duty := range []string{
+		"lease", "identities", "follow", "beacon", "hare", "proposals", "eligibilities", "processing",
+	} {
 		d.failed.WithLabelValues(duty)
 	}
 	r.MustRegister(d.layer, d.missed, d.failed, d.seconds, d.synced)
@@ -55,7 +57,6 @@ func (t *leadership) begin(ctx context.Context) {
 	current := t.calendar.LayerAt(t.clock.Now())
 	t.duty(ctx, current, "identities", t.refresh)
 	t.duty(ctx, current, "follow", t.engine.Follow)
-	t.sync()
 	t.duty(ctx, current, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, current) })
 	t.notify()
 }
@@ -63,15 +64,15 @@ func (t *leadership) begin(ctx context.Context) {
 // layers does the duties of each layer at its start, and prepares epochs before they
 // begin.
 func (t *leadership) layers(ctx context.Context, next wire.LayerID) error {
-	for {
+	for ctx.Err() == nil {
 		if at, epoch := t.preparation(next); at.Before(t.calendar.Start(next)) {
-			if err := t.clock.Until(ctx, at, nil); err != nil {
-				return nil //nolint:nilerr // ctx ended
+			if !t.await(ctx, at) {
+				continue
 			}
 			t.prepare(ctx, epoch)
 		}
-		if err := t.clock.Until(ctx, t.calendar.Start(next), nil); err != nil {
-			return nil //nolint:nilerr // ctx ended
+		if !t.await(ctx, t.calendar.Start(next)) {
+			continue
 		}
 		current := t.calendar.LayerAt(t.clock.Now())
 		if current < next {
@@ -81,6 +82,7 @@ func (t *leadership) layers(ctx context.Context, next wire.LayerID) error {
 		t.layer(ctx, current)
 		next = current + 1
 	}
+	return nil
 }
 
 // next is the first layer with duties.
@@ -112,7 +114,7 @@ func (t *leadership) prepare(ctx context.Context, epoch wire.EpochID) {
 	for range t.cfg.Network.ActiveSet.Tries {
 		err := t.engine.Follow(ctx)
 		if err == nil {
-			err = t.builder.Prepare(ctx, epoch)
+			err = t.builder.Prepare(ctx, first)
 		}
 		if err == nil || ctx.Err() != nil {
 			return
@@ -141,13 +143,13 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	defer cancel()
 	t.duty(ctx, layer, "identities", t.refresh)
 	t.duty(ctx, layer, "follow", t.engine.Follow)
-	t.sync()
 	t.engine.OnLayer(layer)
+	t.started = layer
 	t.duty(ctx, layer, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, layer) })
 	if t.cfg.Standalone && layer > t.cfg.Network.EffectiveGenesis() {
 		// Hare takes the committee from this node's own active set. An error occurs
 		// again in the duty "proposals", which reports it.
-		_ = t.builder.Prepare(ctx, t.cfg.Network.Epoch(layer))
+		_ = t.builder.Prepare(ctx, t.cfg.Network.FirstLayer(t.cfg.Network.Epoch(layer)))
 	}
 	t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
 	t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
@@ -173,20 +175,6 @@ func (t *leadership) refresh(ctx context.Context) error {
 	return err
 }
 
-// sync learns from gossip whether the node takes part.
-func (t *leadership) sync() {
-	status, _ := t.gossip.Latest()
-	synced, listening := status.Synced, status.Synced || status.Listening
-	t.synced.Store(synced)
-	t.listening.Store(listening)
-	t.beacons.SetSync(synced, listening)
-	value := 0.0
-	if synced {
-		value = 1
-	}
-	t.metrics.duties.synced.Set(value)
-}
-
 // fallbacks makes the beacons that the protocol does not make in a standalone network.
 func (t *leadership) fallbacks(ctx context.Context, layer wire.LayerID) error {
 	if !t.cfg.Standalone {
@@ -200,7 +188,7 @@ func (t *leadership) fallbacks(ctx context.Context, layer wire.LayerID) error {
 const maxMissed = 100
 
 func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
-	from := t.hareLayer + 1
+	from := min(t.hareLayer+1, layer)
 	if layer > from+maxMissed {
 		from = layer - maxMissed
 	}

@@ -52,6 +52,10 @@ type leadership struct {
 	synced atomic.Bool
 	// listening: gossip is validated.
 	listening atomic.Bool
+	// joined notifies the duties that the node has become synced.
+	joined chan struct{}
+	// started is the last layer whose duties were done in this term; 0 if there is none.
+	started wire.LayerID
 	// hareLayer is the last layer that hare was started for.
 	hareLayer wire.LayerID
 	// due notifies processing of layers that may be processed.
@@ -72,7 +76,7 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 		signer:   signer.New(l.deps.DB, l.deps.Bus, l.deps.Log),
 		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
-		gossip:   bus.Poll(ctx, l.deps.Bus, contract.GossipStatus(), time.Second),
+		joined:   make(chan struct{}, 1),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.notify}
 	t.witness = witness.New(l.cfg.Network,
@@ -106,7 +110,9 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 			return bus.Request(ctx, l.deps.Bus, contract.Select(), r)
 		},
 	})
-	return t, nil
+	t.gossip, err = bus.Watch(ctx, l.deps.Bus, contract.GossipStatus(), contract.GossipChanged(), time.Second,
+		t.setSync)
+	return t, err
 }
 
 // lead recovers, and does all duties until ctx ends. Requests that were received are

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -38,6 +39,8 @@ type liveNet struct {
 	clock *clocktest.Manual
 	prune consensus.PruneConfig
 	ctx   context.Context //nolint:containedctx // of the test
+
+	unsynced atomic.Bool
 
 	mu      sync.Mutex
 	seeds   map[wire.NodeID][32]byte
@@ -78,7 +81,7 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 	n.state()
 	_, err := bus.Serve(ctx, n.gossip, contract.GossipStatus(), bus.Queue{Length: 64, Full: actor.Reject},
 		func(context.Context, contract.None) (contract.GossipReply, error) {
-			return contract.GossipReply{Synced: true}, nil
+			return contract.GossipReply{Synced: !n.unsynced.Load()}, nil
 		})
 	require.NoError(t, err)
 	for _, topic := range contract.GossipTopics() {

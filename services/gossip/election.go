@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/internal/db"
 	"github.com/smeshery/smeshery/services/gossip/internal/fetchstore"
@@ -36,7 +37,7 @@ func (s *Service) newElection() (*lease.Election, error) {
 func (s *Service) sync(ctx context.Context, term lease.Leadership) error {
 	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
 		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Epochs: db.Epochs{DB: s.deps.DB},
-		Store: fetchstore.New(s.deps.DB).With, Now: time.Now,
+		Store: fetchstore.New(s.deps.DB).With, Now: time.Now, Changed: s.notifyChange,
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := state.LastApplied(ctx, s.deps.DB)
 			return layer, err
@@ -47,6 +48,13 @@ func (s *Service) sync(ctx context.Context, term lease.Leadership) error {
 	}
 	term.Serving()
 	return syncer.Run(ctx)
+}
+
+// notifyChange makes the other services request the status at once.
+func (s *Service) notifyChange() {
+	if err := bus.Notify(s.deps.Bus, contract.GossipChanged(), contract.None{}); err != nil {
+		s.deps.Log.Warn("publishing sync state failed", telemetry.KeyErr, err)
+	}
 }
 
 // serveStatus serves the status that synced returns, with the number of peers, until ctx ends.

@@ -13,6 +13,7 @@ import (
 type Polled[Rep any] struct {
 	latest atomic.Pointer[Rep]
 	first  chan struct{} // closed with the first reply
+	stale  chan struct{} // makes it poll at once
 }
 
 // Latest returns the latest reply; false if there was none yet.
@@ -39,7 +40,39 @@ const firstPolls = 100 * time.Millisecond
 func Poll[Rep any](
 	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration,
 ) *Polled[Rep] {
-	p := &Polled[Rep]{first: make(chan struct{})}
+	p := newPolled[Rep]()
+	p.start(ctx, c, e, interval, func(Rep) {})
+	return p
+}
+
+// Watch is Poll that also polls at each notification on changes, and calls replied with each reply
+// before it polls again. The polls in between repair lost notifications.
+func Watch[Rep any](
+	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], changes contract.Topic[contract.None],
+	interval time.Duration, replied func(Rep),
+) (*Polled[Rep], error) {
+	p := newPolled[Rep]()
+	_, err := Subscribe(ctx, c, changes, false, Queue{Length: 16, Full: actor.DropOldest},
+		func(context.Context, contract.None) {
+			select {
+			case p.stale <- struct{}{}:
+			default:
+			}
+		})
+	if err != nil {
+		return nil, err
+	}
+	p.start(ctx, c, e, interval, replied)
+	return p, nil
+}
+
+func newPolled[Rep any]() *Polled[Rep] {
+	return &Polled[Rep]{first: make(chan struct{}), stale: make(chan struct{}, 1)}
+}
+
+func (p *Polled[Rep]) start(
+	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], interval time.Duration, replied func(Rep),
+) {
 	_ = actor.NewSupervisor(actor.DefaultBackoff(), c.log, nil).Go(ctx, "poll", func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			request, cancel := context.WithTimeout(ctx, max(interval, time.Second))
@@ -47,6 +80,7 @@ func Poll[Rep any](
 			cancel()
 			known := p.latest.Load() != nil
 			if err == nil {
+				replied(rep)
 				p.latest.Store(&rep)
 			}
 			wait := interval
@@ -56,9 +90,14 @@ func Poll[Rep any](
 			case !known:
 				wait = min(interval, firstPolls)
 			}
-			_ = actor.Sleep(ctx, wait)
+			timer := time.NewTimer(wait)
+			select {
+			case <-ctx.Done():
+			case <-p.stale:
+			case <-timer.C:
+			}
+			timer.Stop()
 		}
 		return nil
 	})
-	return p
 }

@@ -107,7 +107,6 @@ type published struct {
 type lockedOracle struct {
 	mu     sync.Mutex
 	oracle *eligibility.Oracle
-	synced bool
 	empty  bool // no active set is known
 }
 
@@ -133,12 +132,6 @@ func (o *lockedOracle) forget(empty bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.empty = empty
-}
-
-func (o *lockedOracle) SetSynced(synced bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.synced = synced
 }
 
 // inBubble runs a test in virtual time; layer 0 starts now.

@@ -40,13 +40,6 @@ type Node interface {
 	ReportMalfeasance(context.Context, *wire.MalfeasanceProof)
 }
 
-// Oracle is the eligibility oracle; *engine.Oracle implements it.
-type Oracle interface {
-	protocol.Oracle
-	// SetSynced sets whether the node is synced.
-	SetSynced(bool)
-}
-
 // Keys signs for this node's identities; *signer.Signer implements it.
 type Keys interface {
 	// Identities returns those that take part.
@@ -72,7 +65,7 @@ type Exchange func(ctx context.Context, peer string, request wire.Hash32) ([]byt
 // Deps are the dependencies of a driver.
 type Deps struct {
 	Node       Node
-	Oracle     Oracle
+	Oracle     protocol.Oracle
 	Keys       Keys
 	Publisher  Publisher
 	Results    Results
@@ -257,14 +250,13 @@ func (d *Driver) Notify() {
 // OnLayer starts a layer: it drops proposals of old layers, and starts a session of the
 // version that decides the layer, unless the layer had started before the driver, the
 // node is not synced, or the epoch has no beacon. Call it for every layer in order, also
-// for missed ones. It blocks until the driver accepts the call or ctx ends.
+// for missed ones, and again if the node becomes synced before the preround. It blocks until the driver accepts the call or ctx ends.
 func (d *Driver) OnLayer(ctx context.Context, layer wire.LayerID, synced bool) error {
 	d.deps.Proposals.OnLayer(layer)
 	return d.post(ctx, func() { d.startLayer(layer, synced) })
 }
 
 func (d *Driver) startLayer(layer wire.LayerID, synced bool) {
-	d.deps.Oracle.SetSynced(synced)
 	if layer < d.first {
 		return
 	}

@@ -176,8 +176,6 @@ func TestDriver_NoSessionWithoutSyncOrBeacon(t *testing.T) {
 			require.Empty(t, n.sent(layer))
 			require.False(t, n.driver.Handles(layer))
 		}
-		require.True(t, c.nodes[0].oracle.synced)
-		require.False(t, c.nodes[1].oracle.synced)
 	})
 }
 

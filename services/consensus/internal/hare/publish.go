@@ -186,7 +186,7 @@ func (m *localMessage) holds(s *eligibility.Seat, claimed uint16) bool {
 
 // localOracle is the oracle of the cores. It trusts the seats of local messages.
 type localOracle struct {
-	Oracle
+	protocol.Oracle
 	*Driver
 }
 

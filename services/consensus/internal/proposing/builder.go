@@ -105,9 +105,9 @@ type member struct {
 	last wire.LayerID
 }
 
-// Prepare makes the active set and the schedules of an epoch, unless they exist.
-func (b *Builder) Prepare(ctx context.Context, id wire.EpochID) error {
-	_, err := b.open(ctx, id, b.params.FirstLayer(id))
+// Prepare makes the active set and the schedules of a layer's epoch, unless they exist.
+func (b *Builder) Prepare(ctx context.Context, layer wire.LayerID) error {
+	_, err := b.open(ctx, b.params.Epoch(layer), layer)
 	return err
 }
 

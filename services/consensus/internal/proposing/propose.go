@@ -245,15 +245,7 @@ func (b *Builder) observe(layer wire.LayerID, n int) {
 	after := b.deps.Now().Sub(b.clock.Start(layer))
 	b.deps.Metrics.built.Add(float64(n))
 	b.deps.Metrics.delay.Observe(after.Seconds())
-	if after > b.preround(layer) {
+	if after > b.params.Preround(layer) {
 		b.deps.Metrics.late.Add(float64(n))
 	}
-}
-
-// preround is how long after the layer's start hare accepts proposals.
-func (b *Builder) preround(layer wire.LayerID) time.Duration {
-	if h := b.params.Hare4; h.Enable && layer >= h.EnableLayer && layer < h.DisableLayer {
-		return h.PreroundDelay
-	}
-	return b.params.Hare3.PreroundDelay
 }

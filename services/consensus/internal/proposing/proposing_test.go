@@ -65,7 +65,7 @@ func TestBuilder_BuildsLayerOnce(t *testing.T) {
 	layer := w.params.FirstLayer(2) + 3
 	w.at(layer)
 	a, b := w.builder(false), w.builder(false)
-	require.NoError(t, b.Prepare(t.Context(), 2)) // before a builds
+	require.NoError(t, b.Prepare(t.Context(), w.params.FirstLayer(2))) // before a builds
 	n, err := a.Build(t.Context(), layer)
 	require.NoError(t, err)
 	require.Equal(t, 2, n)
@@ -139,7 +139,7 @@ func TestBuilder_LateATXs(t *testing.T) {
 	_, err := w.builder(false).Build(t.Context(), layer)
 	require.ErrorIs(t, err, proposal.ErrNoActiveSet)
 	w.now = w.now.Add(-time.Second)
-	require.ErrorIs(t, w.builder(true).Prepare(t.Context(), 2), proposal.ErrNoActiveSet)
+	require.ErrorIs(t, w.builder(true).Prepare(t.Context(), w.params.FirstLayer(2)), proposal.ErrNoActiveSet)
 	w.at(layer)
 	n, err := w.builder(true).Build(t.Context(), layer)
 	require.NoError(t, err)
@@ -184,7 +184,7 @@ func BenchmarkBuilder_1000Identities(b *testing.B) {
 	w := newWorld(b, params, 1000)
 	builder := w.builder(false)
 	began, cpu := time.Now(), cpuSeconds()
-	require.NoError(b, builder.Prepare(b.Context(), 2))
+	require.NoError(b, builder.Prepare(b.Context(), w.params.FirstLayer(2)))
 	b.ReportMetric((cpuSeconds()-cpu)/float64(params.LayersPerEpoch), "prepare-cpu-s/layer")
 	b.ReportMetric(time.Since(began).Seconds(), "prepare-s/epoch")
 	first, proposals, layers := w.params.FirstLayer(2), 0, 0

@@ -75,6 +75,8 @@ type Deps struct {
 	// Applied returns the last layer in the state.
 	Applied func(ctx context.Context) (wire.LayerID, error)
 	Now     func() time.Time
+	// Changed is called after each change of Status.
+	Changed func()
 }
 
 // Syncer syncs while Run runs.
@@ -187,6 +189,11 @@ func (s *Syncer) progress(ctx context.Context) (catchup.Progress, error) {
 }
 
 func (s *Syncer) update(change func()) {
+	defer func(before contract.GossipReply) {
+		if s.Status() != before {
+			s.deps.Changed()
+		}
+	}(s.Status())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before := s.state.Sync()

@@ -219,7 +219,7 @@ func start(t *testing.T, w *world) *Syncer {
 	}, Deps{
 		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler), Peers: w, Epochs: w,
 		Store:   func(context.Context) fetch.Store { return local{w: w} },
-		Applied: w.applied, Now: func() time.Time { return w.now },
+		Applied: w.applied, Now: func() time.Time { return w.now }, Changed: func() {},
 	})
 }
 
@@ -268,7 +268,10 @@ func behind() *world {
 func TestSync_CompletesNodeThatIsBehind(t *testing.T) {
 	w := behind()
 	s := start(t, w)
+	var notified contract.GossipReply
+	s.deps.Changed = func() { notified = s.Status() }
 	require.NoError(t, s.sync(t.Context()))
+	require.Equal(t, s.Status(), notified)
 	require.ElementsMatch(t, []wire.EpochID{1, 2, 3, 4}, w.lists)
 	require.ElementsMatch(t, []wire.Hash32{{1}, {2}, {4}, {5}, {6}, {7}, {8}, {10}, {11}, {12}}, w.stored,
 		"ATXs, a proof, ballots, blocks")

@@ -1,0 +1,60 @@
+package consensus
+
+import (
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// setSync applies gossip's status. What is validated changes at once, and join does the rest.
+func (t *leadership) setSync(status contract.GossipReply) {
+	synced, listening := status.Synced, status.Synced || status.Listening
+	t.listening.Store(listening)
+	t.beacons.SetSync(synced, listening)
+	t.metrics.duties.synced.Set(number(synced))
+	if t.synced.Load() == synced {
+		return
+	}
+	t.engine.Oracle().SetSynced(synced)
+	t.synced.Store(synced)
+	if synced {
+		select {
+		case t.joined <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// await reports whether the time has come. It returns earlier if ctx ends, or after it has joined
+// the current layer.
+func (t *leadership) await(ctx context.Context, at time.Time) bool {
+	if t.clock.Until(ctx, at, t.joined) != nil {
+		return false
+	}
+	if !t.clock.Now().Before(at) {
+		return true
+	}
+	t.join(ctx)
+	return false
+}
+
+// join does what is still possible in the current layer and epoch when the node has become synced.
+// After hare's preround a session would lack its first messages, and a proposal would earn nothing.
+func (t *leadership) join(ctx context.Context) {
+	defer t.notify()
+	layer := t.calendar.LayerAt(t.clock.Now())
+	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() || !t.term.Trusted() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, t.cfg.Network.LayerDuration)
+	defer cancel()
+	t.duty(ctx, layer, "identities", t.refresh)
+	t.duty(ctx, layer, "follow", t.engine.Follow)
+	if layer == t.started && t.clock.Now().Before(t.calendar.Start(layer).Add(t.cfg.Network.Preround(layer))) {
+		t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
+		t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
+	} else if _, known := t.engine.BeaconOf(t.cfg.Network.Epoch(layer)); known {
+		t.duty(ctx, layer, "eligibilities", func(ctx context.Context) error { return t.builder.Prepare(ctx, layer) })
+	}
+}
