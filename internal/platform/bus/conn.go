@@ -60,6 +60,7 @@ type Deps struct {
 type Conn struct {
 	nc       *nats.Conn
 	js       jetstream.JetStream
+	link     transport
 	service  string
 	account  contract.Account
 	timeout  time.Duration
@@ -75,6 +76,35 @@ type Conn struct {
 
 // Connect connects to a server, whose max_payload must be at least MaxPayload.
 func Connect(cfg Config, deps Deps) (*Conn, error) {
+	c, err := newConn(cfg, deps)
+	if err != nil {
+		return nil, err
+	}
+	c.link = natsTransport{c}
+	login, err := cfg.login()
+	if err != nil {
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
+	if err != nil {
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	if nc.MaxPayload() < MaxPayload {
+		defer nc.Close()
+		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d",
+			nc.MaxPayload(), MaxPayload)
+	}
+	c.nc = nc
+	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
+	if c.js, err = jetstream.New(nc, jetstream.WithPublishAsyncTimeout(2*c.timeout)); err != nil {
+		nc.Close()
+		return nil, fmt.Errorf("connect to nats: %w", err)
+	}
+	return c, nil
+}
+
+// newConn returns a connection without a transport.
+func newConn(cfg Config, deps Deps) (*Conn, error) {
 	account, ok := contract.AccountOf(cfg.Service)
 	if !ok {
 		return nil, fmt.Errorf("connect to nats: unknown service %q", cfg.Service)
@@ -99,25 +129,6 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 		if err := deps.Registry.Register(c.metrics); err != nil {
 			return nil, fmt.Errorf("bus metrics of %s: %w", cfg.Service, err)
 		}
-	}
-	login, err := cfg.login()
-	if err != nil {
-		return nil, fmt.Errorf("connect to nats: %w", err)
-	}
-	nc, err := nats.Connect(cfg.URL, append(c.options(cfg), login...)...)
-	if err != nil {
-		return nil, fmt.Errorf("connect to nats: %w", err)
-	}
-	if nc.MaxPayload() < MaxPayload {
-		defer nc.Close()
-		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d",
-			nc.MaxPayload(), MaxPayload)
-	}
-	c.nc = nc
-	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.
-	if c.js, err = jetstream.New(nc, jetstream.WithPublishAsyncTimeout(2*c.timeout)); err != nil {
-		nc.Close()
-		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
 	return c, nil
 }
@@ -173,7 +184,9 @@ func (c *Conn) options(cfg Config) []nats.Option {
 func (c *Conn) Service() string { return c.service }
 
 // Ready returns nil while the connection is up.
-func (c *Conn) Ready() error {
+func (c *Conn) Ready() error { return c.link.ready() }
+
+func (c natsTransport) ready() error {
 	s := c.nc.Status()
 	if s == nats.CONNECTED {
 		return nil
@@ -210,6 +223,10 @@ func (c *Conn) Close() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	c.Drain(ctx)
+	c.link.close()
+}
+
+func (c natsTransport) close() {
 	_ = c.nc.FlushTimeout(time.Second)
 	c.nc.Close()
 }

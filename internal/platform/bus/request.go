@@ -31,7 +31,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
-	reply, err := c.request(ctx, m)
+	reply, err := c.link.request(ctx, m)
 	if err != nil {
 		return rep, callError(e.Subject(), err)
 	}
@@ -47,7 +47,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 
 // request gives each request of an untrusted service a random reply subject. The subjects of the NATS client can be
 // predicted from earlier replies, and another replica could have the reply to a request of its own sent there.
-func (c *Conn) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+func (c natsTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
 	if !c.account.Untrusted {
 		return c.nc.RequestMsgWithContext(ctx, m)
 	}

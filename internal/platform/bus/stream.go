@@ -55,7 +55,7 @@ type StreamMessage struct {
 func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
-	errs := c.publish(ctx, messages)
+	errs := c.link.store(ctx, messages)
 	var lost []int
 	for i, err := range errs {
 		if errors.Is(err, Unavailable) {
@@ -73,13 +73,13 @@ func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
 	for n, i := range lost {
 		again[n] = messages[i]
 	}
-	for n, err := range c.publish(ctx, again) {
+	for n, err := range c.link.store(ctx, again) {
 		errs[lost[n]] = err
 	}
 	return errs
 }
 
-func (c *Conn) publish(ctx context.Context, messages []StreamMessage) []error {
+func (c natsTransport) store(ctx context.Context, messages []StreamMessage) []error {
 	errs := make([]error, len(messages))
 	acks := make([]jetstream.PubAckFuture, len(messages))
 	for i := range messages {

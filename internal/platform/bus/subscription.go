@@ -35,12 +35,11 @@ type Subscription struct {
 	box     *actor.Mailbox[*inbound]
 	process func(context.Context, []*inbound)
 
-	ctx     context.Context //nolint:containedctx // of handlers; ends with that of Serve, or with that of Drain
-	abort   context.CancelFunc
-	sub     *nats.Subscription
-	left    chan struct{} // closed when NATS delivers no more
-	workers actor.Group
-	drain   sync.Once
+	ctx      context.Context //nolint:containedctx // of handlers; ends with that of Serve, or with that of Drain
+	abort    context.CancelFunc
+	interest interest
+	workers  actor.Group
+	drain    sync.Once
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
 }
@@ -54,7 +53,7 @@ func newSubscription(ctx context.Context, c *Conn, subject string, q Queue) (*Su
 	}
 	q.Workers = max(1, q.Workers)
 	s := &Subscription{
-		conn: c, subject: subject, queue: q, senders: contract.Senders(subject), left: make(chan struct{}),
+		conn: c, subject: subject, queue: q, senders: contract.Senders(subject),
 	}
 	box, err := actor.NewMailbox(actor.MailboxConfig[*inbound]{
 		Length:   q.Length,
@@ -78,22 +77,9 @@ func (s *Subscription) start(group string) error {
 		s.abort()
 		return err
 	}
-	sub, err := s.conn.nc.QueueSubscribe(s.subject, group, s.receive)
-	if err != nil {
+	var err error
+	if s.interest, err = s.conn.link.subscribe(s, group); err != nil {
 		s.abort()
-		return fmt.Errorf("serve %s: %w", s.subject, err)
-	}
-	s.sub = sub
-	sub.SetClosedHandler(func(string) { close(s.left) })
-	// receive is fast, so that few messages are pending in the client. The limits are for
-	// bursts.
-	err = sub.SetPendingLimits(s.queue.Length+1024, s.queue.Bytes+MaxPayload)
-	if err == nil {
-		err = s.conn.nc.FlushTimeout(s.conn.timeout)
-	}
-	if err != nil {
-		s.abort()
-		_ = sub.Unsubscribe()
 		return fmt.Errorf("serve %s: %w", s.subject, err)
 	}
 	s.conn.mu.Lock()
@@ -104,7 +90,7 @@ func (s *Subscription) start(group string) error {
 		s.workers.Spawn(func() { restarts.Supervise(s.ctx, s.subject, s.work) })
 	}
 	context.AfterFunc(s.ctx, func() {
-		_ = sub.Unsubscribe()
+		s.interest.end()
 		s.box.Close()
 	})
 	return nil
@@ -188,7 +174,7 @@ func (s *Subscription) Drain(ctx context.Context) {
 	stop := context.AfterFunc(ctx, s.abort)
 	defer stop()
 	s.drain.Do(func() {
-		s.leave(ctx)
+		s.interest.leave(ctx)
 		s.box.Close()
 	})
 	s.workers.Join()
@@ -196,25 +182,6 @@ func (s *Subscription) Drain(ctx context.Context) {
 	s.conn.mu.Lock()
 	delete(s.conn.subs, s)
 	s.conn.mu.Unlock()
-}
-
-// leave returns when NATS delivers no more. A client that reconnects during a drain subscribes again,
-// and then forgets the subscription: the server would send it requests for ever.
-func (s *Subscription) leave(ctx context.Context) {
-	nc := s.conn.nc
-	reconnects := nc.Stats().Reconnects
-	if !nc.IsConnected() || s.sub.Drain() != nil {
-		_ = s.sub.Unsubscribe()
-		return
-	}
-	select {
-	case <-s.left:
-	case <-ctx.Done():
-		_ = s.sub.Unsubscribe()
-	}
-	if nc.Stats().Reconnects != reconnects {
-		_ = nc.ForceReconnect() // fails only if it is closed
-	}
 }
 
 // fail sends an error reply, unless the message is a notification.
@@ -237,7 +204,7 @@ func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
 	if m.Subject == "" {
 		return
 	}
-	if err := s.conn.nc.PublishMsg(m); err != nil {
+	if err := s.conn.link.send(m); err != nil {
 		s.conn.log.Warn("sending a reply failed", telemetry.KeySubject, s.subject, telemetry.KeyErr, err)
 	}
 }

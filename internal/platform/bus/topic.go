@@ -26,7 +26,7 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 	}
 	// The inbox shows the sender; there are no replies.
 	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + ".hint", Data: out.Body}
-	if err := c.nc.PublishMsg(msg); err != nil {
+	if err := c.link.send(msg); err != nil {
 		return fmt.Errorf("publish %s: %w", t.Subject(), err)
 	}
 	return nil

@@ -1,0 +1,124 @@
+package bus
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"sync"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// Memory is a bus without NATS, for the simulation: sockets are outside of the virtual time of
+// testing/synctest (ADR 0042). It has requests and notifications for one replica of each service, and
+// no wildcards. It has no streams: its connections must not consume or follow one.
+type Memory struct {
+	published func(contract.Outgoing)
+
+	mu      sync.Mutex
+	subs    map[string][]*Subscription // a slice is replaced, never changed
+	replies map[string]chan *nats.Msg
+	serial  uint64
+}
+
+// NewMemory returns a bus that calls published with each message for a stream.
+func NewMemory(published func(contract.Outgoing)) *Memory {
+	return &Memory{
+		published: published, subs: make(map[string][]*Subscription), replies: make(map[string]chan *nats.Msg),
+	}
+}
+
+// Connect returns the connection of a service.
+func (b *Memory) Connect(service string, deps Deps) (*Conn, error) {
+	c, err := newConn(Config{Service: service}, deps)
+	if err != nil {
+		return nil, err
+	}
+	c.link = memoryTransport{b, c}
+	return c, nil
+}
+
+// memoryTransport implements transport.
+type memoryTransport struct {
+	*Memory
+	conn *Conn
+}
+
+func (t memoryTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	reply := make(chan *nats.Msg, 1)
+	t.mu.Lock()
+	t.serial++
+	m.Reply = contract.InboxOf(t.conn.service) + "." + strconv.FormatUint(t.serial, 10)
+	t.replies[m.Reply] = reply
+	subs := t.subs[m.Subject]
+	t.mu.Unlock()
+	defer func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		delete(t.replies, m.Reply)
+	}()
+	if len(subs) == 0 {
+		return nil, nats.ErrNoResponders
+	}
+	subs[0].receive(m)
+	select {
+	case r := <-reply:
+		return r, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (t memoryTransport) send(m *nats.Msg) error {
+	t.mu.Lock()
+	reply, subs := t.replies[m.Subject], t.subs[m.Subject]
+	delete(t.replies, m.Subject)
+	t.mu.Unlock()
+	if reply != nil {
+		reply <- m
+	}
+	for _, s := range subs {
+		s.receive(m)
+	}
+	return nil
+}
+
+func (t memoryTransport) store(_ context.Context, messages []StreamMessage) []error {
+	errs := make([]error, len(messages))
+	for i := range messages {
+		if errs[i] = t.conn.account.Publishes(messages[i].Subject); errs[i] == nil {
+			t.published(messages[i].Outgoing)
+		}
+	}
+	return errs
+}
+
+func (t memoryTransport) subscribe(s *Subscription, _ string) (interest, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.subs[s.subject] = append(slices.Clip(t.subs[s.subject]), s)
+	return memoryInterest{t.Memory, s}, nil
+}
+
+func (memoryTransport) ready() error { return nil }
+
+func (memoryTransport) close() {}
+
+type memoryInterest struct {
+	*Memory
+	sub *Subscription
+}
+
+func (i memoryInterest) leave(context.Context) { i.end() }
+
+func (i memoryInterest) end() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.subs[i.sub.subject] = slices.DeleteFunc(slices.Clone(i.subs[i.sub.subject]),
+		func(s *Subscription) bool { return s == i.sub })
+}
