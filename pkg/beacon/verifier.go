@@ -7,7 +7,7 @@ import (
 )
 
 // Keys implements Verifier with real signatures.
-type Keys struct{ Signatures signing.Verifier }
+type Keys struct{ Signatures signing.Signatures }
 
 // VerifyVRF implements Verifier.
 func (k Keys) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {

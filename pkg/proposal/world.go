@@ -13,7 +13,7 @@ type Params struct {
 	EffectiveGenesis wire.LayerID
 	GoldenATX        wire.ATXID
 	MinWeights       []EpochWeight
-	Verifier         signing.Verifier
+	Verifier         signing.Signatures
 }
 
 // ATX has the values of an ATX in its target epoch, from the ATX cache.

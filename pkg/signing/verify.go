@@ -10,6 +10,11 @@ import (
 // heap allocation. All consensus messages except the beacon's fit.
 const inlineBody = 128
 
+// Signatures is a Verifier, or a cache in front of one.
+type Signatures interface {
+	Verify(domain Domain, key wire.NodeID, body []byte, sig wire.EdSignature) bool
+}
+
 // Verifier verifies signatures of one network. The zero Verifier has an empty prefix.
 type Verifier struct {
 	prefix string

@@ -108,6 +108,18 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if err := errors.Join(problems...); err != nil {
 		return nil, fmt.Errorf("consensus: %w", err)
 	}
+	s := newService(cfg, deps)
+	if !cfg.Live {
+		return s, nil
+	}
+	s.candidate = newCandidate(s)
+	if err := s.candidate.nominate(); err != nil {
+		return nil, fmt.Errorf("consensus: %w", err)
+	}
+	return s, nil
+}
+
+func newService(cfg Config, deps Deps) *Service {
 	if deps.Registry == nil {
 		deps.Registry = prometheus.NewRegistry()
 	}
@@ -115,14 +127,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		cfg: cfg.withDefaults(), deps: deps, costs: engine.NewCosts(deps.Registry), rows: make(chan struct{}, 1),
 	}
 	deps.Registry.MustRegister(newCollector(s))
-	if !cfg.Live {
-		return s, nil
-	}
-	var err error
-	if s.candidate, err = newCandidate(s); err != nil {
-		return nil, fmt.Errorf("consensus: %w", err)
-	}
-	return s, nil
+	return s
 }
 
 func (c Config) withDefaults() Config {
@@ -188,7 +193,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 // runFollower serves what syncing needs, and takes no part in the network.
 func (s *Service) runFollower(ctx context.Context) error {
-	e, err := s.open(ctx, engine.Deps{})
+	e, err := s.open(ctx, engine.Deps{DB: db.Postgres(s.deps.DB, nil, nil)})
 	if err != nil {
 		return err
 	}
@@ -208,7 +213,7 @@ func (s *Service) runFollower(ctx context.Context) error {
 // open rebuilds the state from the database.
 func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, error) {
 	began := time.Now()
-	deps.DB, deps.Bus, deps.Log, deps.Now = s.deps.DB, s.deps.Bus, s.deps.Log, s.deps.Now
+	deps.Bus, deps.Log, deps.Now = s.deps.Bus, s.deps.Log, s.deps.Now
 	deps.Seed, deps.Costs, deps.Timer = hashSeed(), s.costs, s.deps.Timer
 	e, err := engine.Open(ctx, s.cfg.Network, deps)
 	if err != nil {

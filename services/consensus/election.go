@@ -2,13 +2,19 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
+	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/blocks"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
+	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 	"github.com/smeshery/smeshery/services/consensus/internal/proposing"
 )
@@ -33,22 +39,27 @@ type metrics struct {
 	blocks    *blocks.Metrics
 }
 
-func newCandidate(s *Service) (*candidate, error) {
-	l := &candidate{Service: s, metrics: metrics{
+func newCandidate(s *Service) *candidate {
+	return &candidate{Service: s, metrics: metrics{
 		duties: newDuties(s.deps.Registry),
 		beacon: beacons.NewMetrics(s.deps.Registry), proposals: proposing.NewMetrics(s.deps.Registry),
 		hare: hare.NewMetrics(s.deps.Registry), blocks: blocks.NewMetrics(s.deps.Registry),
 	}}
+}
+
+// nominate makes the lease and the relay of the outbox, which are in Postgres.
+func (l *candidate) nominate() error {
+	s := l.Service
 	cfg := lease.Config{
 		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
 	}
 	holder, err := lease.New(s.deps.DB, cfg, s.deps.Log)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	l.election = lease.NewElection(holder, leaseName)
 	l.relay, err = outbox.New(s.deps.DB, s.deps.Bus, s.cfg.Outbox, s.deps.Log, s.deps.Registry)
-	return l, err
+	return err
 }
 
 // runElection leads in each term of this process, until ctx ends.
@@ -57,10 +68,37 @@ func (l *candidate) runElection(ctx context.Context) error {
 		return err
 	}
 	return l.election.Run(ctx, func(ctx context.Context, term lease.Leadership) error {
-		err := l.lead(ctx, term)
+		err := l.leadAndRelay(ctx, term)
 		if fatal(err) {
 			return lease.Permanent(err)
 		}
 		return err
 	})
+}
+
+// leadAndRelay leads for a term of the lease, and relays the outbox until the last request is answered.
+func (l *candidate) leadAndRelay(ctx context.Context, term lease.Leadership) error {
+	background, work, ctx := actor.NewBackground(ctx)
+	defer background.Stop()
+	background.Go(func() error { return l.relay.Run(work) })
+	err := l.lead(ctx, Term{
+		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.Notify),
+		Trusted: term.Trusted, Serving: func(*engine.Engine) { term.Serving() },
+	})
+	background.Stop()
+	err = errors.Join(err, background.Wait())
+	flush, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	defer cancel()
+	if _, e := l.relay.Flush(flush); e != nil {
+		l.deps.Log.Warn("flushing outbox failed; the next leader publishes the rest", telemetry.KeyErr, e)
+	}
+	return err
+}
+
+// Lead does all that the leader of a live service does, for one term that needs no election, until ctx
+// ends. Deps.DB is not used. It is for package consensustest, whose tables are in memory.
+func Lead(ctx context.Context, cfg Config, deps Deps, term Term) error {
+	s := newService(cfg, deps)
+	s.candidate = newCandidate(s)
+	return s.candidate.lead(ctx, term)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/blocks"
 	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 	"github.com/smeshery/smeshery/services/consensus/internal/proposing"
@@ -31,10 +32,23 @@ func fatal(err error) bool {
 	return errors.Is(err, engine.ErrForeignNetwork) || errors.Is(err, engine.ErrRestored)
 }
 
+// Term is what a leader has for one term.
+type Term struct {
+	Number lease.Term
+	// Tables refuse transactions once the term is over.
+	Tables db.Tables
+	// Trusted reports whether no other process can be the leader.
+	Trusted func() bool
+	// Serving is called when the leader has recovered.
+	Serving func(*engine.Engine)
+	// Verifier is optional.
+	Verifier engine.Verifier
+}
+
 // leadership is everything that runs during one term of this process as the leader.
 type leadership struct {
 	*candidate
-	term     lease.Leadership
+	term     Term
 	clock    clock.Clock
 	calendar layerclock.Clock
 
@@ -64,8 +78,8 @@ type leadership struct {
 	missing chan []wire.BlockID
 }
 
-func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leadership, error) {
-	e, err := l.open(ctx, engine.Deps{Standalone: l.cfg.Standalone, Fence: term.Fence, Notify: l.relay.Notify})
+func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error) {
+	e, err := l.open(ctx, engine.Deps{DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier})
 	if err != nil {
 		return nil, err
 	}
@@ -73,19 +87,19 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 		candidate: l, term: term, engine: e, beacons: e.Beacons(),
 		clock:    clock.Clock{Now: l.deps.Now, Timer: l.deps.Timer},
 		calendar: l.cfg.Network.Clock(),
-		signer:   signer.New(l.deps.DB, l.deps.Bus, l.deps.Log),
+		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
 		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
 		joined:   make(chan struct{}, 1),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.notify}
 	t.witness = witness.New(l.cfg.Network,
-		witness.Deps{DB: l.deps.DB, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
+		witness.Deps{DB: term.Tables, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
 	current := t.calendar.LayerAt(t.clock.Now())
 	t.hareLayer = current
 	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, current)
 	t.worker = blocks.New(l.cfg.Network, blocks.Deps{
-		DB: l.deps.DB, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
+		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.lacks, Metrics: l.metrics.blocks,
 	})
 	t.driver, err = hare.New(l.cfg.Network, hare.Deps{
@@ -101,8 +115,8 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 		return nil, err
 	}
 	t.builder = proposing.New(l.cfg.Network, proposing.Deps{
-		DB: l.deps.DB, Node: e, Signer: t.signer, Log: l.deps.Log, Metrics: l.metrics.proposals, Now: t.clock.Now,
-		Notify: l.relay.Notify, Standalone: l.cfg.Standalone,
+		DB: term.Tables, Node: e, Signer: t.signer, Log: l.deps.Log, Metrics: l.metrics.proposals, Now: t.clock.Now,
+		Standalone: l.cfg.Standalone,
 		Accept: func(ctx context.Context, raw []byte) (validation.Result, error) {
 			return e.GossipedProposal(ctx, t.proposals, contract.PeerMessage{Body: raw})
 		},
@@ -117,7 +131,7 @@ func (l *candidate) assemble(ctx context.Context, term lease.Leadership) (*leade
 
 // lead recovers, and does all duties until ctx ends. Requests that were received are
 // answered before it returns.
-func (l *candidate) lead(ctx context.Context, term lease.Leadership) error {
+func (l *candidate) lead(ctx context.Context, term Term) error {
 	t, err := l.assemble(ctx, term)
 	if err != nil {
 		return err
@@ -126,7 +140,6 @@ func (l *candidate) lead(ctx context.Context, term lease.Leadership) error {
 	background, work, ctx := actor.NewBackground(ctx)
 	defer background.Stop()
 	background.Go(func() error { return t.engine.Run(work) })
-	background.Go(func() error { return l.relay.Run(work) })
 	background.Go(func() error { return l.follow(work, t.engine) })
 	subs, err := t.subscribe(work)
 	if err == nil {
@@ -137,13 +150,7 @@ func (l *candidate) lead(ctx context.Context, term lease.Leadership) error {
 	l.Service.engine.Store(nil)
 	bus.DrainAll(subs, l.cfg.Drain)
 	background.Stop()
-	err = errors.Join(err, background.Wait())
-	flush, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
-	defer cancel()
-	if _, e := l.relay.Flush(flush); e != nil {
-		l.deps.Log.Warn("flushing outbox failed; the next leader publishes the rest", telemetry.KeyErr, e)
-	}
-	return err
+	return errors.Join(err, background.Wait())
 }
 
 // gossipPatience is for how long a new leader waits for gossip's status before it begins.
@@ -173,16 +180,16 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Spawn(func() { t.pruning(ctx) })
 	duties.Spawn(func() { t.witness.Run(ctx) })
 	t.candidate.Service.engine.Store(t.engine)
-	t.term.Serving()
+	t.term.Serving(t.engine)
 	t.leadership.Store(t)
-	t.deps.Log.Info("leadership started", telemetry.KeyTerm, t.term.Term, "identities", len(t.signer.Identities()))
+	t.deps.Log.Info("leadership started", telemetry.KeyTerm, t.term.Number, "identities", len(t.signer.Identities()))
 	<-ctx.Done()
 	return duties.Wait()
 }
 
 func (t *leadership) updater() *bootstrap.Updater {
 	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
-		DB: t.deps.DB, Write: t.engine.Write, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
+		DB: t.term.Tables, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
 		Fetch: func(ctx context.Context, ids []wire.ATXID) error {
 			r := contract.FetchRequest{Hashes: make([]wire.Hash32, len(ids))}
 			for i, id := range ids {

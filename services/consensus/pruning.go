@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // PruneConfig configures the deletion of certificates and active sets that no node needs any more
@@ -32,11 +31,11 @@ func (t *leadership) pruning(ctx context.Context) {
 // prune needs no fence: the next leader would delete the same rows.
 func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	oldest := current - min(current, wire.LayerID(t.cfg.Network.Tortoise.Hdist))
-	if err := db.PruneCertificates(ctx, t.deps.DB, oldest); err != nil {
+	if err := t.term.Tables.PruneCertificates(ctx, oldest); err != nil {
 		return err
 	}
 	if epoch := t.cfg.Network.Epoch(current); epoch > t.cfg.Prune.ActiveSetsFrom {
-		return db.PruneEpochs(ctx, t.deps.DB, epoch-1)
+		return t.term.Tables.PruneEpochs(ctx, epoch-1)
 	}
 	return nil
 }

@@ -27,6 +27,6 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string) 
 	if _, err := tx.Exec(ctx, "DELETE FROM outbox WHERE sent_at IS NULL"); err != nil {
 		return fmt.Errorf("delete unpublished proposals of the old history: %w", err)
 	}
-	_, err = db.Claim(ctx, tx, db.History{Genesis: n.Genesis.ID(), Restored: n.Restored})
+	_, err = db.On(tx).Claim(ctx, db.History{Genesis: n.Genesis.ID(), Restored: n.Restored})
 	return err
 }

@@ -10,12 +10,13 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/signer"
 )
 
 func TestSigner_FollowsAMovedIdentity(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
-	s := signer.New(n.rows, n.connect(contract.ConsensusService), slog.New(slog.DiscardHandler))
+	s := signer.New(db.Postgres(n.rows, nil, nil), n.connect(contract.ConsensusService), slog.New(slog.DiscardHandler))
 	move := func() wire.NodeID {
 		n.exec("UPDATE activation.lease SET holder = 'gone/1'")
 		require.NoError(t, s.Refresh(t.Context()))

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -30,7 +29,7 @@ func (w *Worker) release(layer wire.LayerID) {
 // wait here. It stops at the first error.
 func (w *Worker) executeWaiting(ctx context.Context) error {
 	for len(w.waiting) > 0 {
-		last, ok, err := state.LastApplied(ctx, w.deps.DB)
+		last, ok, err := w.deps.DB.LastApplied(ctx)
 		if err != nil {
 			return err
 		}

@@ -10,20 +10,19 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mempool"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
 // Deps are the dependencies of a worker.
 type Deps struct {
-	DB         *store.DB
+	DB         db.Tables
 	Bus        *bus.Conn
 	Engine     *engine.Engine
 	Keys       hare.Keys
@@ -269,7 +268,7 @@ func (w *Worker) transactions(
 	if len(ids) == 0 {
 		return known, nil
 	}
-	rows, err := state.TransactionsByID(ctx, w.deps.DB, ids)
+	rows, err := w.deps.DB.TransactionsByID(ctx, ids)
 	if err != nil {
 		return nil, err
 	}

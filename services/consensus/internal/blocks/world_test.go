@@ -233,17 +233,18 @@ func (w *world) start() {
 	w.db = storetest.Open(w.t, w.url, "consensus")
 	conn := w.connect(contract.ConsensusService)
 	log, now := slog.New(slog.DiscardHandler), func() time.Time { return time.Unix(0, w.now.Load()) }
+	tables := db.Postgres(w.db, nil, func() {})
 	var err error
 	w.engine, err = engine.Open(w.t.Context(), w.params, engine.Deps{
-		DB: w.db, Bus: conn, Log: log, Now: now, Costs: engine.NewCosts(prometheus.NewRegistry()), Notify: func() {},
+		DB: tables, Bus: conn, Log: log, Now: now, Costs: engine.NewCosts(prometheus.NewRegistry()),
 	})
 	require.NoError(w.t, err)
-	w.keys = signer.New(w.db, conn, log)
+	w.keys = signer.New(tables, conn, log)
 	require.NoError(w.t, w.keys.Refresh(w.t.Context()))
 	w.proposals, w.hareLayers = hare.NewProposals(w.params.Tortoise.Zdist, w.genesis), new(hare.Layers)
 	w.worker = blocks.New(w.params, blocks.Deps{
-		DB: w.db, Bus: conn, Engine: w.engine, Keys: w.keys, Proposals: w.proposals, HareLayers: w.hareLayers, Log: log,
-		Listening: w.listening.Load,
+		DB: tables, Bus: conn, Engine: w.engine, Keys: w.keys, Proposals: w.proposals, HareLayers: w.hareLayers,
+		Log: log, Listening: w.listening.Load,
 		Missing: func(blocks []wire.BlockID) {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -299,7 +300,7 @@ func (w *world) hash(layer wire.LayerID) wire.Hash32 {
 func (w *world) certified(layer wire.LayerID) (block wire.BlockID, c *wire.Certificate) {
 	w.t.Helper()
 	require.Eventually(w.t, func() bool {
-		rows, err := db.Certificates(w.t.Context(), w.db, layer)
+		rows, err := db.Postgres(w.db, nil, nil).Certificates(w.t.Context(), layer)
 		require.NoError(w.t, err)
 		for _, r := range rows {
 			if r.Valid && r.Certificate != nil {

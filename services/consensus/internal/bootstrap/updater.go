@@ -10,10 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/platform/clock"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -32,9 +29,7 @@ type Config struct {
 
 // Deps are the dependencies. All are required.
 type Deps struct {
-	DB store.Querier
-	// Write runs a transaction of the leader.
-	Write func(ctx context.Context, f func(tx pgx.Tx) error) error
+	DB db.Tables
 	// SetBeacon replaces the beacon of an epoch.
 	SetBeacon func(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon) error
 	// Fetch gets ATXs from peers, unless they are stored.
@@ -102,7 +97,7 @@ func (u *Updater) Poll(ctx context.Context) error {
 	if len(epochs) == 0 {
 		return nil
 	}
-	stored, err := db.Documents(ctx, u.deps.DB, epochs[0])
+	stored, err := u.deps.DB.Documents(ctx, epochs[0])
 	if err != nil {
 		return err
 	}
@@ -117,7 +112,7 @@ func (u *Updater) Poll(ctx context.Context) error {
 		}
 	}
 	u.fetch(ctx)
-	return u.deps.Write(ctx, func(tx pgx.Tx) error { return db.DeleteDocuments(ctx, tx, epochs[0]) })
+	return u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, epochs[0]) })
 }
 
 // update downloads the documents about an epoch: the one with both parts, or the two others.
@@ -172,19 +167,19 @@ func (u *Updater) apply(ctx context.Context, name string, raw []byte) error {
 	if len(set.Set) > 0 {
 		d.ActiveSet = new(set.Hash())
 	}
-	err = u.deps.Write(ctx, func(tx pgx.Tx) error {
+	err = u.deps.DB.Write(ctx, func(tx db.Queries) error {
 		if d.ActiveSet != nil { // peers request it by its hash
 			blob, err := codec.Encode(&set)
 			if err != nil {
 				return err
 			}
-			if err := db.InsertActiveSets(ctx, tx, []db.ActiveSet{
+			if err := tx.InsertActiveSets(ctx, []db.ActiveSet{
 				{ID: *d.ActiveSet, Epoch: set.Epoch, Blob: blob},
 			}); err != nil {
 				return err
 			}
 		}
-		return db.InsertDocument(ctx, tx, d)
+		return tx.InsertDocument(ctx, d)
 	})
 	if err != nil {
 		return err
@@ -215,7 +210,7 @@ func (u *Updater) use(ctx context.Context, d *db.Document) error {
 // fetch gets the ATXs of active sets. What fails is repeated at the next poll.
 func (u *Updater) fetch(ctx context.Context) {
 	for epoch := range u.missing {
-		set, err := db.BootstrapSet(ctx, u.deps.DB, epoch)
+		set, err := u.deps.DB.BootstrapSet(ctx, epoch)
 		if err == nil {
 			err = u.deps.Fetch(ctx, set)
 		}

@@ -13,11 +13,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
@@ -30,7 +28,7 @@ type world struct {
 	documents map[string]string
 	requests  []string
 	server    *httptest.Server
-	db        *store.DB
+	db        db.Tables
 	clock     *clocktest.Manual
 	params    network.Params
 	beacons   map[wire.EpochID]wire.Beacon
@@ -41,7 +39,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	w := &world{
 		documents: make(map[string]string), beacons: make(map[wire.EpochID]wire.Beacon),
-		params: network.Fastnet(), db: storetest.DB(t, db.Schema()),
+		params: network.Fastnet(), db: db.Postgres(storetest.DB(t, db.Schema()), nil, nil),
 	}
 	w.clock = clocktest.At(w.params.Clock().Start(w.params.FirstLayer(1)))
 	w.server = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
@@ -59,7 +57,7 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) updater() *Updater {
 	return New(Config{URL: w.server.URL}, w.params, Deps{
-		DB: w.db, Write: func(ctx context.Context, f func(pgx.Tx) error) error { return store.InTx(ctx, w.db, f) },
+		DB: w.db,
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
 			w.beacons[epoch] = b
 			return nil
@@ -87,11 +85,11 @@ func TestUpdater_AppliesDocuments(t *testing.T) {
 	require.Equal(t, map[wire.EpochID]wire.Beacon{2: {1, 2, 3, 4}}, w.beacons)
 	set := []wire.ATXID{{31: 0x0a}, {31: 0xff}}
 	require.Equal(t, set, w.fetched)
-	stored, err := db.BootstrapSet(t.Context(), w.db, 2)
+	stored, err := w.db.BootstrapSet(t.Context(), 2)
 	require.NoError(t, err)
 	require.Equal(t, set, stored)
 	active := wire.EpochActiveSet{Epoch: 2, Set: set}
-	served, err := db.ReadActiveSet(t.Context(), w.db, active.Hash())
+	served, err := w.db.ActiveSet(t.Context(), active.Hash())
 	require.NoError(t, err)
 	require.Equal(t, &active, served)
 
@@ -114,7 +112,7 @@ func TestUpdater_Restarts(t *testing.T) {
 	w.server.Close()
 	require.Error(t, w.updater().Poll(t.Context()))
 	require.Equal(t, []wire.EpochID{2}, slices.Collect(maps.Keys(w.beacons)))
-	set, err := db.BootstrapSet(t.Context(), w.db, 2)
+	set, err := w.db.BootstrapSet(t.Context(), 2)
 	require.NoError(t, err)
 	require.Nil(t, set)
 }
@@ -126,7 +124,7 @@ func TestUpdater_DeletesOldEpochs(t *testing.T) {
 	require.NoError(t, u.Poll(t.Context()))
 	w.clock.Set(w.params.Clock().Start(w.params.FirstLayer(4)))
 	require.NoError(t, u.Poll(t.Context()))
-	left, err := db.Documents(t.Context(), w.db, 0)
+	left, err := w.db.Documents(t.Context(), 0)
 	require.NoError(t, err)
 	require.Empty(t, left)
 }

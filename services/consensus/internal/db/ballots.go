@@ -26,7 +26,7 @@ type Ballot struct {
 }
 
 // InsertBallots stores ballots; known ones do not change.
-func InsertBallots(ctx context.Context, q store.Execer, rows []Ballot) error {
+func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
 	return exec(ctx, q, "store ballots", insertBallotsSQL,
 		store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
 		store.Column(rows, func(r *Ballot) []byte { return r.Hash[:] }),
@@ -40,7 +40,7 @@ func InsertBallots(ctx context.Context, q store.Execer, rows []Ballot) error {
 
 // BallotsOfSlots reads the stored ballots with a layer and an identity of the given ones,
 // to find equivocations. Blobs are left out.
-func BallotsOfSlots(ctx context.Context, q store.Querier, rows []Ballot) ([]Ballot, error) {
+func (q queries) BallotsOfSlots(ctx context.Context, rows []Ballot) ([]Ballot, error) {
 	return signedBallots(ctx, q, ballotsOfSlotsSQL,
 		store.Column(rows, func(r *Ballot) int64 { return int64(r.Layer) }),
 		store.Column(rows, func(r *Ballot) []byte { return r.Node[:] }))
@@ -48,7 +48,7 @@ func BallotsOfSlots(ctx context.Context, q store.Querier, rows []Ballot) ([]Ball
 
 // Equivocations reads the ballots of identities that have several in a layer, from a
 // layer on, ordered by layer and identity.
-func Equivocations(ctx context.Context, q store.Querier, from wire.LayerID) ([]Ballot, error) {
+func (q queries) Equivocations(ctx context.Context, from wire.LayerID) ([]Ballot, error) {
 	return signedBallots(ctx, q, equivocationsSQL, int64(from))
 }
 
@@ -75,19 +75,19 @@ func signedBallots(ctx context.Context, q store.Querier, sql string, args ...any
 }
 
 // BallotsIn reads the ballots of a layer, ascending by id.
-func BallotsIn(ctx context.Context, q store.Querier, layer wire.LayerID) ([]*wire.Ballot, error) {
+func (q queries) BallotsIn(ctx context.Context, layer wire.LayerID) ([]*wire.Ballot, error) {
 	return ballots(ctx, q, ballotsInLayerSQL, int64(layer))
 }
 
 // FirstBallots reads every identity's lowest-layer ballot of a range of layers.
-func FirstBallots(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]*wire.Ballot, error) {
+func (q queries) FirstBallots(ctx context.Context, from, to wire.LayerID) ([]*wire.Ballot, error) {
 	return ballots(ctx, q, firstBallotsSQL, int64(from), int64(to))
 }
 
 // ReferenceBallot reads an ATX's earliest ballot with epoch data in a range of
 // layers; nil if there is none.
-func ReferenceBallot(
-	ctx context.Context, q store.Querier, atx wire.ATXID, from, to wire.LayerID,
+func (q queries) ReferenceBallot(
+	ctx context.Context, atx wire.ATXID, from, to wire.LayerID,
 ) (*wire.Ballot, error) {
 	found, err := ballots(ctx, q, referenceBallotSQL, atx[:], int64(from), int64(to))
 	if err != nil || len(found) == 0 {
@@ -116,13 +116,13 @@ func ballots(ctx context.Context, q store.Querier, sql string, args ...any) ([]*
 }
 
 // LastBallotLayer is the highest layer with a ballot, or 0.
-func LastBallotLayer(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+func (q queries) LastBallotLayer(ctx context.Context) (wire.LayerID, error) {
 	n, err := one[int64](ctx, q, maxBallotLayerSQL)
 	return wire.LayerID(n), err
 }
 
 // LastOutputLayer is the highest layer with an output of hare or a certificate, or 0.
-func LastOutputLayer(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+func (q queries) LastOutputLayer(ctx context.Context) (wire.LayerID, error) {
 	n, err := one[int64](ctx, q, maxOutputLayerSQL)
 	return wire.LayerID(n), err
 }
@@ -135,7 +135,7 @@ type ActiveSet struct {
 }
 
 // InsertActiveSets stores active sets; known ones do not change.
-func InsertActiveSets(ctx context.Context, q store.Execer, rows []ActiveSet) error {
+func (q queries) InsertActiveSets(ctx context.Context, rows []ActiveSet) error {
 	_, err := q.Exec(ctx, insertActiveSetsSQL,
 		store.Column(rows, func(r *ActiveSet) []byte { return r.ID[:] }),
 		store.Column(rows, func(r *ActiveSet) int64 { return int64(r.Epoch) }),
@@ -146,8 +146,8 @@ func InsertActiveSets(ctx context.Context, q store.Execer, rows []ActiveSet) err
 	return nil
 }
 
-// ReadActiveSet reads a set by its hash; nil if it is not stored.
-func ReadActiveSet(ctx context.Context, q store.Querier, hash wire.Hash32) (*wire.EpochActiveSet, error) {
+// ActiveSet reads a set by its hash; nil if it is not stored.
+func (q queries) ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
 	blob, err := one[[]byte](ctx, q, activeSetSQL, hash[:])
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
@@ -164,7 +164,7 @@ func ReadActiveSet(ctx context.Context, q store.Querier, hash wire.Hash32) (*wir
 
 // FirstAppliedBlock reads the block of the lowest non-empty layer that the state
 // applied in a range of layers; nil if there is none.
-func FirstAppliedBlock(ctx context.Context, q store.Querier, from, to wire.LayerID) (*wire.Block, error) {
+func (q queries) FirstAppliedBlock(ctx context.Context, from, to wire.LayerID) (*wire.Block, error) {
 	blob, err := one[[]byte](ctx, q, firstAppliedBlockSQL, int64(from), int64(to))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
@@ -193,7 +193,7 @@ type SignedBallot struct {
 }
 
 // SignedBallots reads the ballot with the highest layer of each ATX that has one.
-func SignedBallots(ctx context.Context, q store.Querier, atxs []wire.ATXID) ([]SignedBallot, error) {
+func (q queries) SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]SignedBallot, error) {
 	return store.Collect(ctx, q, "last ballots", func(b *SignedBallot) []any {
 		return []any{
 			store.Fixed(b.Node[:]), &b.Meta.Layer, store.Fixed(b.Meta.MsgHash[:]), store.Fixed(b.Signature[:]),

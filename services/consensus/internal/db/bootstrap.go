@@ -7,7 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -24,7 +23,7 @@ type Document struct {
 }
 
 // InsertDocument stores a document; a known one does not change.
-func InsertDocument(ctx context.Context, q store.Execer, d *Document) error {
+func (q queries) InsertDocument(ctx context.Context, d *Document) error {
 	var set []byte
 	if d.ActiveSet != nil {
 		set = d.ActiveSet[:]
@@ -33,12 +32,12 @@ func InsertDocument(ctx context.Context, q store.Execer, d *Document) error {
 }
 
 // DeleteDocuments deletes the documents about epochs before one.
-func DeleteDocuments(ctx context.Context, q store.Execer, epoch wire.EpochID) error {
+func (q queries) DeleteDocuments(ctx context.Context, epoch wire.EpochID) error {
 	return exec(ctx, q, "delete bootstrap documents", deleteDocumentsSQL, int64(epoch))
 }
 
 // Documents reads the documents about an epoch and later ones, in ascending order.
-func Documents(ctx context.Context, q store.Querier, from wire.EpochID) ([]Document, error) {
+func (q queries) Documents(ctx context.Context, from wire.EpochID) ([]Document, error) {
 	rows, err := q.Query(ctx, documentsSQL, int64(from))
 	if err != nil {
 		return nil, fmt.Errorf("read bootstrap documents: %w", err)
@@ -57,7 +56,7 @@ func Documents(ctx context.Context, q store.Querier, from wire.EpochID) ([]Docum
 }
 
 // BootstrapSet reads the active set that a document has for an epoch; nil if there is none.
-func BootstrapSet(ctx context.Context, q store.Querier, epoch wire.EpochID) ([]wire.ATXID, error) {
+func (q queries) BootstrapSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
 	blob, err := one[[]byte](ctx, q, bootstrapSetSQL, int64(epoch))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil

@@ -1,2 +1,3 @@
-// Package db has consensus's tables: migrations and the queries that write them.
+// Package db has consensus's tables: migrations, and all queries of the service behind the interface
+// Tables.
 package db

@@ -6,24 +6,23 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // InsertExecuting records that a layer is about to be executed before its block exists.
-func InsertExecuting(ctx context.Context, q store.Execer, layer wire.LayerID) error {
+func (q queries) InsertExecuting(ctx context.Context, layer wire.LayerID) error {
 	return exec(ctx, q, "record execution", insertExecutingSQL, int64(layer))
 }
 
 // DeleteExecuting deletes the records of layers up to one: their outputs are stored, or
 // they are not executed.
-func DeleteExecuting(ctx context.Context, q store.Execer, layer wire.LayerID) error {
+func (q queries) DeleteExecuting(ctx context.Context, layer wire.LayerID) error {
 	return exec(ctx, q, "delete execution", deleteExecutingSQL, int64(layer))
 }
 
 // Executing reads the layers whose execution started and whose output is not stored, in
 // ascending order.
-func Executing(ctx context.Context, q store.Querier) ([]wire.LayerID, error) {
+func (q queries) Executing(ctx context.Context) ([]wire.LayerID, error) {
 	rows, err := q.Query(ctx, executingSQL)
 	if err != nil {
 		return nil, fmt.Errorf("read executions: %w", err)

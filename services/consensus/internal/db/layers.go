@@ -23,7 +23,7 @@ type Layer struct {
 }
 
 // LayersFrom reads the rows of layers from one on, in ascending order.
-func LayersFrom(ctx context.Context, q store.Querier, from wire.LayerID) ([]Layer, error) {
+func (q queries) LayersFrom(ctx context.Context, from wire.LayerID) ([]Layer, error) {
 	rows, err := q.Query(ctx, layersFromSQL, int64(from))
 	if err != nil {
 		return nil, fmt.Errorf("read layers: %w", err)
@@ -48,24 +48,24 @@ func LayersFrom(ctx context.Context, q store.Querier, from wire.LayerID) ([]Laye
 }
 
 // SetCoin stores a layer's weak coin; the first one stays.
-func SetCoin(ctx context.Context, q store.Execer, layer wire.LayerID, coin bool) error {
+func (q queries) SetCoin(ctx context.Context, layer wire.LayerID, coin bool) error {
 	return exec(ctx, q, "store weak coin", setCoinSQL, int64(layer), coin)
 }
 
 // SetProcessed marks the layers from first to last as processed.
-func SetProcessed(ctx context.Context, q store.Execer, first, last wire.LayerID) error {
+func (q queries) SetProcessed(ctx context.Context, first, last wire.LayerID) error {
 	return exec(ctx, q, "mark layers processed", setProcessedSQL, int64(first), int64(last))
 }
 
 // SetHashes stores the aggregated hashes with which the state applied layers.
-func SetHashes(ctx context.Context, q store.Execer, steps ...mesh.Step) error {
+func (q queries) SetHashes(ctx context.Context, steps ...mesh.Step) error {
 	return exec(ctx, q, "store aggregated hashes", setHashesSQL,
 		store.Column(steps, func(s *mesh.Step) int64 { return int64(s.Layer) }),
 		store.Column(steps, func(s *mesh.Step) []byte { return s.Opinion[:] }))
 }
 
 // LastFollowed is the highest layer that the state applied; 0 if there is none.
-func LastFollowed(ctx context.Context, q store.Querier) (wire.LayerID, error) {
+func (q queries) LastFollowed(ctx context.Context) (wire.LayerID, error) {
 	var layer *int64
 	if err := q.QueryRow(ctx, lastFollowedSQL).Scan(&layer); err != nil {
 		return 0, fmt.Errorf("read last followed layer: %w", err)
@@ -77,7 +77,7 @@ func LastFollowed(ctx context.Context, q store.Querier) (wire.LayerID, error) {
 }
 
 // ClearHashes deletes the aggregated hashes of layers above one.
-func ClearHashes(ctx context.Context, q store.Execer, above wire.LayerID) error {
+func (q queries) ClearHashes(ctx context.Context, above wire.LayerID) error {
 	return exec(ctx, q, "clear aggregated hashes", clearHashesSQL, int64(above))
 }
 
@@ -89,7 +89,7 @@ type Validity struct {
 }
 
 // SetValidity stores the tortoise's decisions in layers.
-func SetValidity(ctx context.Context, q store.Execer, steps []mesh.Step) error {
+func (q queries) SetValidity(ctx context.Context, steps []mesh.Step) error {
 	var decisions []Validity
 	// Ballots can name a block with several layers or heights, and a statement changes a row only once.
 	index := make(map[wire.BlockID]int)
@@ -113,7 +113,7 @@ func SetValidity(ctx context.Context, q store.Execer, steps []mesh.Step) error {
 }
 
 // ValidityFrom reads decisions of layers from one on.
-func ValidityFrom(ctx context.Context, q store.Querier, from wire.LayerID) ([]Validity, error) {
+func (q queries) ValidityFrom(ctx context.Context, from wire.LayerID) ([]Validity, error) {
 	rows, err := q.Query(ctx, validityFromSQL, int64(from))
 	if err != nil {
 		return nil, fmt.Errorf("read block validity: %w", err)
@@ -133,7 +133,7 @@ func ValidityFrom(ctx context.Context, q store.Querier, from wire.LayerID) ([]Va
 }
 
 // Certificates reads the outputs of a layer.
-func Certificates(ctx context.Context, q store.Querier, layer wire.LayerID) ([]block.Row, error) {
+func (q queries) Certificates(ctx context.Context, layer wire.LayerID) ([]block.Row, error) {
 	rows, err := q.Query(ctx, certificatesSQL, int64(layer))
 	if err != nil {
 		return nil, fmt.Errorf("read certificates: %w", err)
@@ -157,36 +157,36 @@ func Certificates(ctx context.Context, q store.Querier, layer wire.LayerID) ([]b
 }
 
 // SaveCertificate stores what the certifier decided.
-func SaveCertificate(ctx context.Context, tx pgx.Tx, s *block.Save) error {
+func (q queries) SaveCertificate(ctx context.Context, s *block.Save) error {
 	blob, err := codec.Encode(&s.Certificate)
 	if err != nil {
 		return fmt.Errorf("encode certificate: %w", err)
 	}
 	layer, id := int64(s.Layer), s.Certificate.BlockID
-	if err := exec(ctx, tx, "store certificate", upsertCertificateSQL, layer, id[:], blob); err != nil {
+	if err := exec(ctx, q, "store certificate", upsertCertificateSQL, layer, id[:], blob); err != nil {
 		return err
 	}
 	bytes := func(id *wire.BlockID) []byte { return id[:] }
-	if err := exec(ctx, tx, "mark certificates", setCertificatesSQL, layer, store.Column(s.Valid, bytes),
+	if err := exec(ctx, q, "mark certificates", setCertificatesSQL, layer, store.Column(s.Valid, bytes),
 		true); err != nil {
 		return err
 	}
-	return exec(ctx, tx, "mark certificates", setCertificatesSQL, layer, store.Column(s.Invalid, bytes), false)
+	return exec(ctx, q, "mark certificates", setCertificatesSQL, layer, store.Column(s.Invalid, bytes), false)
 }
 
 // InsertOutput stores the output of local hare; an existing row of the block does not
 // change.
-func InsertOutput(ctx context.Context, q store.Execer, layer wire.LayerID, row *block.Row) error {
+func (q queries) InsertOutput(ctx context.Context, layer wire.LayerID, row *block.Row) error {
 	return exec(ctx, q, "store hare output", insertOutputSQL, int64(layer), row.Block[:], row.Valid)
 }
 
 // InsertBeacon stores an epoch's beacon; a stored one stays unless overwrite.
-func InsertBeacon(ctx context.Context, q store.Execer, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error {
+func (q queries) InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error {
 	return exec(ctx, q, "store beacon", insertBeaconSQL, int64(epoch), beacon[:], overwrite)
 }
 
 // Beacons reads all beacons.
-func Beacons(ctx context.Context, q store.Querier) (map[wire.EpochID]wire.Beacon, error) {
+func (q queries) Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error) {
 	rows, err := q.Query(ctx, beaconsSQL)
 	if err != nil {
 		return nil, fmt.Errorf("read beacons: %w", err)
@@ -214,16 +214,13 @@ type History struct {
 
 // Claim binds the tables to a history at the first start, and returns the one that they
 // are bound to.
-func Claim(ctx context.Context, db interface {
-	store.Execer
-	store.Querier
-}, h History) (stored History, err error) {
-	if err := exec(ctx, db, "claim network", claimNetworkSQL, h.Genesis[:], int64(h.Restored)); err != nil {
+func (q queries) Claim(ctx context.Context, h History) (stored History, err error) {
+	if err := exec(ctx, q, "claim network", claimNetworkSQL, h.Genesis[:], int64(h.Restored)); err != nil {
 		return stored, err
 	}
 	var id []byte
 	var restored int64
-	if err := db.QueryRow(ctx, networkSQL).Scan(&id, &restored); err != nil {
+	if err := q.QueryRow(ctx, networkSQL).Scan(&id, &restored); err != nil {
 		return stored, fmt.Errorf("read network: %w", err)
 	}
 	return History{wire.Hash20(id), wire.LayerID(restored)}, nil

@@ -3,16 +3,15 @@ package db
 import (
 	"context"
 
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // PruneCertificates deletes the bytes of the certificates before a layer. Their blocks stay hare's outputs.
-func PruneCertificates(ctx context.Context, q store.Execer, oldest wire.LayerID) error {
+func (q queries) PruneCertificates(ctx context.Context, oldest wire.LayerID) error {
 	return exec(ctx, q, "prune certificates", pruneCertificatesSQL, int64(oldest))
 }
 
 // PruneEpochs deletes the active sets before an epoch, and the schedules that were made of them.
-func PruneEpochs(ctx context.Context, q store.Execer, oldest wire.EpochID) error {
+func (q queries) PruneEpochs(ctx context.Context, oldest wire.EpochID) error {
 	return exec(ctx, q, "prune active sets", pruneEpochsSQL, int64(oldest))
 }

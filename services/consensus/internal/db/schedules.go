@@ -13,8 +13,8 @@ import (
 )
 
 // References reads the first ballot of each of the ATXs in a range of layers.
-func References(
-	ctx context.Context, q store.Querier, atxs []wire.ATXID, from, to wire.LayerID,
+func (q queries) References(
+	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
 	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
 		int64(from), int64(to))
@@ -28,8 +28,8 @@ type Owner struct {
 
 // LastBallots reads the last layer in which each identity has a ballot: stored in a range
 // of layers, or built at any time.
-func LastBallots(
-	ctx context.Context, q store.Querier, owners []Owner, from, to wire.LayerID,
+func (q queries) LastBallots(
+	ctx context.Context, owners []Owner, from, to wire.LayerID,
 ) (map[wire.NodeID]wire.LayerID, error) {
 	rows, err := q.Query(ctx, lastBallotsSQL,
 		store.Column(owners, func(o *Owner) []byte { return o.Atx[:] }),
@@ -60,19 +60,19 @@ type PreparedSet struct {
 
 // InsertPreparedSet stores the set under its hash and as that of the epoch, unless the
 // epoch has one.
-func InsertPreparedSet(ctx context.Context, tx pgx.Tx, p *PreparedSet) error {
+func (q queries) InsertPreparedSet(ctx context.Context, p *PreparedSet) error {
 	blob, err := codec.Encode(&wire.EpochActiveSet{Epoch: p.Epoch, Set: p.Set})
 	if err != nil {
 		return fmt.Errorf("encode active set: %w", err)
 	}
-	if err := InsertActiveSets(ctx, tx, []ActiveSet{{ID: p.Hash, Epoch: p.Epoch, Blob: blob}}); err != nil {
+	if err := q.InsertActiveSets(ctx, []ActiveSet{{ID: p.Hash, Epoch: p.Epoch, Blob: blob}}); err != nil {
 		return err
 	}
-	return exec(ctx, tx, "store prepared set", upsertPreparedSQL, int64(p.Epoch), p.Hash[:], int64(p.Weight))
+	return exec(ctx, q, "store prepared set", upsertPreparedSQL, int64(p.Epoch), p.Hash[:], int64(p.Weight))
 }
 
-// ReadPreparedSet reads the epoch's set; nil if none was prepared.
-func ReadPreparedSet(ctx context.Context, q store.Querier, epoch wire.EpochID) (*PreparedSet, error) {
+// PreparedSet reads the epoch's set; nil if none was prepared.
+func (q queries) PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error) {
 	rows, err := q.Query(ctx, preparedSetSQL, int64(epoch))
 	if err != nil {
 		return nil, fmt.Errorf("read prepared set: %w", err)
@@ -115,7 +115,7 @@ func (s *Schedule) bytes() []byte {
 }
 
 // InsertSchedules stores schedules, and replaces earlier ones.
-func InsertSchedules(ctx context.Context, q store.Execer, epoch wire.EpochID, rows []Schedule) error {
+func (q queries) InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error {
 	return exec(ctx, q, "store schedules", insertSchedulesSQL, int64(epoch),
 		store.Column(rows, func(r *Schedule) []byte { return r.Node[:] }),
 		store.Column(rows, func(r *Schedule) []byte { return r.Atx[:] }),
@@ -124,7 +124,7 @@ func InsertSchedules(ctx context.Context, q store.Execer, epoch wire.EpochID, ro
 }
 
 // Schedules reads the schedules of identities in an epoch.
-func Schedules(ctx context.Context, q store.Querier, epoch wire.EpochID, nodes []wire.NodeID) ([]Schedule, error) {
+func (q queries) Schedules(ctx context.Context, epoch wire.EpochID, nodes []wire.NodeID) ([]Schedule, error) {
 	rows, err := q.Query(ctx, schedulesSQL, int64(epoch),
 		store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }))
 	if err != nil {
@@ -150,8 +150,8 @@ func Schedules(ctx context.Context, q store.Querier, epoch wire.EpochID, nodes [
 
 // MarkBuilt records that ballots for the layer will be published, and returns the
 // identities that may have one. The others have one in the layer or above.
-func MarkBuilt(ctx context.Context, tx pgx.Tx, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error) {
-	rows, err := tx.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }),
+func (q queries) MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error) {
+	rows, err := q.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }),
 		int64(layer))
 	if err != nil {
 		return nil, fmt.Errorf("mark built: %w", err)
@@ -169,7 +169,7 @@ func MarkBuilt(ctx context.Context, tx pgx.Tx, layer wire.LayerID, nodes []wire.
 }
 
 // AggregatedHash reads the hash with which the state applied a layer; zero if it has not.
-func AggregatedHash(ctx context.Context, q store.Querier, layer wire.LayerID) (h wire.Hash32, err error) {
+func (q queries) AggregatedHash(ctx context.Context, layer wire.LayerID) (h wire.Hash32, err error) {
 	raw, err := one[[]byte](ctx, q, aggregatedHashSQL, int64(layer))
 	if errors.Is(err, pgx.ErrNoRows) {
 		return h, nil
@@ -181,7 +181,7 @@ func AggregatedHash(ctx context.Context, q store.Querier, layer wire.LayerID) (h
 }
 
 // ValidOutputs counts the layers of a range that have a valid output of hare.
-func ValidOutputs(ctx context.Context, q store.Querier, from, to wire.LayerID) (int, error) {
+func (q queries) ValidOutputs(ctx context.Context, from, to wire.LayerID) (int, error) {
 	n, err := one[int64](ctx, q, validOutputsSQL, int64(from), int64(to))
 	if err != nil {
 		return 0, fmt.Errorf("count hare outputs: %w", err)

@@ -32,7 +32,7 @@ func (e *Engine) ActiveSets(ctx context.Context, objects []contract.FetchedObjec
 			append(at, i)
 	}
 	if len(rows) > 0 {
-		if err := db.InsertActiveSets(ctx, e.deps.DB, rows); err != nil {
+		if err := e.deps.DB.InsertActiveSets(ctx, rows); err != nil {
 			return nil, err
 		}
 	}

@@ -5,12 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -53,7 +50,7 @@ func (e *Engine) AdoptOptimistic(
 	}
 	e.processing.Lock()
 	defer e.processing.Unlock()
-	err := e.write(ctx, func(tx pgx.Tx) error { return db.InsertExecuting(ctx, tx, plan.LayerIndex) })
+	err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertExecuting(ctx, plan.LayerIndex) })
 	if err != nil {
 		return contract.OptimisticReply{}, err
 	}
@@ -69,7 +66,7 @@ func (e *Engine) AdoptOptimistic(
 
 // executed deletes the records of executions up to a layer.
 func (e *Engine) executed(ctx context.Context, layer wire.LayerID) error {
-	return e.write(ctx, func(tx pgx.Tx) error { return db.DeleteExecuting(ctx, tx, layer) })
+	return e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteExecuting(ctx, layer) })
 }
 
 // adoptInterrupted adopts the block of a layer that the state executed ahead while an
@@ -79,7 +76,7 @@ func (e *Engine) executed(ctx context.Context, layer wire.LayerID) error {
 // know, because its tables were restored from an older backup: votes may decide
 // otherwise.
 func (e *Engine) adoptInterrupted(ctx context.Context, r *storedHistory) error {
-	layers, err := db.Executing(ctx, e.deps.DB)
+	layers, err := e.deps.DB.Executing(ctx)
 	if err != nil {
 		return err
 	}
@@ -114,11 +111,11 @@ func (e *Engine) adoptApplied(ctx context.Context, layer wire.LayerID) error {
 		return err
 	}
 	id, ok := applied.Block(layer)
-	rows, err := db.Certificates(ctx, e.deps.DB, layer)
+	rows, err := e.deps.DB.Certificates(ctx, layer)
 	if err != nil || !ok || wire.IsZero(id) || len(rows) > 0 {
 		return err
 	}
-	blocks, err := state.BlocksBetween(ctx, e.deps.DB, layer, layer)
+	blocks, err := e.deps.DB.BlocksBetween(ctx, layer, layer)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/validation"
-	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -158,7 +157,7 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 	if ok {
 		return weight, nil
 	}
-	set, err := db.ReadActiveSet(c.ctx, e.deps.DB, hash)
+	set, err := e.deps.DB.ActiveSet(c.ctx, hash)
 	switch {
 	case err != nil:
 		c.failure = err
@@ -250,8 +249,7 @@ func (c *ballotCase) decodeVotes(known knownBallots, b *wire.Ballot) error {
 
 // VerifyVRF implements proposal.World.
 func (c *ballotCase) VerifyVRF(node wire.NodeID, message []byte, proof *wire.VrfSignature) bool {
-	defer c.engine.deps.Costs.VRF.Start()()
-	return vrf.Verify(node, message, *proof)
+	return c.engine.verifyVRF(node, message, *proof)
 }
 
 // StoreBallot implements proposal.World: the ballot is counted after it is stored.

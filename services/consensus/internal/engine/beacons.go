@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -20,9 +18,8 @@ import (
 func (e *Engine) Beacons() *beacons.Service { return e.beacons }
 
 func (e *Engine) openBeacons(stored map[wire.EpochID]wire.Beacon) (err error) {
-	e.beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), beacon.Keys{
-		Signatures: e.validator.Params.Verifier,
-	}, stored, beacons.Deps{
+	verifier := beaconKeys{beacon.Keys{Signatures: e.deps.Verifier}, e.deps.Verifier}
+	e.beacons, err = beacons.New(beacon.ParamsOf(&e.params, e.genesis), verifier, stored, beacons.Deps{
 		Clock: clock.Clock{Now: e.deps.Now, Timer: e.deps.Timer}, Log: e.deps.Log,
 		Source: beaconSource{e}, Adopt: e.adoptBeacons,
 	})
@@ -32,10 +29,10 @@ func (e *Engine) openBeacons(stored map[wire.EpochID]wire.Beacon) (err error) {
 // adoptBeacons stores beacons and then registers them with the tortoise. A stored beacon
 // stays, unless the new one overwrites it.
 func (e *Engine) adoptBeacons(ctx context.Context, records []beacon.Record) error {
-	err := e.write(ctx, func(tx pgx.Tx) error {
+	err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
 		var adopted []events.Body
 		for _, r := range records {
-			if err := db.InsertBeacon(ctx, tx, r.Epoch, r.Beacon, r.Overwrite); err != nil {
+			if err := tx.InsertBeacon(ctx, r.Epoch, r.Beacon, r.Overwrite); err != nil {
 				return err
 			}
 			adopted = append(adopted, &events.Beacon{Epoch: r.Epoch, Beacon: r.Beacon})
@@ -63,7 +60,7 @@ func (s beaconSource) ATXs(ctx context.Context, target wire.EpochID) ([]beacon.A
 	if target == 0 {
 		return nil, nil
 	}
-	rows, err := activation.EpochATXs(ctx, s.engine.deps.DB, target-1)
+	rows, err := s.engine.deps.DB.EpochATXs(ctx, target-1)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +112,7 @@ func (e *Engine) reportATXs(ctx context.Context, rows []activation.ATX) error {
 		if !e.beacons.Follows(target) {
 			continue
 		}
-		all, err := activation.EpochATXs(ctx, e.deps.DB, target-1)
+		all, err := e.deps.DB.EpochATXs(ctx, target-1)
 		if err != nil {
 			return err
 		}

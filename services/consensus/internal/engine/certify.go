@@ -8,7 +8,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // Certify validates a certify message, from gossip or local (spec 06 §11.3). A repeat
@@ -57,7 +56,7 @@ func (e *Engine) Uncertified(ctx context.Context) (out []Uncertified, err error)
 	current := e.current()
 	for layer := max(e.genesis+1,
 		current-min(current, wire.LayerID(e.params.Tortoise.Zdist))); layer <= current; layer++ {
-		rows, err := db.Certificates(ctx, e.deps.DB, layer)
+		rows, err := e.deps.DB.Certificates(ctx, layer)
 		if err != nil {
 			return nil, err
 		}

@@ -9,11 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/layerclock"
@@ -38,7 +35,7 @@ var (
 
 // Deps are the dependencies of an engine.
 type Deps struct {
-	DB  *store.DB
+	DB  db.Tables
 	Bus *bus.Conn
 	Log *slog.Logger
 	Now func() time.Time
@@ -49,12 +46,8 @@ type Deps struct {
 	Timer clock.Timer
 	// Standalone: this node is the whole network.
 	Standalone bool
-	// Fence fails a transaction once this process has lost its leadership. Nil disables
-	// it, for a process without replicas.
-	Fence func(ctx context.Context, tx pgx.Tx) error
-	// Notify is called for new rows in the outbox. Nil disables the outbox and all
-	// events.
-	Notify func()
+	// Verifier verifies each signature and proof itself if nil.
+	Verifier Verifier
 }
 
 // Engine is one node's consensus state.
@@ -98,12 +91,15 @@ type Engine struct {
 
 	processed atomic.Uint32
 	behind    atomic.Bool
-	emitted   atomic.Bool // there are new rows in the outbox
 	writer    *writer
 }
 
 // Open rebuilds the state from the database. Ballots are stored only while Run runs.
 func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error) {
+	if deps.Verifier == nil {
+		id := params.Genesis.ID()
+		deps.Verifier = keys{signing.NewVerifier(id[:])}
+	}
 	e := &Engine{
 		params: params, genesis: params.EffectiveGenesis(), deps: deps,
 		clock:   params.Clock(),
@@ -126,7 +122,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 // checkpoint while this process ran.
 func (e *Engine) claim(ctx context.Context) error {
 	expected := db.History{Genesis: e.params.Genesis.ID(), Restored: e.params.Restored}
-	stored, err := db.Claim(ctx, e.deps.DB, expected)
+	stored, err := e.deps.DB.Claim(ctx, expected)
 	switch {
 	case err != nil:
 		return err
@@ -142,10 +138,10 @@ func (e *Engine) claim(ctx context.Context) error {
 // storeGenesis stores the first layer of a history: it is processed, empty, and has the
 // opinion on no blocks (spec 06 §12.1). A repeat changes nothing.
 func (e *Engine) storeGenesis(ctx context.Context) error {
-	if err := db.SetProcessed(ctx, e.deps.DB, e.genesis, e.genesis); err != nil {
+	if err := e.deps.DB.SetProcessed(ctx, e.genesis, e.genesis); err != nil {
 		return err
 	}
-	return db.SetHashes(ctx, e.deps.DB, mesh.Step{Layer: e.genesis, Opinion: wire.HashATXList(nil)})
+	return e.deps.DB.SetHashes(ctx, mesh.Step{Layer: e.genesis, Opinion: wire.HashATXList(nil)})
 }
 
 func (e *Engine) proposalParams() proposal.Params {
@@ -153,17 +149,12 @@ func (e *Engine) proposalParams() proposal.Params {
 		LayersPerEpoch: e.params.LayersPerEpoch, LayerSize: e.params.LayerAverageSize,
 		Hdist: e.params.Tortoise.Hdist, MaxExceptions: e.params.Tortoise.MaxExceptions,
 		EffectiveGenesis: e.genesis, GoldenATX: e.params.Genesis.GoldenATX(),
-		Verifier: e.verifier(),
+		Verifier: e.deps.Verifier,
 	}
 	for _, w := range e.params.Tortoise.MinimalActiveSetWeight {
 		p.MinWeights = append(p.MinWeights, proposal.EpochWeight{Epoch: w.Epoch, Weight: w.Weight})
 	}
 	return p
-}
-
-func (e *Engine) verifier() signing.Verifier {
-	id := e.params.Genesis.ID()
-	return signing.NewVerifier(id[:])
 }
 
 // certifierParams are the parameters of spec 06 §2.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -32,7 +31,7 @@ func (e *Engine) Follow(ctx context.Context) error {
 
 func (e *Engine) followATXs(ctx context.Context) error {
 	for {
-		rows, err := activation.ATXsAfter(ctx, e.deps.DB, e.positions.atxs, feedBatch)
+		rows, err := e.deps.DB.ATXsAfter(ctx, e.positions.atxs, feedBatch)
 		if err != nil {
 			return err
 		}
@@ -64,7 +63,7 @@ func (e *Engine) onATX(a *activation.ATX) {
 
 func (e *Engine) followMalicious(ctx context.Context) error {
 	for {
-		rows, err := activation.MaliciousAfter(ctx, e.deps.DB, e.positions.malicious, feedBatch)
+		rows, err := e.deps.DB.MaliciousAfter(ctx, e.positions.malicious, feedBatch)
 		if err != nil {
 			return err
 		}
@@ -83,7 +82,7 @@ func (e *Engine) followMalicious(ctx context.Context) error {
 
 func (e *Engine) followBlocks(ctx context.Context) error {
 	for {
-		rows, err := state.BlocksAfter(ctx, e.deps.DB, e.positions.blocks, feedBatch)
+		rows, err := e.deps.DB.BlocksAfter(ctx, e.positions.blocks, feedBatch)
 		if err != nil {
 			return err
 		}
@@ -106,13 +105,13 @@ func (e *Engine) followBlocks(ctx context.Context) error {
 func (e *Engine) skipTo(ctx context.Context) (malicious []wire.NodeID, err error) {
 	// Blocks first: the tortoise gets one that is stored meanwhile twice, which is
 	// harmless.
-	end, err := state.LastBlock(ctx, e.deps.DB)
+	end, err := e.deps.DB.LastBlock(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("position in the feed of blocks: %w", err)
 	}
 	e.positions.blocks = end.Seq
 	for {
-		rows, err := activation.MaliciousAfter(ctx, e.deps.DB, e.positions.malicious, feedBatch)
+		rows, err := e.deps.DB.MaliciousAfter(ctx, e.positions.malicious, feedBatch)
 		if err != nil {
 			return nil, err
 		}
@@ -126,7 +125,7 @@ func (e *Engine) skipTo(ctx context.Context) (malicious []wire.NodeID, err error
 		}
 	}
 	for {
-		rows, err := activation.ATXsAfter(ctx, e.deps.DB, e.positions.atxs, feedBatch)
+		rows, err := e.deps.DB.ATXsAfter(ctx, e.positions.atxs, feedBatch)
 		if err != nil {
 			return nil, err
 		}

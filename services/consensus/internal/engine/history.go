@@ -6,7 +6,6 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // lookupTimeout limits a query of the oracle.
@@ -48,10 +47,10 @@ func (h history) layers(epoch wire.EpochID) (from, to wire.LayerID) {
 func (h history) Fallback(epoch wire.EpochID) ([]wire.ATXID, error) {
 	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
 		if !h.engine.deps.Standalone {
-			set, err := db.BootstrapSet(ctx, h.engine.deps.DB, epoch)
+			set, err := h.engine.deps.DB.BootstrapSet(ctx, epoch)
 			return set, set != nil, err
 		}
-		set, err := db.ReadPreparedSet(ctx, h.engine.deps.DB, epoch)
+		set, err := h.engine.deps.DB.PreparedSet(ctx, epoch)
 		if set == nil {
 			return nil, false, err
 		}
@@ -63,7 +62,7 @@ func (h history) Fallback(epoch wire.EpochID) ([]wire.ATXID, error) {
 func (h history) FirstRewarded(epoch wire.EpochID) ([]wire.ATXID, error) {
 	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
 		from, to := h.layers(epoch)
-		b, err := db.FirstAppliedBlock(ctx, h.engine.deps.DB, from, to)
+		b, err := h.engine.deps.DB.FirstAppliedBlock(ctx, from, to)
 		if b == nil {
 			return nil, false, err
 		}
@@ -79,7 +78,7 @@ func (h history) FirstRewarded(epoch wire.EpochID) ([]wire.ATXID, error) {
 func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Declaration, error) {
 	return read(func(ctx context.Context) (eligibility.Declaration, bool, error) {
 		from, to := h.layers(epoch)
-		b, err := db.ReferenceBallot(ctx, h.engine.deps.DB, id, from, to)
+		b, err := h.engine.deps.DB.ReferenceBallot(ctx, id, from, to)
 		if b == nil {
 			return eligibility.Declaration{}, false, err
 		}
@@ -91,7 +90,7 @@ func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Decla
 func (h history) FirstBallots(epoch wire.EpochID) ([]eligibility.Declaration, error) {
 	return read(func(ctx context.Context) (out []eligibility.Declaration, _ bool, err error) {
 		from, to := h.layers(epoch)
-		ballots, err := db.FirstBallots(ctx, h.engine.deps.DB, from, to)
+		ballots, err := h.engine.deps.DB.FirstBallots(ctx, from, to)
 		for _, b := range ballots {
 			if b.EpochData != nil {
 				out = append(out, declaration(b))
@@ -108,7 +107,7 @@ func declaration(b *wire.Ballot) eligibility.Declaration {
 // ActiveSet implements eligibility.History.
 func (h history) ActiveSet(hash wire.Hash32) ([]wire.ATXID, error) {
 	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
-		set, err := db.ReadActiveSet(ctx, h.engine.deps.DB, hash)
+		set, err := h.engine.deps.DB.ActiveSet(ctx, hash)
 		if set == nil {
 			return nil, false, err
 		}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -15,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
-	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -32,8 +29,8 @@ func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (vali
 		return validation.Result{}, err
 	}
 	if data.Coin != nil {
-		if err := e.write(ctx, func(tx pgx.Tx) error {
-			return db.SetCoin(ctx, tx, data.Layer, *data.Coin)
+		if err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
+			return tx.SetCoin(ctx, data.Layer, *data.Coin)
 		}); err != nil {
 			return validation.Result{}, err
 		}
@@ -54,15 +51,15 @@ func (e *Engine) ImportLayer(ctx context.Context, data contract.LayerData) (vali
 func (e *Engine) output(ctx context.Context, layer wire.LayerID, id wire.BlockID, published ...events.Body) error {
 	e.certifying.Lock()
 	defer e.certifying.Unlock()
-	rows, err := db.Certificates(ctx, e.deps.DB, layer)
+	rows, err := e.deps.DB.Certificates(ctx, layer)
 	if err != nil {
 		return err
 	}
 	insert, changed := block.LocalOutput(rows, id)
 	if insert != nil || len(published) > 0 {
-		err := e.write(ctx, func(tx pgx.Tx) error {
+		err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
 			if insert != nil {
-				if err := db.InsertOutput(ctx, tx, layer, insert); err != nil {
+				if err := tx.InsertOutput(ctx, layer, insert); err != nil {
 					return err
 				}
 			}
@@ -138,13 +135,13 @@ func (e *Engine) certified(ctx context.Context, layer wire.LayerID, blob []byte)
 
 // outputRows reads a layer's rows for the certifier.
 func (e *Engine) outputRows(ctx context.Context) block.Rows {
-	return func(l wire.LayerID) ([]block.Row, error) { return db.Certificates(ctx, e.deps.DB, l) }
+	return func(l wire.LayerID) ([]block.Row, error) { return e.deps.DB.Certificates(ctx, l) }
 }
 
 // saveCertificate stores what the certifier decided; a layer with several
 // certificates is empty.
 func (e *Engine) saveCertificate(ctx context.Context, save *block.Save) error {
-	err := e.write(ctx, func(tx pgx.Tx) error { return db.SaveCertificate(ctx, tx, save) })
+	err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.SaveCertificate(ctx, save) })
 	if err != nil {
 		e.certifier.Unsaved(save)
 		return err
@@ -166,7 +163,7 @@ func (v certifyValidator) BeaconKnown(layer wire.LayerID) bool {
 
 // Signed implements block.Validator.
 func (v certifyValidator) Signed(m *wire.CertifyMessage) bool {
-	return v.engine.validator.Params.Verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
+	return v.engine.deps.Verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
 }
 
 // Eligible implements block.Validator.
@@ -182,10 +179,4 @@ func (v certifyValidator) Eligible(m *wire.CertifyMessage) (bool, error) {
 			telemetry.KeyErr, err)
 	}
 	return ok && err == nil, nil
-}
-
-// verifyVRF verifies VRF proofs for the oracle.
-func (e *Engine) verifyVRF(node wire.NodeID, message []byte, proof wire.VrfSignature) bool {
-	defer e.deps.Costs.VRF.Start()()
-	return vrf.Verify(node, message, proof)
 }

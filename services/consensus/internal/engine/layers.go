@@ -6,12 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -59,7 +56,7 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	}
 	missing = e.unknown(missing)
 	// The mark is stored last: after a crash a marked layer needs no further work.
-	if err := e.write(ctx, func(tx pgx.Tx) error { return db.SetProcessed(ctx, tx, first, last) }); err != nil {
+	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.SetProcessed(ctx, first, last) }); err != nil {
 		return contract.ProcessReply{}, err
 	}
 	e.deps.Costs.Layers.Add(float64(last - first + 1))
@@ -129,7 +126,7 @@ func (m markers) Block(l wire.LayerID) (wire.BlockID, bool) {
 func (m markers) Last() wire.LayerID { return m.last }
 
 func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, error) {
-	rows, err := state.AppliedFrom(ctx, e.deps.DB, from)
+	rows, err := e.deps.DB.AppliedFrom(ctx, from)
 	if err != nil {
 		return markers{}, err
 	}
@@ -137,7 +134,7 @@ func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, e
 	for _, row := range rows {
 		m.blocks[row.Layer] = row.Block
 	}
-	last, ok, err := state.LastApplied(ctx, e.deps.DB)
+	last, ok, err := e.deps.DB.LastApplied(ctx)
 	if ok {
 		m.last = last
 	}
@@ -147,7 +144,7 @@ func (e *Engine) readApplied(ctx context.Context, from wire.LayerID) (markers, e
 // revert makes the state revert to a layer. The marks of the layers above are cleared
 // first, so that a crash leaves marks only for layers that the state has.
 func (e *Engine) revert(ctx context.Context, to wire.LayerID) error {
-	if err := e.write(ctx, func(tx pgx.Tx) error { return db.ClearHashes(ctx, tx, to) }); err != nil {
+	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.ClearHashes(ctx, to) }); err != nil {
 		return err
 	}
 	if _, err := bus.Request(ctx, e.deps.Bus, contract.Revert(), contract.RevertRequest{To: to}); err != nil {
@@ -171,7 +168,7 @@ func (e *Engine) apply(ctx context.Context, steps []mesh.Step) error {
 	if done == 0 {
 		return failure
 	}
-	if err := e.write(ctx, func(tx pgx.Tx) error { return e.markTx(ctx, tx, steps[:done]) }); err != nil {
+	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return e.markTx(ctx, tx, steps[:done]) }); err != nil {
 		return errors.Join(failure, err)
 	}
 	e.mu.Lock()
@@ -217,11 +214,11 @@ func executeRequest(steps []mesh.Step) contract.ExecuteRequest {
 }
 
 // markTx stores what was decided about layers that the state has applied.
-func (e *Engine) markTx(ctx context.Context, tx pgx.Tx, steps []mesh.Step) error {
-	if err := db.SetHashes(ctx, tx, steps...); err != nil {
+func (e *Engine) markTx(ctx context.Context, tx db.Queries, steps []mesh.Step) error {
+	if err := tx.SetHashes(ctx, steps...); err != nil {
 		return err
 	}
-	if err := db.SetValidity(ctx, tx, steps); err != nil {
+	if err := tx.SetValidity(ctx, steps); err != nil {
 		return err
 	}
 	var verified []events.Body

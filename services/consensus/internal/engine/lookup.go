@@ -6,7 +6,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // BeaconOf returns an epoch's beacon, if it is known.
@@ -17,7 +16,7 @@ func (e *Engine) BeaconOf(epoch wire.EpochID) (wire.Beacon, bool) {
 
 // VerifyHare reports whether a signature in hare's domain is valid.
 func (e *Engine) VerifyHare(id wire.NodeID, body []byte, sig wire.EdSignature) bool {
-	return e.validator.Params.Verifier.Verify(signing.Hare, id, body, sig)
+	return e.deps.Verifier.Verify(signing.Hare, id, body, sig)
 }
 
 // IsMalicious reports whether an identity is known to be malicious.
@@ -67,5 +66,5 @@ func (e *Engine) AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.H
 	if layer == e.genesis {
 		return wire.HashATXList(nil), nil
 	}
-	return db.AggregatedHash(ctx, e.deps.DB, layer)
+	return e.deps.DB.AggregatedHash(ctx, layer)
 }

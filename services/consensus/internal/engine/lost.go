@@ -4,12 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -38,11 +35,11 @@ func (e *Engine) StateLost(ctx context.Context) (bool, error) {
 func (e *Engine) readLost(ctx context.Context) (lost, error) {
 	// The mark first: a revert by consensus in between then looks like a loss, which
 	// applyLost does not confirm.
-	marked, err := db.LastFollowed(ctx, e.deps.DB)
+	marked, err := e.deps.DB.LastFollowed(ctx)
 	if err != nil {
 		return lost{first: 1}, err
 	}
-	last, ok, err := state.LastApplied(ctx, e.deps.DB)
+	last, ok, err := e.deps.DB.LastApplied(ctx)
 	if err != nil || !ok { // without a row the state has not been started
 		return lost{first: 1}, err
 	}
@@ -64,7 +61,7 @@ func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err err
 	e.lastBlock = min(e.lastBlock, l.first-1)
 	e.mu.Unlock()
 	e.rereadBlocks()
-	rows, err := db.ValidityFrom(ctx, e.deps.DB, l.first)
+	rows, err := e.deps.DB.ValidityFrom(ctx, l.first)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +103,7 @@ func (e *Engine) rereadBlocks() {
 // decided returns what is stored about a layer's blocks, with the tortoise's decisions.
 func (e *Engine) decided(ctx context.Context, layer wire.LayerID, decisions []db.Validity) (u mesh.Update, err error) {
 	u.Layer = layer
-	stored, err := state.BlocksBetween(ctx, e.deps.DB, layer, layer)
+	stored, err := e.deps.DB.BlocksBetween(ctx, layer, layer)
 	if err != nil {
 		return u, err
 	}
@@ -120,7 +117,7 @@ func (e *Engine) decided(ctx context.Context, layer wire.LayerID, decisions []db
 		}
 		u.Add(d.Block, flag)
 	}
-	rows, err := db.Certificates(ctx, e.deps.DB, layer)
+	rows, err := e.deps.DB.Certificates(ctx, layer)
 	if err != nil {
 		return u, err
 	}
@@ -145,7 +142,7 @@ func (e *Engine) applyAgain(ctx context.Context, layer wire.LayerID, id wire.Blo
 		return nil
 	}
 	// Users were notified of the revert.
-	return e.write(ctx, func(tx pgx.Tx) error {
+	return e.deps.DB.Write(ctx, func(tx db.Queries) error {
 		return e.emitTx(ctx, tx, &events.LayerUpdate{Layer: layer, Status: events.LayerApplied})
 	})
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // Opinion counts all votes up to a layer and returns this node's votes for a ballot in
@@ -44,7 +43,7 @@ func (e *Engine) meshHash(ctx context.Context, layer, verified wire.LayerID) (h 
 		return h, nil
 	}
 	if required := int(layer-1) - int(floor); required > 0 {
-		found, err := db.ValidOutputs(ctx, e.deps.DB, floor+1, layer-1)
+		found, err := e.deps.DB.ValidOutputs(ctx, floor+1, layer-1)
 		if err != nil || found < required {
 			return h, err
 		}
@@ -71,7 +70,7 @@ func (e *Engine) LocalATXs(target wire.EpochID, ids []wire.NodeID) map[wire.Node
 func (e *Engine) FirstBlockSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
 	h := history{e}
 	from, to := h.layers(epoch)
-	b, err := db.FirstAppliedBlock(ctx, e.deps.DB, from, to)
+	b, err := e.deps.DB.FirstAppliedBlock(ctx, from, to)
 	if err != nil || b == nil {
 		return nil, err
 	}

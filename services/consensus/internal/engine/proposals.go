@@ -13,7 +13,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
@@ -120,7 +119,7 @@ func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
 		c.failure = err
 		return err
 	}
-	if err := db.InsertProposal(c.ctx, c.engine.deps.DB, a.ID, a.Proposal.Layer, c.raw); err != nil {
+	if err := c.engine.deps.DB.InsertProposal(c.ctx, a.ID, a.Proposal.Layer, c.raw); err != nil {
 		c.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)
 	}
 	return nil
@@ -129,7 +128,7 @@ func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
 // DeleteProposals deletes the stored proposals of layers that hare no longer decides.
 func (e *Engine) DeleteProposals(ctx context.Context, current wire.LayerID) error {
 	zdist := wire.LayerID(e.params.Tortoise.Zdist)
-	return db.DeleteProposals(ctx, e.deps.DB, current-min(current, zdist))
+	return e.deps.DB.DeleteProposals(ctx, current-min(current, zdist))
 }
 
 // fetch requests missing objects from peers. The caller checks again what is missing.

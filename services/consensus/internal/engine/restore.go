@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -68,7 +67,7 @@ func (e *Engine) reportBallots(ctx context.Context, r *storedHistory) error {
 		return nil
 	}
 	for layer := e.params.FirstLayer(epoch); layer <= r.lastBallot; layer++ {
-		ballots, err := db.BallotsIn(ctx, e.deps.DB, layer)
+		ballots, err := e.deps.DB.BallotsIn(ctx, layer)
 		if err != nil {
 			return err
 		}
@@ -111,7 +110,7 @@ func (e *Engine) reportEquivocations(ctx context.Context, r *storedHistory) erro
 	if back := wire.LayerID(2 * e.params.LayersPerEpoch); r.lastBallot > back {
 		from = r.lastBallot - back
 	}
-	rows, err := db.Equivocations(ctx, e.deps.DB, from)
+	rows, err := e.deps.DB.Equivocations(ctx, from)
 	if err != nil {
 		return err
 	}
@@ -146,27 +145,27 @@ func (e *Engine) readStored(ctx context.Context) (*storedHistory, error) {
 		layers: make(map[wire.LayerID]db.Layer), validity: make(map[wire.BlockID]bool),
 	}
 	var err error
-	if r.lastBallot, err = db.LastBallotLayer(ctx, e.deps.DB); err != nil {
+	if r.lastBallot, err = e.deps.DB.LastBallotLayer(ctx); err != nil {
 		return nil, err
 	}
 	r.lastBallot = max(r.lastBallot, e.genesis)
-	if r.lastLayer, err = db.LastOutputLayer(ctx, e.deps.DB); err != nil {
+	if r.lastLayer, err = e.deps.DB.LastOutputLayer(ctx); err != nil {
 		return nil, err
 	}
-	block, err := state.LastBlock(ctx, e.deps.DB)
+	block, err := e.deps.DB.LastBlock(ctx)
 	if err != nil {
 		return nil, err
 	}
 	r.lastLayer = max(r.lastLayer, r.lastBallot, block.Layer)
-	if r.beacons, err = db.Beacons(ctx, e.deps.DB); err != nil {
+	if r.beacons, err = e.deps.DB.Beacons(ctx); err != nil {
 		return nil, err
 	}
-	if last, ok, err := state.LastApplied(ctx, e.deps.DB); err != nil {
+	if last, ok, err := e.deps.DB.LastApplied(ctx); err != nil {
 		return nil, err
 	} else if ok {
 		r.applied = last
 	}
-	if r.lastBlock, err = state.LastAppliedBlock(ctx, e.deps.DB); err != nil {
+	if r.lastBlock, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
 		return nil, err
 	}
 	if err := r.readLayers(); err != nil {
@@ -177,7 +176,7 @@ func (e *Engine) readStored(ctx context.Context) (*storedHistory, error) {
 
 // readLayers reads the rows of layers and the validity of blocks.
 func (r *storedHistory) readLayers() error {
-	rows, err := db.LayersFrom(r.ctx, r.engine.deps.DB, r.engine.genesis)
+	rows, err := r.engine.deps.DB.LayersFrom(r.ctx, r.engine.genesis)
 	if err != nil {
 		return err
 	}
@@ -191,7 +190,7 @@ func (r *storedHistory) readLayers() error {
 	for r.layers[r.processed+1].Processed {
 		r.processed++
 	}
-	decisions, err := db.ValidityFrom(r.ctx, r.engine.deps.DB, r.engine.genesis)
+	decisions, err := r.engine.deps.DB.ValidityFrom(r.ctx, r.engine.genesis)
 	if err != nil {
 		return err
 	}
@@ -264,7 +263,7 @@ func (r *storedHistory) Opinion(layer wire.LayerID) (wire.Hash32, bool) {
 
 // Blocks implements tortoise.Reader.
 func (r *storedHistory) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBlock) {
-	rows, err := state.BlocksBetween(r.ctx, r.engine.deps.DB, layer, layer)
+	rows, err := r.engine.deps.DB.BlocksBetween(r.ctx, layer, layer)
 	r.fail(err)
 	for i := range rows {
 		valid, decided := r.validity[rows[i].ID]
@@ -275,14 +274,14 @@ func (r *storedHistory) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBloc
 
 // HareOutput implements tortoise.Reader.
 func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
-	rows, err := db.Certificates(r.ctx, r.engine.deps.DB, layer)
+	rows, err := r.engine.deps.DB.Certificates(r.ctx, layer)
 	r.fail(err)
 	return block.Output(rows)
 }
 
 // Ballots implements tortoise.Reader.
 func (r *storedHistory) Ballots(layer wire.LayerID) (out []tortoise.Ballot) {
-	ballots, err := db.BallotsIn(r.ctx, r.engine.deps.DB, layer)
+	ballots, err := r.engine.deps.DB.BallotsIn(r.ctx, layer)
 	r.fail(err)
 	for _, b := range ballots {
 		out = append(out, tortoise.BallotOf(b))

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -110,7 +108,7 @@ func (w *writer) gather(s submission) (batch []*entry, callers []chan error) {
 // write stores a batch, and gives it to the tortoise and to the beacon protocol.
 func (w *writer) write(ctx context.Context, batch []*entry) error {
 	e := w.engine
-	err := e.write(ctx, func(tx pgx.Tx) error {
+	err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
 		if err := w.storeTx(ctx, tx, batch); err != nil {
 			return err
 		}
@@ -150,13 +148,13 @@ func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
 
 // storeTx inserts the batch and finds the equivocations in it (spec 06 §7.7). One proof
 // is enough: further ballots of the identity are stored without.
-func (w *writer) storeTx(ctx context.Context, tx pgx.Tx, batch []*entry) error {
+func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) error {
 	rows := make([]db.Ballot, len(batch))
 	for i, en := range batch {
 		en.proof, en.known = nil, false
 		rows[i] = en.row
 	}
-	stored, err := db.BallotsOfSlots(ctx, tx, rows)
+	stored, err := tx.BallotsOfSlots(ctx, rows)
 	if err != nil {
 		return err
 	}
@@ -177,7 +175,7 @@ func (w *writer) storeTx(ctx context.Context, tx pgx.Tx, batch []*entry) error {
 			malicious[rows[i].Node] = true
 		}
 	}
-	return db.InsertBallots(ctx, tx, rows)
+	return tx.InsertBallots(ctx, rows)
 }
 
 // malicious returns the authors of ballots that are known to be malicious.

@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -17,11 +14,11 @@ import (
 // activeSet is the set that this node's first ballots name in an epoch: the stored one,
 // or else one that it chooses and stores (spec 06 §5.2).
 func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*db.PreparedSet, error) {
-	prepared, err := db.ReadPreparedSet(ctx, b.deps.DB, id)
+	prepared, err := b.deps.DB.PreparedSet(ctx, id)
 	if err != nil || prepared != nil {
 		return prepared, err
 	}
-	rows, err := activation.EpochATXs(ctx, b.deps.DB, id-1)
+	rows, err := b.deps.DB.EpochATXs(ctx, id-1)
 	if err != nil {
 		return nil, err
 	}
@@ -34,7 +31,7 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 			ID: rows[i].ID, Weight: rows[i].Weight, Received: rows[i].Received, ProofReceived: rows[i].ProofReceived,
 		})
 	}
-	if in.Trusted, err = db.BootstrapSet(ctx, b.deps.DB, id); err != nil {
+	if in.Trusted, err = b.deps.DB.BootstrapSet(ctx, id); err != nil {
 		return nil, err
 	}
 	if layer > b.params.FirstLayer(id) {
@@ -59,7 +56,7 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 		return nil, fmt.Errorf("active set of epoch %d: %w", id, proposal.ErrZeroTotalWeight)
 	}
 	prepared = &db.PreparedSet{Epoch: id, Hash: set.Hash, Weight: set.Weight, Set: set.Set}
-	err = b.deps.Node.Write(ctx, func(tx pgx.Tx) error { return db.InsertPreparedSet(ctx, tx, prepared) })
+	err = b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertPreparedSet(ctx, prepared) })
 	if err != nil {
 		return nil, err
 	}

@@ -7,10 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -32,8 +29,6 @@ type Node interface {
 	Opinion(context.Context, wire.LayerID) (*wire.Opinion, wire.Hash32, error)
 	// FirstBlockSet returns the active set from an epoch's first block, or nil.
 	FirstBlockSet(context.Context, wire.EpochID) ([]wire.ATXID, error)
-	// Write runs a transaction that fails once the process has lost its leadership.
-	Write(context.Context, func(pgx.Tx) error) error
 }
 
 // Signer signs for local identities; *signer.Signer implements it.
@@ -48,7 +43,7 @@ type Select func(ctx context.Context, r contract.SelectRequest) (contract.Select
 
 // Deps are the dependencies of a builder; all fields are required.
 type Deps struct {
-	DB     *store.DB
+	DB     db.Tables
 	Node   Node
 	Signer Signer
 	Select Select
@@ -58,8 +53,6 @@ type Deps struct {
 	Log     *slog.Logger
 	Metrics *Metrics
 	Now     func() time.Time
-	// Notify is called for new rows in the outbox.
-	Notify func()
 	// Standalone: this node is the whole network. If too few ATXs arrived in time for an
 	// active set, all of them count.
 	Standalone bool

@@ -7,12 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -165,8 +162,8 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work
 			return 0, err
 		}
 	}
-	err = b.deps.Node.Write(ctx, func(tx pgx.Tx) error {
-		fresh, err := db.MarkBuilt(ctx, tx, layer, nodes)
+	err = b.deps.DB.Write(ctx, func(tx db.Queries) error {
+		fresh, err := tx.MarkBuilt(ctx, layer, nodes)
 		if err != nil {
 			return err
 		}
@@ -183,12 +180,11 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work
 				messages = append(messages, out[i][1])
 			}
 		}
-		return outbox.AddTx(ctx, tx, messages...)
+		return tx.Emit(ctx, messages...)
 	})
 	if err != nil {
 		return 0, fmt.Errorf("publish proposals of layer %d: %w", layer, err)
 	}
-	b.deps.Notify()
 	return n, nil
 }
 

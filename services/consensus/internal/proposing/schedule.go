@@ -6,12 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -33,7 +30,7 @@ func (b *Builder) addMembers(ctx context.Context, e *epoch, fresh []*member) err
 		owners[i] = db.Owner{Node: m.node, Atx: m.atx}
 	}
 	from, to := b.layers(e.id)
-	last, err := db.LastBallots(ctx, b.deps.DB, owners, from, to)
+	last, err := b.deps.DB.LastBallots(ctx, owners, from, to)
 	if err != nil {
 		return err
 	}
@@ -72,7 +69,7 @@ func (b *Builder) references(
 	ctx context.Context, id wire.EpochID, members []*member,
 ) (map[wire.ATXID]*wire.Ballot, error) {
 	from, to := b.layers(id)
-	found, err := db.References(ctx, b.deps.DB, store.Column(members, func(m **member) wire.ATXID { return (*m).atx }),
+	found, err := b.deps.DB.References(ctx, store.Column(members, func(m **member) wire.ATXID { return (*m).atx }),
 		from, to)
 	if err != nil {
 		return nil, err
@@ -127,7 +124,7 @@ func (b *Builder) findReferences(ctx context.Context, e *epoch) error {
 // schedule reads the proofs of members from the database, requests missing ones, and adds
 // the members to the epoch. Members without proofs are retried in the next layer.
 func (b *Builder) schedule(ctx context.Context, e *epoch, members []*member) error {
-	stored, err := db.Schedules(ctx, b.deps.DB, e.id,
+	stored, err := b.deps.DB.Schedules(ctx, e.id,
 		store.Column(members, func(m **member) wire.NodeID { return (*m).node }))
 	if err != nil {
 		return err
@@ -202,16 +199,15 @@ func (b *Builder) prove(ctx context.Context, e *epoch, members []*member) error 
 			return err
 		}
 	}
-	err := b.deps.Node.Write(ctx, func(tx pgx.Tx) error {
-		if err := db.InsertSchedules(ctx, tx, e.id, rows); err != nil {
+	err := b.deps.DB.Write(ctx, func(tx db.Queries) error {
+		if err := tx.InsertSchedules(ctx, e.id, rows); err != nil {
 			return err
 		}
-		return outbox.AddTx(ctx, tx, published...)
+		return tx.Emit(ctx, published...)
 	})
 	if err != nil {
 		return err
 	}
-	b.deps.Notify()
 	for i, m := range proved {
 		m.schedule = schedules[i]
 		e.members[m.node] = m

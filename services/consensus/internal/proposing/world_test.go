@@ -98,8 +98,9 @@ func (w *world) activate(id wire.NodeID, target wire.EpochID, received time.Dura
 
 func (w *world) builder(standalone bool) *Builder {
 	return New(w.params, Deps{
-		DB: w.db, Node: w, Signer: w, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
-		Now: func() time.Time { return w.now }, Notify: func() {}, Standalone: standalone,
+		DB: db.Postgres(w.db, nil, func() {}), Node: w, Signer: w,
+		Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
+		Now: func() time.Time { return w.now }, Standalone: standalone,
 		Accept: func(context.Context, []byte) (validation.Result, error) {
 			return validation.Result{Action: validation.Accept}, nil
 		},
@@ -138,11 +139,6 @@ func (w *world) Opinion(context.Context, wire.LayerID) (*wire.Opinion, wire.Hash
 
 // FirstBlockSet implements Node.
 func (w *world) FirstBlockSet(context.Context, wire.EpochID) ([]wire.ATXID, error) { return nil, nil }
-
-// Write implements Node.
-func (w *world) Write(ctx context.Context, f func(pgx.Tx) error) error {
-	return store.RetryTx(ctx, w.db, f)
-}
 
 // Identities implements Signer.
 func (w *world) Identities() []wire.NodeID { return slices.Clone(w.ids) }
@@ -207,5 +203,5 @@ func (w *world) publish(proposals []*wire.Proposal) {
 			Signature: p.Ballot.Signature, Blob: codec.MustEncode(&p.Ballot),
 		})
 	}
-	require.NoError(w.tb, db.InsertBallots(w.tb.Context(), w.db, rows))
+	require.NoError(w.tb, db.Postgres(w.db, nil, nil).InsertBallots(w.tb.Context(), rows))
 }

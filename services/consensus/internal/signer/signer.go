@@ -12,15 +12,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // Signer requests signatures from the holders of identities. It is safe for concurrent
 // use.
 type Signer struct {
-	db  *store.DB
+	db  db.Activation
 	bus *bus.Conn
 	log *slog.Logger
 
@@ -29,13 +29,13 @@ type Signer struct {
 }
 
 // New returns a signer without identities; Refresh reads them.
-func New(db *store.DB, conn *bus.Conn, log *slog.Logger) *Signer {
-	return &Signer{db: db, bus: conn, log: log, holders: make(map[wire.NodeID]string)}
+func New(tables db.Activation, conn *bus.Conn, log *slog.Logger) *Signer {
+	return &Signer{db: tables, bus: conn, log: log, holders: make(map[wire.NodeID]string)}
 }
 
 // Refresh reads the leases of the identities. Call it at the start of each layer.
 func (s *Signer) Refresh(ctx context.Context) error {
-	rows, err := activation.HeldIdentities(ctx, s.db)
+	rows, err := s.db.HeldIdentities(ctx)
 	if err != nil {
 		return err
 	}

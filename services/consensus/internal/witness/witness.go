@@ -11,8 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -23,7 +21,7 @@ import (
 
 // Deps are the dependencies of a Witness; all are required.
 type Deps struct {
-	DB  *store.DB
+	DB  db.Tables
 	Bus *bus.Conn
 	Log *slog.Logger
 	Now func() time.Time
@@ -149,7 +147,7 @@ const timeout = 30 * time.Second
 func (w *Witness) scan(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	local, err := activation.LocalIdentities(ctx, w.deps.DB)
+	local, err := w.deps.DB.LocalIdentities(ctx)
 	if err != nil || len(local) == 0 { // the last ones stay while activation is unavailable
 		return err
 	}
@@ -157,11 +155,11 @@ func (w *Witness) scan(ctx context.Context) error {
 	w.local = local
 	w.mu.Unlock()
 	epoch := w.params.Epoch(w.params.Clock().LayerAt(w.deps.Now()))
-	atxs, err := activation.RecentATXs(ctx, w.deps.DB, slices.Collect(maps.Keys(local)), max(epoch, 2)-2)
+	atxs, err := w.deps.DB.RecentATXs(ctx, slices.Collect(maps.Keys(local)), max(epoch, 2)-2)
 	if err != nil {
 		return err
 	}
-	ballots, err := db.SignedBallots(ctx, w.deps.DB, atxs)
+	ballots, err := w.deps.DB.SignedBallots(ctx, atxs)
 	for _, b := range ballots {
 		w.ballot(b.Node, b.Meta, b.Signature)
 	}

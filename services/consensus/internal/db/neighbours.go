@@ -1,0 +1,61 @@
+package db
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func (q queries) ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.ATX, error) {
+	return activation.ATXsAfter(ctx, q, seq, limit)
+}
+
+func (q queries) MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error) {
+	return activation.MaliciousAfter(ctx, q, seq, limit)
+}
+
+func (q queries) EpochATXs(ctx context.Context, publish wire.EpochID) ([]activation.EpochATX, error) {
+	return activation.EpochATXs(ctx, q, publish)
+}
+
+func (q queries) RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error) {
+	return activation.RecentATXs(ctx, q, ids, from)
+}
+
+func (q queries) HeldIdentities(ctx context.Context) ([]activation.HeldIdentity, error) {
+	return activation.HeldIdentities(ctx, q)
+}
+
+func (q queries) LocalIdentities(ctx context.Context) (map[wire.NodeID]bool, error) {
+	return activation.LocalIdentities(ctx, q)
+}
+
+func (q queries) BlocksAfter(ctx context.Context, seq int64, limit int) ([]state.Block, error) {
+	return state.BlocksAfter(ctx, q, seq, limit)
+}
+
+func (q queries) BlocksBetween(ctx context.Context, from, to wire.LayerID) ([]state.Block, error) {
+	return state.BlocksBetween(ctx, q, from, to)
+}
+
+func (q queries) LastBlock(ctx context.Context) (state.BlocksEnd, error) {
+	return state.LastBlock(ctx, q)
+}
+
+func (q queries) LastApplied(ctx context.Context) (wire.LayerID, bool, error) {
+	return state.LastApplied(ctx, q)
+}
+
+func (q queries) LastAppliedBlock(ctx context.Context) (wire.LayerID, error) {
+	return state.LastAppliedBlock(ctx, q)
+}
+
+func (q queries) AppliedFrom(ctx context.Context, from wire.LayerID) ([]state.Applied, error) {
+	return state.AppliedFrom(ctx, q, from)
+}
+
+func (q queries) TransactionsByID(ctx context.Context, ids []wire.TransactionID) ([]state.Transaction, error) {
+	return state.TransactionsByID(ctx, q, ids)
+}

@@ -1,0 +1,116 @@
+package db
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/pkg/block"
+	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Tables is all that consensus reads and writes. Postgres returns the implementation of a node; that
+// of package consensustest is in memory. The methods are described where they have their SQL.
+type Tables interface {
+	Queries
+	Activation
+	State
+	// Write runs f in a transaction that fails if this process has lost its leadership. It may run f
+	// several times.
+	Write(ctx context.Context, f func(tx Queries) error) error
+}
+
+// Queries read and write the tables of consensus.
+type Queries interface {
+	BallotQueries
+	LayerQueries
+	OutputQueries
+	EpochQueries
+	Claim(ctx context.Context, h History) (History, error)
+	// Emit adds messages to the outbox. It requires a transaction.
+	Emit(ctx context.Context, messages ...contract.Outgoing) error
+}
+
+// BallotQueries are those of ballots and proposals.
+type BallotQueries interface {
+	InsertBallots(ctx context.Context, rows []Ballot) error
+	BallotsOfSlots(ctx context.Context, rows []Ballot) ([]Ballot, error)
+	Equivocations(ctx context.Context, from wire.LayerID) ([]Ballot, error)
+	BallotsIn(ctx context.Context, layer wire.LayerID) ([]*wire.Ballot, error)
+	FirstBallots(ctx context.Context, from, to wire.LayerID) ([]*wire.Ballot, error)
+	ReferenceBallot(ctx context.Context, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error)
+	References(ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error)
+	LastBallotLayer(ctx context.Context) (wire.LayerID, error)
+	LastBallots(ctx context.Context, owners []Owner, from, to wire.LayerID) (map[wire.NodeID]wire.LayerID, error)
+	SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]SignedBallot, error)
+	MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error)
+	InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error
+	DeleteProposals(ctx context.Context, layer wire.LayerID) error
+}
+
+// LayerQueries are those of the marks of layers, and of the validity of their blocks.
+type LayerQueries interface {
+	LayersFrom(ctx context.Context, from wire.LayerID) ([]Layer, error)
+	SetCoin(ctx context.Context, layer wire.LayerID, coin bool) error
+	SetProcessed(ctx context.Context, first, last wire.LayerID) error
+	SetHashes(ctx context.Context, steps ...mesh.Step) error
+	ClearHashes(ctx context.Context, above wire.LayerID) error
+	AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.Hash32, error)
+	LastFollowed(ctx context.Context) (wire.LayerID, error)
+	SetValidity(ctx context.Context, steps []mesh.Step) error
+	ValidityFrom(ctx context.Context, from wire.LayerID) ([]Validity, error)
+	InsertExecuting(ctx context.Context, layer wire.LayerID) error
+	DeleteExecuting(ctx context.Context, layer wire.LayerID) error
+	Executing(ctx context.Context) ([]wire.LayerID, error)
+}
+
+// OutputQueries are those of hare's outputs and of certificates.
+type OutputQueries interface {
+	Certificates(ctx context.Context, layer wire.LayerID) ([]block.Row, error)
+	SaveCertificate(ctx context.Context, s *block.Save) error
+	InsertOutput(ctx context.Context, layer wire.LayerID, row *block.Row) error
+	LastOutputLayer(ctx context.Context) (wire.LayerID, error)
+	ValidOutputs(ctx context.Context, from, to wire.LayerID) (int, error)
+	PruneCertificates(ctx context.Context, oldest wire.LayerID) error
+}
+
+// EpochQueries are those of beacons, active sets, schedules and bootstrap documents.
+type EpochQueries interface {
+	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
+	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)
+	InsertActiveSets(ctx context.Context, rows []ActiveSet) error
+	ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error)
+	InsertPreparedSet(ctx context.Context, p *PreparedSet) error
+	PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error)
+	InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error
+	Schedules(ctx context.Context, epoch wire.EpochID, nodes []wire.NodeID) ([]Schedule, error)
+	InsertDocument(ctx context.Context, d *Document) error
+	DeleteDocuments(ctx context.Context, epoch wire.EpochID) error
+	Documents(ctx context.Context, from wire.EpochID) ([]Document, error)
+	BootstrapSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error)
+	PruneEpochs(ctx context.Context, oldest wire.EpochID) error
+}
+
+// Activation reads activation's tables, as the functions of package activation with these names do.
+type Activation interface {
+	ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.ATX, error)
+	MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error)
+	EpochATXs(ctx context.Context, publish wire.EpochID) ([]activation.EpochATX, error)
+	RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error)
+	HeldIdentities(ctx context.Context) ([]activation.HeldIdentity, error)
+	LocalIdentities(ctx context.Context) (map[wire.NodeID]bool, error)
+}
+
+// State reads state's tables, as the functions of package state with these names do.
+type State interface {
+	BlocksAfter(ctx context.Context, seq int64, limit int) ([]state.Block, error)
+	BlocksBetween(ctx context.Context, from, to wire.LayerID) ([]state.Block, error)
+	LastBlock(ctx context.Context) (state.BlocksEnd, error)
+	LastApplied(ctx context.Context) (wire.LayerID, bool, error)
+	LastAppliedBlock(ctx context.Context) (wire.LayerID, error)
+	AppliedFrom(ctx context.Context, from wire.LayerID) ([]state.Applied, error)
+	FirstAppliedBlock(ctx context.Context, from, to wire.LayerID) (*wire.Block, error)
+	TransactionsByID(ctx context.Context, ids []wire.TransactionID) ([]state.Transaction, error)
+}
