@@ -1,0 +1,148 @@
+package consensustest
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
+)
+
+// scheduled is the key of a schedule.
+type scheduled struct {
+	epoch wire.EpochID
+	node  wire.NodeID
+}
+
+// InsertBeacon implements db.Queries.
+func (t *Tables) InsertBeacon(_ context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error {
+	defer t.lock()()
+	if overwrite {
+		delete(t.beacons, epoch)
+	}
+	insert(t.beacons, epoch, beacon)
+	return nil
+}
+
+// Beacons implements db.Queries.
+func (t *Tables) Beacons(context.Context) (map[wire.EpochID]wire.Beacon, error) {
+	defer t.lock()()
+	return maps.Clone(t.beacons), nil
+}
+
+// InsertActiveSets implements db.Queries.
+func (t *Tables) InsertActiveSets(_ context.Context, rows []db.ActiveSet) error {
+	defer t.lock()()
+	for _, row := range rows {
+		insert(t.sets, row.ID, row)
+	}
+	return nil
+}
+
+// ActiveSet implements db.Queries.
+func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
+	defer t.lock()()
+	return t.activeSet(hash)
+}
+
+func (t *Tables) activeSet(hash wire.Hash32) (*wire.EpochActiveSet, error) {
+	row, ok := t.sets[hash]
+	if !ok {
+		return nil, nil
+	}
+	set := new(wire.EpochActiveSet)
+	return set, codec.Decode(row.Blob, set)
+}
+
+// InsertPreparedSet implements db.Queries.
+func (t *Tables) InsertPreparedSet(_ context.Context, p *db.PreparedSet) error {
+	defer t.lock()()
+	blob := codec.MustEncode(&wire.EpochActiveSet{Epoch: p.Epoch, Set: p.Set})
+	insert(t.sets, p.Hash, db.ActiveSet{ID: p.Hash, Epoch: p.Epoch, Blob: blob})
+	insert(t.prepared, p.Epoch, *p)
+	return nil
+}
+
+// PreparedSet implements db.Queries.
+func (t *Tables) PreparedSet(_ context.Context, epoch wire.EpochID) (*db.PreparedSet, error) {
+	defer t.lock()()
+	p, ok := t.prepared[epoch]
+	set, err := t.activeSet(p.Hash)
+	if !ok || set == nil {
+		return nil, err
+	}
+	p.Set = set.Set
+	return &p, err
+}
+
+// InsertSchedules implements db.Queries.
+func (t *Tables) InsertSchedules(_ context.Context, epoch wire.EpochID, rows []db.Schedule) error {
+	defer t.lock()()
+	for _, row := range rows {
+		t.schedules[scheduled{epoch, row.Node}] = row
+	}
+	return nil
+}
+
+// Schedules implements db.Queries.
+func (t *Tables) Schedules(_ context.Context, epoch wire.EpochID, nodes []wire.NodeID) (out []db.Schedule, _ error) {
+	defer t.lock()()
+	for _, id := range nodes {
+		if row, ok := t.schedules[scheduled{epoch, id}]; ok {
+			out = append(out, row)
+		}
+	}
+	return out, nil
+}
+
+// InsertDocument implements db.Queries.
+func (t *Tables) InsertDocument(_ context.Context, d *db.Document) error {
+	defer t.lock()()
+	insert(t.documents, d.Name, *d)
+	return nil
+}
+
+// DeleteDocuments implements db.Queries.
+func (t *Tables) DeleteDocuments(_ context.Context, epoch wire.EpochID) error {
+	defer t.lock()()
+	maps.DeleteFunc(t.documents, func(_ string, d db.Document) bool { return d.Epoch < epoch })
+	return nil
+}
+
+// Documents implements db.Queries.
+func (t *Tables) Documents(_ context.Context, from wire.EpochID) ([]db.Document, error) {
+	defer t.lock()()
+	return slices.DeleteFunc(t.sortedDocuments(), func(d db.Document) bool { return d.Epoch < from }), nil
+}
+
+func (t *Tables) sortedDocuments() []db.Document {
+	return slices.SortedFunc(maps.Values(t.documents), func(a, b db.Document) int {
+		return cmp.Or(cmp.Compare(a.Epoch, b.Epoch), cmp.Compare(b.Name, a.Name))
+	})
+}
+
+// BootstrapSet implements db.Queries.
+func (t *Tables) BootstrapSet(_ context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
+	defer t.lock()()
+	for _, d := range t.sortedDocuments() {
+		if d.Epoch != epoch || d.ActiveSet == nil {
+			continue
+		}
+		if set, err := t.activeSet(*d.ActiveSet); set != nil {
+			return set.Set, err
+		}
+	}
+	return nil, nil
+}
+
+// PruneEpochs implements db.Queries.
+func (t *Tables) PruneEpochs(_ context.Context, oldest wire.EpochID) error {
+	defer t.lock()()
+	maps.DeleteFunc(t.prepared, func(epoch wire.EpochID, _ db.PreparedSet) bool { return epoch < oldest })
+	maps.DeleteFunc(t.schedules, func(key scheduled, _ db.Schedule) bool { return key.epoch < oldest })
+	maps.DeleteFunc(t.sets, func(_ wire.Hash32, set db.ActiveSet) bool { return set.Epoch < oldest })
+	return nil
+}

@@ -1,0 +1,73 @@
+package consensustest
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/services/consensus"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
+	"github.com/smeshery/smeshery/services/consensus/internal/engine"
+)
+
+// Engine is the state of a running leader.
+type Engine = engine.Engine
+
+// Leader is one term of consensus. All fields but Verifier are required.
+type Leader struct {
+	Config consensus.Config
+	// Deps need no DB.
+	Deps       consensus.Deps
+	Tables     *Tables
+	Activation db.Activation
+	State      db.State
+	Verifier   engine.Verifier
+	// Fence is called before each transaction, which does not happen after an error.
+	Fence func() error
+	// Relay receives the messages of the outbox after their transaction.
+	Relay func(contract.Outgoing)
+	// Serving is called when the leader has recovered.
+	Serving func(*Engine)
+}
+
+// Run recovers from the tables and does all duties, until ctx ends.
+func (l *Leader) Run(ctx context.Context) error {
+	return consensus.Lead(ctx, l.Config, l.Deps, consensus.Term{
+		Tables: term{l.Tables, l.Activation, l.State, l}, Verifier: l.Verifier,
+		Trusted: func() bool { return true }, Serving: l.Serving,
+	})
+}
+
+// term implements db.Tables.
+type term struct {
+	*Tables
+	db.Activation
+	db.State
+	leader *Leader
+}
+
+// Write implements db.Tables. There is no rollback: no statement fails in memory.
+func (t term) Write(ctx context.Context, f func(db.Queries) error) error {
+	if err := cmp.Or(ctx.Err(), t.leader.Fence()); err != nil {
+		return err
+	}
+	tx := &transaction{Tables: t.Tables}
+	if err := f(tx); err != nil {
+		return err
+	}
+	for _, m := range tx.outbox {
+		t.leader.Relay(m)
+	}
+	return nil
+}
+
+type transaction struct {
+	*Tables
+	outbox []contract.Outgoing
+}
+
+// Emit implements db.Queries.
+func (tx *transaction) Emit(_ context.Context, messages ...contract.Outgoing) error {
+	tx.outbox = append(tx.outbox, messages...)
+	return nil
+}
