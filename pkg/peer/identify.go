@@ -28,6 +28,7 @@ type HostOptions struct {
 	Relay          bool // circuit client
 	RelayServer    bool // circuit hop service; requires Relay
 	RelayAddress   bool // the host is reachable through a relay
+	PublicAddress  bool
 	HolePunching   bool
 	Reachability   Reachability
 	DisableDHT     bool
@@ -63,7 +64,7 @@ func (o HostOptions) Protocols() []string {
 	add(!o.DisableDHT && (!private || o.ForceDHTServer || o.Bootnode), DHTProtocol)
 	add(o.Relay, "/libp2p/circuit/relay/0.2.0/stop")
 	add(o.Relay && o.RelayServer, "/libp2p/circuit/relay/0.2.0/hop")
-	add(o.Relay && o.HolePunching && o.RelayAddress, "/libp2p/dcutr")
+	add(o.HolePunching && (o.PublicAddress || o.Relay && o.RelayAddress), "/libp2p/dcutr")
 	add(o.TimeCheck, TimeProtocol)
 	add(o.Fetch, FetchProtocols()...)
 	add(o.Hare4, Hare4Protocol)

@@ -128,7 +128,7 @@ func (h *Host) reloadBlocked() (allowed []libpeer.AddrInfo) {
 func (h *Host) enforceBlocked(ctx context.Context, start func(func(context.Context))) {
 	every(ctx, blockInterval, func() {
 		if allowed := h.reloadBlocked(); len(allowed) > 0 {
-			start(func(ctx context.Context) { h.dial(ctx, allowed) })
+			start(func(ctx context.Context) { h.dial(ctx, 1, allowed...) })
 		}
 		for _, p := range h.libp2p.Network().Peers() { // also one that connected during the change
 			if h.gate.blocked.contains(p) {

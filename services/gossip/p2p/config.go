@@ -110,9 +110,9 @@ type GossipConfig struct {
 	Queue int
 	// OutboundQueue limits messages that wait to be sent to a peer. Further ones are dropped.
 	OutboundQueue int
-	// Throttle limits messages in validation, and ATXThrottle the ATXs among them.
+	// Throttle limits the messages of each topic in validation, and ATXThrottle the ATXs. Peers share them.
 	Throttle, ATXThrottle int
-	// MaxBytes limits the size of all messages in validation. Further ones are ignored.
+	// MaxBytes limits the size of all messages in validation. Peers share it.
 	MaxBytes int64
 	// EvictLastSeen counts the time for which a message is known from its last repeat.
 	EvictLastSeen bool
@@ -124,6 +124,8 @@ type RequestConfig struct {
 	Timeout, HardTimeout time.Duration
 	// Servers replaces the rates of peer.ServerRate, by protocol.
 	Servers map[string]peer.Rate
+	// Bandwidth limits all responses together, in bytes per second; 0 is no limit. Peers share it equally.
+	Bandwidth int
 }
 
 // DefaultConfig returns the settings of an ordinary node of a network, without Dir and
@@ -143,7 +145,7 @@ func DefaultConfig(params network.Params) Config {
 
 		Gossip: GossipConfig{
 			MaxMessageSize: gossip.MaxMessageSize, Queue: gossip.ValidateQueue, OutboundQueue: gossip.OutboundQueue,
-			Throttle: gossip.ValidateThrottle, ATXThrottle: gossip.ValidateThrottle, MaxBytes: 512 << 20,
+			Throttle: gossip.ValidateThrottle, ATXThrottle: gossip.ValidateThrottle, MaxBytes: 128 << 20,
 		},
 		Time:      peer.DefaultTimeParams(),
 		Relay:     defaultRelayConfig(),

@@ -32,7 +32,7 @@ func (h *Host) gossipOptions() []pubsub.Option {
 		pubsub.WithMaxMessageSize(c.MaxMessageSize),
 		pubsub.WithPeerOutboundQueueSize(c.OutboundQueue),
 		pubsub.WithValidateQueueSize(c.Queue),
-		pubsub.WithValidateThrottle(c.Throttle),
+		pubsub.WithValidateThrottle(c.libraryThrottle()),
 		pubsub.WithSeenMessagesTTL(params.SeenTTL),
 		pubsub.WithSeenMessagesStrategy(strategy),
 		pubsub.WithFloodPublish(c.Flood),
@@ -46,6 +46,10 @@ func (h *Host) gossipOptions() []pubsub.Option {
 	}
 	return options
 }
+
+// libraryThrottle is the limit at which gossip drops messages, whichever peer sent them. The shares of peers
+// are reached before: they are counted with a delay, for which this leaves room.
+func (c GossipConfig) libraryThrottle() int { return c.Throttle + c.Queue }
 
 func messageID(m *pb.Message) string {
 	id := peer.MessageID(m.GetTopic(), m.Data)

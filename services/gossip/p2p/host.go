@@ -15,9 +15,9 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/net/upgrader"
+	"github.com/libp2p/go-libp2p/p2p/protocol/holepunch"
 	"github.com/multiformats/go-multiaddr"
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -44,8 +44,7 @@ type Host struct {
 	activity  *activity
 	location  location
 	metrics   *hostMetrics
-	// validating limits the bytes of messages in validation.
-	validating *semaphore.Weighted
+	bandwidth *fairRate // of all responses
 	// pubsub is nil unless Run runs.
 	pubsub atomic.Pointer[pubsubs]
 }
@@ -59,7 +58,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 	}
 	h := &Host{
 		cfg: cfg, log: deps.Log, now: deps.Now, activity: newActivity(),
-		validating: semaphore.NewWeighted(cfg.Gossip.MaxBytes),
+		bandwidth: newBandwidth(cfg.Requests.Bandwidth),
 	}
 	if h.log == nil {
 		h.log = slog.New(slog.DiscardHandler)
@@ -110,6 +109,9 @@ func (h *Host) listen() error {
 	relays, err := h.relayOptions()
 	if err != nil {
 		return err
+	}
+	if h.cfg.Relay.HolePunching { // also without relays: go-spacemesh offers the protocol then (spec 08 §2.7)
+		options = append(options, libp2p.EnableHolePunching(holepunch.WithTracer(h.activity)))
 	}
 	options = append(options, relays, libp2p.Identity(key), libp2p.ConnectionGater(h.gate),
 		libp2p.BandwidthReporter(h.activity), libp2p.SwarmOpts(swarm.WithMetricsTracer(dials{h.metrics})))

@@ -2,15 +2,39 @@ package p2p
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip"
 )
+
+// The list is that of go-spacemesh with a public address and default settings.
+func TestIdentify_PublicNode(t *testing.T) {
+	expected := strings.Fields(`/floodsub/1.0.0 /ipfs/id/1.0.0 /ipfs/id/push/1.0.0 /ipfs/ping/1.0.0
+		/libp2p/autonat/1.0.0 /libp2p/dcutr /meshsub/1.0.0 /meshsub/1.1.0 /meshsub/1.2.0 /peersync/1.0/
+		/spacekad/kad/1.0.0 as/1 ax/1 hs/1 ld/1 lp/2 mh/1 ml/1`)
+	model := peer.HostOptions{PublicAddress: true, HolePunching: true, TimeCheck: true, Fetch: true}
+	require.Equal(t, expected, model.Protocols())
+
+	c := localConfig(t)
+	c.DisableDHT, c.Advertise = false, []string{"/ip4/11.0.0.1/tcp/7513"} // it has no peer that would dial it
+	serve := make(map[string]gossip.ServeFunc)
+	for _, id := range fetch.Protocols() {
+		serve[id] = nil
+	}
+	h := listen(t, c)
+	run(t, h, gossip.Handlers{Serve: serve})
+	require.EventuallyWithT(t, func(t *assert.CollectT) {
+		require.ElementsMatch(t, expected, protocol.ConvertToStrings(h.libp2p.Mux().Protocols()))
+	}, patience, tick)
+}
 
 // A peer sees the protocols that it would see of a go-spacemesh node.
 func TestIdentify_Vectors(t *testing.T) {

@@ -13,16 +13,17 @@ import (
 // mesh follows which peers relay each topic to and for this node, and counts their messages.
 type mesh struct {
 	untraced
-	metrics *hostMetrics
-	names   map[string]contract.GossipTopic
-	mu      sync.Mutex
-	topics  map[string]map[libpeer.ID]struct{}
+	metrics   *hostMetrics
+	validator *validator
+	names     map[string]contract.GossipTopic
+	mu        sync.Mutex
+	topics    map[string]map[libpeer.ID]struct{}
 }
 
-func newMesh(names map[contract.GossipTopic]string, metrics *hostMetrics) *mesh {
+func newMesh(names map[contract.GossipTopic]string, metrics *hostMetrics, v *validator) *mesh {
 	m := &mesh{
-		metrics: metrics,
-		names:   make(map[string]contract.GossipTopic), topics: make(map[string]map[libpeer.ID]struct{}),
+		metrics: metrics, validator: v,
+		names: make(map[string]contract.GossipTopic), topics: make(map[string]map[libpeer.ID]struct{}),
 	}
 	for topic, name := range names {
 		m.names[name] = topic
@@ -66,7 +67,10 @@ func (m *mesh) OnClosedOutboundStream(p libpeer.ID) {
 func (m *mesh) DeliverMessage(message *pubsub.Message) { m.count(message, accepted) }
 
 // DuplicateMessage implements pubsub.RawTracer.
-func (m *mesh) DuplicateMessage(message *pubsub.Message) { m.count(message, duplicate) }
+func (m *mesh) DuplicateMessage(message *pubsub.Message) {
+	m.count(message, duplicate)
+	m.validator.duplicate(message)
+}
 
 // RejectMessage implements pubsub.RawTracer.
 func (m *mesh) RejectMessage(message *pubsub.Message, reason string) {

@@ -51,7 +51,7 @@ func (h *Host) pingOnce(ctx context.Context, p libpeer.ID) (time.Duration, error
 		if err != nil {
 			return 0, err
 		}
-		if err := h.libp2p.Connect(ctx, info); err != nil {
+		if err := h.connect(ctx, info); err != nil {
 			return 0, err
 		}
 	}

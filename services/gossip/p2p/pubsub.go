@@ -4,13 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
-	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/validation"
 )
 
 var (
@@ -23,8 +20,6 @@ var (
 // envelope is the room for what surrounds a message's data on the wire.
 const envelope = 64
 
-type validateFunc = func(ctx context.Context, peer string, topic contract.GossipTopic, body []byte) validation.Result
-
 // pubsubs is gossip while Run runs.
 type pubsubs struct {
 	ctx    context.Context //nolint:containedctx // of Run, for messages that are published
@@ -35,20 +30,22 @@ type pubsubs struct {
 // startPubSub joins the network's topics (spec 08 §4).
 func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs, error) {
 	names := topicNames(&h.cfg.Network)
-	p := &pubsubs{ctx: ctx, topics: make(map[contract.GossipTopic]*pubsub.Topic), mesh: newMesh(names, h.metrics)}
+	v := h.newValidator(names, validate)
+	p := &pubsubs{ctx: ctx, topics: make(map[contract.GossipTopic]*pubsub.Topic), mesh: newMesh(names, h.metrics, v)}
 	if h.cfg.Gossip.Disable {
 		return p, nil
 	}
 	host := guarded{h.libp2p, ctx, h.cfg.Gossip.MaxMessageSize, h.gate.floods.now, h.exceed}
 	router := newRouter(host)
-	options := append(h.gossipOptions(), router.WithDefaultTagTracer(), pubsub.WithRawTracer(p.mesh), onlyTopics(names))
+	options := append(h.gossipOptions(), router.WithDefaultTagTracer(), pubsub.WithRawTracer(p.mesh), onlyTopics(names),
+		pubsub.WithAppSpecificRpcInspector(v.inspect))
 	gossip, err := pubsub.NewGossipSubWithRouter(ctx, host, router, options...)
 	if err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	for topic, name := range names {
-		if err := gossip.RegisterTopicValidator(name, h.validator(topic, validate),
-			pubsub.WithValidatorConcurrency(h.concurrency(topic))); err != nil {
+		if err := gossip.RegisterTopicValidator(name, v.run,
+			pubsub.WithValidatorConcurrency(h.cfg.Gossip.libraryThrottle())); err != nil {
 			return nil, fmt.Errorf("gossip topic %s: %w", topic, err)
 		}
 		joined, err := gossip.Join(name)
@@ -61,42 +58,6 @@ func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs
 		p.topics[topic] = joined
 	}
 	return p, nil
-}
-
-// concurrency returns how many messages of a topic are validated at a time.
-func (h *Host) concurrency(topic contract.GossipTopic) int {
-	if topic == contract.TopicATX {
-		return h.cfg.Gossip.ATXThrottle
-	}
-	return 1024
-}
-
-// validator has a peer's message validated. Validation is a request to another service,
-// so it is asynchronous for every topic.
-func (h *Host) validator(topic contract.GossipTopic, validate validateFunc) pubsub.ValidatorEx {
-	return func(ctx context.Context, from libpeer.ID, m *pubsub.Message) pubsub.ValidationResult {
-		if from == h.libp2p.ID() {
-			return pubsub.ValidationAccept // its owner validated it
-		}
-		size := int64(len(m.Data))
-		if !h.validating.TryAcquire(size) {
-			return pubsub.ValidationIgnore
-		}
-		defer h.validating.Release(size)
-		defer func(start time.Time) {
-			h.metrics.validate.WithLabelValues(string(topic)).Observe(time.Since(start).Seconds())
-		}(time.Now())
-		var result validation.Result
-		h.calls.do(h.log, func() { result = validate(ctx, from.String(), topic, m.Data) })
-		switch result.Action {
-		case validation.Accept:
-			return pubsub.ValidationAccept
-		case validation.Reject:
-			h.disconnect(from, result.Rule)
-			return pubsub.ValidationReject
-		}
-		return pubsub.ValidationIgnore
-	}
 }
 
 // Publish implements gossip.Network. While no peer would relay the message it fails,

@@ -8,6 +8,7 @@ import (
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	libnetwork "github.com/libp2p/go-libp2p/core/network"
+	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
@@ -125,18 +126,16 @@ func TestGossipParams_AreThoseOfTheProtocol(t *testing.T) {
 	run(t, listen(t, c), gossip.Handlers{})
 }
 
-func TestGossip_IgnoresMessagesAboveItsMemory(t *testing.T) {
+func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 	c := localConfig(t)
-	c.Gossip.MaxBytes = 3
-	h := listen(t, c)
-	validate := h.validator(contract.TopicATX,
-		func(context.Context, string, contract.GossipTopic, []byte) validation.Result {
-			return accept(received{})
-		})
-	for body, want := range map[string]pubsub.ValidationResult{
-		"abc": pubsub.ValidationAccept, "abcd": pubsub.ValidationIgnore,
-	} {
-		require.Equal(t, want, validate(t.Context(), "peer", &pubsub.Message{Message: &pb.Message{Data: []byte(body)}}))
+	c.Gossip.MaxBytes = 6
+	v := listen(t, c).newValidator(topicNames(&c.Network), nil)
+	m := &pb.Message{Topic: new(peer.TopicATX), Data: []byte("abc")}
+	v.count(v.topics[peer.TopicProposal], "full", &pubsub.Message{Message: m}, 1)
+	for from, remaining := range map[libpeer.ID]int{"full": 0, "other": 1} {
+		rpc := &pubsub.RPC{RPC: pb.RPC{Publish: []*pb.Message{m}}}
+		require.NoError(t, v.inspect(from, rpc))
+		require.Len(t, rpc.Publish, remaining)
 	}
 }
 

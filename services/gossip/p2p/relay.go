@@ -7,7 +7,6 @@ import (
 
 	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/relay"
-	"github.com/libp2p/go-libp2p/p2p/protocol/holepunch"
 )
 
 // RelayConfig has the settings of relays (spec 08 §2.8). Relayed connections serve to
@@ -55,16 +54,11 @@ func (h *Host) relayOptions() (libp2p.Option, error) {
 	if err != nil {
 		return nil, fmt.Errorf("static relays: %w", err)
 	}
-	options := []libp2p.Option{libp2p.EnableRelay()}
+	relays := libp2p.EnableAutoRelayWithPeerSource(h.relays)
 	if len(static) > 0 {
-		options = append(options, libp2p.EnableAutoRelayWithStaticRelays(static))
-	} else {
-		options = append(options, libp2p.EnableAutoRelayWithPeerSource(h.relays))
+		relays = libp2p.EnableAutoRelayWithStaticRelays(static)
 	}
-	if c.HolePunching {
-		options = append(options, libp2p.EnableHolePunching(holepunch.WithTracer(h.activity)))
-	}
-	return libp2p.ChainOptions(options...), nil
+	return libp2p.ChainOptions(libp2p.EnableRelay(), relays), nil
 }
 
 // startRelay relays between peers until stop is called.

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/network"
-	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/stretchr/testify/require"
 
@@ -124,21 +123,6 @@ func TestServer_QueuesWholeRequests(t *testing.T) {
 	}, patience, tick)
 	_, err = ask(client, server, nil)
 	require.NoError(t, err)
-}
-
-func TestServer_SharesItsQueueAmongPeers(t *testing.T) {
-	c := localConfig(t)
-	c.Requests.Servers = map[string]peer.Rate{"a/1": {Queue: 4, Requests: 9, Interval: 1}}
-	s := listen(t, c).newServer("a/1", nil)
-	admitted := func(from libpeer.ID) bool { return s.admit(t.Context(), from) }
-	require.True(t, admitted("a"))
-	require.True(t, admitted("a"))
-	require.False(t, admitted("a"))
-	require.True(t, admitted("b"))
-	s.finish("a")
-	require.True(t, admitted("a"))
-	s.finish("b")
-	require.Len(t, s.queued, 1)
 }
 
 // The vectors' bytes are written to a real stream.

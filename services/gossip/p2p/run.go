@@ -67,8 +67,7 @@ func (h *Host) work(ctx context.Context, task func(context.Context)) error {
 	start(func(ctx context.Context) { h.enforceBlocked(ctx, start) })
 	start(func(ctx context.Context) { h.activity.measure(ctx, h.libp2p.Network()) })
 	start(task)
-	known := h.loadPeers()
-	start(func(ctx context.Context) { h.keepPeers(ctx, known) })
+	h.keepPeers(start)
 	start(func(ctx context.Context) {
 		every(ctx, savePeers, h.storePeers)
 		h.storePeers()
