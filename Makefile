@@ -37,7 +37,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run`, such as RUNFLAGS='--identities 100'.
 RUNFLAGS  ?=
 
-.PHONY: help setup browser screenshots build libpost run testnet replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: help setup browser screenshots build libpost run testnet interop replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
@@ -67,6 +67,11 @@ run: build ## run a whole network in one process; again to go on
 
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
+
+interop: build ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
+	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }
+	@rm -rf $(BUILD)/interop
+	@$(BIN)/smeshery testnet interop --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
 
 operator: setup ## build bin/smeshery-operator
 	$(GO) build -C services/operator -o $(BIN)/smeshery-operator

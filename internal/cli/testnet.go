@@ -43,7 +43,7 @@ func testnetCommand(e *env) *cobra.Command {
 		testnetControl(e, dir, "partition NODE...", "separate nodes from all others"),
 		testnetControl(e, dir, "heal", "end a partition"),
 		testnetControl(e, dir, "add", "add a node, which syncs from genesis"),
-		testnetHelmValues(e, dir), testnetAttach(e, dir),
+		testnetInterop(e, dir), testnetHelmValues(e, dir), testnetAttach(e, dir),
 	)
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		switch err := noArguments(args); {
@@ -54,9 +54,14 @@ func testnetCommand(e *env) *cobra.Command {
 		case *identities < 1 || *identities > config.MaxIdentities:
 			return exitError, usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
-		return runTestnet(ctx, e, *dir, testnet.Options{
-			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file,
+		o := testnet.Options{Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file}
+		err := runTestnet(ctx, e, *dir, o, func(ctx context.Context, n *testnet.Network) error {
+			screen := e.screen()
+			return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
+				return testnet.Table(n.Status(ctx))
+			})
 		})
+		return exitError * bit(err != nil), err
 	})
 }
 
@@ -68,32 +73,35 @@ func defaultTestnet() string {
 	return filepath.Join(home, "smeshery", "testnet")
 }
 
-func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int, error) {
+// runTestnet runs a network until watch returns.
+func runTestnet(
+	ctx context.Context, e *env, dir string, o testnet.Options, watch func(context.Context, *testnet.Network) error,
+) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if _, err := testnet.StatusOf(ctx, dir); err == nil {
-		return exitError, fmt.Errorf("a testnet already runs in %s; smeshery testnet stop ends it", dir)
+		return fmt.Errorf("a testnet already runs in %s; smeshery testnet stop ends it", dir)
 	}
 	cfg, _, err := config.Resolve(config.Input{Optional: true, Args: []string{"--preset", o.Preset}})
 	if err != nil {
-		return exitError, errUsage{err}
+		return errUsage{err}
 	}
 	o.HRP = cfg.Main.NetworkHRP
 	plan, err := testnet.LoadPlan(ctx, dir, o)
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	program, err := os.Executable()
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	n, err := testnet.Start(ctx, dir, program, plan, func(format string, args ...any) {
 		fmt.Fprintf(e.stderr, "smeshery testnet: "+format+"\n", args...)
 	})
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	defer n.Stop()
 	fmt.Fprintf(e.stdout, "network    %s, %d nodes, genesis %s\n",
@@ -112,15 +120,13 @@ func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) (int
 		defer end()
 		return n.Serve(ctx)
 	})
-	screen := e.screen()
-	err = liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
-		return testnet.Table(n.Status(ctx))
-	})
+	err = watch(ctx, n)
 	n.Stop()
-	if serving := server.Wait(); err == nil {
-		err = serving
+	end()
+	if serving := server.Wait(); serving != nil {
+		return serving
 	}
-	return exitError * bit(err != nil), err
+	return err
 }
 
 // testnetInterval is the time between two tables: longer where they are appended to a file.

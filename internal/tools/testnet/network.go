@@ -39,6 +39,8 @@ type member struct {
 	polled  polled
 	// separated is set while the node does not connect to some others.
 	separated atomic.Bool
+	// exits counts how often the node exited without being stopped.
+	exits atomic.Int64
 
 	mu         sync.Mutex
 	cancel     context.CancelFunc // nil while stopped
@@ -85,29 +87,41 @@ func (n *Network) prepare(i int) (*member, error) {
 	if err := atomicfile.Replace(file, settings, 0o600); err != nil {
 		return nil, err
 	}
-	return &member{Node: node, notify: n.notify, process: &process.Process{
+	p := &process.Process{
 		Name: node.Name, Path: n.program, Args: []string{"run", "--config", file, "--data-dir", home},
 		Log: filepath.Join(home, "output.log"),
-	}}, nil
+	}
+	if node.GoSpacemesh {
+		p.Path, p.Args = n.Plan.GoSpacemesh, node.goSpacemeshArgs(file, home)
+	}
+	return &member{Node: node, notify: n.notify, process: p}, nil
 }
 
 // Add adds a node, which has to sync from genesis, and returns its name.
 func (n *Network) Add(ctx context.Context) (string, error) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if err := n.Plan.add(ctx, n.dir, n.Plan.Nodes[0].Identities); err != nil {
-		return "", err
-	}
-	m, err := n.prepare(len(n.Plan.Nodes) - 1)
+	m, err := n.add(ctx, Node{Identities: n.members()[0].Identities})
 	if err != nil {
 		return "", err
 	}
+	return m.Name, nil
+}
+
+func (n *Network) add(ctx context.Context, node Node) (*member, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if err := n.Plan.add(ctx, n.dir, node); err != nil {
+		return nil, err
+	}
+	m, err := n.prepare(len(n.Plan.Nodes) - 1)
+	if err != nil {
+		return nil, err
+	}
 	if err := n.Plan.save(n.dir); err != nil {
-		return "", err
+		return nil, err
 	}
 	n.nodes = append(n.nodes, m)
 	m.start(ctx)
-	return m.Name, nil
+	return m, nil
 }
 
 // Partition separates nodes from all others: they do not connect until Heal.
@@ -177,7 +191,12 @@ func (m *member) start(ctx context.Context) {
 		return
 	}
 	ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	m.supervisor.Spawn(func() { m.process.Supervise(ctx, m.notify) })
+	m.supervisor.Spawn(func() {
+		m.process.Supervise(ctx, func(format string, args ...any) {
+			m.exits.Add(1)
+			m.notify(format, args...)
+		})
+	})
 }
 
 // stop sends a signal and waits until the node has exited. It is not restarted.

@@ -50,6 +50,8 @@ type Plan struct {
 	// Settings are for all nodes, by section, in the format of a configuration file.
 	Settings map[string]section `json:"settings,omitempty"`
 	Nodes    []Node             `json:"nodes"`
+	// GoSpacemesh is the path of that program, if it runs some of the nodes.
+	GoSpacemesh string `json:"go_spacemesh,omitempty"`
 }
 
 // Node has the addresses of a node, host:port.
@@ -60,7 +62,14 @@ type Node struct {
 	Listen                              string `json:"listen"`
 	PeerID                              string `json:"peer_id"`
 	Public, Private, Post, JSON, Metric string
+	// GoSpacemesh runs the node, instead of Smeshery.
+	GoSpacemesh bool `json:"go_spacemesh,omitempty"`
+	// OnlyPeers are multiaddresses. A node that has some connects to no others.
+	OnlyPeers []string `json:"only_peers,omitempty"`
 }
+
+// address is the multiaddress at which other nodes dial the node.
+func (n *Node) address() string { return n.Listen + "/p2p/" + n.PeerID }
 
 type section map[string]any
 
@@ -73,6 +82,8 @@ type Options struct {
 	// Config is a configuration file for all nodes. It also replaces the settings of an existing
 	// network; empty changes nothing.
 	Config string
+	// GoSpacemesh is the path of that program. It runs every second node; empty is none.
+	GoSpacemesh string
 }
 
 // LoadPlan returns the plan of a directory, with the settings of Config, or writes one for a new
@@ -113,7 +124,7 @@ func (p *Plan) configure(path string) error {
 
 func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	now := time.Now()
-	p := &Plan{Preset: o.Preset, Genesis: now.Add(genesisDelay).UTC().Truncate(time.Second)}
+	p := &Plan{Preset: o.Preset, Genesis: now.Add(genesisDelay).UTC().Truncate(time.Second), GoSpacemesh: o.GoSpacemesh}
 	if o.Config != "" {
 		if err := p.configure(o.Config); err != nil {
 			return nil, err
@@ -131,8 +142,9 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 		return nil, err
 	}
 	p.PoET, p.Bootstrap = ports[0], ports[1]
-	for range o.Nodes {
-		if err := p.add(ctx, dir, o.Identities); err != nil {
+	for i := range o.Nodes {
+		n := Node{Identities: o.Identities, GoSpacemesh: o.GoSpacemesh != "" && i%2 == 1}
+		if err := p.add(ctx, dir, n); err != nil {
 			return nil, err
 		}
 	}
@@ -165,16 +177,14 @@ func (p *Plan) params() (network.Params, error) {
 	return params, err
 }
 
-// add adds a node.
-func (p *Plan) add(ctx context.Context, dir string, identities int) error {
+// add adds a node, with a name and addresses.
+func (p *Plan) add(ctx context.Context, dir string, n Node) error {
 	ports, err := p.freePorts(ctx, 6)
 	if err != nil {
 		return err
 	}
-	n := Node{
-		Name: fmt.Sprintf("node-%d", len(p.Nodes)+1), Identities: identities,
-		Public: ports[1], Private: ports[2], Post: ports[3], JSON: ports[4], Metric: ports[5],
-	}
+	n.Name = fmt.Sprintf("node-%d", len(p.Nodes)+1)
+	n.Public, n.Private, n.Post, n.JSON, n.Metric = ports[1], ports[2], ports[3], ports[4], ports[5]
 	host, port, _ := net.SplitHostPort(ports[0])
 	n.Listen = fmt.Sprintf("/ip4/%s/tcp/%s", host, port)
 	if n.PeerID, err = p2p.PeerID(n.p2p(dir)); err != nil {
@@ -265,12 +275,15 @@ func (p *Plan) settings(i int) ([]byte, error) {
 		"p2p-private-network": true, "disable-natport": true,
 	}
 	smeshery := section{
-		"identities": n.Identities, "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,
+		"identities": max(1, n.Identities), "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,
 	}
-	if i == 0 {
+	switch {
+	case i == 0:
 		smeshery["poet-listener"] = p.PoET
-	} else {
-		peers["bootnodes"] = []string{p.Nodes[0].Listen + "/p2p/" + p.Nodes[0].PeerID}
+	case len(n.OnlyPeers) > 0:
+		peers["bootnodes"], peers["min-peers"], peers["disable-dht"] = n.OnlyPeers, len(n.OnlyPeers), true
+	default:
+		peers["bootnodes"] = []string{p.Nodes[0].address()}
 	}
 	all := map[string]section{
 		"genesis": p.genesis(),
@@ -283,6 +296,9 @@ func (p *Plan) settings(i int) ([]byte, error) {
 		"bootstrap": {"bootstrap-url": "http://" + p.Bootstrap},
 		"smeshing":  {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.coinbase(i)},
 		"smeshery":  smeshery,
+	}
+	if n.GoSpacemesh {
+		n.forGoSpacemesh(all)
 	}
 	out := section{"preset": p.Preset}
 	for name, given := range p.Settings {

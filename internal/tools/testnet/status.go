@@ -107,27 +107,35 @@ func (m *member) status(ctx context.Context) Status {
 	if err != nil {
 		return s
 	}
-	now, err := firstStatus(ctx, conn)
-	m.polled.record(err)
-	if err != nil {
-		return s
+	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
+	defer cancel()
+	read := s.read
+	if m.GoSpacemesh {
+		read = s.readGoSpacemesh
 	}
-	s.State, s.Peers, s.Synced = "running", uint64(now.Peers), now.Synced
-	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
-	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
-	s.Identities = int(now.Totals.GetIdentities())
+	err = read(ctx, conn)
+	m.polled.record(err)
+	if err == nil {
+		s.State = "running"
+	}
 	return s
 }
 
-// firstStatus returns the status that a node has read last. Unlike GetStatus, that costs the node no query.
-func firstStatus(ctx context.Context, conn *grpc.ClientConn) (*pb.Status, error) {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-	defer cancel()
+// read reads the status that a node has read last. Unlike GetStatus, that costs the node no query.
+func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	stream, err := pb.NewNodeServiceClient(conn).WatchStatus(ctx, new(pb.WatchStatusRequest))
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return stream.Recv()
+	now, err := stream.Recv()
+	if err != nil {
+		return err
+	}
+	s.Peers, s.Synced = uint64(now.Peers), now.Synced
+	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
+	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
+	s.Identities = int(now.Totals.GetIdentities())
+	return nil
 }
 
 // compare marks nodes that disagree about the state after a layer.
@@ -169,7 +177,10 @@ func Table(all []Status) string {
 		"reward\tproblems\tmemory\tCPU")
 	for _, s := range all {
 		applied, root := strconv.FormatUint(uint64(s.Applied), 10), s.Root
-		if strings.Trim(root, "0") == "" { // before the first layer with a state
+		switch {
+		case root == "" && s.Applied > 0: // go-spacemesh's status has none
+			root = "-"
+		case strings.Trim(root, "0") == "": // before the first layer with a state
 			applied, root = "-", "-"
 		}
 		if len(root) > 10 {

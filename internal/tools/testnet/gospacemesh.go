@@ -1,0 +1,46 @@
+package testnet
+
+import (
+	"context"
+	"net"
+	"path/filepath"
+
+	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
+	"google.golang.org/grpc"
+)
+
+// kind names the program that runs the node.
+func (n *Node) kind() string {
+	if n.GoSpacemesh {
+		return "go-spacemesh"
+	}
+	return "Smeshery"
+}
+
+// forGoSpacemesh changes the settings of a node to those of go-spacemesh, which refuses unknown keys.
+func (n *Node) forGoSpacemesh(all map[string]section) {
+	delete(all, "smeshery")
+	delete(all["api"], "publicservices")
+	all["bootstrap"]["interval"] = "2s" // a document is ready one layer before its epoch
+	all["p2p"]["p2p-reachability"] = "public"
+}
+
+// goSpacemeshArgs returns a command line that moves all files of go-spacemesh into the node's directory.
+func (n *Node) goSpacemeshArgs(config, home string) []string {
+	_, port, _ := net.SplitHostPort(n.Metric)
+	return []string{
+		"--config", config, "--data-folder", home, "--filelock", filepath.Join(home, "lock"),
+		"--smeshing-opts-datadir", filepath.Join(home, "post"), "--metrics", "--metrics-port", port,
+	}
+}
+
+// readGoSpacemesh reads the columns that Spacemesh's API has.
+func (s *Status) readGoSpacemesh(ctx context.Context, conn *grpc.ClientConn) error {
+	now, err := v2.NewNodeServiceClient(conn).Status(ctx, new(v2.NodeStatusRequest))
+	if err != nil {
+		return err
+	}
+	s.Peers, s.Synced = now.ConnectedPeers, now.Status == v2.NodeStatusResponse_SYNC_STATUS_SYNCED
+	s.Layer, s.Applied = now.CurrentLayer, now.AppliedLayer
+	return nil
+}

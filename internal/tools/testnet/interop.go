@@ -1,0 +1,154 @@
+package testnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// MinInteropEpochs leaves time for the transactions before new nodes join.
+const MinInteropEpochs = 4
+
+// Check is a line of the report of Interop.
+type Check struct {
+	Name string
+	// Found describes the result, unless there is an Err.
+	Found string
+	Err   error
+}
+
+// Report has the checks of Interop.
+type Report []Check
+
+// Passed reports whether no check failed.
+func (r Report) Passed() bool {
+	for _, c := range r {
+		if c.Err != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// Text returns a line for each check.
+func (r Report) Text() string {
+	var b strings.Builder
+	for _, c := range r {
+		result, text := "ok", c.Found
+		if c.Err != nil {
+			result, text = "FAILED", strings.ReplaceAll(strings.TrimSpace(c.Err.Error()), "\n", "\n\t")
+		}
+		fmt.Fprintf(&b, "%-6s  %-12s  %s\n", result, c.Name, text)
+	}
+	return b.String()
+}
+
+// Interop checks a new network of Smeshery and go-spacemesh over some epochs with ballots. Two epochs before
+// their end, a new node of each kind joins. The caller runs Serve meanwhile.
+func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
+	params := &n.documents.params
+	first := n.documents.first()
+	end := first + wire.EpochID(epochs)
+	start := func(e wire.EpochID) time.Time { return params.Clock().Start(params.FirstLayer(e)) }
+	check := func(name string, until time.Time, run func(context.Context) (string, error)) {
+		ctx, cancel := context.WithDeadline(ctx, until)
+		defer cancel()
+		found, err := run(ctx)
+		r = append(r, Check{name, found, err})
+	}
+	founders, from, to := n.members(), params.FirstLayer(first), params.FirstLayer(end)-1
+
+	_ = actor.Sleep(ctx, time.Until(start(first))) // if ctx ends, the checks fail
+	check("transactions", start(end-1), func(ctx context.Context) (string, error) { return n.transact(ctx, founders) })
+	_ = actor.Sleep(ctx, time.Until(start(end-2)))
+	check("sync", start(end+2), func(ctx context.Context) (string, error) { return n.syncNewNodes(ctx, founders) })
+	check("agreement", start(end+3), func(ctx context.Context) (string, error) { return n.agree(ctx, from, to) })
+	soon := time.Now().Add(time.Minute)
+	check("rewards", soon, func(ctx context.Context) (string, error) {
+		return n.rewarded(ctx, founders, params.FirstLayer(end-2))
+	})
+	check("messages", soon, n.validated)
+	check("processes", soon, func(context.Context) (string, error) { return n.uninterrupted() })
+	return r
+}
+
+// await polls until check returns nil. When ctx ends, it returns the last error that was not caused by that.
+func await(ctx context.Context, check func() error) error {
+	last := check()
+	for last != nil && actor.Sleep(ctx, time.Second) == nil {
+		if err := check(); err == nil || ctx.Err() == nil {
+			last = err
+		}
+	}
+	return last
+}
+
+// syncNewNodes adds a node of each kind whose only peers are of the other kind, and waits until both are synced.
+func (n *Network) syncNewNodes(ctx context.Context, founders []*member) (string, error) {
+	var syncs actor.Group
+	found, failures := make([]string, 2), make([]error, 2)
+	for i, goSpacemesh := range []bool{false, true} {
+		node, other := Node{GoSpacemesh: goSpacemesh}, Node{GoSpacemesh: !goSpacemesh}
+		for _, m := range founders {
+			if m.GoSpacemesh == other.GoSpacemesh {
+				node.OnlyPeers = append(node.OnlyPeers, m.address())
+			}
+		}
+		m, err := n.add(ctx, node)
+		if failures[i] = err; err != nil {
+			continue
+		}
+		since, layer := time.Now(), n.documents.params.Clock().LayerAt(time.Now())
+		syncs.Spawn(func() {
+			failures[i] = await(ctx, func() error { return m.reached(ctx, layer) })
+			found[i] = fmt.Sprintf("%s from %s in %s", node.kind(), other.kind(), time.Since(since).Round(time.Second))
+		})
+	}
+	syncs.Join()
+	return "new nodes: " + strings.Join(found, ", "), errors.Join(failures...)
+}
+
+// reached returns nil if the node is synced and has applied a layer.
+func (m *member) reached(ctx context.Context, layer wire.LayerID) error {
+	if s := m.status(ctx); !s.Synced || wire.LayerID(s.Applied) < layer {
+		return fmt.Errorf("%s (%s) is %s with %d peers, synced: %t, and has applied layer %d; expected layer %d",
+			m.Name, m.kind(), s.State, s.Peers, s.Synced, s.Applied, layer)
+	}
+	return nil
+}
+
+// agree waits until all nodes have applied the last layer, and compares them. Agreement on empty layers
+// would prove little, so that most layers must have a block.
+func (n *Network) agree(ctx context.Context, first, last wire.LayerID) (string, error) {
+	for _, m := range n.members() {
+		if err := await(ctx, func() error { return m.reached(ctx, last) }); err != nil {
+			return "", err
+		}
+	}
+	c, err := n.Compare(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(c.Differences) > 0 || wire.LayerID(c.Layers) < last || 2*c.Blocks <= int(last-first):
+		return "", fmt.Errorf("expected equal layers %d to %d, most with a block\n%s", first, last, c.Text())
+	}
+	return fmt.Sprintf("%d nodes have the same %d blocks, mesh hashes and state roots in layers %d to %d; "+
+		"ATXs by epoch: %v", len(n.members()), c.Blocks, first, c.Layers, c.ATXs), nil
+}
+
+// uninterrupted fails if a node exited. Its counters of rejected messages would have been lost, too.
+func (n *Network) uninterrupted() (string, error) {
+	var failures []error
+	for _, m := range n.members() {
+		if exits := m.exits.Load(); exits > 0 {
+			failures = append(failures, fmt.Errorf("%s (%s) exited %d times; see %s", m.Name, m.kind(), exits,
+				m.process.Log))
+		}
+	}
+	return "no node exited", errors.Join(failures...)
+}

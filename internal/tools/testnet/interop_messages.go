@@ -1,0 +1,73 @@
+package testnet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+)
+
+// validations are the messages that a node has validated.
+type validations struct{ accepted, rejected int }
+
+// validated fails if a node rejected a message or an object that it fetched.
+func (n *Network) validated(ctx context.Context) (string, error) {
+	accepted := make(map[bool]int)
+	var failures []error
+	for _, m := range n.members() {
+		page, err := m.metrics(ctx)
+		v := m.validations(page)
+		// Without accepted messages, a renamed metric would pass.
+		if err == nil && (v.rejected > 0 || v.accepted == 0) {
+			err = fmt.Errorf("%d messages rejected, %d accepted; see %s", v.rejected, v.accepted, m.process.Log)
+		}
+		if err != nil {
+			failures = append(failures, fmt.Errorf("%s (%s): %w", m.Name, m.kind(), err))
+		}
+		accepted[m.GoSpacemesh] += v.accepted
+	}
+	return fmt.Sprintf("none was rejected; Smeshery accepted %d, go-spacemesh %d", accepted[false], accepted[true]),
+		errors.Join(failures...)
+}
+
+// validations reads them from the node's metrics; those of go-spacemesh are in spec 08 §13.
+func (n *Node) validations(page string) validations {
+	if n.GoSpacemesh {
+		const gossip = "spacemesh_p2p_processed_messages_duration_count"
+		dropped := sum(page, "spacemesh_p2p_dropped_connections_validation_reject", "") // also for fetched objects
+		return validations{sum(page, gossip, `result="accept"`), max(sum(page, gossip, `result="reject"`), dropped)}
+	}
+	const gossip, rejected = "smeshery_gossip_peer_messages_total", `outcome="rejected"`
+	return validations{
+		sum(page, gossip, `outcome="accepted"`),
+		sum(page, gossip, rejected) + sum(page, "smeshery_gossip_fetched_objects_total", rejected),
+	}
+}
+
+// sum adds the series of a metric that have a label.
+func sum(page, metric, label string) (total int) {
+	for line := range strings.Lines(page) {
+		if strings.HasPrefix(line, metric) && strings.Contains(line, label) {
+			value, _ := strconv.ParseFloat(strings.TrimSpace(line[strings.LastIndexByte(line, ' ')+1:]), 64)
+			total += int(value)
+		}
+	}
+	return total
+}
+
+func (m *member) metrics(ctx context.Context) (string, error) {
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+m.Metric+"/metrics", http.NoBody)
+	if err != nil {
+		return "", err
+	}
+	reply, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = reply.Body.Close() }()
+	page, err := io.ReadAll(reply.Body)
+	return string(page), err
+}
