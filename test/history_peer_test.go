@@ -61,10 +61,12 @@ func runHost(t *testing.T, host *p2p.Host, handlers gossip.Handlers) (stop func(
 }
 
 // EpochATXs implements fetch.Store.
-func (h *history) EpochATXs(publish wire.EpochID) ([]wire.ATXID, error) { return h.atxs[publish], nil }
+func (h *history) EpochATXs(publish wire.EpochID) (fetch.IDs, error) {
+	return fetch.IDsOf(h.atxs[publish]), nil
+}
 
 // MaliciousIDs implements fetch.Store.
-func (h *history) MaliciousIDs() ([]wire.NodeID, error) { return nil, nil }
+func (h *history) MaliciousIDs() (fetch.IDs, error) { return fetch.IDsOf[wire.NodeID](nil), nil }
 
 // Ballots implements fetch.Store.
 func (h *history) Ballots(layer wire.LayerID) ([]wire.BallotID, error) { return h.ballots[layer], nil }

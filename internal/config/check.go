@@ -324,6 +324,9 @@ func (c *checker) poet() {
 // MaxIdentities is the most identities of a node.
 const MaxIdentities = 100_000
 
+// minServeBandwidth gives each of 100 peers a piece of its response before the peer's timeout.
+const minServeBandwidth = 100_000
+
 func (c *checker) smeshing() {
 	if n := c.Smeshery.Identities; n < 1 || n > MaxIdentities {
 		c.add("smeshery.identities", "%d identities, expected 1 to %d", n, MaxIdentities)
@@ -389,6 +392,10 @@ func (c *checker) listeners() {
 		if n <= 0 {
 			c.add("smeshery."+name, "%d, expected 1 or more", n)
 		}
+	}
+	if n := s.ServeBandwidth; n != 0 && n < minServeBandwidth {
+		c.add("smeshery.serve-bandwidth", "%d bytes per second, expected %d or more, or 0 for no limit", n,
+			minServeBandwidth)
 	}
 	if n := c.Smeshery.PoetRegistrations; n < 0 {
 		c.add("smeshery.poet-registrations", "%d, expected 1 or more, or 0 for no limit", n)

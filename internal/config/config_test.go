@@ -86,6 +86,7 @@ func TestCheck_NamesInvalidSettings(t *testing.T) {
 		"smeshery.poet-rpc-listener":       standalone("--poet-rpc-listener", "127.0.0.1"),
 		"smeshery.poet-pow-difficulty":     standalone("--poet-pow-difficulty", "33"),
 		"smeshery.connections":             standalone("--connections", "0"),
+		"smeshery.serve-bandwidth":         standalone("--serve-bandwidth", "10"),
 		"smeshery.connections-per-address": standalone("--connections-per-address", "-1"),
 		"smeshery.request-timeout":         standalone("--request-timeout", "0s"),
 		"smeshery.metrics-listener":        standalone("--metrics-listener", "127.0.0.1:99999"),

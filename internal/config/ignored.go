@@ -31,6 +31,8 @@ func (c *Config) disabled(s Setting) bool {
 	switch section := s.Section(); {
 	case c.Main.Standalone && slices.Contains([]string{"bootstrap", "fetch", "p2p", "syncer", "time"}, section):
 		return true
+	case s.Path == "smeshery.serve-bandwidth":
+		return c.Main.Standalone
 	case section == "recovery":
 		return c.Recovery.URI == ""
 	case s.Path == "main.metrics", s.Path == "main.metrics-port":

@@ -81,7 +81,7 @@ func (c *Config) host() *p2p.Config {
 			Throttle: s.GossipValidationThrottle, ATXThrottle: s.GossipATXValidationThrottle,
 			MaxBytes: p2p.DefaultConfig(c.Network).Gossip.MaxBytes, EvictLastSeen: s.GossipEvictionStrategy == 1,
 		},
-		Requests: requestsOf(&c.Settings.Fetch), Relay: relayOf(s), Discovery: discoveryOf(s),
+		Requests: requestsOf(c.Settings), Relay: relayOf(s), Discovery: discoveryOf(s),
 	}
 }
 
@@ -110,10 +110,14 @@ func relayOf(s *config.P2P) p2p.RelayConfig {
 	return out
 }
 
-func requestsOf(f *config.Fetch) p2p.RequestConfig {
+func requestsOf(all *config.Config) p2p.RequestConfig {
+	f := &all.Fetch
 	servers := make(map[string]peer.Rate, len(f.Servers))
 	for protocol, s := range f.Servers {
 		servers[protocol] = peer.Rate{Queue: s.Queue, Requests: s.Requests, Interval: s.Interval}
 	}
-	return p2p.RequestConfig{Timeout: f.RequestTimeout, HardTimeout: f.RequestHardTimeout, Servers: servers}
+	return p2p.RequestConfig{
+		Timeout: f.RequestTimeout, HardTimeout: f.RequestHardTimeout, Servers: servers,
+		Bandwidth: all.Smeshery.ServeBandwidth,
+	}
 }

@@ -29,7 +29,8 @@ import (
 type Config struct {
 	// Network holds the parameters of the network.
 	Network network.Params
-	// Workers is how many ballots are validated in parallel; 0 is 4 per core.
+	// Workers is how many ballots are validated in parallel; 0 is 4 per core, and at least 8: the
+	// proposals of one peer occupy up to 4.
 	Workers int
 	// QueueLength limits the ballots that wait for a worker; 0 is 4096.
 	QueueLength int
@@ -132,7 +133,7 @@ func newService(cfg Config, deps Deps) *Service {
 
 func (c Config) withDefaults() Config {
 	if c.Workers <= 0 {
-		c.Workers = 4 * workersPerCore()
+		c.Workers = 4 * max(2, workersPerCore())
 	}
 	c.QueueLength = cmp.Or(max(c.QueueLength, 0), 4096)
 	c.FollowEvery = cmp.Or(max(c.FollowEvery, 0), 10*time.Second)

@@ -133,6 +133,9 @@ func (s *Service) Ready() error {
 // requests is the queue for requests of other services, except Fetch.
 var requests = bus.Queue{Length: 256, Full: actor.Reject}
 
+// fullLists has a worker for each of hare's, so that a request to a slow peer delays no other.
+var fullLists = bus.Queue{Length: 256, Full: actor.Reject, Workers: 64}
+
 // Run serves until ctx ends. It returns after all its goroutines.
 func (s *Service) Run(ctx context.Context) error {
 	defer s.life.Advance(telemetry.Stopped)
@@ -147,7 +150,7 @@ func (s *Service) Run(ctx context.Context) error {
 	if _, err := bus.Serve(ctx, s.deps.Bus, contract.Host(), requests, s.host); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	if _, err := bus.Serve(ctx, s.deps.Bus, contract.RequestFullList(), requests, s.requestFullList); err != nil {
+	if _, err := bus.Serve(ctx, s.deps.Bus, contract.RequestFullList(), fullLists, s.requestFullList); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
 	s.progress = bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), time.Second)

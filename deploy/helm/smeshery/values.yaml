@@ -101,6 +101,8 @@ p2p:
   advertise: []
   # For known peer ids: a Secret with a p2p.key for each peer, as POD.key. Empty generates keys.
   keySecret: ""
+  # Bytes per second that each of the node's peers sends in responses to requests, at least 100000; 0 is no limit.
+  serveBandwidth: 0
 
 api:
   # RELEASE-api: the public API, gRPC on 9092 (nodePort) and JSON on 9070 (jsonNodePort).

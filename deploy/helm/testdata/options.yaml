@@ -4,7 +4,7 @@ toolbox: true
 stopped: true
 pods: {nodeSelector: {rack: "7"}, tolerations: [{operator: Exists}], annotations: {team: a}, storageClass: fast}
 priorityClassName: high
-p2p: {keySecret: peers, service: {type: NodePort, nodePort: 31513}}
+p2p: {keySecret: peers, serveBandwidth: 12500000, service: {type: NodePort, nodePort: 31513}}
 poet: {enabled: true}
 certificateSecret: node
 postServices: {caSecret: post-services, service: {type: LoadBalancer, annotations: {pool: inner}}}

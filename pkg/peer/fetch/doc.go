@@ -10,7 +10,7 @@
 //     server fails after a part of the data, it closes the stream.
 //   - No request crashes a server: layer 0 and rows without a certificate, which crash
 //     go-spacemesh, have an error response (spec 08 §17).
-//   - A server needs little memory for a request: it reads objects in pieces while it sends them.
+//   - A server needs little memory for a request: it reads objects and lists in pieces while it sends them.
 //   - Peers get no details of internal errors.
 //   - A client allocates memory only for received bytes and requested objects.
 //   - There is only one pending request for a hash, for all callers.

@@ -2,7 +2,6 @@ package fetch
 
 import (
 	"io"
-	"unsafe"
 
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -56,21 +55,6 @@ func (r *response) refuse(err error) error {
 	text = text[:min(len(text), wire.MaxResponseError)]
 	r.bytes(codec.MustEncode(&wire.ServerResponse{Error: text}))
 	return r.err
-}
-
-// idsAtOnce is the number of ids that are written at once.
-const idsAtOnce = 2048
-
-// writeIDs writes an id list (spec 08 §5.3).
-func writeIDs[T ~[32]byte](r *response, ids []T) error {
-	r.begin(compactSize(len(ids)) + 32*len(ids))
-	r.compact(len(ids))
-	for len(ids) > 0 && r.err == nil {
-		piece := ids[:min(idsAtOnce, len(ids))]
-		r.bytes(unsafe.Slice((*byte)(unsafe.Pointer(&piece[0])), 32*len(piece)))
-		ids = ids[len(piece):]
-	}
-	return r.finish()
 }
 
 func compactSize(v int) int { return len(codec.AppendCompact(nil, uint64(v))) }

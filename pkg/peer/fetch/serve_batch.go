@@ -20,7 +20,7 @@ type item struct {
 	Part
 }
 
-// batch writes the objects in the order of the request, without missing ones.
+// batch writes the objects in the order of the request, without missing ones, and each once.
 func (s *Server) batch(r *response, request []byte, activeSet bool) error {
 	var b wire.RequestBatch
 	if err := decode(request, &b); err != nil {
@@ -56,7 +56,10 @@ func (s *Server) batch(r *response, request []byte, activeSet bool) error {
 func (s *Server) items(requests []wire.RequestMessage) ([]item, error) {
 	items := make([]item, 0, len(requests))
 	heads := map[wire.Hint]map[wire.Hash32]Part{}
-	for _, q := range requests {
+	for i, q := range requests {
+		if slices.Contains(requests[:i], q) {
+			continue
+		}
 		if _, ok := heads[q.Hint]; !ok {
 			found, err := s.Store.Parts(q.Hint, keys(requests, q.Hint), 0, pieceSize/len(requests))
 			if errors.Is(err, ErrUnknownHint) {

@@ -27,8 +27,9 @@ type Part struct {
 
 // Store provides the objects that a server serves. A missing object is not an error.
 type Store interface {
-	EpochATXs(publish wire.EpochID) ([]wire.ATXID, error)
-	MaliciousIDs() ([]wire.NodeID, error)
+	EpochATXs(publish wire.EpochID) (IDs, error)
+	// MaliciousIDs returns the identities for which Parts has a proof.
+	MaliciousIDs() (IDs, error)
 	Ballots(layer wire.LayerID) ([]wire.BallotID, error)
 	// AggregatedHashes returns the hashes up to and including each of the layers, without missing
 	// ones.
@@ -95,7 +96,7 @@ func (s *Server) serve(r *response, protocol string, request []byte) error {
 		if err != nil {
 			return storeFailed(err)
 		}
-		return writeIDs(r, ids)
+		return r.ids(ids)
 	case MeshHashes:
 		return s.meshHashes(r, request)
 	case LayerBallots:
@@ -124,7 +125,7 @@ func (s *Server) epochInfo(r *response, request []byte) error {
 	if err != nil {
 		return storeFailed(err)
 	}
-	return writeIDs(r, ids)
+	return r.ids(ids)
 }
 
 func (s *Server) meshHashes(r *response, request []byte) error {
@@ -148,7 +149,7 @@ func (s *Server) meshHashes(r *response, request []byte) error {
 		}
 		hashes[i] = hash
 	}
-	return writeIDs(r, hashes)
+	return r.ids(IDsOf(hashes))
 }
 
 func (s *Server) layerBallots(r *response, request []byte) error {

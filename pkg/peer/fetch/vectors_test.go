@@ -42,8 +42,8 @@ func newMemory() *memory {
 	return m
 }
 
-func (m *memory) EpochATXs(e wire.EpochID) ([]wire.ATXID, error)  { return m.atxs[e], m.err }
-func (m *memory) MaliciousIDs() ([]wire.NodeID, error)            { return m.malicious, m.err }
+func (m *memory) EpochATXs(e wire.EpochID) (IDs, error)           { return IDsOf(m.atxs[e]), m.err }
+func (m *memory) MaliciousIDs() (IDs, error)                      { return IDsOf(m.malicious), m.err }
 func (m *memory) Ballots(l wire.LayerID) ([]wire.BallotID, error) { return m.ballots[l], m.err }
 
 func (m *memory) AggregatedHashes([]wire.LayerID) (map[wire.LayerID]wire.Hash32, error) {
@@ -573,7 +573,7 @@ func FuzzReadIDs(f *testing.F) {
 			return
 		}
 		var out bytes.Buffer
-		require.NoError(t, writeIDs(&response{w: &out}, ids))
+		require.NoError(t, (&response{w: &out}).ids(IDsOf(ids)))
 		require.Equal(t, raw[:read], out.Bytes())
 	})
 }

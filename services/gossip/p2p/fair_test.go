@@ -57,7 +57,8 @@ func TestServer_OthersDoNotFillItsQueue(t *testing.T) {
 		}
 	}
 	require.Eventually(t, func() bool {
-		return started.Load()+int64(testutil.ToFloat64(server.metrics.dropped.WithLabelValues("a/1"))) == queue*attackers
+		dropped := testutil.ToFloat64(server.metrics.dropped.WithLabelValues("a/1"))
+		return started.Load()+int64(dropped) == queue*attackers
 	}, patience, tick)
 	_, err := ask(honest, server, nil)
 	require.NoError(t, err)

@@ -44,7 +44,9 @@ func TestLanes_WaitingMessage(t *testing.T) {
 				l, start := newLanes(2, func(p libpeer.ID) bool { return p != c.gone }), time.Now()
 				var all sync.WaitGroup
 				for p, busy := range map[libpeer.ID]time.Duration{"a": c.busy, "b": 20 * time.Second} {
-					all.Go(func() { l.do(t.Context(), p, string(p), placeBytes, func(libpeer.ID) { time.Sleep(busy) }) })
+					all.Go(func() {
+						l.do(t.Context(), p, string(p), placeBytes, func(libpeer.ID) { time.Sleep(busy) })
+					})
 				}
 				synctest.Wait()
 				var sender libpeer.ID

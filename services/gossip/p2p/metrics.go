@@ -67,7 +67,7 @@ func newMetrics(h *Host) *hostMetrics {
 			Help:    "Time until the owner of a topic has validated a peer's message.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
 		}, []string{"topic"}),
-		dropped: counter("dropped_requests_total", "Requests of peers above the limits of their protocol.", "protocol"),
+		dropped: counter("dropped_requests_total", "Requests of peers above their share, or abandoned.", "protocol"),
 		unsent: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: metricPrefix + "unsent_messages_total",
 			Help: "Messages that were not sent to a peer, because its queue was full.",

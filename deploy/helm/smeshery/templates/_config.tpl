@@ -38,6 +38,7 @@
 {{- end }}
 {{- if and $v.operator.enabled (eq .w.service "activation") }}{{ $_ := set $own "key-transfer-secret-file" "/secrets/key-transfer" }}{{ end }}
 {{- if and $ports.p2p $v.p2p.keySecret }}{{ $_ := set $p2p "datadir" "/tmp" }}{{ end }}
+{{- if and $ports.p2p $v.p2p.serveBandwidth }}{{ $_ := set $own "serve-bandwidth" (int64 $v.p2p.serveBandwidth) }}{{ end }}
 {{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
 {{- if hasKey .w "openclProvider" }}{{ $_ := set $data "smeshing-opts-provider" .w.openclProvider }}{{ end }}
 

@@ -33,8 +33,8 @@ type store struct {
 	certificates map[wire.BlockID][]byte
 }
 
-func (s *store) EpochATXs(wire.EpochID) ([]wire.ATXID, error)  { return s.atxs, nil }
-func (s *store) MaliciousIDs() ([]wire.NodeID, error)          { return s.malicious, nil }
+func (s *store) EpochATXs(wire.EpochID) (fetch.IDs, error)     { return fetch.IDsOf(s.atxs), nil }
+func (s *store) MaliciousIDs() (fetch.IDs, error)              { return fetch.IDsOf(s.malicious), nil }
 func (s *store) Ballots(wire.LayerID) ([]wire.BallotID, error) { return s.ballots, nil }
 
 func (s *store) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wire.Hash32, error) {

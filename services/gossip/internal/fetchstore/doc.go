@@ -3,7 +3,7 @@
 //
 // Invariants:
 //   - It only reads.
-//   - A query returns at most a piece of an object, so that slow peers occupy little memory, and no
-//     connection to the database while they receive.
-//   - Lists that all peers request are read once for all of them, and are a few seconds old.
+//   - A query returns at most a piece of an object or of a list, so that slow peers occupy little memory,
+//     and no connection to the database while they receive.
+//   - A list has the rows that existed when it was requested. Nothing is cached.
 package fetchstore

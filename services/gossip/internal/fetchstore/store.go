@@ -2,8 +2,6 @@ package fetchstore
 
 import (
 	"context"
-	"maps"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -14,13 +12,14 @@ import (
 
 // Store reads the rows of all services. It is safe for concurrent use.
 type Store struct {
-	db        store.Querier
-	epochs    epochs
-	malicious *list[wire.NodeID]
+	db store.Querier
+	// counting has an element while a list is counted. That reads the whole list, however little of it the
+	// peer then receives, so that all peers together get one core of the database for it.
+	counting chan struct{}
 }
 
 // New returns a store. db may read all tables.
-func New(db store.Querier) *Store { return &Store{db: db, malicious: newList[wire.NodeID]()} }
+func New(db store.Querier) *Store { return &Store{db: db, counting: make(chan struct{}, 1)} }
 
 // With returns the store for one request, whose queries end with ctx.
 func (s *Store) With(ctx context.Context) fetch.Store { return &request{s, ctx} }
@@ -32,18 +31,24 @@ type request struct {
 }
 
 // EpochATXs implements fetch.Store.
-func (r *request) EpochATXs(publish wire.EpochID) ([]wire.ATXID, error) {
-	return r.epochs.list(publish).get(r.ctx, func() ([]wire.ATXID, error) {
-		return activation.EpochIDs(r.ctx, r.db, publish)
-	})
+func (r *request) EpochATXs(publish wire.EpochID) (fetch.IDs, error) {
+	return r.list(func() (activation.List, error) { return activation.EpochIDs(r.ctx, r.db, publish) })
 }
 
 // MaliciousIDs implements fetch.Store.
-func (r *request) MaliciousIDs() ([]wire.NodeID, error) {
-	return r.malicious.get(r.ctx, func() ([]wire.NodeID, error) {
-		ids, err := activation.MaliciousIDs(r.ctx, r.db)
-		return slices.Collect(maps.Keys(ids)), err
-	})
+func (r *request) MaliciousIDs() (fetch.IDs, error) {
+	return r.list(func() (activation.List, error) { return activation.ProvenIDs(r.ctx, r.db) })
+}
+
+func (r *request) list(count func() (activation.List, error)) (fetch.IDs, error) {
+	select {
+	case r.counting <- struct{}{}:
+		defer func() { <-r.counting }()
+	case <-r.ctx.Done():
+		return fetch.IDs{}, r.ctx.Err()
+	}
+	l, err := count()
+	return fetch.IDs{Count: l.Count, Pieces: l.Pages(r.ctx, r.db, fetch.IDsAtOnce)}, err
 }
 
 // Ballots implements fetch.Store.

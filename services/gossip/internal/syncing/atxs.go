@@ -133,11 +133,19 @@ func (s *Syncer) listATXs(ctx context.Context, d *download) (err error) {
 
 func (s *Syncer) storedATXs(ctx context.Context, publish wire.EpochID) (map[wire.ATXID]bool, error) {
 	ids, err := s.deps.Store(ctx).EpochATXs(publish)
-	stored := make(map[wire.ATXID]bool, len(ids))
-	for _, id := range ids {
-		stored[id] = true
+	if err != nil {
+		return nil, err
 	}
-	return stored, err
+	stored := make(map[wire.ATXID]bool, ids.Count)
+	for piece, err := range ids.Pieces {
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range piece {
+			stored[wire.ATXID(id)] = true
+		}
+	}
+	return stored, nil
 }
 
 func (s *Syncer) fetchATXs(ctx context.Context, ids []wire.ATXID) ([]contract.FetchOutcome, error) {

@@ -24,9 +24,14 @@ func (s *Syncer) fetchProofs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	known := make(map[wire.NodeID]bool, len(stored))
-	for _, id := range stored {
-		known[id] = true
+	known := make(map[wire.NodeID]bool, stored.Count)
+	for piece, err := range stored.Pieces {
+		if err != nil {
+			return err
+		}
+		for _, id := range piece {
+			known[wire.NodeID(id)] = true
+		}
 	}
 	for _, from := range s.deps.Peers.Best(s.cfg.MalfeasancePeers) {
 		ids, err := s.deps.Peers.MaliciousIDs(ctx, from)

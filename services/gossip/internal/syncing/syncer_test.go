@@ -167,13 +167,13 @@ type local struct {
 	w *world
 }
 
-func (l local) EpochATXs(publish wire.EpochID) ([]wire.ATXID, error) {
-	return stores(l.w, l.w.atxs[publish], func(id wire.ATXID) wire.Hash32 { return wire.Hash32(id) }), nil
+func (l local) EpochATXs(publish wire.EpochID) (fetch.IDs, error) {
+	return fetch.IDsOf(stores(l.w, l.w.atxs[publish], func(id wire.ATXID) wire.Hash32 { return wire.Hash32(id) })), nil
 }
 
-func (l local) MaliciousIDs() ([]wire.NodeID, error) {
+func (l local) MaliciousIDs() (fetch.IDs, error) {
 	ids, err := l.w.MaliciousIDs(context.Background(), "")
-	return stores(l.w, ids, func(id wire.NodeID) wire.Hash32 { return wire.Hash32(id) }), err
+	return fetch.IDsOf(stores(l.w, ids, func(id wire.NodeID) wire.Hash32 { return wire.Hash32(id) })), err
 }
 
 func (l local) Ballots(layer wire.LayerID) ([]wire.BallotID, error) {

@@ -18,6 +18,7 @@ CREATE TABLE activesets (
 	epoch bigint NOT NULL,
 	blob  bytea NOT NULL
 );
+ALTER TABLE activesets ALTER COLUMN blob SET STORAGE EXTERNAL; -- a piece of a compressed value is slow to read
 COMMENT ON TABLE activesets IS 'Active sets by hash, as the bytes that arrived.';
 
 CREATE TABLE certificates (

@@ -27,7 +27,12 @@ ORDER BY a.seq
 -- name: epoch_ids
 SELECT id
 FROM activation.atxs
-WHERE publish_epoch = $1
+WHERE publish_epoch = $4 AND id > $1 AND seq + 0 <= $3 -- with + 0, the planner cannot choose the feed's index
+ORDER BY id
+LIMIT $2
+
+-- name: epoch_size
+SELECT count(*), coalesce(max(seq), 0) FROM activation.atxs WHERE publish_epoch = $1
 
 -- name: highest_atx
 SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units

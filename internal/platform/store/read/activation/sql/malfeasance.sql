@@ -47,3 +47,13 @@ SELECT seq, node_id, received, proof
 FROM activation.malicious
 WHERE node_id = ANY ($1::bytea[])
 ORDER BY node_id
+
+-- name: proven_ids
+SELECT node_id
+FROM activation.malicious
+WHERE node_id > $1 AND seq + 0 <= $3 AND octet_length(proof) > 0
+ORDER BY node_id
+LIMIT $2
+
+-- name: proven_size
+SELECT count(*), coalesce(max(seq), 0) FROM activation.malicious WHERE octet_length(proof) > 0
