@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/logfile"
 )
 
 // Process is a supervised program.
@@ -21,7 +22,7 @@ type Process struct {
 	Name string
 	Path string
 	Args []string
-	// Log is the file for its output.
+	// Log is the file for its output, which is rotated.
 	Log string
 
 	pid atomic.Int64
@@ -54,7 +55,7 @@ func (p *Process) run(ctx context.Context) error {
 	if err := os.MkdirAll(filepath.Dir(p.Log), 0o700); err != nil {
 		return err
 	}
-	log, err := os.OpenFile(p.Log, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	log, err := logfile.Open(p.Log, logfile.Output)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@
 //	lock      locked by the smeshery process that uses the directory (flock)
 //	data/     the database cluster, created by initdb on the first start
 //	run/      the Unix socket; there is no TCP port
-//	log       the output of the server and of initdb
+//	log       the output of the server, rotated by size (package logfile)
 //
 // PostgreSQL does not run as root. A root process runs it as another user: the owner of data/
 // if it exists, otherwise Config.User, "postgres" or "nobody". If that user has no access to the

@@ -19,6 +19,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/logfile"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
@@ -115,11 +116,6 @@ func (s *Server) start(ctx context.Context) (err error) {
 // launch starts the server program. The kernel sends the parent-death signal when the thread that
 // started it ends, so the thread is locked until the server exits.
 func (s *Server) launch(bin string) error {
-	out, err := openLog(s.layout.log)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = out.Close() }()
 	cmd, closer, err := s.command(s.layout.data, func(dataDir string) []string {
 		argv := append([]string{filepath.Join(bin, "postgres")}, arguments(dataDir, s.socket, s.cfg.Settings)...)
 		if s.detached {
@@ -130,17 +126,26 @@ func (s *Server) launch(bin string) error {
 	if err != nil {
 		return err
 	}
-	cmd.Stdout, cmd.Stderr = out, out
+	out, err := s.openLog()
+	if err != nil {
+		return errors.Join(err, closer.Close())
+	}
+	// Backends that outlive a killed server still have the pipe to the log.
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = out, out, time.Second
 	started := make(chan error)
 	actor.Detach(func() error {
 		runtime.LockOSThread()
+		defer func() { _ = out.Close() }()
 		err := cmd.Start()
 		_ = closer.Close() // the server has its own copy
 		started <- err
 		if err != nil {
 			return err
 		}
-		return cmd.Wait()
+		if err := cmd.Wait(); !errors.Is(err, exec.ErrWaitDelay) {
+			return err
+		}
+		return nil
 	}, func(err error) {
 		s.err = err
 		close(s.done)
@@ -281,13 +286,13 @@ func (s *Server) createDatabase(ctx context.Context) error {
 	return err
 }
 
-// openLog opens the log for appending. It truncates a log of more than 16 MiB.
-func openLog(path string) (*os.File, error) {
-	flags := os.O_CREATE | os.O_WRONLY | os.O_APPEND
-	if st, err := os.Stat(path); err == nil && st.Size() > 16<<20 {
-		flags |= os.O_TRUNC
+// openLog opens the log for appending. A server that outlives this process cannot write through it, so its log is
+// not rotated.
+func (s *Server) openLog() (io.WriteCloser, error) {
+	if s.detached {
+		return os.OpenFile(s.layout.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	}
-	return os.OpenFile(path, flags, 0o600)
+	return logfile.Open(s.layout.log, logfile.Output)
 }
 
 // tail returns the last lines of the log in one line, for errors.
