@@ -100,12 +100,8 @@ func (c *checker) paths() {
 				text, ClusterPow)
 		}
 	}
-	for path, dir := range map[string]string{
-		"main.data-folder": c.Main.DataFolder, "smeshing.smeshing-opts.smeshing-opts-datadir": c.Smeshing.Opts.DataDir,
-	} {
-		if !c.set[path] {
-			continue
-		}
+	// Directories of PoST data are left to the post-worker: a disk that fails or hangs must not prevent a start.
+	if path, dir := "main.data-folder", c.Main.DataFolder; c.set[path] {
 		if st, err := os.Stat(dir); err == nil && !st.IsDir() {
 			c.add(path, "%s is not a directory", dir)
 		} else if err != nil && !errors.Is(err, fs.ErrNotExist) {

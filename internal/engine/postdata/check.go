@@ -133,8 +133,9 @@ func (c *fileCheck) run(ctx context.Context, dir *folder, positions []uint64) er
 	if err != nil {
 		return fmt.Errorf("check labels: %w", err)
 	}
-	defer func() { _ = f.Close() }()
+	defer dir.closeFile(f)
 	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
+		defer dir.call()()
 		return c.compare(f, pos, want)
 	})
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 )
 
 // Dir is a directory of PoST data. Below its root no symbolic link is followed, even if
@@ -61,7 +63,9 @@ func (d Dir) open() (*folder, error) { return d.walk(false) }
 // disk that is not mounted.
 func (d Dir) openOrCreate() (*folder, error) {
 	if !d.owned {
-		if err := os.MkdirAll(d.root, dirMode); err != nil {
+		done := diskwatch.Call(d.root)
+		err := os.MkdirAll(d.root, dirMode)
+		if done(); err != nil {
 			return nil, err
 		}
 	}
@@ -69,18 +73,22 @@ func (d Dir) openOrCreate() (*folder, error) {
 }
 
 func (d Dir) walk(create bool) (*folder, error) {
+	done := diskwatch.Call(d.root)
 	root, err := os.OpenRoot(d.root)
-	if err != nil {
+	if done(); err != nil {
 		return nil, err
 	}
+	path := d.root
 	for _, name := range d.steps() {
-		next, err := enter(root, name, create)
+		path = filepath.Join(path, name)
+		next, err := enter(root, path, create)
 		_ = root.Close()
 		if err != nil {
 			return nil, err
 		}
 		root = next
 	}
+	defer diskwatch.Call(d.String())()
 	info, err := root.Stat(".")
 	if err == nil && d.owned && owner(info) != os.Geteuid() {
 		err = foreign(d.String(), info)
@@ -92,9 +100,10 @@ func (d Dir) walk(create bool) (*folder, error) {
 	return &folder{root: root, path: d.String(), owner: owner(info)}, nil
 }
 
-// enter opens a directory in a directory.
-func enter(dir *os.Root, name string, create bool) (*os.Root, error) {
-	path := filepath.Join(dir.Name(), name)
+// enter opens the directory at a path, whose parent is dir.
+func enter(dir *os.Root, path string, create bool) (*os.Root, error) {
+	defer diskwatch.Call(path)()
+	name := filepath.Base(path)
 	if create {
 		if err := dir.Mkdir(name, dirMode); err != nil && !errors.Is(err, fs.ErrExist) {
 			return nil, fmt.Errorf("create %s: %w", path, err)

@@ -9,6 +9,9 @@
 // Prove reads all disks of a directory at once, large data without the kernel's cache. The proofs
 // of a process share disks and cores through a Scheduler.
 //
+// System calls are marked for package diskwatch. When its context ends, a proof releases what it has of the Scheduler,
+// even if it hangs in one of them.
+//
 // A directory is locked while it is written (flock on the directory, without a lock
 // file): a second process gets ErrLocked.
 //

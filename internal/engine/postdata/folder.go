@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -35,6 +36,26 @@ type folder struct {
 
 func (f *folder) close() { _ = f.root.Close() }
 
+// call marks system calls on the directory or its files, until done is called.
+func (f *folder) call() (done func()) { return diskwatch.Call(f.path) }
+
+// closeFile closes a file that was only read. On FUSE and NFS even that waits for the server.
+func (f *folder) closeFile(file *os.File) {
+	defer f.call()()
+	_ = file.Close()
+}
+
+// names returns the names in the directory. It does not use the entries: another disk may be mounted on one.
+func (f *folder) names() ([]string, error) {
+	defer f.call()()
+	dir, err := f.root.Open(".")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = dir.Close() }()
+	return dir.Readdirnames(-1)
+}
+
 // labelFile is a label file that exists.
 type labelFile struct {
 	number uint64
@@ -44,22 +65,22 @@ type labelFile struct {
 
 // list returns the label files in numeric order.
 func (f *folder) list() ([]labelFile, error) {
-	entries, err := fs.ReadDir(f.root.FS(), ".")
+	names, err := f.names()
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", f.path, err)
 	}
 	var files []labelFile
-	for _, entry := range entries {
-		digits, _ := strings.CutPrefix(strings.TrimSuffix(entry.Name(), ".bin"), "postdata_")
+	for _, name := range names {
+		digits, _ := strings.CutPrefix(strings.TrimSuffix(name, ".bin"), "postdata_")
 		number, err := strconv.ParseUint(digits, 10, 64)
-		if err != nil || FileName(number) != entry.Name() {
+		if err != nil || FileName(number) != name {
 			continue // not a label file
 		}
-		info, err := f.stat(entry.Name())
+		info, err := f.stat(name)
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, labelFile{number, entry.Name(), uint64(info.Size())})
+		files = append(files, labelFile{number, name, uint64(info.Size())})
 	}
 	slices.SortFunc(files, func(a, b labelFile) int {
 		if a.number < b.number {
@@ -83,6 +104,7 @@ func (f *folder) labels() (uint64, error) {
 // stat returns the file's info. It fails with ErrRefused for links, files that are not regular, and
 // files of other users.
 func (f *folder) stat(name string) (fs.FileInfo, error) {
+	defer f.call()()
 	info, err := f.root.Lstat(name)
 	if err != nil {
 		return nil, err
@@ -105,6 +127,7 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, os.O_RDONLY) }
 
 func (f *folder) openFile(name string, flag int) (*os.File, error) {
+	defer f.call()()
 	seen, err := f.stat(name)
 	if err != nil {
 		return nil, err
@@ -125,6 +148,7 @@ func (f *folder) openFile(name string, flag int) (*os.File, error) {
 
 // openLabels opens a label file for writing and creates it if it is missing.
 func (f *folder) openLabels(name string) (*os.File, error) {
+	defer f.call()()
 	file, err := f.root.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_EXCL, fileMode) // never follows a link
 	if errors.Is(err, fs.ErrExist) {
 		return f.openFile(name, os.O_RDWR)
@@ -134,6 +158,7 @@ func (f *folder) openLabels(name string) (*os.File, error) {
 
 // remove deletes a label file or the metadata.
 func (f *folder) remove(name string) error {
+	defer f.call()()
 	if _, err := f.stat(name); err != nil {
 		return err
 	}
@@ -167,6 +192,7 @@ func (f *folder) described() (*post.Metadata, post.Layout, error) {
 
 // read returns the content of a small file.
 func (f *folder) read(name string) ([]byte, error) {
+	defer f.call()()
 	file, err := f.open(name)
 	if err != nil {
 		return nil, err
@@ -179,6 +205,7 @@ func (f *folder) read(name string) ([]byte, error) {
 const maxSmall = 4 << 20
 
 func (f *folder) saveMetadata(m *post.Metadata) error {
+	defer f.call()()
 	if err := atomicfile.ReplaceIn(f.root, post.MetadataFile, m.Encode(), fileMode); err != nil {
 		return fmt.Errorf("save metadata in %s: %w", f.path, diskError(err))
 	}
@@ -188,6 +215,7 @@ func (f *folder) saveMetadata(m *post.Metadata) error {
 // lock locks the directory until unlock is called. The kernel releases the lock when
 // the process ends.
 func (f *folder) lock() (unlock func(), err error) {
+	defer f.call()()
 	dir, err := hostos.OpenLock(f.root)
 	if err != nil {
 		return nil, fmt.Errorf("lock: %w", err)
@@ -204,6 +232,7 @@ func (f *folder) lock() (unlock func(), err error) {
 
 // free returns the free space in bytes; ok is false if the filesystem does not report it.
 func (f *folder) free() (bytes uint64, ok bool) {
+	defer f.call()()
 	bytes, _, err := hostos.Space(f.path)
 	return bytes, err == nil
 }

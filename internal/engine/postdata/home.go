@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -15,6 +17,25 @@ import (
 // or a file with the path of that directory. Such a file belongs to the node's user and is
 // written when the operator configures the path. Earlier versions created symbolic links,
 // which are read like these files and never followed.
+
+// Identities returns those that have an entry in the home; none if it does not exist.
+func Identities(home string) (ids []wire.NodeID, err error) {
+	f, err := At(home).open()
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer f.close()
+	names, err := f.names()
+	for _, name := range names {
+		if raw, err := hex.DecodeString(name); err == nil && len(raw) == len(wire.NodeID{}) {
+			ids = append(ids, wire.NodeID(raw))
+		}
+	}
+	return ids, err
+}
 
 // Locate returns the path of an identity's data. named is true if the path is from a file or link
 // in the home. It fails with ErrRefused if home/ID is anything else.
@@ -28,6 +49,7 @@ func Locate(home string, id wire.NodeID) (path string, named bool, err error) {
 		return "", false, err
 	}
 	defer f.close()
+	defer diskwatch.Call(path)() // a disk may be mounted there
 	info, err := f.root.Lstat(id.String())
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

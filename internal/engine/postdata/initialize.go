@@ -104,6 +104,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 		return diskError(err)
 	}
 	defer func() {
+		defer s.folder.call()()
 		if closeErr := f.Close(); closeErr != nil {
 			err = errors.Join(err, diskError(closeErr))
 		}
@@ -123,7 +124,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 	if _, err := f.Seek(int64(have*post.LabelSize), 0); err != nil {
 		return err
 	}
-	w := newWriter(f, min(s.opts.BatchSize, total-have)*post.LabelSize)
+	w := newWriter(f, s.folder.path, min(s.opts.BatchSize, total-have)*post.LabelSize)
 	// Also after an error, so that complete labels are stored.
 	defer func() { err = errors.Join(w.close(), err) }()
 	return s.appendLabels(ctx, w, s.layout.FirstOf(k), have, total)
@@ -132,6 +133,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 // resume returns the number of labels that file k retains, and removes the rest: what is too much
 // after a change of units, or was damaged by a crash.
 func (s *Session) resume(f *os.File, k uint64) (have uint64, err error) {
+	defer s.folder.call()()
 	info, err := f.Stat()
 	if err != nil || info.Size() == 0 {
 		return 0, errors.Join(err, writable(f))

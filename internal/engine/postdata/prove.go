@@ -91,7 +91,7 @@ func Prove(ctx context.Context, dir Dir, challenge wire.Hash32, cfg ProveConfig)
 	}
 	cfg.setDefaults()
 	cfg.Scheduler.active.Add(1)
-	defer cfg.Scheduler.active.Add(-1)
+	defer atEnd(ctx, func() { cfg.Scheduler.active.Add(-1) })()
 	p := &prover{cfg: cfg, dir: f, challenge: challenge, meta: meta}
 	if err := p.prepare(); err != nil {
 		return nil, nil, err

@@ -120,7 +120,9 @@ func (p *prover) save(least time.Duration) {
 	}
 	content, err := p.work.encode()
 	if err == nil {
+		done := p.dir.call()
 		err = atomicfile.ReplaceIn(p.dir.root, provingFile, content, fileMode)
+		done()
 	}
 	if err != nil && p.cfg.SaveFailed != nil {
 		p.cfg.SaveFailed(diskError(err))

@@ -52,7 +52,7 @@ func (f *folder) filesByDisk(layout post.Layout) (map[uint64][]uint64, error) {
 // readDisk reads the files of one disk in order. It calls start when it has the disk.
 func (s *scan) readDisk(ctx context.Context, device uint64, files []uint64, start func()) {
 	disk := s.cfg.Scheduler.disk(device).turn(s.cfg.Deadline)
-	defer disk.release()
+	defer disk.until(ctx)()
 	for _, k := range files {
 		if !disk.acquire(ctx) {
 			return
@@ -69,7 +69,7 @@ func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
 		s.stop(fmt.Errorf("prove: %w", err))
 		return
 	}
-	defer func() { _ = f.Close() }()
+	defer s.dir.closeFile(f)
 	var from io.ReaderAt = f
 	if s.layout.Labels*post.LabelSize > maxCached {
 		from = uncached(f)
@@ -98,7 +98,9 @@ func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
 
 // read fills a batch. The labels of unreadable sectors are computed: they must not cost an epoch.
 func (s *scan) read(f io.ReaderAt, b batch) error {
+	done := s.dir.call()
 	n, err := f.ReadAt(b.data, int64(b.off))
+	done()
 	switch {
 	case n == len(b.data):
 		return nil

@@ -85,6 +85,7 @@ func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	const size = 2 * maxUnreadable * sectorSize
 	var reported []error
 	s := &scan{ctx: t.Context(), prover: &prover{
+		dir:  new(folder),
 		cfg:  ProveConfig{Params: smallParams(), Damaged: func(err error) { reported = append(reported, err) }},
 		meta: &post.Metadata{NodeID: wire.NodeID{1}}, layout: post.Layout{LabelsPerFile: size / post.LabelSize},
 	}}

@@ -100,7 +100,7 @@ func (s *scan) scanAll(thread int, scanner *post.Scanner) {
 	cpu.Nice(s.cfg.Nice)
 	s.cfg.Cores.Pin(thread)
 	core := s.cfg.Scheduler.cores.turn(s.cfg.Deadline)
-	defer core.release()
+	defer core.until(s.ctx)()
 	var hits []post.Hit
 	for b, ok := s.next(core); ok; b, ok = s.next(core) {
 		if core.acquire(s.ctx) {

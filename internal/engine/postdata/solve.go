@@ -26,7 +26,7 @@ func (p *prover) solve(ctx context.Context) (err error) {
 
 func (p *prover) solveLocally(ctx context.Context, from, to uint32) error {
 	cores := p.cfg.Scheduler.pow.turn(p.cfg.Deadline)
-	defer cores.release()
+	defer cores.until(ctx)()
 	for group := from; group < to && cores.acquire(ctx); group++ {
 		pow, err := p.solveGroup(ctx, group)
 		if err != nil {

@@ -41,6 +41,7 @@ func (p *prover) sound(indices []uint64) []uint64 {
 
 func (p *prover) compare(index uint64, want *post.FullLabel) error {
 	k := index / p.layout.LabelsPerFile
+	defer p.dir.call()()
 	check := fileCheck{name: FileName(k)}
 	f, err := p.dir.open(check.name)
 	if err != nil {

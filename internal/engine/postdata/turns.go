@@ -56,6 +56,19 @@ func (t *turn) enqueue() {
 	t.pass()
 }
 
+// until has the claim end with ctx, also if its holder is in a system call that never returns. end ends it earlier.
+func (t *turn) until(ctx context.Context) (end func()) { return atEnd(ctx, t.release) }
+
+// atEnd calls f once: when ctx ends, or when end is called.
+func atEnd(ctx context.Context, f func()) (end func()) {
+	once := sync.OnceFunc(f)
+	stop := context.AfterFunc(ctx, once)
+	return func() {
+		stop()
+		once()
+	}
+}
+
 // release ends the claim, if there is one.
 func (t *turn) release() {
 	r := t.of

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -15,6 +16,7 @@ const maxUnsynced = 4 << 20
 // so an engine that is faster than the disk waits.
 type writer struct {
 	uncachedFile
+	dir      string
 	unsynced int
 	free     chan []byte
 	full     chan []byte
@@ -23,9 +25,10 @@ type writer struct {
 }
 
 // newWriter returns a writer for batches of at most size bytes. The caller must close it.
-func newWriter(f *os.File, size uint64) *writer {
+func newWriter(f *os.File, dir string, size uint64) *writer {
 	w := &writer{
-		uncachedFile: uncached(f), free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{}),
+		uncachedFile: uncached(f), dir: dir,
+		free: make(chan []byte, 2), full: make(chan []byte, 2), ended: make(chan struct{}),
 	}
 	for range cap(w.free) {
 		w.free <- make([]byte, size)
@@ -62,10 +65,12 @@ func (w *writer) run() error {
 		}
 		w.free <- labels
 	}
+	defer diskwatch.Call(w.dir)()
 	return w.file.Sync()
 }
 
 func (w *writer) write(labels []byte) error {
+	defer diskwatch.Call(w.dir)()
 	if w.unsynced += len(labels); w.unsynced > maxUnsynced {
 		if err := w.file.Sync(); err != nil {
 			return err

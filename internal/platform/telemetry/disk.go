@@ -1,11 +1,14 @@
 package telemetry
 
 import (
+	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
@@ -16,7 +19,7 @@ type disks struct {
 }
 
 // NewDisks returns a collector for the free space of the file systems of directories. The keys
-// of paths are labels. Directories that do not exist are omitted.
+// of paths are labels. Directories that do not exist or do not respond are omitted.
 func NewDisks(paths map[string]string) prometheus.Collector {
 	desc := func(name, help string) *prometheus.Desc {
 		return prometheus.NewDesc("smeshery_process_disk_"+name, help, []string{"directory"}, nil)
@@ -37,11 +40,28 @@ func (d *disks) Describe(ch chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (d *disks) Collect(ch chan<- prometheus.Metric) {
 	for _, name := range slices.Sorted(maps.Keys(d.paths)) {
-		free, size, err := hostos.Space(d.paths[name])
-		if d.paths[name] == "" || err != nil {
+		if d.paths[name] == "" {
 			continue
 		}
-		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(free), name)
-		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(size), name)
+		s, err := spaceOf(d.paths[name])
+		if err != nil {
+			continue
+		}
+		ch <- prometheus.MustNewConstMetric(d.free, prometheus.GaugeValue, float64(s.free), name)
+		ch <- prometheus.MustNewConstMetric(d.size, prometheus.GaugeValue, float64(s.size), name)
 	}
+}
+
+// spaceTimeout is how long one disk may delay all metrics of the process.
+const spaceTimeout = time.Second
+
+// space is in bytes.
+type space struct{ free, size uint64 }
+
+func spaceOf(dir string) (space, error) {
+	return diskwatch.Run(context.Background(), dir, spaceTimeout, func(context.Context) (s space, err error) {
+		defer diskwatch.Call(dir)()
+		s.free, s.size, err = hostos.Space(dir)
+		return s, err
+	})
 }

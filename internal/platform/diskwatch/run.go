@@ -1,0 +1,99 @@
+package diskwatch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+const (
+	// DefaultTimeout is for one system call. A hard disk needs less to spin up.
+	DefaultTimeout = 30 * time.Second
+	// poll is how often calls are checked, and the age from which on one is slow.
+	poll = 250 * time.Millisecond
+	// stopTimeout replaces the timeout once the caller's context has ended, so that a process stops in time.
+	stopTimeout = time.Second
+)
+
+// ErrHung means that a system call has not returned within the timeout.
+var ErrHung = errors.New("the disk does not respond")
+
+// Run returns the result of work on a directory. If a Call on the directory or above it takes longer than the timeout,
+// Run cancels the work's context and returns ErrHung without waiting for it. So the work must release what it shares
+// with others when its context ends, and must not write to the caller's variables. Its panic continues in the caller.
+func Run[T any](
+	ctx context.Context, dir string, timeout time.Duration, work func(context.Context) (T, error),
+) (T, error) {
+	w := watch{dir: filepath.Clean(dir), began: time.Now(), timeout: timeout}
+	var zero, result T
+	if err := w.admit(ctx); err != nil {
+		return zero, err
+	}
+	working, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ended := make(chan error, 1)
+	actor.Detach(func() (err error) {
+		result, err = work(working)
+		return err
+	}, func(err error) { ended <- err })
+	tick := time.NewTicker(poll)
+	defer tick.Stop()
+	for {
+		select {
+		case err := <-ended:
+			if p, ok := errors.AsType[*actor.PanicError](err); ok {
+				panic(p)
+			}
+			return result, err
+		case <-tick.C:
+		}
+		if err := w.check(ctx); err != nil {
+			return zero, err
+		}
+	}
+}
+
+// watch is the state of a Run.
+type watch struct {
+	dir     string
+	timeout time.Duration
+	// stopped is when the end of the caller's context was noticed.
+	began, stopped time.Time
+}
+
+// admit waits while a call is about to hang: more work would only hang, too.
+func (w *watch) admit(ctx context.Context) error {
+	for {
+		c := slowest(w.dir, w.began)
+		switch {
+		case c == nil || time.Since(c.began) < min(w.timeout, stopTimeout):
+			return nil
+		case time.Since(c.began) >= w.timeout || actor.Sleep(ctx, poll) != nil:
+			return hung(c.dir)
+		}
+	}
+}
+
+// check returns an error if the work must be abandoned.
+func (w *watch) check(ctx context.Context) error {
+	timeout := w.timeout
+	if ctx.Err() != nil {
+		if w.stopped.IsZero() {
+			w.stopped = time.Now()
+		}
+		if time.Since(w.stopped) >= w.timeout { // in a call that is not marked
+			return hung(w.dir)
+		}
+		timeout = min(timeout, stopTimeout)
+	}
+	if c := slowest(w.dir, w.began); c != nil && time.Since(c.began) >= timeout {
+		return hung(c.dir)
+	}
+	return nil
+}
+
+func hung(dir string) error { return fmt.Errorf("%s: %w", dir, ErrHung) }

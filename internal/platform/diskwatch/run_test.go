@@ -1,0 +1,86 @@
+package diskwatch_test
+
+import (
+	"context"
+	"os"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+)
+
+const timeout = diskwatch.DefaultTimeout
+
+// call runs work whose one system call takes some time, and returns how long the caller waited.
+func call(ctx context.Context, dir string, takes time.Duration) (time.Duration, error) {
+	began := time.Now()
+	_, err := diskwatch.Run(ctx, dir, timeout, func(context.Context) (int, error) {
+		defer diskwatch.Call(dir)()
+		time.Sleep(takes)
+		return 0, nil
+	})
+	return time.Since(began), err
+}
+
+func TestRun_HungDirectoryGetsNoWorkUntilItReturns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		waited, err := call(t.Context(), "/mnt/disk1", time.Hour)
+		require.ErrorIs(t, err, diskwatch.ErrHung)
+		require.Equal(t, timeout, waited)
+		for _, dir := range []string{"/mnt/disk1/", "/mnt/disk1/identity"} {
+			waited, err = call(t.Context(), dir, 2*time.Hour)
+			require.EqualError(t, err, "/mnt/disk1: the disk does not respond")
+			require.Zero(t, waited)
+		}
+		for _, dir := range []string{"/mnt", "/mnt/disk10", "/mnt/disk2"} {
+			_, err = call(t.Context(), dir, timeout-time.Second)
+			require.NoError(t, err, dir)
+		}
+		time.Sleep(time.Hour)
+		_, err = call(t.Context(), "/mnt/disk1", 0)
+		require.NoError(t, err)
+	})
+}
+
+func TestRun_CountsOnlySystemCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		got, err := diskwatch.Run(t.Context(), "/mnt/disk1", timeout, func(context.Context) (int, error) {
+			diskwatch.Call("/mnt/disk1")()
+			time.Sleep(10 * timeout)
+			return 7, nil
+		})
+		require.NoError(t, err)
+		require.Equal(t, 7, got)
+	})
+}
+
+func TestRun_StopsWithinASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+		defer cancel()
+		waited, err := call(ctx, "/mnt/disk1", time.Minute)
+		require.ErrorIs(t, err, diskwatch.ErrHung)
+		require.Equal(t, time.Second, waited)
+		time.Sleep(time.Minute)
+	})
+}
+
+// The calls of a mount that was detached with umount -l still hang.
+func TestRun_UsesNewMountAtOnce_AsRoot(t *testing.T) {
+	dir := t.TempDir()
+	list := func() error {
+		_, err := diskwatch.Run(t.Context(), dir, 2*time.Second, func(context.Context) ([]os.DirEntry, error) {
+			defer diskwatch.Call(dir)()
+			return os.ReadDir(dir)
+		})
+		return err
+	}
+	detach := smalldisk.Hang(t, dir)
+	require.ErrorIs(t, list(), diskwatch.ErrHung)
+	detach()
+	require.NoError(t, list())
+}
