@@ -233,6 +233,8 @@ type AnnounceRequest struct {
 	// Damaged is data that cannot be used as it is, also of Spaces.
 	Damaged []DamagedData `json:"damaged,omitzero"`
 	Worker  Worker        `json:"worker,omitzero"`
+	// Pending are identities whose directories are still being read. What is known of them stays.
+	Pending []wire.NodeID `json:"pending,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -242,6 +244,7 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "place", MaxLen: 4352}, &m.Place, protobuf.String)
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "damaged", MaxCount: 65536}, &m.Damaged, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -375,7 +378,12 @@ type WorkerReport struct {
 	Temperatures map[string]float64 `json:"temperatures,omitzero"`
 	// Stopped: the worker was stopped in order, so it is not lost.
 	Stopped bool `json:"stopped,omitzero"`
+	// Unavailable has a text for each of its disks that hangs, and for a data directory that cannot be used.
+	Unavailable []string `json:"unavailable,omitzero"`
 }
+
+// MaxUnavailable limits WorkerReport.Unavailable.
+const MaxUnavailable = 16
 
 // Fields implements protobuf.Message.
 func (m *WorkerReport) Fields(c *protobuf.Coder) {
@@ -384,6 +392,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "devices", MaxCount: 1024}, &m.Devices, protobuf.String)
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
+	protobuf.Repeated(c, protobuf.Field{Number: 6, Name: "unavailable", MaxCount: 16}, &m.Unavailable, protobuf.String)
 }
 
 // ReportRequest shows that a worker is running.

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -67,6 +68,7 @@ func (c *Config) worker() postworker.Config {
 		DataDir: data.DataDir, DataRoots: own.PostDataRoots, MaxFileSize: data.MaxFileSize,
 		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
 		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
+		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, workerTimeout)),
 	}
 	if own.RemoteK2Pow == config.ClusterPow {
 		out.RemotePow, out.DelegatePow = "", true

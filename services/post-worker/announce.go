@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -23,12 +25,16 @@ type announcement struct {
 	last    contract.AnnounceRequest
 	at      time.Time
 	trouble string // as logged last
+	// unavailable is for the worker's report.
+	unavailable atomic.Pointer[[]string]
 }
 
-// announce reports to the queue what data is on the disk, if it changed or force is set.
-func (s *Service) announce(ctx context.Context, force bool) error {
-	if s.disk == nil {
-		return nil
+// announce scans the disk, and reports to the queue what data is on it, if that changed or force is set. Inspections
+// run in the group.
+func (s *Service) announce(ctx context.Context, group *actor.Group, force bool) error {
+	err := s.disk.scan(ctx, group, &s.params)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
 	}
 	s.announced.Lock()
 	defer s.announced.Unlock()
@@ -36,25 +42,20 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 	if s.cfg.Volume != "" {
 		r.Place = contract.VolumePlace + s.cfg.Volume
 	}
-	var err error
-	if r.Disk, err = s.disk.readSecret(); err == nil {
-		r.Data, r.Damaged, err = s.disk.scan(&s.params)
-	}
-	if err != nil {
-		// Like an unmounted disk: nothing on it can be used.
-		r.Disk, r.Data, r.Damaged = "", nil, nil
-	}
-	if !force && time.Since(s.announced.at) < announceInterval && reflect.DeepEqual(r, s.announced.last) {
+	hung := s.disk.collect(&r)
+	known := time.Since(s.announced.at) < announceInterval && reflect.DeepEqual(r, s.announced.last)
+	if !force && known && s.troubleOf(&r, err) == s.announced.trouble {
 		return nil
 	}
 	s.count(&r)
 	reply, callErr := bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r)
 	if callErr != nil {
+		s.announced.at = time.Time{}
 		return errors.Join(callErr, err)
 	}
 	s.announced.last, s.announced.at = r, time.Now()
 	if err == nil && r.Disk == "" && (reply.Lost == 0 || len(r.Data) > 0) {
-		if err = s.disk.create(); err == nil {
+		if err = s.disk.create(ctx); err == nil {
 			r.Disk = s.disk.lastSecret()
 			if reply, callErr = bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r); callErr != nil {
 				s.announced.at = time.Time{}
@@ -63,7 +64,9 @@ func (s *Service) announce(ctx context.Context, force bool) error {
 			s.announced.last = r
 		}
 	}
-	s.logDisk(&r, &reply, err)
+	s.logDisk(&r, &reply, s.troubleOf(&r, err))
+	s.logData(&r, &reply)
+	s.setUnavailable(append(hung, s.announced.trouble))
 	if reply.Repeat {
 		s.announced.at = time.Time{}
 	}
@@ -81,15 +84,25 @@ func (s *Service) count(r *contract.AnnounceRequest) {
 	s.metrics.spaces.WithLabelValues("partial").Set(float64(len(r.Data) - complete))
 }
 
-// logDisk logs problems of the disk, each once.
-func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceReply, err error) {
-	trouble := ""
-	switch {
-	case err != nil:
-		trouble = err.Error()
-	case r.Disk == "":
-		trouble = "no disk is mounted"
+// troubleOf returns why the data directory cannot be used; empty if it can.
+func (s *Service) troubleOf(r *contract.AnnounceRequest, err error) string {
+	if err == nil && r.Disk == "" {
+		err = errors.New("no disk is mounted")
 	}
+	if err == nil {
+		return ""
+	}
+	return reason(flawAt(s.disk.dir, err))
+}
+
+func (s *Service) setUnavailable(texts []string) {
+	slices.Sort(texts)
+	texts = slices.DeleteFunc(slices.Compact(texts), func(text string) bool { return text == "" })
+	s.announced.unavailable.Store(new(texts[:min(len(texts), contract.MaxUnavailable)]))
+}
+
+// logDisk logs problems of the data directory, each once.
+func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceReply, trouble string) {
 	if trouble != s.announced.trouble {
 		s.announced.trouble = trouble
 		if trouble == "" {
@@ -100,11 +113,18 @@ func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceR
 				"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
 		}
 	}
-	for i := range r.Damaged {
-		if s.running.on(r.Damaged[i].Node) {
-			continue // it is in progress
+}
+
+func (s *Service) logData(r *contract.AnnounceRequest, reply *contract.AnnounceReply) {
+	for _, d := range r.Damaged {
+		switch {
+		case s.running.on(d.Node): // it is in progress
+		case slices.ContainsFunc(r.Data, func(data contract.PostData) bool { return data.Node == d.Node }):
+			// An initialization resumes. Only the queue knows whether the data was complete before, and logs that.
+			s.deps.Log.Info("PoST data is incomplete", "smesher", d.Node, "reason", d.Reason)
+		default:
+			s.deps.Log.Warn("PoST data cannot be used", "smesher", d.Node, "err", d.Reason)
 		}
-		s.deps.Log.Warn("PoST data cannot be used", "smesher", r.Damaged[i].Node, "err", r.Damaged[i].Reason)
 	}
 	for _, id := range reply.Elsewhere {
 		s.deps.Log.Warn("PoST data not used: another disk has the identity's data", "smesher", id, "dir", s.disk.dir)
@@ -124,9 +144,9 @@ func (r *running) on(id wire.NodeID) bool {
 }
 
 // announceFirst announces the disk until the queue replies.
-func (s *Service) announceFirst(ctx context.Context) {
+func (s *Service) announceFirst(ctx context.Context, group *actor.Group) {
 	for failures := 1; ; failures++ {
-		err := s.announce(ctx, true)
+		err := s.announce(ctx, group, true)
 		if err == nil || ctx.Err() != nil {
 			return
 		}
@@ -136,16 +156,42 @@ func (s *Service) announceFirst(ctx context.Context) {
 }
 
 // watch scans the disk regularly: disks are mounted, unmounted and repaired while the worker runs.
-// Scans use a twentieth of the time at most.
-func (s *Service) watch(ctx context.Context) {
-	for pause := s.cfg.Scan; s.disk != nil; {
-		if actor.Sleep(ctx, pause) != nil {
+// Scans use a twentieth of the time at most, except while a disk is slow or unavailable.
+func (s *Service) watch(ctx context.Context, group *actor.Group) {
+	next := time.NewTimer(s.cfg.Scan)
+	defer next.Stop()
+	for {
+		var requested chan struct{}
+		select {
+		case <-ctx.Done():
 			return
+		case <-next.C:
+		case requested = <-s.rescans:
 		}
 		began := time.Now()
-		if err := s.announce(ctx, false); err != nil && ctx.Err() == nil {
+		if err := s.announce(ctx, group, requested != nil); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("announcing PoST data failed; retrying", "err", err)
 		}
-		pause = max(s.cfg.Scan, 20*time.Since(began))
+		if requested != nil {
+			close(requested)
+		}
+		pause := s.cfg.Scan
+		if a := &s.announced; len(a.last.Pending) == 0 && a.trouble == "" && !a.at.IsZero() {
+			pause = max(pause, 20*time.Since(began))
+		}
+		next.Reset(pause)
+	}
+}
+
+// rescan returns when the queue knows the present state of the disk, or ctx ends.
+func (s *Service) rescan(ctx context.Context) {
+	done := make(chan struct{})
+	select {
+	case s.rescans <- done:
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
 	}
 }

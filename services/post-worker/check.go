@@ -13,13 +13,17 @@ import (
 
 // check compares a sample of an identity's labels with computed ones. It changes no file.
 func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
+	dir, err := s.disk.of(ctx, j.task.Node)
+	if err != nil {
+		return nil, fmt.Errorf("check: %w", err)
+	}
+	return s.inDir(ctx, j, dir, s.checkIn)
+}
+
+func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostCheckInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
-	}
-	dir, err := s.disk.of(j.task.Node)
-	if err != nil {
-		return nil, fmt.Errorf("check: %w", err)
 	}
 	data, meta, flaw, err := s.disk.data(dir, &s.params)
 	if err = cmp.Or(err, flaw); err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -66,6 +67,8 @@ type Config struct {
 	Retry time.Duration
 	// Scan is how often the disk is scanned for changes; default 10 s.
 	Scan time.Duration
+	// DiskTimeout is how long a system call may take before its disk counts as hung; default 30 s.
+	DiskTimeout time.Duration
 	// Place names the machine. With the directory it identifies a mount point in the queue. Default
 	// is the host's name.
 	Place string
@@ -109,6 +112,8 @@ type Service struct {
 	disk      *disk
 	running   *running
 	announced announcement
+	// rescans has requests for a scan. Each is closed when its scan is announced.
+	rescans chan chan struct{}
 	// solving is held while the cores solve a proof of work of the queue.
 	solving sync.Mutex
 }
@@ -124,7 +129,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: paramsOf(&cfg.Network), pow: deps.Pow, running: newRunning(),
-		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
+		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()}, rescans: make(chan chan struct{}),
 	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
@@ -177,6 +182,7 @@ func (c *Config) setDefaults() {
 	or(&c.Poll, 5*time.Second)
 	or(&c.Retry, time.Minute)
 	or(&c.Scan, 10*time.Second)
+	or(&c.DiskTimeout, diskwatch.DefaultTimeout)
 	if c.DataDir != "" {
 		c.DataDir, _ = filepath.Abs(c.DataDir) // fails only without a working directory
 	}

@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -9,9 +10,12 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -33,14 +37,33 @@ type disk struct {
 	dir string
 	// roots are the directories where data is allowed, including dir.
 	roots postdata.Roots
+	// timeout is for each system call.
+	timeout time.Duration
 
 	mu      sync.Mutex
 	secret  string            // as read last; empty while no disk is mounted
 	checked map[string]string // metadata that matches the labels, by directory
+	// located has the directories that were found last, for the time in which dir hangs.
+	located map[wire.NodeID]postdata.Dir
+	// inspections are those that are not announced yet; nil for an outdated one.
+	inspections map[wire.NodeID]*inspection
 }
 
-func newDisk(dir string, more []string) *disk {
-	return &disk{dir: dir, roots: append(postdata.Roots{dir}, more...), checked: make(map[string]string)}
+func newDisk(cfg *Config) *disk {
+	return &disk{
+		dir: cfg.DataDir, roots: append(postdata.Roots{cfg.DataDir}, cfg.DataRoots...), timeout: cfg.DiskTimeout,
+		checked: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
+		inspections: make(map[wire.NodeID]*inspection),
+	}
+}
+
+// change runs a few system calls that change the data directory.
+func (d *disk) change(ctx context.Context, calls func() error) error {
+	_, err := diskwatch.Run(ctx, d.dir, d.timeout, func(context.Context) (contract.None, error) {
+		defer diskwatch.Call(d.dir)()
+		return contract.None{}, calls()
+	})
+	return err
 }
 
 // lastSecret returns the secret that the disk had when it was last read.
@@ -51,9 +74,14 @@ func (d *disk) lastSecret() string {
 }
 
 // readSecret reads the disk's secret. A directory without one is new, or its disk is not mounted.
-func (d *disk) readSecret() (string, error) {
+func (d *disk) readSecret(ctx context.Context) (string, error) {
 	path := filepath.Join(d.dir, secretFile)
-	raw, err := postdata.ReadFile(postdata.At(d.dir), secretFile)
+	raw, err := diskwatch.Run(ctx, d.dir, d.timeout, func(context.Context) ([]byte, error) {
+		return postdata.ReadFile(postdata.At(d.dir), secretFile)
+	})
+	if errors.Is(err, diskwatch.ErrHung) {
+		return "", err // it is still the same disk
+	}
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
@@ -71,33 +99,50 @@ func (d *disk) readSecret() (string, error) {
 }
 
 // checkMounted returns an error if the disk is not the one that a task was accepted for.
-func (d *disk) checkMounted(secret string) error {
-	if now, err := d.readSecret(); err != nil || now != secret || now == "" {
+func (d *disk) checkMounted(ctx context.Context, secret string) error {
+	if now, err := d.readSecret(ctx); err != nil || now != secret || now == "" {
 		return errors.Join(fmt.Errorf("%w: %s", errDiskChanged, d.dir), err)
 	}
 	return nil
 }
 
 // create creates the directory and its secret.
-func (d *disk) create() error {
-	if err := os.MkdirAll(d.dir, 0o700); err != nil {
-		return fmt.Errorf("data directory: %w", err)
+func (d *disk) create(ctx context.Context) error {
+	err := d.change(ctx, func() error {
+		if err := os.MkdirAll(d.dir, 0o700); err != nil {
+			return fmt.Errorf("data directory: %w", err)
+		}
+		// If two workers create it, the first secret is used.
+		err := atomicfile.Create(filepath.Join(d.dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
+		if err != nil && !errors.Is(err, fs.ErrExist) {
+			return fmt.Errorf("secret of data directory: %w", err)
+		}
+		return nil
+	})
+	if err == nil {
+		_, err = d.readSecret(ctx)
 	}
-	// If two workers create it, the first secret is used.
-	err := atomicfile.Create(filepath.Join(d.dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
-	if err != nil && !errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("secret of data directory: %w", err)
-	}
-	_, err = d.readSecret()
 	return err
 }
 
 // of returns the directory of an identity. It fails if that is outside of the allowed directories.
-func (d *disk) of(id wire.NodeID) (postdata.Dir, error) {
-	if m, err := postdata.LoadMetadata(postdata.At(d.dir)); err == nil && m.NodeID == id {
-		return d.whole(), nil
+func (d *disk) of(ctx context.Context, id wire.NodeID) (postdata.Dir, error) {
+	entry := filepath.Join(d.dir, id.String())
+	dir, err := diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (postdata.Dir, error) {
+		if m, err := postdata.LoadMetadata(postdata.At(d.dir)); err == nil && m.NodeID == id {
+			return d.whole(), nil
+		}
+		return d.roots.Find(d.dir, id)
+	})
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if last, ok := d.located[id]; ok && errors.Is(err, diskwatch.ErrHung) {
+		return last, nil
 	}
-	return d.roots.Find(d.dir, id)
+	if err == nil {
+		d.located[id] = dir
+	}
+	return dir, err
 }
 
 // whole returns the data directory as that of one identity.

@@ -21,6 +21,7 @@
 //     links (package postdata).
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.
+//   - Disks are used only through package diskwatch, so one that hangs affects only its identities.
 //   - Tasks that fail because a disk is full or read-only are retried.
 //
 // README.md has metrics, limits, and what happens when things fail.

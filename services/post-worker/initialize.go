@@ -24,13 +24,21 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	if err := s.disk.checkMounted(j.disk); err != nil {
+	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
-	dir, err := s.disk.place(j.task.Node, in.Dir)
+	dir, err := s.disk.place(ctx, j.task.Node, in.Dir)
 	if err != nil {
 		return nil, err
 	}
+	return s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
+		return s.initializeIn(ctx, j, dir, &in)
+	})
+}
+
+func (s *Service) initializeIn(
+	ctx context.Context, j *job, dir postdata.Dir, in *contract.PostInitInput,
+) (protobuf.Message, error) {
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params,
@@ -58,7 +66,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := session.Run(ctx); err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
-	if err := s.disk.checkMounted(j.disk); err != nil {
+	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
 	data, _, flaw, err := s.disk.data(opts.Dir, &s.params)

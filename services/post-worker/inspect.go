@@ -1,17 +1,11 @@
 package postworker
 
 import (
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // data describes the data in a directory. It fails if there is none, or if the labels do not match
@@ -62,58 +56,4 @@ func (d *disk) belongs(dir postdata.Dir, m *post.Metadata, p *post.Params) error
 	defer d.mu.Unlock()
 	d.checked[dir.String()] = text
 	return nil
-}
-
-// scan returns all data on the disk, and what is wrong with it.
-func (d *disk) scan(p *post.Params) (all []contract.PostData, damaged []contract.DamagedData, err error) {
-	entries, err := os.ReadDir(d.dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, nil
-	}
-	if err != nil {
-		return nil, nil, fmt.Errorf("data directory: %w", err)
-	}
-	if m, err := postdata.LoadMetadata(postdata.At(d.dir)); err == nil {
-		data, _, flaw, err := d.data(d.whole(), p)
-		if err == nil {
-			all = append(all, data)
-			err = flaw
-		}
-		damaged = appendFlaw(damaged, m.NodeID, d.dir, err)
-	}
-	for _, e := range entries {
-		raw, err := hex.DecodeString(e.Name())
-		if err != nil || len(raw) != 32 || !e.IsDir() && !e.Type().IsRegular() && e.Type() != fs.ModeSymlink {
-			continue
-		}
-		id := wire.NodeID(raw)
-		dir, err := d.roots.Find(d.dir, id)
-		if err != nil {
-			damaged = appendFlaw(damaged, id, filepath.Join(d.dir, e.Name()), err)
-			continue
-		}
-		data, _, flaw, err := d.data(dir, p)
-		if err == nil && data.Node != id {
-			err = fmt.Errorf("%w: %s", ErrOtherIdentity, data.Node)
-		}
-		if errors.Is(err, postdata.ErrMetadataMissing) {
-			if labels, readErr := postdata.HasLabels(dir); readErr == nil && !labels {
-				continue // an empty directory has no data
-			}
-		}
-		if err == nil {
-			all = append(all, data)
-			err = flaw
-		}
-		damaged = appendFlaw(damaged, id, dir.String(), err)
-	}
-	return all, damaged, nil
-}
-
-func appendFlaw(all []contract.DamagedData, id wire.NodeID, dir string, err error) []contract.DamagedData {
-	if err == nil {
-		return all
-	}
-	reason := fmt.Sprintf("%s: %v", dir, err)
-	return append(all, contract.DamagedData{Node: id, Reason: reason[:min(len(reason), contract.MaxReason)]})
 }

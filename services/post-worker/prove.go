@@ -11,33 +11,43 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // prove makes a PoST proof.
 func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
+	var result protobuf.Message
+	dir, err := s.disk.of(ctx, j.task.Node)
+	if err != nil {
+		err = s.classifyProve(dir, err)
+	} else {
+		result, err = s.inDir(ctx, j, dir, s.proveIn)
+	}
+	if err != nil && !errors.Is(err, diskwatch.ErrHung) {
+		s.rescan(ctx) // the queue may have outdated data
+	}
+	return result, err
+}
+
+func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	var in contract.PostProveInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	dir, err := s.disk.of(j.task.Node)
-	if err != nil {
-		return nil, errors.Join(s.classifyProve(dir, err), s.announce(ctx, true))
-	}
 	data, _, flaw, err := s.disk.data(dir, &s.params)
 	switch {
 	case err != nil:
-		return nil, errors.Join(s.classifyProve(dir, err), s.announce(ctx, true))
+		return nil, s.classifyProve(dir, err)
 	case data.Node != j.task.Node:
 		return nil, fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, j.task.Node)
 	case flaw != nil:
-		// The queue has outdated data.
-		return nil, errors.Join(fmt.Errorf("prove %s: the data is not complete: %w", dir, flaw), s.announce(ctx, true))
+		return nil, fmt.Errorf("prove %s: the data is not complete: %w", dir, flaw)
 	}
 	proof, err := s.proof(ctx, j, dir, in.Challenge, data.Units)
 	if err != nil {
-		return nil, errors.Join(s.classifyProve(dir, err), s.announce(ctx, false)) // the disk may be unmounted
+		return nil, s.classifyProve(dir, err)
 	}
 	return &contract.PostProveResult{
 		Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: data,

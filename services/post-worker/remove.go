@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +12,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -19,8 +22,8 @@ var errPlace = errors.New("the data cannot be placed there")
 
 // place returns the directory for an identity's data. For a directory that an operator requested, a
 // file with its path is created, so that later tasks find it.
-func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
-	dir, err := d.of(id)
+func (d *disk) place(ctx context.Context, id wire.NodeID, requested string) (postdata.Dir, error) {
+	dir, err := d.of(ctx, id)
 	if err != nil && !errors.Is(err, postdata.ErrRefused) {
 		return dir, &retryError{error: err, after: time.Minute}
 	}
@@ -32,31 +35,53 @@ func (d *disk) place(id wire.NodeID, requested string) (postdata.Dir, error) {
 	if err != nil {
 		return dir, fmt.Errorf("%w: %w", errPlace, err)
 	}
-	if _, err := postdata.LoadMetadata(dir); !errors.Is(err, postdata.ErrMetadataMissing) {
+	_, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (*post.Metadata, error) {
+		return postdata.LoadMetadata(dir)
+	})
+	if errors.Is(err, diskwatch.ErrHung) {
+		return dir, err
+	}
+	if !errors.Is(err, postdata.ErrMetadataMissing) {
 		return dir, fmt.Errorf("%w: %s was requested, but %s has data already; delete or move it first",
 			errPlace, requested, dir)
 	}
-	// Removes a file with a path, or an empty directory.
-	if err := os.Remove(filepath.Join(d.dir, id.String())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := d.removeEntry(ctx, id); err != nil {
 		return dir, fmt.Errorf("%w: %s was requested: %w", errPlace, requested, err)
 	}
-	if err := postdata.Point(d.dir, id, to.String()); err != nil {
+	if err := d.change(ctx, func() error { return postdata.Point(d.dir, id, to.String()) }); err != nil {
 		return dir, &retryError{error: err, after: time.Minute}
 	}
 	return to, nil
 }
 
+// removeEntry removes the file with the path of an identity's directory, or the directory if it is empty.
+func (d *disk) removeEntry(ctx context.Context, id wire.NodeID) error {
+	entry := filepath.Join(d.dir, id.String())
+	_, err := diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (contract.None, error) {
+		defer diskwatch.Call(entry)()
+		return contract.None{}, os.Remove(entry)
+	})
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
 // remove deletes an identity's data, and no other files beside it. A repeat finds nothing to
 // delete.
-func (s *Service) remove(j *job) (protobuf.Message, error) {
-	if err := s.disk.checkMounted(j.disk); err != nil {
+func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) {
+	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
 	}
-	id := j.task.Node
-	dir, err := s.disk.of(id)
+	dir, err := s.disk.of(ctx, j.task.Node)
 	if err != nil {
 		return nil, fmt.Errorf("delete: %w", err)
 	}
+	return s.inDir(ctx, j, dir, s.removeIn)
+}
+
+func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
+	id := j.task.Node
 	var data contract.PostData
 	if m, err := postdata.LoadMetadata(dir); err == nil {
 		data = contract.PostData{
@@ -66,8 +91,7 @@ func (s *Service) remove(j *job) (protobuf.Message, error) {
 			return nil, fmt.Errorf("delete: %w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, id)
 		}
 	}
-	err = postdata.Reset(dir)
-	switch {
+	switch err := postdata.Reset(dir); {
 	case err == nil, errors.Is(err, fs.ErrNotExist):
 	case errors.Is(err, postdata.ErrLocked):
 		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}
@@ -77,8 +101,7 @@ func (s *Service) remove(j *job) (protobuf.Message, error) {
 		return nil, &retryError{error: err, after: s.cfg.Retry}
 	}
 	if dir.String() != s.disk.dir {
-		// Removes the file with the path, or the directory if it is empty.
-		if err := os.Remove(filepath.Join(s.disk.dir, id.String())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := s.disk.removeEntry(ctx, id); err != nil {
 			s.deps.Log.Info("directory of deleted PoST data not removed", "dir", dir, "err", err)
 		}
 	}

@@ -22,6 +22,9 @@ func (s *Service) report(ctx context.Context) {
 	r := contract.WorkerReport{Place: s.cfg.Place + ":" + s.cfg.DataDir, Devices: s.deviceNames()}
 	for !r.Stopped {
 		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
+		if texts := s.announced.unavailable.Load(); texts != nil {
+			r.Unavailable = *texts
+		}
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		request := contract.ReportRequest{Worker: s.worker, Report: r}
 		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {

@@ -27,14 +27,14 @@ type lane struct {
 }
 
 // Run works until ctx ends; then tasks are stopped and requeued. It returns when all goroutines
-// that it started have ended.
+// that it started have ended, except for those that hang on a disk.
 func (s *Service) Run(ctx context.Context) error {
 	defer s.lifecycle.Advance(telemetry.Stopped)
 	if s.localPow != nil {
 		defer s.localPow.Close()
 	}
 	if s.cfg.DataDir != "" {
-		s.disk = newDisk(s.cfg.DataDir, s.cfg.DataRoots)
+		s.disk = newDisk(&s.cfg)
 	}
 	s.lifecycle.Advance(telemetry.Recovering)
 	lanes := s.lanes()
@@ -47,8 +47,10 @@ func (s *Service) Run(ctx context.Context) error {
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
 	work.Spawn(func() { s.report(ctx) })
-	s.announceFirst(ctx)
-	work.Spawn(func() { s.watch(ctx) })
+	if s.disk != nil {
+		s.announceFirst(ctx, work)
+		work.Spawn(func() { s.watch(ctx, work) })
+	}
 	for _, l := range lanes {
 		work.Spawn(func() { s.work(ctx, background, l) })
 	}

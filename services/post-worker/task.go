@@ -11,7 +11,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 )
 
 // errSuperseded stops a task whose result is not needed any more.
@@ -158,17 +160,22 @@ func (s *Service) do(ctx context.Context, t *contract.Task, disk string) {
 		log.Info("task cancelled", "took", time.Since(began))
 		return
 	}
-	switch end.Outcome {
-	case contract.TaskDone:
+	switch {
+	case end.Outcome == contract.TaskDone:
 		log.Debug("task done", "took", time.Since(began))
-	case contract.TaskFailed:
+	case end.Outcome == contract.TaskFailed:
 		log.Error("task failed", "err", err)
+	case errors.Is(context.Cause(work), errStopping):
+		log.Info("task interrupted; it resumes after the restart", "took", time.Since(began))
 	default:
 		log.Warn("task will be retried", "err", err, "delay", time.Duration(end.Delay)*time.Millisecond)
 	}
-	if t.Kind == contract.PostInit || t.Kind == contract.PostDelete {
+	if s.disk != nil && (t.Kind == contract.PostInit || t.Kind == contract.PostDelete) {
 		s.announced.Lock() // no older scan of the disk may be announced after the result
 		defer s.announced.Unlock()
+		if end.Outcome == contract.TaskDone {
+			s.disk.outdate(t.Node)
+		}
 	}
 	s.finish(ctx, j, end)
 	s.running.remove(j)
@@ -205,12 +212,15 @@ func ending(t *contract.Task, result protobuf.Message, err, cause error) *contra
 	return end
 }
 
-// runTask returns a panic as an error.
+// runTask returns a panic as an error. A task whose disk hangs is retried.
 func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.deps.Log.Error("task panicked", "panic", p, "stack", string(debug.Stack()))
 			err = &retryError{error: fmt.Errorf("panic: %v", p), after: s.cfg.Retry}
+		}
+		if errors.Is(err, diskwatch.ErrHung) {
+			err = &retryError{error: err, after: s.cfg.Retry}
 		}
 	}()
 	switch j.task.Kind {
@@ -221,11 +231,22 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 	case contract.K2Pow:
 		return s.solve(ctx, j)
 	case contract.PostDelete:
-		return s.remove(j)
+		return s.remove(ctx, j)
 	case contract.PostCheck:
 		return s.check(ctx, j)
 	}
 	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
+}
+
+// inDir does the part of a task that uses an identity's directory. If its disk hangs, the task ends without it, and so
+// frees its slot.
+func (s *Service) inDir(
+	ctx context.Context, j *job, dir postdata.Dir,
+	work func(context.Context, *job, postdata.Dir) (protobuf.Message, error),
+) (protobuf.Message, error) {
+	return diskwatch.Run(ctx, dir.String(), s.cfg.DiskTimeout, func(ctx context.Context) (protobuf.Message, error) {
+		return work(ctx, j, dir)
+	})
 }
 
 // finish retries until the queue replies, or the process ends: then the queue considers the worker

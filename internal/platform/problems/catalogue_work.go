@@ -11,6 +11,7 @@ const (
 
 var workProblems = []*Problem{
 	TaskWithoutWorker,
+	DiskUnavailable,
 	PostDataUnavailable,
 	ProofsLate,
 	DiskTooSlow,
@@ -109,6 +110,16 @@ var (
 			"`data directory is not available`.",
 		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +
 			"If it is permanently lost, `smeshery identity initialize NAME.key` initializes the missing part again.",
+	}
+	DiskUnavailable = &Problem{
+		Name: "DiskUnavailable", For: 2 * time.Minute, Severity: Critical,
+		Summary: "A disk for PoST data is not available",
+		Meaning: "The disk does not respond, or the data directory of a post-worker is not mounted or not readable. " +
+			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
+		Diagnosis: "`smeshery node status` names the directory; `dmesg` on its machine; the NFS server or the FUSE " +
+			"daemon.",
+		Resolution: "Repair the disk, or detach it with `umount -l` and mount it again. It is used again within " +
+			"seconds, without a restart.",
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,

@@ -1,6 +1,7 @@
 package postservice
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -20,8 +22,9 @@ import (
 // identity is the state machine of spec 02 §14.5 for one directory.
 type identity struct {
 	dir     postdata.Dir
-	meta    *post.Metadata // at the start
+	meta    *post.Metadata // when the directory was first read
 	cfg     postdata.ProveConfig
+	timeout time.Duration // of a system call
 	log     *slog.Logger
 	proving *actor.Group // of the service
 
@@ -99,7 +102,13 @@ func (id *identity) poll(ctx context.Context, challenge []byte) (*pb.GenProofRes
 func (id *identity) run(ctx context.Context, a *attempt) {
 	id.log.Info("PoST proof started", "challenge", a.challenge)
 	began, result := time.Now(), failed()
-	switch err := actor.Safely(func() error { return id.prove(ctx, a, result) }); {
+	err := actor.Safely(func() error {
+		proved, err := diskwatch.Run(ctx, id.dir.String(), id.timeout,
+			func(ctx context.Context) (*pb.GenProofResponse, error) { return id.prove(ctx, a) })
+		result = cmp.Or(proved, result)
+		return err
+	})
+	switch {
 	case err == nil:
 		id.log.Info("PoST proof completed", "took", time.Since(began))
 	case !errors.Is(err, postdata.ErrCanceled):
@@ -110,8 +119,8 @@ func (id *identity) run(ctx context.Context, a *attempt) {
 	a.result = result
 }
 
-// prove puts a verified proof into result.
-func (id *identity) prove(ctx context.Context, a *attempt, result *pb.GenProofResponse) error {
+// prove returns a verified proof.
+func (id *identity) prove(ctx context.Context, a *attempt) (*pb.GenProofResponse, error) {
 	cfg := id.cfg
 	cfg.Progress = func(pass postdata.Pass, _ uint64) {
 		id.mu.Lock()
@@ -120,15 +129,16 @@ func (id *identity) prove(ctx context.Context, a *attempt, result *pb.GenProofRe
 	}
 	proof, meta, err := postdata.Prove(ctx, id.dir, a.challenge, cfg)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if meta.NodeID != id.meta.NodeID {
-		return fmt.Errorf("the directory now has data of %s; check which disk is mounted", meta.NodeID)
+		return nil, fmt.Errorf("the directory now has data of %s; check which disk is mounted", meta.NodeID)
 	}
-	result.Status = pb.GenProofStatus_GEN_PROOF_STATUS_OK
-	result.Proof = &pb.Proof{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}
-	result.Metadata = &pb.ProofMetadata{Challenge: a.challenge[:], Meta: metadataOf(meta)}
-	return nil
+	return &pb.GenProofResponse{
+		Status:   pb.GenProofStatus_GEN_PROOF_STATUS_OK,
+		Proof:    &pb.Proof{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow},
+		Metadata: &pb.ProofMetadata{Challenge: a.challenge[:], Meta: metadataOf(meta)},
+	}, nil
 }
 
 func failed() *pb.GenProofResponse {

@@ -9,16 +9,35 @@ import (
 // /status/ID that of an identity, in hex.
 func (s *Service) Operator() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /status", s.identities[0].serveStatus)
-	for _, id := range s.identities {
-		mux.HandleFunc("GET /status/"+id.meta.NodeID.String(), id.serveStatus)
-	}
+	mux.HandleFunc("GET /status", s.serveStatus)
+	mux.HandleFunc("GET /status/{id}", s.serveStatus)
 	return mux
 }
 
-func (id *identity) serveStatus(w http.ResponseWriter, _ *http.Request) {
+func (s *Service) serveStatus(w http.ResponseWriter, r *http.Request) {
+	id, code := s.find(r.PathValue("id"))
+	if id == nil {
+		http.Error(w, "no available directory has this PoST data; see the log", code)
+		return
+	}
 	w.Header().Set("Content-Type", "application/json")
 	_, _ = w.Write([]byte(id.status())) // the client is gone
+}
+
+// find returns the identity with an id in hex, or without one that of the first directory. The status code is for
+// the case that there is none.
+func (s *Service) find(hex string) (*identity, int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if hex == "" {
+		return s.identities[0], http.StatusServiceUnavailable
+	}
+	for _, id := range s.identities {
+		if id != nil && id.meta.NodeID.String() == hex {
+			return id, http.StatusOK
+		}
+	}
+	return nil, http.StatusNotFound
 }
 
 func (id *identity) status() string {

@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/testutil/certtest"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -93,7 +94,10 @@ func newWorld(t *testing.T, identities byte) *world {
 }
 
 func start(t *testing.T, identities byte) *world {
-	w := newWorld(t, identities)
+	return newWorld(t, identities).start(t)
+}
+
+func (w *world) start(t *testing.T) *world {
 	var err error
 	w.service, err = New(w.cfg, quiet)
 	require.NoError(t, err)
@@ -160,8 +164,7 @@ func TestService_EachIdentityRecoversFromFailure(t *testing.T) {
 	close(w.maySolve)
 	for range 2 {
 		s := <-w.streams
-		id := wire.NodeID(s.ask(t, &pb.NodeRequest{Kind: &pb.NodeRequest_Metadata{Metadata: &pb.MetadataRequest{}}}).
-			GetMetadata().GetMeta().GetNodeId())
+		id := s.identity(t)
 		finish := func(status pb.GenProofStatus) *pb.GenProofResponse {
 			s.prove(t, wire.Hash32{}, statusOK)
 			w.await(t, "/status/"+id.String(), `"DoneProving"`)
@@ -175,6 +178,33 @@ func TestService_EachIdentityRecoversFromFailure(t *testing.T) {
 	}
 }
 
+func (s stream) identity(t *testing.T) wire.NodeID {
+	return wire.NodeID(s.ask(t, &pb.NodeRequest{Kind: &pb.NodeRequest_Metadata{Metadata: &pb.MetadataRequest{}}}).
+		GetMetadata().GetMeta().GetNodeId())
+}
+
+func TestService_ServesOthersUntilBadDirectoriesReturn(t *testing.T) {
+	w := newWorld(t, 3)
+	dirs, corrupt := w.cfg.Dirs, t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(corrupt, post.MetadataFile), []byte("{"), 0o600))
+	require.NoError(t, os.Rename(dirs[1], dirs[1]+".unmounted"))
+	returned := diskwatch.Call(dirs[0])
+	require.Eventually(t, func() bool { return hangs(t, dirs[0]) }, time.Minute, 10*time.Millisecond)
+	w.cfg.Dirs, w.cfg.Reconnect = append(dirs, corrupt, dirs[2]), 10*time.Millisecond
+	w.start(t)
+	require.Equal(t, wire.NodeID{2}, (<-w.streams).identity(t))
+	require.NoError(t, os.Rename(dirs[1]+".unmounted", dirs[1]))
+	require.Equal(t, wire.NodeID{1}, (<-w.streams).identity(t))
+	returned()
+	require.Equal(t, wire.NodeID{0}, (<-w.streams).identity(t))
+}
+
+// hangs reports whether a directory gets no more work, whatever its timeout.
+func hangs(t *testing.T, dir string) bool {
+	_, err := diskwatch.Run(t.Context(), dir, time.Second, func(context.Context) (int, error) { return 0, nil })
+	return err != nil
+}
+
 func TestService_NamesWhatIsWrong(t *testing.T) {
 	w := newWorld(t, 1)
 	for message, change := range map[string]func(*Config){
@@ -182,7 +212,7 @@ func TestService_NamesWhatIsWrong(t *testing.T) {
 		"TLS requires all":         func(c *Config) { c.TLS = mtls.Files{} },
 		"1 units, expected 2 to 2": func(c *Config) { c.Prove.Params.MinNumUnits = 2 },
 		"multiple of 16":           func(c *Config) { c.Prove.Nonces = 17 },
-		"same identity":            func(c *Config) { c.Dirs = []string{c.Dirs[0], c.Dirs[0]} },
+		"metadata file is missing": func(c *Config) { c.Dirs = []string{t.TempDir()} },
 		"not other.example":        func(c *Config) { c.Domain = "other.example" },
 		"max retries (2) reached":  func(c *Config) { c.TLS.CA, c.MaxRetries = certtest.New(t).File, 2 },
 	} {

@@ -179,7 +179,14 @@ func (v *Inventory) checkMachines() {
 			v.problems = append(v.problems, p)
 		}
 	}
-	var slow, lost []string
+	var slow, lost, unavailable []string
+	for i := range v.facts.workers {
+		if w := &v.facts.workers[i]; v.facts.now.Sub(w.Seen) <= workerTimeout {
+			for _, text := range w.Unavailable {
+				unavailable = append(unavailable, text[:min(len(text), contract.MaxReason)]+" ("+w.Name+")")
+			}
+		}
+	}
 	for _, d := range v.work.Disks {
 		if d.TooSlow {
 			slow = append(slow, d.Place)
@@ -190,6 +197,7 @@ func (v *Inventory) checkMachines() {
 			lost = append(lost, w.Name+" at "+w.Place)
 		}
 	}
+	add(problems.DiskUnavailable, unavailable)
 	add(problems.DiskTooSlow, slow)
 	add(problems.WorkerLost, lost)
 }

@@ -34,7 +34,9 @@ type trouble struct {
 func markMissing(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
 	here := store.Column(r.Data, func(s *contract.PostData) []byte { return s.Node[:] })
 	found := append(store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] }), here...)
-	_, err := tx.Exec(ctx, missingSQL, r.Disk, found, causeDisk+remedy, causeMissing+remedy)
+	found = append(found, store.Column(r.Pending, func(id *wire.NodeID) []byte { return id[:] })...)
+	missing := fmt.Sprintf("%s (%s)%s", causeMissing, message(r.Place), remedy)
+	_, err := tx.Exec(ctx, missingSQL, r.Disk, found, causeDisk+remedy, missing)
 	return err
 }
 

@@ -159,3 +159,16 @@ func TestAnnounce_DisksComeAndGo(t *testing.T) {
 	reply := announce(contract.AnnounceRequest{Disk: "disk", Place: "b:/post", Data: []contract.PostData{d}})
 	require.Equal(t, []wire.NodeID{node(1)}, reply.Elsewhere)
 }
+
+func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
+	q := queue(t, Config{})
+	for _, r := range []contract.AnnounceRequest{
+		{Disk: "disk", Place: "a:/post", Data: []contract.PostData{data(1), data(2)}},
+		{Disk: "disk", Place: "a:/post", Pending: []wire.NodeID{node(1)}},
+	} {
+		_, err := q.Announce(t.Context(), r)
+		require.NoError(t, err)
+	}
+	require.Empty(t, q.trouble(t, 1))
+	require.Contains(t, q.trouble(t, 2), "missing on its disk (a:/post)")
+}
