@@ -171,7 +171,8 @@ func (m *metrics) ended(ctx context.Context, err error) {
 	if at, ok := ctx.Value(startKey{}).(time.Time); ok {
 		m.seconds.Observe(time.Since(at).Seconds())
 	}
-	if err == nil || errors.Is(err, context.Canceled) || NotFound(err) {
+	// A query that its caller cancels while it is sent fails with a timeout of the socket.
+	if err == nil || errors.Is(err, context.Canceled) || errors.Is(ctx.Err(), context.Canceled) || NotFound(err) {
 		return
 	}
 	class := "connection"
