@@ -198,6 +198,7 @@ func (n *liveNet) awaitLeader(p *process) {
 // returns as the standby of the second.
 func TestLeader_StandbyTakesOver(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
+	n.leaseTTL = 2 * time.Second
 	for target := wire.EpochID(2); target < 5; target++ {
 		n.activate(target)
 	}

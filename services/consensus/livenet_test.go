@@ -38,7 +38,10 @@ type liveNet struct {
 	*world
 	clock *clocktest.Manual
 	prune consensus.PruneConfig
-	ctx   context.Context //nolint:containedctx // of the test
+	// leaseTTL is in the machine's time. A leader that is late with a renewal skips its layer, and the test's clock
+	// would never start another. So it is short only in tests of a takeover.
+	leaseTTL time.Duration
+	ctx      context.Context //nolint:containedctx // of the test
 
 	unsynced atomic.Bool
 
@@ -61,7 +64,7 @@ func newLiveNet(t testing.TB, params network.Params, identities int) *liveNet {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &liveNet{
-		world: newWorld(t, params), ctx: ctx,
+		world: newWorld(t, params), ctx: ctx, leaseTTL: time.Hour,
 		seeds: make(map[wire.NodeID][32]byte), signed: make(map[string][]byte),
 		published: make(map[contract.GossipTopic]int),
 		events:    make(map[string]int), layers: make(map[wire.LayerID]wire.BlockID),
@@ -261,7 +264,7 @@ func (n *liveNet) newProcess(name string) *process {
 	}
 	n.registry = prometheus.NewRegistry()
 	s, err := consensus.New(consensus.Config{
-		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: 2 * time.Second,
+		Network: n.params, Live: true, Standalone: true, Replica: name, LeaseTTL: n.leaseTTL,
 		FollowEvery: time.Hour, Prune: n.prune,
 	}, consensus.Deps{
 		DB: db, Bus: conn, Log: log, Registry: n.registry, Now: n.clock.Now, Timer: n.clock.Timer,
