@@ -1,6 +1,9 @@
 package test
 
 import (
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,6 +33,21 @@ func TestStandalone_FourEpochs(t *testing.T) {
 	}
 	require.Zero(t, s.malicious())
 	require.Less(t, s.interrupt(), 5*time.Second)
+	requireNoServiceMissed(t, s.dir)
+}
+
+// requireNoServiceMissed requires that no start or stop of a node let one service miss another, or made NATS warn.
+// Other warnings are about deadlines of the protocol, which depend on the machine in networks as fast as these.
+func requireNoServiceMissed(t *testing.T, dir string) {
+	t.Helper()
+	log, err := os.ReadFile(filepath.Join(dir, "smeshery.log"))
+	require.NoError(t, err)
+	for line := range strings.Lines(string(log)) {
+		if strings.Contains(line, "level=WARN") || strings.Contains(line, "level=ERROR") {
+			require.Contains(t, line, " service=")
+			require.NotRegexp(t, `no responders|service is stopping`, line)
+		}
+	}
 }
 
 // checkLayers requires a block in every layer, except for those during the stop, and those without

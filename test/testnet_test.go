@@ -145,6 +145,9 @@ func TestTestnet_NodesAgree(t *testing.T) {
 	require.Contains(t, string(refusal), "already runs")
 	outputOf(t, smeshery(t, "testnet", "stop", "--data-dir", c.dir))
 	require.NoError(t, c.cmd.Wait())
+	for _, node := range []string{"node-1", "node-2"} {
+		requireNoServiceMissed(t, filepath.Join(c.dir, node))
+	}
 }
 
 // comparison is what `smeshery testnet compare` reports.

@@ -3,11 +3,11 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -15,21 +15,16 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/logfile"
 )
 
 // stopTimeout is how long a graceful stop may take.
 const stopTimeout = 4 * time.Second
 
-// maxLog is the size in bytes from which on a log is rotated when a node starts.
-const maxLog = 64 << 20
-
 // openLog opens the log file of a node and returns its logger.
 func openLog(cfg *config.Config) (log *slog.Logger, path string, file io.Closer, err error) {
 	path = cmp.Or(cfg.Smeshery.LogFile, filepath.Join(cfg.Main.DataFolder, datadir.LogFile))
-	if st, err := os.Stat(path); err == nil && st.Size() > maxLog {
-		_ = os.Rename(path, path+".1")
-	}
-	f, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	f, err := logfile.Open(path, logfile.Node)
 	if err != nil {
 		return nil, "", nil, fmt.Errorf("--log-file: %w", err)
 	}
@@ -75,6 +70,14 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		return found
 	}
 	return nil
+}
+
+// startFailed returns the result of a command whose node did not start. A stop during the start is no failure.
+func startFailed(ctx context.Context, err error) (int, error) {
+	if ctx.Err() != nil && errors.Is(err, context.Cause(ctx)) {
+		return exitOK, nil
+	}
+	return exitError, err
 }
 
 // runNode runs show until it returns, the node fails or ctx ends, then stops the node.

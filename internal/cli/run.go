@@ -70,7 +70,7 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 	defer nc.Stop()
 	n, err := node.Start(ctx, nc)
 	if err != nil {
-		return exitError, err
+		return startFailed(ctx, err)
 	}
 	log.Info("services started", "services", strings.Join(nc.Targets, ","))
 	err = runNode(ctx, n, func(ctx context.Context) error { <-ctx.Done(); return nil })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"net"
 	"os"
 	"strings"
 	"time"
@@ -89,9 +90,10 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 	printNetwork(e, dir, &nc, logPath)
 	ctx, nc.Stop = context.WithCancel(ctx)
 	defer nc.Stop()
+	nc.Waiting = waitingPrinter(e)
 	n, err := node.Start(ctx, nc)
 	if err != nil {
-		return exitError, err
+		return startFailed(ctx, err)
 	}
 	printAddresses(ctx, e, n, &nc)
 	view := liveview.New(e.screen())
@@ -103,6 +105,21 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 		fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")
 	}
 	return exitError * bit(err != nil), err
+}
+
+// waitingPrinter returns a function that prints the services of a slow start, whenever they change.
+func waitingPrinter(e *env) func([]string, net.Addr) {
+	var last string
+	return func(services []string, console net.Addr) {
+		line := "starting   " + strings.Join(services, ", ")
+		if console != nil {
+			line += fmt.Sprintf("; see http://%s", console)
+		}
+		if line != last {
+			last = line
+			fmt.Fprintln(e.stdout, line)
+		}
+	}
 }
 
 // printNetwork describes the network and its files.

@@ -58,16 +58,29 @@ func start(t *testing.T, args ...string) (out *output, stop func() int) {
 	}
 }
 
+// withLog prints the output of a node and its log, which shows how far a slow start has come.
+type withLog struct{ *output }
+
+func (w withLog) String() string {
+	text := w.output.String()
+	if path := regexp.MustCompile(`(?m)^logs +(.*)$`).FindStringSubmatch(text); path != nil {
+		log, _ := os.ReadFile(path[1])
+		text += string(log)
+	}
+	return text
+}
+
 func await(t *testing.T, out *output, pattern string) []string {
 	re := regexp.MustCompile(pattern)
 	require.Eventually(t, func() bool { return re.MatchString(out.String()) }, 60*time.Second,
-		20*time.Millisecond, "%s", out)
+		20*time.Millisecond, "%s", withLog{out})
 	return re.FindStringSubmatch(out.String())
 }
 
 func TestStandalone_StartsAndResumes(t *testing.T) {
 	dir := place(t)
 	ports := []string{
+		"--layer-duration", "5m", "--phase-shift", "40m", // no deadline that a busy machine would miss
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--poet-listener", porttest.Reserve(t),
 		"--metrics-listener", "127.0.0.1:0", "--data-dir", dir,
@@ -107,6 +120,8 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 		return strings.Count(commandsOf(t, "--data-dir", dir)(exitOK, "identity", "list"), " active ") == 2
 	}, time.Minute, 200*time.Millisecond, "a restart is no copy")
 	require.Zero(t, stop(), out)
+	// Healthy starts and stops log no warning.
+	require.NotRegexp(t, `level=(WARN|ERROR)`, logged(t, filepath.Join(dir, "smeshery.log")))
 
 	// A copy of the node halts until the operator confirms that the original has stopped.
 	copied := place(t)

@@ -11,15 +11,16 @@
 // them.
 //
 // Start migrates the database, restores a checkpoint if one is configured (package
-// recovery), then starts the services in the order of modules.go and waits until each is
-// ready.
+// recovery), then starts the services side by side and waits until each is ready. Meanwhile
+// the API serves, and reports which services are starting. Services stop in stages, each
+// after those that send requests to it.
 //
 // Failure handling: a service whose Run returns or panics is restarted with backoff, with
 // new connections and a new metrics registry. A private Postgres that exits is restarted on
 // the same socket. After a fail-over or a restore of the database, all services that use it
 // restart, because their memory may be ahead of its rows.
 //
-// Errors that a restart cannot fix (a schema of another release, a service
-// that fails before it was ever ready) stop the node: Failed is closed and Err returns the
-// reason. A data directory is used by one process at a time.
+// Errors that a restart cannot fix (a schema of another release, a service other
+// than poet and post-worker that fails before it was ever ready) stop the node: Failed is
+// closed and Err returns the reason. A data directory is used by one process at a time.
 package node

@@ -30,8 +30,7 @@ import (
 // since all services of a machine share one server.
 const liveConnections = 8
 
-// live are the services of a node that participates in its network, in the order of their
-// start.
+// live are the services of a node that participates in its network.
 func live() []module {
 	return []module{
 		{name: contract.GossipService, schema: gossip.Schema(), build: func(cfg Config, w wiring) (service, error) {
@@ -45,27 +44,30 @@ func live() []module {
 			}
 			return gossip.New(cfg.gossip(), deps)
 		}},
-		{name: contract.PoetService, schema: poet.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return poet.New(cfg.poet(), poet.Deps{DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now})
-		}},
-		{name: contract.ActivationService, schema: activation.Schema(),
+		{name: contract.PoetService, schema: poet.Schema(), optional: true, stage: 3,
+			build: func(cfg Config, w wiring) (service, error) {
+				return poet.New(cfg.poet(), poet.Deps{DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now})
+			}},
+		{name: contract.ActivationService, schema: activation.Schema(), stage: 2,
 			build: func(cfg Config, w wiring) (service, error) {
 				return activation.New(cfg.activation(), activation.Deps{
 					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
 					Pow: w.pow, Proving: w.proofs.Proving,
 				})
 			}},
-		{name: contract.PostWorkerService, noDatabase: true, build: func(cfg Config, w wiring) (service, error) {
-			return postworker.New(cfg.worker(), postworker.Deps{
-				Bus: w.bus, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
-			})
-		}},
-		{name: contract.StateService, schema: state.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			return state.New(cfg.state(), state.Deps{
-				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
-			})
-		}},
-		{name: contract.ConsensusService, schema: consensus.Schema(),
+		{name: contract.PostWorkerService, noDatabase: true, optional: true,
+			build: func(cfg Config, w wiring) (service, error) {
+				return postworker.New(cfg.worker(), postworker.Deps{
+					Bus: w.bus, Log: w.log, Registry: w.registry, Pow: w.pow, Scheduler: w.proofs,
+				})
+			}},
+		{name: contract.StateService, schema: state.Schema(), stage: 2,
+			build: func(cfg Config, w wiring) (service, error) {
+				return state.New(cfg.state(), state.Deps{
+					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
+				})
+			}},
+		{name: contract.ConsensusService, schema: consensus.Schema(), stage: 1,
 			build: func(cfg Config, w wiring) (service, error) {
 				return consensus.New(cfg.consensus(), consensus.Deps{
 					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
@@ -74,6 +76,7 @@ func live() []module {
 		{name: contract.APIService, build: func(cfg Config, w wiring) (service, error) {
 			return apigateway.New(cfg.api(), apigateway.Deps{
 				DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now, Levels: w.levels, Stop: cfg.Stop,
+				Starting: w.starting,
 			})
 		}},
 	}

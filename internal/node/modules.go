@@ -39,6 +39,8 @@ type wiring struct {
 	// levels are the log levels of the process; nil if its logger has none.
 	levels   *telemetry.Levels
 	registry *prometheus.Registry
+	// starting returns the services of the process that were not ready yet, with the reasons.
+	starting func() map[string]string
 }
 
 // module is a service of the process.
@@ -48,7 +50,11 @@ type module struct {
 	schema store.Schema
 	// noDatabase: the service has no login for Postgres.
 	noDatabase bool
-	build      func(cfg Config, w wiring) (service, error)
+	// optional: the other services do their duties without it, so its failure at the start does not stop them.
+	optional bool
+	// stage orders the stop: a service stops after those of lower stages, which send requests to it.
+	stage int
+	build func(cfg Config, w wiring) (service, error)
 }
 
 // followerLeaseTTL is short, so that a replay that was killed resumes quickly.

@@ -61,6 +61,9 @@ type Config struct {
 	// Received returns when an ATX was received, for replays; may be nil.
 	Received func(wire.ATXID) (time.Time, bool)
 	Log      *slog.Logger
+	// Waiting, if set, is called now and then during a slow start with the services that are not ready yet, and the
+	// address of the console if that is open.
+	Waiting func(services []string, console net.Addr)
 
 	// token is that of the private API.
 	token string
@@ -83,12 +86,16 @@ type Node struct {
 	cancel     context.CancelFunc
 	runs       actor.Group
 	supervisor *actor.Supervisor
+	// stages run the services, in the order of their stop.
+	stages []stage
 
 	mu      sync.Mutex
 	running map[string]running
-	admin   net.Addr
-	failed  chan struct{}
-	err     error
+	// starting has the services that were not ready yet, with the error of their last attempt, or nil.
+	starting map[string]error
+	admin    net.Addr
+	failed   chan struct{}
+	err      error
 }
 
 // running is a service with its connections.
@@ -99,11 +106,11 @@ type running struct {
 	registry *prometheus.Registry
 }
 
-// startLimit bounds a start, which may include Postgres's crash recovery.
+// startLimit bounds the start of the servers, which may include Postgres's crash recovery.
 const startLimit = 10 * time.Minute
 
-// Start starts the servers and the services, and returns when all services are ready. After
-// an error nothing is left running.
+// Start starts the servers and the services, and returns when all services are ready, except for
+// optional ones that have failed. After an error nothing is left running.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	modules, err := selectModules(&cfg)
 	if err != nil {
@@ -118,7 +125,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	}
 	n := &Node{
 		cfg: cfg, log: cfg.Log, url: cfg.DatabaseURL, modules: modules,
-		running: make(map[string]running), failed: make(chan struct{}),
+		running: make(map[string]running), starting: make(map[string]error), failed: make(chan struct{}),
 	}
 	n.supervisor = actor.NewSupervisor(actor.Backoff{
 		Initial: 100 * time.Millisecond, Max: 10 * time.Second, ResetAfter: time.Minute,
@@ -139,7 +146,7 @@ func start(ctx context.Context, cfg Config, modules []module) (_ *Node, err erro
 	if err := n.openBus(serving); err != nil {
 		return nil, err
 	}
-	if err := n.startServices(serving); err != nil {
+	if err := n.startServices(ctx); err != nil {
 		return nil, err
 	}
 	return n, nil
@@ -239,6 +246,10 @@ func (n *Node) recover(ctx context.Context) error {
 func (c *Config) bus(service string, embedded *bus.Server) bus.Config {
 	cfg := c.NATS
 	cfg.Service, cfg.Server = service, embedded
+	// The gateway replies at once, and reports what is starting.
+	if c.Settings != nil && service != contract.APIService && service != contract.SupervisorAccount {
+		cfg.Startup = startup
+	}
 	return cfg
 }
 
@@ -301,18 +312,7 @@ func (n *Node) startServices(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, m := range n.modules {
-		ready := make(chan struct{})
-		n.spawn(func() { n.supervise(running, m, ready) })
-		select {
-		case <-ready:
-		case <-n.failed:
-			return n.Err()
-		case <-ctx.Done():
-			return fmt.Errorf("start %s: %w", m.name, context.Cause(ctx))
-		}
-	}
-	return nil
+	return n.startModules(ctx, running)
 }
 
 // Bus is the supervisor's connection to NATS; nil in a process that runs only some services.
@@ -342,8 +342,10 @@ func (n *Node) fail(err error) {
 }
 
 // spawn starts a goroutine that Stop waits for. It has no supervisor above it, so a panic stops the node.
-func (n *Node) spawn(f func()) {
-	n.runs.Spawn(func() {
+func (n *Node) spawn(f func()) { n.spawnIn(&n.runs, f) }
+
+func (n *Node) spawnIn(group *actor.Group, f func()) {
+	group.Spawn(func() {
 		if err := actor.Safely(func() error { f(); return nil }); err != nil {
 			n.fail(err)
 		}
@@ -367,6 +369,9 @@ func (n *Node) Gather() (prometheus.Gatherers, error) {
 // Stop stops the services, then NATS, then the database. If ctx ends first, the database is
 // stopped immediately and runs crash recovery at its next start.
 func (n *Node) Stop(ctx context.Context) {
+	for _, s := range n.stages {
+		s.stop()
+	}
 	if n.cancel != nil {
 		n.cancel()
 		n.runs.Join()

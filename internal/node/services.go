@@ -1,6 +1,6 @@
 package node
 
-// Services returns the names of all services of a live node, in the order of their start.
+// Services returns the names of all services of a live node.
 func Services() []string {
 	var out []string
 	for _, m := range live() {

@@ -21,23 +21,19 @@ const pollReady = 5 * time.Millisecond
 // errExited is the error of a service whose Run returned nil before its context ended.
 var errExited = errors.New("service exited unexpectedly")
 
-// supervise runs a service until ctx ends, and restarts it when it fails or panics. ready is
-// closed when the service is ready for the first time. An error before that stops the node,
-// unless Postgres or NATS is unavailable, or the database was replaced.
-func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
-	first := true
+// supervise runs a service until ctx ends, and restarts it when it fails or panics. An error before
+// it was ever ready stops the node, unless the service is optional, Postgres, NATS or another service is
+// unavailable, or the database was replaced.
+func (n *Node) supervise(ctx context.Context, m module) {
 	n.supervisor.Supervise(ctx, m.name, func(ctx context.Context) error {
-		err := n.run(ctx, m, func() {
-			if first {
-				close(ready)
-				first = false
-			}
-		})
+		err := n.run(ctx, m)
 		if err == nil {
 			err = errExited
 		}
-		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, errReplaced)
-		if ctx.Err() == nil && (permanent(err) || first && !transient) {
+		transient := unavailable(err) || bus.Unreachable(err) || errors.Is(err, bus.Unavailable) ||
+			errors.Is(err, errReplaced)
+		first := n.markFailed(m.name, err)
+		if ctx.Err() == nil && (permanent(err) || first && !transient && !n.dispensable(m)) {
 			n.fail(fmt.Errorf("service %s: %w", m.name, err))
 			return nil
 		}
@@ -45,11 +41,11 @@ func (n *Node) supervise(ctx context.Context, m module, ready chan struct{}) {
 	})
 }
 
-// run runs a service once. isReady is called at most once, before run returns.
-func (n *Node) run(ctx context.Context, m module, isReady func()) error {
+// run runs a service once.
+func (n *Node) run(ctx context.Context, m module) error {
 	w := wiring{
 		log: n.logOf(m.name), levels: telemetry.LevelsOf(n.log), registry: telemetry.NewRegistry(),
-		pow: n.pow, proofs: n.proofs,
+		pow: n.pow, proofs: n.proofs, starting: n.startingReasons,
 	}
 	var replaced <-chan struct{}
 	var err error
@@ -87,7 +83,7 @@ func (n *Node) run(ctx context.Context, m module, isReady func()) error {
 	watch.Spawn(func() {
 		for actor.Sleep(starting, pollReady) == nil {
 			if s.Ready() == nil {
-				isReady()
+				n.markReady(m.name)
 				return
 			}
 		}

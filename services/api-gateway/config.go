@@ -159,6 +159,8 @@ type Deps struct {
 	Levels *telemetry.Levels
 	// Stop ends the process, for AdminService.Recover; if nil, Recover fails.
 	Stop func()
+	// Starting returns the services of this process that were not ready yet, with the reasons; may be nil.
+	Starting func() map[string]string
 
 	backends *backends
 }

@@ -87,7 +87,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 	}
 	s.hub = live.New(live.Deps{DB: deps.DB, Bus: deps.Bus, Users: v1.UserEvents(deps.DB), Log: deps.Log})
 	s.background = append(s.background, s.hub.Run)
-	s.monitor = monitor.New(s.node)
+	s.monitor = monitor.New(s.node, deps.Starting)
 	if err := s.monitor.Register(deps.Registry); err != nil {
 		return nil, err
 	}

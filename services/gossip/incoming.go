@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -31,8 +32,10 @@ func (s *Service) validate(
 	}
 	r, err := complete()
 	if err != nil {
-		s.deps.Log.Warn("gossip validation failed", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
-			telemetry.KeyErr, err)
+		if !errors.Is(ctx.Err(), context.Canceled) { // gossip is stopping
+			s.deps.Log.Warn("gossip validation failed", telemetry.KeyTopic, topic, telemetry.KeyPeer, peer,
+				telemetry.KeyErr, err)
+		}
 		return validation.Result{}
 	}
 	return r

@@ -38,6 +38,9 @@ type Config struct {
 	Replicas int
 	// Timeout is for requests whose context has no deadline; 0 is 10 s.
 	Timeout time.Duration
+	// Startup is how long after Connect other services may still be starting. In that time, a request that has no
+	// responders waits for one until its deadline, unless its subject has had one.
+	Startup time.Duration
 	// Ping is the interval of pings; after three without a reply the client reconnects. 0 is
 	// 5 s.
 	Ping time.Duration
@@ -67,6 +70,7 @@ type Conn struct {
 	log      *slog.Logger
 	metrics  *metrics
 	replicas int
+	startup  startup
 	// ensured is set once this connection created the streams.
 	ensured atomic.Bool
 
@@ -117,6 +121,7 @@ func newConn(cfg Config, deps Deps) (*Conn, error) {
 		subs:    make(map[*Subscription]struct{}),
 
 		replicas: max(1, cfg.Replicas),
+		startup:  startup{until: time.Now().Add(cfg.Startup)},
 	}
 	if c.timeout <= 0 {
 		c.timeout = 10 * time.Second

@@ -3,6 +3,7 @@ package bus
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 // budgetHeader has the time until the deadline in microseconds.
@@ -18,20 +20,21 @@ const budgetHeader = "Smeshery-Budget-Us"
 // Request sends a request and returns the reply; ctx is its deadline. Errors of the bus and of
 // the service unwrap to a Code.
 func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req, Rep], req Req) (rep Rep, err error) {
-	defer func() { c.metrics.called(e.Subject(), err) }()
+	defer func() {
+		if !errors.Is(err, errStarting) {
+			c.metrics.called(e.Subject(), err)
+		}
+	}()
 	if err := c.account.Publishes(e.Subject()); err != nil {
 		return rep, err
 	}
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
 	m := &nats.Msg{Subject: e.Subject(), Header: make(nats.Header, 1)}
-	if at, ok := ctx.Deadline(); ok {
-		m.Header[budgetHeader] = []string{strconv.FormatInt(time.Until(at).Microseconds(), 10)}
-	}
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
-	reply, err := c.link.request(ctx, m)
+	reply, err := c.request(ctx, m)
 	if err != nil {
 		return rep, callError(e.Subject(), err)
 	}
@@ -43,6 +46,27 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 		return zero, fmt.Errorf("reply of %s: %w", e.Subject(), err)
 	}
 	return rep, nil
+}
+
+// request sends a request, and repeats it while its owner may be starting. That is safe: nothing has received it.
+func (c *Conn) request(ctx context.Context, m *nats.Msg) (*nats.Msg, error) {
+	for repeated := false; ; repeated = true {
+		if at, ok := ctx.Deadline(); ok {
+			m.Header[budgetHeader] = []string{strconv.FormatInt(time.Until(at).Microseconds(), 10)}
+		}
+		reply, err := c.link.request(ctx, m)
+		switch {
+		case err == nil:
+			c.startup.replied(m.Subject)
+			return reply, nil
+		case repeated && ctx.Err() != nil:
+			return nil, errStarting
+		case !errors.Is(err, nats.ErrNoResponders) || !c.startup.awaits(m.Subject):
+			return nil, err
+		case actor.Sleep(ctx, startupPoll) != nil:
+			return nil, errStarting
+		}
+	}
 }
 
 // request gives each request of an untrusted service a random reply subject. The subjects of the NATS client can be

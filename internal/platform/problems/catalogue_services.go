@@ -3,6 +3,7 @@ package problems
 import "time"
 
 var servicesProblems = []*Problem{
+	ServiceStarting,
 	NoLeaseHeld,
 	GossipUnavailable,
 	IdentityWithoutLease,
@@ -28,6 +29,14 @@ var servicesProblems = []*Problem{
 
 // Problems that the gateway finds.
 var (
+	ServiceStarting = &Problem{
+		Name: "ServiceStarting", For: 10 * time.Minute, Severity: Warning,
+		Summary: "The service {service} is starting",
+		Meaning: "A service in the gateway's process has not been ready since the process started. The other " +
+			"services run meanwhile.",
+		Diagnosis:  "`smeshery node status` has the reason; logs `services are starting` and `actor failed`.",
+		Resolution: "Wait while it recovers. If the reason is an error, fix it: the service is retried.",
+	}
 	NoLeaseHeld = &Problem{
 		Name: "NoLeaseHeld", For: 30 * time.Second, Severity: Critical,
 		Summary: "No process of {service} holds its lease",

@@ -29,7 +29,13 @@ func (n *Network) Serve(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return n.serveControl(ctx, end) })
 	if n.Plan.Bootstrap != "" {
-		group.Go(func() error { return n.documents.serve(ctx, n.Plan.Bootstrap) })
+		serving, stop := context.WithCancel(context.WithoutCancel(ctx))
+		group.Go(func() error { return n.documents.serve(serving, n.Plan.Bootstrap) })
+		group.Spawn(func() {
+			defer stop() // only after the nodes, which poll it
+			<-ctx.Done()
+			n.Stop()
+		})
 	}
 	return group.Wait()
 }

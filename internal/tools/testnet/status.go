@@ -3,8 +3,10 @@ package testnet
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -20,6 +22,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 )
 
 // Status is a row of the table: figures of a node's smeshery.v1.Status, and of its process.
@@ -121,6 +124,8 @@ func (m *member) status(ctx context.Context) Status {
 	return s
 }
 
+var errStarting = errors.New("services of the node are starting")
+
 // read reads the status that a node has read last. Unlike GetStatus, that costs the node no query.
 func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	stream, err := pb.NewNodeServiceClient(conn).WatchStatus(ctx, new(pb.WatchStatusRequest))
@@ -135,6 +140,9 @@ func (s *Status) read(ctx context.Context, conn *grpc.ClientConn) error {
 	s.Layer, s.Applied, s.Root = now.Layer, now.AppliedLayer, now.StateRoot
 	s.Balance, s.Rewarded, s.Problems = now.Balance, now.Totals.GetLastRewardLayer(), len(now.Problems)
 	s.Identities = int(now.Totals.GetIdentities())
+	if slices.ContainsFunc(now.Problems, func(p *pb.Problem) bool { return p.Alert == problems.ServiceStarting.Name }) {
+		return errStarting
+	}
 	return nil
 }
 

@@ -35,11 +35,14 @@ type Snapshot struct {
 	*Inventory
 	// replaced is closed when there is a newer snapshot.
 	replaced chan struct{}
+	// starting is how many services were starting.
+	starting int
 }
 
 // Monitor reads snapshots. It is safe for concurrent use.
 type Monitor struct {
 	node     *node.Node
+	starting func() map[string]string
 	tracker  *problems.Tracker
 	reports  reports
 	calendar atx.Calendar
@@ -55,10 +58,13 @@ type Monitor struct {
 	unavailable             map[string]time.Time
 }
 
-// New returns a monitor. It does no I/O.
-func New(n *node.Node) *Monitor {
+// New returns a monitor. It does no I/O. starting is that of the gateway's Deps.
+func New(n *node.Node, starting func() map[string]string) *Monitor {
+	if starting == nil {
+		starting = func() map[string]string { return nil }
+	}
 	m := &Monitor{
-		node: n, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings),
+		node: n, starting: starting, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings),
 		unavailable: make(map[string]time.Time), tracker: problems.NewTracker(problems.NodeMetric),
 	}
 	m.inventory = newInventory(&facts{network: &n.Network, calendar: m.calendar, earnings: m.earnings})
@@ -86,13 +92,13 @@ func (m *Monitor) Run(ctx context.Context) error {
 	}
 }
 
-// Current returns the last snapshot. It waits only for the first one.
+// Current returns the last snapshot. It waits only for the first one, and for the first after a service has started.
 func (m *Monitor) Current(ctx context.Context) *Snapshot {
 	m.watched.Store(time.Now().Unix())
-	if s := m.current.Load(); s != nil {
+	if s := m.current.Load(); s != nil && (s.starting == 0 || s.starting == len(m.starting())) {
 		return s
 	}
-	return m.refresh(context.WithoutCancel(ctx), 1)
+	return m.Fresh(ctx)
 }
 
 // Next waits for a newer snapshot than last, and returns the newest. It returns last again after
@@ -116,11 +122,15 @@ func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
 func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
+	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
 		m.vitals.database = m.readParts(ctx, factor)
 	}
-	s := &Snapshot{Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{})}
+	s := &Snapshot{
+		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),
+		starting: len(m.vitals.starting),
+	}
 	if last := m.current.Swap(s); last != nil {
 		close(last.replaced)
 	}

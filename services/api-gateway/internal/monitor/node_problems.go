@@ -28,10 +28,11 @@ func problemAt(p *problems.Problem, service, detail string) problem {
 // gateway finds itself: each process exports the problems that it reports.
 func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Problem) {
 	v := &m.vitals
-	all := slices.Concat(
-		v.serviceProblems(services), v.smeshingProblems(m.inventory.totals),
-		m.inventory.problems, v.layerProblems(&m.node.Network),
-	)
+	all := slices.Concat(v.serviceProblems(services), v.smeshingProblems(m.inventory.totals))
+	if _, ok := v.starting[contract.ActivationService]; !ok { // until then no identity has a key or a lease
+		all = append(all, m.inventory.problems...)
+	}
+	all = append(all, v.layerProblems(&m.node.Network)...)
 	findings := make([]problems.Finding, len(all))
 	for i := range all {
 		findings[i] = all[i].Finding
@@ -55,6 +56,10 @@ func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Pro
 func (v *vitals) serviceProblems(services []*pb.Service) (out []problem) {
 	for _, s := range services {
 		if s.UnavailableSince == nil {
+			continue
+		}
+		if reason, ok := v.starting[s.Name]; ok {
+			out = append(out, problemAt(problems.ServiceStarting, s.Name, reason))
 			continue
 		}
 		switch s.Name {

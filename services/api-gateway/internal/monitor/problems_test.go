@@ -47,6 +47,17 @@ func healthy() *facts {
 	return f
 }
 
+func TestProblems_NameAHungDisk(t *testing.T) {
+	f := healthy()
+	f.workers = []activation.Worker{{Seen: f.now, WorkerReport: contract.WorkerReport{
+		Name: "storage-1", Unavailable: []string{"/mnt/disk7: the disk does not respond"},
+	}}}
+	found := newInventory(f).problems
+	require.Len(t, found, 1)
+	require.Equal(t, "DiskUnavailable", found[0].Name)
+	require.Equal(t, "/mnt/disk7: the disk does not respond (storage-1)", found[0].detail)
+}
+
 func TestForecast(t *testing.T) {
 	f := healthy()
 	v := newInventory(f)
@@ -138,7 +149,7 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"BeaconMissing":     func(v *vitals) { v.signs.Beacon = false },
 		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
 	} {
-		m := New(&node.Node{Network: *f.network})
+		m := New(&node.Node{Network: *f.network}, nil)
 		m.vitals = vitals{
 			signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 			layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},

@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -45,6 +46,8 @@ type vitals struct {
 	replicas  []string
 	peers     contract.GossipReply
 	settings  *contract.SmeshingReply
+	// starting has the services of this process that were not ready yet, with the reasons.
+	starting map[string]string
 
 	database, bus, gossip error
 	// replication is why not all NATS servers store messages.
@@ -59,9 +62,17 @@ func (v *vitals) read(ctx context.Context, n *node.Node) {
 	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
 	defer cancel()
 	var requests actor.Group
-	requests.Spawn(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
+	// Requests to services that are starting would count as failed calls, which are a problem for minutes.
+	if reason, ok := v.starting[contract.GossipService]; ok {
+		v.gossip = errors.New(reason)
+	} else {
+		requests.Spawn(func() { v.peers, v.gossip = bus.Request(ctx, n.Bus, contract.GossipStatus(), contract.None{}) })
+	}
 	requests.Spawn(func() { v.replication = n.Bus.Replicated(ctx) })
 	defer requests.Join()
+	if _, ok := v.starting[contract.ActivationService]; ok {
+		return
+	}
 	for _, replica := range v.replicas {
 		// Its row decides whether activation is available.
 		if reply, err := bus.Request(ctx, n.Bus, contract.Smeshing(replica), contract.SmeshingRequest{}); err == nil {
@@ -115,6 +126,9 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	add := func(name string, available bool, last *time.Time, impact string) {
 		s := &pb.Service{Name: name, Impact: impact}
+		if reason, ok := m.vitals.starting[name]; ok {
+			available, last, s.Impact, s.Error = false, nil, "It is starting. "+impact, strings.ToValidUTF8(reason, "?")
+		}
 		if out = append(out, s); available {
 			delete(m.unavailable, name)
 			return
@@ -142,10 +156,10 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	add(contract.StateService, within(signs.State, leaseGrace), signs.State,
 		"Balances, rewards and transactions do not advance.")
 	// A node needs neither of these two.
-	if within(signs.PoET, 24*time.Hour) {
+	if within(signs.PoET, 24*time.Hour) || v.starting[contract.PoetService] != "" {
 		add(contract.PoetService, within(signs.PoET, leaseGrace), signs.PoET, "The node's PoET works on no round.")
 	}
-	if signs.Worker != nil {
+	if signs.Worker != nil || v.starting[contract.PostWorkerService] != "" {
 		add(contract.PostWorkerService, within(signs.Worker, workerTimeout), signs.Worker,
 			"No PoST data and no proofs are made.")
 	}
