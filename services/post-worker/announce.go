@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -64,7 +65,7 @@ func (s *Service) announce(ctx context.Context, group *actor.Group, force bool) 
 			s.announced.last = r
 		}
 	}
-	s.logDisk(&r, &reply, s.troubleOf(&r, err))
+	s.logDisk(&r, &reply, err)
 	s.logData(&r, &reply)
 	s.setUnavailable(append(hung, s.announced.trouble))
 	if reply.Repeat {
@@ -102,17 +103,20 @@ func (s *Service) setUnavailable(texts []string) {
 }
 
 // logDisk logs problems of the data directory, each once.
-func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceReply, trouble string) {
-	if trouble != s.announced.trouble {
-		s.announced.trouble = trouble
-		if trouble == "" {
-			s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", contract.DiskName(r.Disk))
-		} else {
-			s.deps.Log.Error("data directory is not available; mount its disk, or write a random UUID to the "+
-				"file \"disk\" to use it as a new disk",
-				"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
-		}
+func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceReply, err error) {
+	trouble := s.troubleOf(r, err)
+	switch {
+	case trouble == s.announced.trouble:
+	case trouble == "":
+		s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", contract.DiskName(r.Disk))
+	case errors.Is(err, diskwatch.ErrHung):
+		s.deps.Log.Error("data directory is not available; repair its disk", "dir", s.disk.dir, "err", trouble)
+	default:
+		s.deps.Log.Error("data directory is not available; mount its disk, or write a random UUID to the "+
+			"file \"disk\" to use it as a new disk",
+			"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
 	}
+	s.announced.trouble = trouble
 }
 
 func (s *Service) logData(r *contract.AnnounceRequest, reply *contract.AnnounceReply) {
