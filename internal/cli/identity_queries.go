@@ -53,12 +53,11 @@ func allIdentities(
 }
 
 func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
-	printRow(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "used", "last reward",
-		"next deadline",
-		"note")
+	printRow(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "rewarded", "lost",
+		"last reward", "next deadline", "note")
 	for _, i := range r.Identities {
 		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Signing.Text(), i.Units, progressText(i.Data),
-			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetUsed(),
+			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
 			rewards.Coins(i.LastReward.GetAmount()), localTime(i.NextDeadline.GetTime()), i.Note)
 	}
 	fmt.Fprintf(w, "identities: %d\n", r.Total)

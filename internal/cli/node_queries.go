@@ -70,6 +70,9 @@ func showStatus(w io.Writer, s *pb.Status) {
 	for _, c := range s.Totals.GetStates() {
 		fmt.Fprintf(w, "identities\t%d %s\n", c.Identities, c.State)
 	}
+	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
+		printRow(w, "eligibilities", e.Text())
+	}
 	for _, service := range s.Services {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, localTime(service.UnavailableSince))

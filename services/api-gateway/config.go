@@ -26,6 +26,8 @@ import (
 type Config struct {
 	// Network has the parameters of the network; required.
 	Network network.Params
+	// Standalone: the node is the whole network, so that having no peers is no problem.
+	Standalone bool
 	// Version and Build are those that NodeService returns.
 	Version string
 	Build   string

@@ -201,17 +201,6 @@ func (t *leadership) startHare(ctx context.Context, layer wire.LayerID) error {
 	return nil
 }
 
-func (t *leadership) propose(ctx context.Context, layer wire.LayerID) error {
-	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() {
-		return nil
-	}
-	n, err := t.builder.Build(ctx, layer)
-	if n > 0 {
-		t.deps.Log.Info("proposals published", telemetry.KeyLayer, layer, "count", n)
-	}
-	return err
-}
-
 func (t *leadership) notify() {
 	select {
 	case t.due <- struct{}{}:

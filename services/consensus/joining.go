@@ -51,7 +51,7 @@ func (t *leadership) join(ctx context.Context) {
 	defer cancel()
 	t.duty(ctx, layer, "identities", t.refresh)
 	t.duty(ctx, layer, "follow", t.engine.Follow)
-	if layer == t.started && t.clock.Now().Before(t.calendar.Start(layer).Add(t.cfg.Network.Preround(layer))) {
+	if layer == t.started && t.beforePreround(layer) {
 		t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
 		t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
 	} else if _, known := t.engine.BeaconOf(t.cfg.Network.Epoch(layer)); known {

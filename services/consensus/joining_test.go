@@ -32,6 +32,7 @@ func unsyncedIn(t *testing.T) (*liveNet, *process, wire.LayerID) {
 	n.move(n.start(n.genesis+1), p)
 	n.await("the last duty", func() bool { return n.dutiesDone("old_proposals") > 0 })
 	require.Zero(t, n.count(contract.TopicProposal))
+	require.True(t, n.query("SELECT FROM consensus.attempts WHERE outcome = 'not_synced'"))
 	return n, p, n.genesis + 1
 }
 
@@ -39,6 +40,7 @@ func TestJoin_BeforeThePreround(t *testing.T) {
 	n, p, layer := unsyncedIn(t)
 	n.setSynced(true)
 	n.await("proposal", func() bool { return n.count(contract.TopicProposal) == 1 })
+	n.await("outcome", func() bool { return n.query("SELECT FROM consensus.attempts WHERE outcome = 'in_time'") })
 	for i, after := range hareTimes {
 		n.move(n.start(layer).Add(after), p)
 		n.await("hare", func() bool { return n.count(contract.TopicHare3) > i })

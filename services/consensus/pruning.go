@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -35,7 +36,8 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 		return err
 	}
 	if epoch := t.cfg.Network.Epoch(current); epoch > t.cfg.Prune.ActiveSetsFrom {
-		return t.term.Tables.PruneEpochs(ctx, epoch-1)
+		return errors.Join(t.term.Tables.PruneEpochs(ctx, epoch-1),
+			t.term.Tables.PruneAttempts(ctx, t.cfg.Network.FirstLayer(epoch-1)))
 	}
 	return nil
 }

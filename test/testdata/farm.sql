@@ -62,6 +62,8 @@ INSERT INTO state.layers (layer, applied_block, state_root) SELECT l, substr(sha
 INSERT INTO state.rewards
 SELECT id, {layer} - k * 960 - n * 37 % 960, coinbase, units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000), units * 12000000
 FROM active, generate_series(0, {rewards} - 1) AS k ORDER BY 2;
+INSERT INTO state.rewards
+SELECT id, 30 * 4032 + at, coinbase, 21000000, 12000000 FROM slots JOIN active USING (id) WHERE 30 * 4032 + at <= {layer} ON CONFLICT DO NOTHING;
 INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL, '' FROM state.rewards WHERE layer > 1000 GROUP BY coinbase;
 
 -- The only transaction of an account of the seed is pending again.

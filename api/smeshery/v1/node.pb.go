@@ -1012,14 +1012,16 @@ func (x *StateCount) GetNote() string {
 	return ""
 }
 
-// Eligibilities are the slots for proposals in an epoch.
+// Eligibilities are the slots for proposals in an epoch. Each is rewarded, pending or lost.
 type Eligibilities struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	Total uint32                 `protobuf:"varint,1,opt,name=total,proto3" json:"total,omitempty"`
-	// In layers for which the identity's ballot is stored.
-	Used uint32 `protobuf:"varint,2,opt,name=used,proto3" json:"used,omitempty"`
-	// In past layers without one.
-	Missed        uint32 `protobuf:"varint,3,opt,name=missed,proto3" json:"missed,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Total    uint32                 `protobuf:"varint,1,opt,name=total,proto3" json:"total,omitempty"`
+	Rewarded uint32                 `protobuf:"varint,2,opt,name=rewarded,proto3" json:"rewarded,omitempty"`
+	// Its layer has not ended, or has the identity's ballot and is not applied yet.
+	Pending uint32 `protobuf:"varint,3,opt,name=pending,proto3" json:"pending,omitempty"`
+	Lost    uint32 `protobuf:"varint,4,opt,name=lost,proto3" json:"lost,omitempty"`
+	// The lost ones by reason, the most frequent first.
+	Losses        []*Loss `protobuf:"bytes,5,rep,name=losses,proto3" json:"losses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1061,16 +1063,85 @@ func (x *Eligibilities) GetTotal() uint32 {
 	return 0
 }
 
-func (x *Eligibilities) GetUsed() uint32 {
+func (x *Eligibilities) GetRewarded() uint32 {
 	if x != nil {
-		return x.Used
+		return x.Rewarded
 	}
 	return 0
 }
 
-func (x *Eligibilities) GetMissed() uint32 {
+func (x *Eligibilities) GetPending() uint32 {
 	if x != nil {
-		return x.Missed
+		return x.Pending
+	}
+	return 0
+}
+
+func (x *Eligibilities) GetLost() uint32 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
+}
+
+func (x *Eligibilities) GetLosses() []*Loss {
+	if x != nil {
+		return x.Losses
+	}
+	return nil
+}
+
+// Loss is a number of eligibilities that earned nothing for the same reason.
+type Loss struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Without a proposal: node_down, not_synced, no_beacon, not_signed or proposing_failed. With one: proposal_late,
+	// not_in_hare_output, hare_failed, hare_output_empty or block_voted_down. In both cases: identity_malicious.
+	Reason        string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
+	Count         uint32 `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Loss) Reset() {
+	*x = Loss{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Loss) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Loss) ProtoMessage() {}
+
+func (x *Loss) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Loss.ProtoReflect.Descriptor instead.
+func (*Loss) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Loss) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Loss) GetCount() uint32 {
+	if x != nil {
+		return x.Count
 	}
 	return 0
 }
@@ -1085,7 +1156,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1097,7 +1168,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1110,7 +1181,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1139,7 +1210,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1151,7 +1222,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1164,7 +1235,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1205,7 +1276,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1217,7 +1288,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1230,7 +1301,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -1281,7 +1352,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1293,7 +1364,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1306,7 +1377,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -1338,7 +1409,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1350,7 +1421,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1363,7 +1434,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -1382,7 +1453,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1394,7 +1465,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1407,7 +1478,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1465,7 +1536,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1477,7 +1548,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1490,7 +1561,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Identity) GetId() string {
@@ -1633,7 +1704,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1645,7 +1716,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1658,7 +1729,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1697,7 +1768,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1709,7 +1780,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1722,7 +1793,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -1764,7 +1835,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1776,7 +1847,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1789,7 +1860,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -1840,7 +1911,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1852,7 +1923,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1865,7 +1936,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -1899,7 +1970,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1911,7 +1982,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1924,7 +1995,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -1952,7 +2023,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1964,7 +2035,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1977,7 +2048,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2008,7 +2079,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2020,7 +2091,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2033,7 +2104,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2076,7 +2147,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2088,7 +2159,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2101,7 +2172,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2138,7 +2209,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2150,7 +2221,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2163,7 +2234,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2246,7 +2317,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2258,7 +2329,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2271,7 +2342,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2328,7 +2399,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2340,7 +2411,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2353,7 +2424,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Step) GetName() string {
@@ -2396,7 +2467,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2408,7 +2479,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2421,7 +2492,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2476,7 +2547,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2488,7 +2559,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2501,7 +2572,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2529,7 +2600,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2541,7 +2612,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2554,7 +2625,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2637,7 +2708,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2649,7 +2720,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2662,7 +2733,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Task) GetId() int64 {
@@ -2761,7 +2832,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2773,7 +2844,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2786,7 +2857,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Worker) GetName() string {
@@ -2865,7 +2936,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2877,7 +2948,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2890,7 +2961,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Disk) GetPlace() string {
@@ -2958,7 +3029,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2970,7 +3041,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2983,7 +3054,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3004,7 +3075,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3016,7 +3087,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3029,7 +3100,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3059,7 +3130,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3071,7 +3142,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3084,7 +3155,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3210,11 +3281,16 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tstep_done\x18\x05 \x01(\x01H\x00R\bstepDone\x88\x01\x01\x12\x12\n" +
 	"\x04note\x18\x06 \x01(\tR\x04noteB\f\n" +
 	"\n" +
-	"_step_done\"Q\n" +
+	"_step_done\"\x9a\x01\n" +
 	"\rEligibilities\x12\x14\n" +
-	"\x05total\x18\x01 \x01(\rR\x05total\x12\x12\n" +
-	"\x04used\x18\x02 \x01(\rR\x04used\x12\x16\n" +
-	"\x06missed\x18\x03 \x01(\rR\x06missed\"<\n" +
+	"\x05total\x18\x01 \x01(\rR\x05total\x12\x1a\n" +
+	"\brewarded\x18\x02 \x01(\rR\brewarded\x12\x18\n" +
+	"\apending\x18\x03 \x01(\rR\apending\x12\x12\n" +
+	"\x04lost\x18\x04 \x01(\rR\x04lost\x12)\n" +
+	"\x06losses\x18\x05 \x03(\v2\x11.smeshery.v1.LossR\x06losses\"4\n" +
+	"\x04Loss\x12\x16\n" +
+	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\"<\n" +
 	"\fEpochRewards\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x16\n" +
 	"\x06amount\x18\x02 \x01(\x04R\x06amount\"f\n" +
@@ -3412,7 +3488,7 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
@@ -3427,115 +3503,117 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*Totals)(nil),                 // 10: smeshery.v1.Totals
 	(*StateCount)(nil),             // 11: smeshery.v1.StateCount
 	(*Eligibilities)(nil),          // 12: smeshery.v1.Eligibilities
-	(*EpochRewards)(nil),           // 13: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 14: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 15: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 16: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 17: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 18: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 19: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 20: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 21: smeshery.v1.Signing
-	(*Storage)(nil),                // 22: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 23: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 24: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 25: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 26: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 27: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 28: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 29: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 30: smeshery.v1.Step
-	(*Signature)(nil),              // 31: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 32: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 33: smeshery.v1.Work
-	(*Task)(nil),                   // 34: smeshery.v1.Task
-	(*Worker)(nil),                 // 35: smeshery.v1.Worker
-	(*Disk)(nil),                   // 36: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 37: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 38: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 39: smeshery.v1.Coinbase
-	nil,                            // 40: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 41: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 42: google.protobuf.Duration
+	(*Loss)(nil),                   // 13: smeshery.v1.Loss
+	(*EpochRewards)(nil),           // 14: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 15: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 16: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 17: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 18: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 19: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 20: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 21: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 22: smeshery.v1.Signing
+	(*Storage)(nil),                // 23: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 24: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 25: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 26: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 27: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 28: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 29: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 30: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 31: smeshery.v1.Step
+	(*Signature)(nil),              // 32: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 33: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 34: smeshery.v1.Work
+	(*Task)(nil),                   // 35: smeshery.v1.Task
+	(*Worker)(nil),                 // 36: smeshery.v1.Worker
+	(*Disk)(nil),                   // 37: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 38: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 39: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 40: smeshery.v1.Coinbase
+	nil,                            // 41: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 42: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 43: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	41, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	42, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	7,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	8,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	9,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
 	10, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	13, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	14, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
 	4,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
 	5,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
 	6,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	41, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	42, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	41, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	41, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	41, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	42, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	43, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	42, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	42, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	42, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	11, // 14: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	12, // 15: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	41, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	41, // 17: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	19, // 18: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	19, // 19: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	41, // 20: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	26, // 21: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	12, // 22: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	14, // 23: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	7,  // 24: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	20, // 25: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	21, // 26: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	22, // 27: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	24, // 28: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	25, // 29: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 30: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	23, // 31: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	42, // 32: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	41, // 33: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	41, // 34: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	41, // 35: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	19, // 36: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	30, // 37: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	29, // 38: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	34, // 39: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	31, // 40: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	14, // 41: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	30, // 42: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	12, // 43: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	41, // 44: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	41, // 45: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	34, // 46: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	34, // 47: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	35, // 48: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	36, // 49: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	42, // 50: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	26, // 51: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	41, // 52: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	41, // 53: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	41, // 54: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	40, // 55: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	42, // 56: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	39, // 57: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 58: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 59: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	15, // 60: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	17, // 61: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	27, // 62: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	32, // 63: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	37, // 64: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 65: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 66: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	16, // 67: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	18, // 68: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	28, // 69: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	33, // 70: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	38, // 71: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	65, // [65:72] is the sub-list for method output_type
-	58, // [58:65] is the sub-list for method input_type
-	58, // [58:58] is the sub-list for extension type_name
-	58, // [58:58] is the sub-list for extension extendee
-	0,  // [0:58] is the sub-list for field type_name
+	42, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	13, // 17: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	42, // 18: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	20, // 19: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	20, // 20: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	42, // 21: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	27, // 22: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	12, // 23: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	15, // 24: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	7,  // 25: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	21, // 26: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	22, // 27: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	23, // 28: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	25, // 29: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	26, // 30: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 31: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	24, // 32: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	43, // 33: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	42, // 34: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	42, // 35: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	42, // 36: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	20, // 37: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	31, // 38: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	30, // 39: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	35, // 40: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	32, // 41: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	15, // 42: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	31, // 43: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	12, // 44: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	42, // 45: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	42, // 46: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	35, // 47: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	35, // 48: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	36, // 49: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	37, // 50: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	43, // 51: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	27, // 52: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	42, // 53: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	42, // 54: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	42, // 55: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	41, // 56: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	43, // 57: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	40, // 58: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 59: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 60: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	16, // 61: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	18, // 62: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	28, // 63: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	33, // 64: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	38, // 65: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 66: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 67: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	17, // 68: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	19, // 69: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	29, // 70: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	34, // 71: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	39, // 72: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	66, // [66:73] is the sub-list for method output_type
+	59, // [59:66] is the sub-list for method input_type
+	59, // [59:59] is the sub-list for extension type_name
+	59, // [59:59] is the sub-list for extension extendee
+	0,  // [0:59] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3551,7 +3629,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   40,
+			NumMessages:   41,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -21,6 +21,9 @@ func Render(s *pb.Status, width, height int) []string {
 	top := append(head(s), "")
 	foot := slices.Concat([]string{""}, layerLines(s.Layers),
 		[]string{"coinbase   " + s.Coinbase, "balance    " + rewards.Coins(s.Balance)})
+	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
+		foot = append(foot, "eligible   "+e.Text())
+	}
 	for _, p := range s.Problems {
 		foot = append(foot, "!          "+problemText(p))
 	}

@@ -46,6 +46,9 @@ func TestRender_FewIdentities(t *testing.T) {
 	stuck.Note = "no PoET\x1bavailable"
 	s := at(139, waiting, stuck)
 	s.Balance = 1_500_000_000
+	s.Totals.Eligibilities = &pb.Eligibilities{
+		Total: 5, Rewarded: 3, Lost: 2, Losses: []*pb.Loss{{Reason: "hare_failed", Count: 2}},
+	}
 	s.Layers = []*pb.Layer{
 		{Number: 22, Proposals: 3, Decided: true, Output: "ab", Certified: true, Block: "ab", StateRoot: "cd"},
 	}
@@ -58,7 +61,8 @@ func TestRender_FewIdentities(t *testing.T) {
 		"c 02000000  registering with the PoET (no PoET available)",
 		"",
 		"last layer 22: 3 proposals", "hare       output ab", "cert.      certified", "block      applied ab",
-		"state root cd", "coinbase   standalone1me", "balance    1.5 SMH", "!          Not synced (0 peers)",
+		"state root cd", "coinbase   standalone1me", "balance    1.5 SMH",
+		"eligible   3 rewarded, 0 pending, 2 lost (2 hare failed)", "!          Not synced (0 peers)",
 	}, Render(s, 100, 30))
 }
 

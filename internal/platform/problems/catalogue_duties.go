@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// MissedWindow is for how long a layer without a proposal is ProposalsMissed.
-const MissedWindow = 10 * time.Minute
+// RecentLayers is the number of past layers that count for EligibilitiesLost and LayersEmpty.
+const RecentLayers = 16
 
 var dutiesProblems = []*Problem{
 	{
@@ -28,7 +28,7 @@ var dutiesProblems = []*Problem{
 		Diagnosis:  "Logs of consensus for `layer duty failed` with the reason.",
 		Resolution: "Fix the reason. The duty is retried in the next layer.",
 	},
-	ProposalsMissed,
+	EligibilitiesLost,
 	{
 		Name: "ProposalsLate", Severity: Warning,
 		Check:   rises(metric("consensus_proposals_late_total"), 0, 10*time.Minute),
@@ -87,12 +87,15 @@ var dutiesProblems = []*Problem{
 
 // Problems that the gateway finds.
 var (
-	ProposalsMissed = &Problem{
-		Name: "ProposalsMissed", Severity: Warning,
-		Summary:    "Eligible identities made no proposal",
-		Meaning:    "The identities get no reward for the layer.",
-		Diagnosis:  "Dashboard Consensus, unsigned proposals; dashboard Identities for the guard's time and leases.",
-		Resolution: "See IdentityWithoutLease, GuardRefusal and DutyFailed.",
+	EligibilitiesLost = &Problem{
+		Name: "EligibilitiesLost", Severity: Warning,
+		Summary: "{count} identities lost eligibilities in the last 16 layers",
+		Meaning: "The identities could propose in a layer, and got no reward for it.",
+		Diagnosis: "The status names the reason of each loss: `smeshery node status`, or the page of the identity. " +
+			"`docs/operations/console.md` explains the reasons.",
+		Resolution: "Node down, not synced, no beacon: restore that. Not signed: see IdentityWithoutLease and " +
+			"GuardRefusal. Proposing failed: see DutyFailed. For the other reasons, check the clock, the peers " +
+			"and the load of the machine.",
 	}
 	BeaconMissing = &Problem{
 		Name: "BeaconMissing", For: 30 * time.Second, Severity: Critical,

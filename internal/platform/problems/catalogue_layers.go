@@ -18,11 +18,13 @@ const (
 )
 
 var layersProblems = []*Problem{
+	NoPeers,
 	NotSynced,
 	LayerNotProcessed,
 	LayerNotApplied,
 	StateBehind,
 	NoBlocks,
+	LayersEmpty,
 	{
 		Name: "BallotsWaiting", For: 30 * time.Second, Severity: Critical,
 		Check:   exceeds(metric("consensus_ballots_waiting_layers"), 8),
@@ -74,6 +76,24 @@ var layersProblems = []*Problem{
 
 // Problems that the gateway finds.
 var (
+	NoPeers = &Problem{
+		Name: "NoPeers", For: time.Minute, Severity: Critical,
+		Summary: "The node has no peers",
+		Meaning: "It receives nothing from the network, and its proposals and ATXs reach no other node.",
+		Diagnosis: "Dashboard Network, dials by outcome; logs of gossip; whether the bootnodes and direct peers " +
+			"run, and belong to the same network.",
+		Resolution: "Restore the machine's connection, or correct `bootnodes` and `direct` in the settings.",
+	}
+	LayersEmpty = &Problem{
+		Name: "LayersEmpty", Severity: Warning,
+		Summary: "{count} of the last 16 layers had proposals and no block",
+		Meaning: "Hare repeatedly fails or agrees on no proposal, or its blocks are voted down. No identity is " +
+			"rewarded for these layers.",
+		Diagnosis: "The console's page Layers; logs of consensus for `hare failed`; the delay of proposals and of " +
+			"hare's messages on dashboard Consensus; whether other nodes have blocks in these layers.",
+		Resolution: "Check the clock, the peers and the load of the machine. If other nodes have no blocks either, " +
+			"too much of the network's weight is offline or late.",
+	}
 	NotSynced = &Problem{
 		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical,
 		Summary: "The node is not synced and does not participate",

@@ -73,13 +73,13 @@ func exportIdentities(r *request, s *sheet) error {
 		return err
 	}
 	s.header = []string{
-		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "used", "missed",
-		"last_reward_layer", "last_reward_smh", "note",
+		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "rewarded", "pending",
+		"lost", "lost_for", "last_reward_layer", "last_reward_smh", "note",
 	}
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
 		i, e := *row, (*row).Eligibilities
-		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(), e.GetUsed(),
-			e.GetMissed(),
+		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
+			e.GetRewarded(), e.GetPending(), e.GetLost(), e.Reasons(),
 			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note)
 	}))
 }

@@ -13,10 +13,8 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -35,7 +33,7 @@ type earnings struct {
 	epoch         wire.EpochID
 	weights       map[wire.NodeID]uint64
 	eligibilities map[wire.NodeID]*pb.Eligibilities
-	lastMissed    map[wire.NodeID]wire.LayerID
+	recentLosses  map[wire.NodeID]loss
 	lastRewards   map[wire.NodeID]*pb.Reward
 	disks         []activation.Disk
 	epochs        []epochEarnings
@@ -58,10 +56,10 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities),
 		lastRewards:   make(map[wire.NodeID]*pb.Reward, identities),
 		eligibilities: make(map[wire.NodeID]*pb.Eligibilities, identities),
-		lastMissed:    make(map[wire.NodeID]wire.LayerID),
+		recentLosses:  make(map[wire.NodeID]loss),
 	}
 	weights, e1 := activation.LocalWeights(ctx, n.DB, e.epoch)
-	schedules, e2 := consensus.Schedules(ctx, n.DB, e.epoch, nil)
+	e2 := e.readEligibilities(ctx, n, layer)
 	paid, e3 := state.LastRewards(ctx, n.DB)
 	disks, e4 := activation.Disks(ctx, n.DB)
 	configured, e5 := activation.Coinbases(ctx, n.DB)
@@ -70,9 +68,6 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 	}
 	for _, w := range weights {
 		e.weights[w.Node] = w.Weight
-	}
-	for _, s := range schedules {
-		e.eligibilities[s.Node], e.lastMissed[s.Node] = eligibilitiesOf(&s, e.epoch, n.Network.LayersPerEpoch, layer)
 	}
 	for _, r := range paid {
 		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
@@ -114,24 +109,6 @@ func rewardOf(n *network.Params, r *wire.Reward) *pb.Reward {
 
 func layersOf(n *network.Params, epoch wire.EpochID) state.Range {
 	return state.Range{From: n.FirstLayer(epoch), To: n.FirstLayer(epoch+1) - 1}
-}
-
-// eligibilitiesOf counts the slots of a schedule, and returns the last layer that was missed.
-func eligibilitiesOf(
-	s *consensus.Schedule, epoch wire.EpochID, layersPerEpoch uint32, now wire.LayerID,
-) (out *pb.Eligibilities, missed wire.LayerID) {
-	out = new(pb.Eligibilities)
-	for proof := range slices.Chunk(s.Proofs, len(wire.VrfSignature{})) {
-		out.Total++
-		switch layer := proposal.EligibleLayer((*wire.VrfSignature)(proof), epoch, layersPerEpoch); {
-		case slices.Contains(s.Ballots, int64(layer)):
-			out.Used++
-		case layer < now:
-			out.Missed++
-			missed = max(missed, layer)
-		}
-	}
-	return out, missed
 }
 
 func (e *earnings) perEpoch() []*pb.EpochRewards {

@@ -13,7 +13,6 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -62,13 +61,13 @@ func (m *Monitor) readEpochs(ctx context.Context, h *pb.IdentityHistory, id wire
 	n, first := m.node, max(last, HistoryEpochs+1)-HistoryEpochs+1
 	for epoch := first; epoch <= last; epoch++ {
 		earned, e1 := state.Earned(ctx, n.DB, id, layersOf(&n.Network, epoch))
-		schedules, e2 := consensus.Schedules(ctx, n.DB, epoch, id[:])
+		fates, e2 := readFates(ctx, n, epoch, id[:])
 		if err := cmp.Or(e1, e2); err != nil {
 			return err
 		}
 		e := &pb.IdentityEpoch{Epoch: uint32(epoch), Rewards: earned}
-		if h.Epochs = append(h.Epochs, e); len(schedules) > 0 {
-			e.Eligibilities, _ = eligibilitiesOf(&schedules[0], epoch, n.Network.LayersPerEpoch, n.CurrentLayer())
+		if h.Epochs = append(h.Epochs, e); len(fates.schedules) > 0 {
+			e.Eligibilities, _ = fates.count(&fates.schedules[0])
 		}
 	}
 	atxs, e1 := activation.ListATXs(ctx, n.DB, activation.ATXFilter{

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
@@ -26,11 +27,22 @@ type tip struct {
 	layers  []*pb.Layer
 	root    string
 	balance uint64
+	// empty is the number of problems.RecentLayers that had proposals and were applied without a block.
+	empty int
 }
 
 func (v *vitals) readTip(ctx context.Context, q store.Querier, at node.Status) (t tip, err error) {
-	if t.layers, err = readLayers(ctx, q, at.Current-min(at.Current, recentLayers), at.Current); err != nil {
+	layers, err := readLayers(ctx, q, at.Current-min(at.Current, problems.RecentLayers), at.Current)
+	if err != nil {
 		return t, err
+	}
+	for _, l := range layers {
+		if l.Proposals > 0 && l.StateRoot != "" && l.Block == "" {
+			t.empty++
+		}
+		if l.Number+recentLayers >= uint32(at.Current) {
+			t.layers = append(t.layers, l)
+		}
 	}
 	last, err := state.AppliedBetween(ctx, q, at.Applied, at.Applied)
 	if len(last) == 1 {

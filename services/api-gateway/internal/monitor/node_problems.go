@@ -32,7 +32,7 @@ func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Pro
 	if _, ok := v.starting[contract.ActivationService]; !ok { // until then no identity has a key or a lease
 		all = append(all, m.inventory.problems...)
 	}
-	all = append(all, v.layerProblems(&m.node.Network)...)
+	all = append(all, v.layerProblems(&m.node.Network, m.node.Standalone)...)
 	findings := make([]problems.Finding, len(all))
 	for i := range all {
 		findings[i] = all[i].Finding
@@ -89,11 +89,13 @@ func (v *vitals) smeshingProblems(totals *pb.Totals) (out []problem) {
 	return out
 }
 
-// layerProblems returns at most one problem: each implies those after it.
-func (v *vitals) layerProblems(n *network.Params) []problem {
+// layerProblems returns at most one problem: each explains those after it.
+func (v *vitals) layerProblems(n *network.Params, standalone bool) []problem {
 	behind := func(layer wire.LayerID) float64 { return float64(v.layers.Current) - float64(layer) }
 	p := problem{page: "/layers"}
 	switch {
+	case v.bus == nil && v.gossip == nil && v.peers.Peers == 0 && !standalone:
+		p.Problem, p.page = problems.NoPeers, "/peers"
 	case v.bus == nil && v.gossip == nil && !v.peers.Synced:
 		p.Problem = problems.NotSynced
 		p.detail = fmt.Sprintf("layer %d of %d, %d peers", v.layers.Processed, v.layers.Current, v.peers.Peers)
@@ -107,6 +109,8 @@ func (v *vitals) layerProblems(n *network.Params) []problem {
 		p.Problem, p.Value = problems.NoBlocks, behind(v.lastBlock)
 	case behind(v.layers.Applied) > problems.AppliedLag:
 		p.Problem, p.Value = problems.LayerNotApplied, behind(v.layers.Applied)
+	case v.tip.empty > 1:
+		p.Problem, p.Value = problems.LayersEmpty, float64(v.tip.empty)
 	default:
 		return nil
 	}

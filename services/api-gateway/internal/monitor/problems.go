@@ -19,7 +19,7 @@ var causes = []*problems.Problem{
 	problems.IdentityWithoutLease,
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
-	problems.StepFailing, problems.ATXMissedEarlier, problems.ProposalsMissed,
+	problems.StepFailing, problems.ATXMissedEarlier, problems.EligibilitiesLost,
 }
 
 // finding is the problem of one identity.
@@ -108,9 +108,9 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})
 		}
 	}
-	layer := f.earnings.lastMissed[s.Node]
-	if layer > 0 && f.now.Sub(f.calendar.Clock.Start(layer+1)) < problems.MissedWindow {
-		all.add(problems.ProposalsMissed, finding{identity: i, note: fmt.Sprintf("no proposal in layer %d", layer)})
+	if l, ok := f.earnings.recentLosses[s.Node]; ok {
+		note := fmt.Sprintf("no reward in layer %d: %s", l.layer, strings.ReplaceAll(string(l.reason), "_", " "))
+		all.add(problems.EligibilitiesLost, finding{identity: i, note: note})
 	}
 }
 

@@ -14,7 +14,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/health"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -117,8 +116,8 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"make no progress": func(f *facts) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
 		},
-		"made no proposal": func(f *facts) {
-			f.earnings.lastMissed = map[wire.NodeID]wire.LayerID{{}: f.calendar.Clock.LayerAt(f.now) - 1}
+		"1 identity lost eligibilities": func(f *facts) {
+			f.earnings.recentLosses = map[wire.NodeID]loss{{}: {f.calendar.Clock.LayerAt(f.now) - 1, hareFailed}}
 		},
 		"its round begins in 1m0s": func(f *facts) {
 			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, f.calendar.RoundStart(31).Add(-time.Minute),
@@ -147,13 +146,15 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"LayerNotApplied":   func(v *vitals) { v.layers.Applied -= 5 },
 		"StateBehind":       func(v *vitals) { v.layers.Applied -= 13 },
 		"BeaconMissing":     func(v *vitals) { v.signs.Beacon = false },
+		"NoPeers":           func(v *vitals) { v.peers.Peers = 0 },
+		"LayersEmpty":       func(v *vitals) { v.tip.empty = 2 },
 		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
 	} {
 		m := New(&node.Node{Network: *f.network}, nil)
 		m.vitals = vitals{
 			signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 			layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},
-			lastBlock: 9000, peers: contract.GossipReply{Synced: true},
+			lastBlock: 9000, peers: contract.GossipReply{Synced: true, Peers: 1},
 		}
 		change(&m.vitals)
 		first, later := m.status(f.now), m.status(f.now.Add(time.Hour))
@@ -169,13 +170,4 @@ func exported(m *Monitor) int {
 	series := make(chan prometheus.Metric, 100)
 	m.tracker.Collect(series)
 	return len(series)
-}
-
-func TestEligibilities_OneBallotUsesAllOfItsLayer(t *testing.T) {
-	s := consensus.Schedule{Ballots: []int64{21}}
-	for _, layer := range []byte{1, 1, 3, 5, 9} {
-		s.Proofs = append(s.Proofs, (&wire.VrfSignature{layer})[:]...)
-	}
-	e, missed := eligibilitiesOf(&s, 2, 10, 25)
-	require.Equal(t, []uint32{5, 2, 1, 23}, []uint32{e.Total, e.Used, e.Missed, uint32(missed)})
 }

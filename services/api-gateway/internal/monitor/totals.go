@@ -37,9 +37,7 @@ func (v *Inventory) sum() {
 		}
 		t.Units += uint64(i.Units)
 		t.Bytes += i.Data.Done * post.LabelSize
-		t.Eligibilities.Total += i.Eligibilities.GetTotal()
-		t.Eligibilities.Used += i.Eligibilities.GetUsed()
-		t.Eligibilities.Missed += i.Eligibilities.GetMissed()
+		addEligibilities(t.Eligibilities, i.Eligibilities)
 		t.LastRewardLayer = max(t.LastRewardLayer, i.LastReward.GetLayer())
 	}
 	for _, s := range states {

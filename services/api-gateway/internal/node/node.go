@@ -28,6 +28,8 @@ import (
 // Config configures a Node.
 type Config struct {
 	Network network.Params
+	// Standalone: the node is the whole network, and has no peers.
+	Standalone bool
 	// Timeout is the longest duration of a unary call.
 	Timeout time.Duration
 }
@@ -47,6 +49,8 @@ type Node struct {
 	Now func() time.Time
 	// Network has the parameters of the network.
 	Network network.Params
+	// Standalone: the node is the whole network.
+	Standalone bool
 	// Cursors and those of other lists cache where pages ended.
 	Cursors      state.Cursors
 	ATXCursors   activation.Cursors
@@ -66,7 +70,7 @@ func New(cfg Config, deps Deps) (*Node, error) {
 		return nil, errors.New("network: layers per epoch, layer duration and prefix must be set")
 	}
 	n := &Node{
-		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, timeout: cfg.Timeout,
+		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone, timeout: cfg.Timeout,
 		Cursors: state.NewCursors(), ATXCursors: activation.NewCursors(),
 		ProofCursors: activation.NewProofCursors(), LayerCursors: consensus.NewCursors(),
 		genesis: cfg.Network.Genesis.ID(),

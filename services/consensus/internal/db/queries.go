@@ -64,6 +64,8 @@ var (
 	preparedSetSQL       = statement("prepared_set")
 	insertSchedulesSQL   = statement("insert_schedules")
 	schedulesSQL         = statement("schedules")
+	insertAttemptSQL     = statement("insert_attempt")
+	pruneAttemptsSQL     = statement("prune_attempts")
 	markBuiltSQL         = statement("mark_built")
 	aggregatedHashSQL    = statement("aggregated_hash")
 	insertProposalSQL    = statement("insert_proposal")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -48,6 +49,8 @@ type BallotQueries interface {
 	MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error)
 	InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error
 	DeleteProposals(ctx context.Context, layer wire.LayerID) error
+	InsertAttempt(ctx context.Context, layer wire.LayerID, outcome consensus.Attempt) error
+	PruneAttempts(ctx context.Context, oldest wire.LayerID) error
 }
 
 // LayerQueries are those of the marks of layers, and of the validity of their blocks.

@@ -19,6 +19,9 @@ import (
 // ErrNoBeacon means that the epoch's beacon is not known, without which no identity can vote.
 var ErrNoBeacon = errors.New("the epoch has no beacon")
 
+// ErrNotSigned means that activation signed none of the proposals of a layer.
+var ErrNotSigned = errors.New("no proposal was signed")
+
 // Node is the part of consensus's state that building uses; *engine.Engine implements it.
 type Node interface {
 	// BeaconOf returns an epoch's beacon, if it is known.

@@ -56,7 +56,7 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 	works = b.sign(ctx, signing.Ballot, works, func(w *work, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
 	works = b.sign(ctx, signing.Proposal, works, func(w *work, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
 	if len(works) == 0 {
-		return 0, fmt.Errorf("none of %d proposals was signed", len(due))
+		return 0, fmt.Errorf("%w, of %d", ErrNotSigned, len(due))
 	}
 	if works = b.accept(ctx, works); len(works) == 0 {
 		return 0, errors.New("this node accepted none of its proposals")

@@ -21,3 +21,9 @@ CREATE TABLE built (
 	layer   bigint NOT NULL
 );
 COMMENT ON TABLE built IS 'The last layer for which an identity''s ballot was signed to be published; it only grows.';
+
+CREATE TABLE attempts (
+	layer   bigint PRIMARY KEY,
+	outcome text NOT NULL
+);
+COMMENT ON TABLE attempts IS 'How proposing ended in each layer in which consensus ran; only for display.';

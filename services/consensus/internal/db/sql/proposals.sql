@@ -27,3 +27,11 @@ WHERE epoch = $1 AND node_id = ANY ($2::bytea[])
 WITH prepared AS (DELETE FROM prepared_sets WHERE epoch < $1),
 	scheduled AS (DELETE FROM schedules WHERE epoch < $1)
 DELETE FROM activesets WHERE epoch < $1
+
+-- name: insert_attempt
+-- A layer has a second attempt if the node became synced in it.
+INSERT INTO attempts (layer, outcome) VALUES ($1, $2)
+ON CONFLICT (layer) DO UPDATE SET outcome = excluded.outcome WHERE attempts.outcome = 'not_synced'
+
+-- name: prune_attempts
+DELETE FROM attempts WHERE layer < $1

@@ -10,7 +10,9 @@ WHERE layer = $1
 LIMIT $2
 
 -- name: schedules
-SELECT s.node_id, s.proofs, ARRAY(SELECT layer FROM consensus.ballots WHERE atx = s.atx)
+SELECT s.node_id, s.proofs, ARRAY(SELECT layer FROM consensus.ballots WHERE atx = s.atx),
+	ARRAY(SELECT layer FROM state.rewards WHERE node_id = s.node_id AND layer BETWEEN $3 AND $4),
+	(SELECT received FROM activation.malicious WHERE node_id = s.node_id)
 FROM consensus.schedules AS s
 WHERE s.epoch = $1 AND s.node_id BETWEEN coalesce($2::bytea, '') AND coalesce($2, decode(repeat('ff', 32), 'hex'))
 

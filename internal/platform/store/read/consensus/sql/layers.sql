@@ -86,3 +86,15 @@ SELECT block, blob IS NOT NULL, valid
 FROM consensus.certificates
 WHERE layer = $1
 ORDER BY block
+
+-- name: layer_outcomes
+SELECT coalesce(a.outcome, ''), c.block, s.applied_block
+FROM generate_series($1::bigint, $2::bigint) AS l (layer)
+LEFT JOIN (SELECT * FROM consensus.attempts WHERE layer BETWEEN $1 AND $2) AS a USING (layer)
+LEFT JOIN (SELECT * FROM state.layers WHERE layer BETWEEN $1 AND $2) AS s USING (layer)
+LEFT JOIN (
+	SELECT DISTINCT ON (layer) layer, block FROM consensus.certificates
+	WHERE layer BETWEEN $1 AND $2 AND valid
+	ORDER BY layer, blob IS NULL, block
+) AS c USING (layer)
+ORDER BY layer
