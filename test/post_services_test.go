@@ -32,7 +32,6 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 	serve := func(id string) *exec.Cmd {
 		cmd := smeshery(t, append([]string{
 			"post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16",
-			"--randomx-mode", "light",
 			"--ca-cert", file("ca.crt"), "--cert", file("rack.crt"), "--key", file("rack.key"),
 		}, flags...)...)
 		cmd.Stderr = t.Output()

@@ -3,15 +3,10 @@ package main
 
 import (
 	"os"
-	"path/filepath"
 
 	"github.com/smeshery/smeshery/internal/cli"
 )
 
 func main() {
-	args := os.Args[1:]
-	if filepath.Base(os.Args[0]) == cli.PostServiceName { // as go-spacemesh starts it
-		args = append([]string{cli.PostServiceName}, args...)
-	}
-	os.Exit(cli.Main(args, os.Stdout, os.Stderr))
+	os.Exit(cli.Main(cli.Arguments(os.Args[0], os.Args[1:]), os.Stdout, os.Stderr))
 }

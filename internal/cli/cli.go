@@ -51,6 +51,7 @@ func usagef(format string, args ...any) error { return errUsage{fmt.Errorf(forma
 // run runs the command that the arguments name.
 func run(ctx context.Context, e *env, args []string) int {
 	root := rootCommand(e)
+	args = withTwoDashes(root, args)
 	root.SetArgs(args)
 	_, e.args, _ = root.Find(args)
 	c, err := root.ExecuteContextC(ctx)

@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"cmp"
-	"context"
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
@@ -44,17 +42,11 @@ type postFlags struct {
 	json          bool
 }
 
-// postcliNames accepts the names that flags have in postcli (spec 02 §17.1).
-func postcliNames(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-	names := map[string]string{
-		"datadir": "dir", "numUnits": "num-units", "commitmentAtxId": "commitment",
-		"labelsPerUnit": "labels-per-unit", "scryptN": "scrypt-n",
-		"maxFileSize": "max-file-size", "fromFile": "from-file", "toFile": "to-file", "fraction": "percent",
-	}
-	return pflag.NormalizedName(cmp.Or(names[name], name))
-}
-
 func (f *postFlags) jsonFlag() { f.set.BoolVar(&f.json, "json", false, "print the result as JSON") }
+
+func (f *postFlags) yesFlag(what string) *bool {
+	return f.set.Bool("yes", false, "do not ask before "+what)
+}
 
 // messages returns where text goes, so that it is not mixed with JSON.
 func (f *postFlags) messages(e *env) io.Writer {
@@ -108,13 +100,21 @@ func (f *postFlags) parse(args []string) (post.Params, error) {
 	return p, nil
 }
 
+// cost returns the scrypt cost of the labels in the directory; that of the flags if there are none.
+func (f *postFlags) cost(meta *post.Metadata, params *post.Params) (post.Scrypt, error) {
+	if labels, err := postdata.HasLabels(postdata.At(*f.dir)); err != nil || !labels {
+		return params.Scrypt, err
+	}
+	return postdata.FindCost(postdata.At(*f.dir), meta)
+}
+
 // checkCost fails if the directory has labels of another network's cost: all would seem to be wrong.
 // Missing and damaged files are left to the command.
-func (f *postFlags) checkCost(params *post.Params) error {
-	if meta, _ := f.metadata(); meta != nil {
-		if cost, err := postdata.FindCost(postdata.At(*f.dir), meta); err == nil && cost.N != params.Scrypt.N {
+func checkCost(dir string, params *post.Params) error {
+	if meta, _ := postdata.LoadMetadata(postdata.At(dir)); meta != nil {
+		if cost, err := postdata.FindCost(postdata.At(dir), meta); err == nil && cost.N != params.Scrypt.N {
 			return fmt.Errorf("the labels in %s have scrypt N %d, not %d: set --preset or --scrypt-n",
-				*f.dir, cost.N, params.Scrypt.N)
+				dir, cost.N, params.Scrypt.N)
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func (f *postFlags) checkCost(params *post.Params) error {
 // checkLabels fails if a command would overwrite or continue labels that it only takes for wrong.
 func (f *postFlags) checkLabels(params *post.Params) error {
 	meta, _ := f.metadata()
-	if err := f.checkCost(params); err != nil || meta == nil {
+	if err := checkCost(*f.dir, params); err != nil || meta == nil {
 		return err
 	}
 	return postdata.Foreign(postdata.At(*f.dir), meta, params.Scrypt)
@@ -180,42 +180,3 @@ func id32(name, text string) (out [32]byte, err error) {
 
 // postThreads is three quarters of the cores.
 func postThreads() int { return max(1, runtime.GOMAXPROCS(0)*3/4) }
-
-func postNonce(e *env) *cobra.Command {
-	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
-		"Reads all labels to find the VRF nonce, and writes it to the metadata.")
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		if _, err := f.parse(args); err != nil {
-			return exitError, err
-		}
-		m, err := postdata.SearchNonce(ctx, postdata.At(*f.dir), nil, nil)
-		if errors.Is(err, postdata.ErrNonceNotFound) {
-			fmt.Fprintln(e.stdout, "no label on disk is a nonce; post init searches beyond them")
-			return exitDifferent, nil
-		}
-		if err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(e.stdout, "nonce %d\n", *m.Nonce)
-		return exitOK, nil
-	})
-}
-
-func postReset(e *env) *cobra.Command {
-	f := newPostFlags("reset --dir DIR --yes", "delete labels and metadata",
-		"Deletes labels and metadata, but no other files.")
-	yes := f.set.Bool("yes", false, "confirm")
-	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if _, err := f.parse(args); err != nil {
-			return exitError, err
-		}
-		if !*yes {
-			return exitError, usagef("confirm with --yes to delete all labels in %s", *f.dir)
-		}
-		if err := postdata.Reset(postdata.At(*f.dir)); err != nil {
-			return exitError, err
-		}
-		fmt.Fprintf(e.stdout, "deleted the data in %s\n", *f.dir)
-		return exitOK, nil
-	})
-}

@@ -15,9 +15,9 @@ import (
 
 const postFlagsText = `Usage: smeshery post flags [flags]
 
-Prints the flags that post-services need for a network, for example:
+Prints the flags that post-services need for a network, and the node's RandomX mode, for example:
 
-  post-service --dir DIR --address http://NODE:9094 $(smeshery post flags --preset testnet)
+  post-service --dir DIR --address http://NODE:9094 --threads 4 $(smeshery post flags --preset testnet)
 
 The network:
   --data-dir DIR            that of a node's data directory,
@@ -46,7 +46,8 @@ func printPostFlags(e *env, cfg *config.Config) (int, error) {
 		return exitError, err
 	}
 	p := &n.Post
-	fmt.Fprintf(e.stdout, "--min-num-units %d --max-num-units %d --k1 %d --k2 %d --pow-difficulty %x -n %d -r 1 -p 1\n",
+	fmt.Fprintf(e.stdout, "--min-num-units %d --max-num-units %d --k1 %d --k2 %d --pow-difficulty %x -n %d -r 1 -p 1",
 		p.MinNumUnits, p.MaxNumUnits, p.K1, p.K2, p.PowDifficulty, p.ScryptN)
+	fmt.Fprintf(e.stdout, " --randomx-mode %s\n", cfg.Smeshing.ProvingOpts.RandomXMode)
 	return exitOK, nil
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -23,17 +24,21 @@ type dataInfo struct {
 	Nonce         *uint64 `json:"nonce"`
 	Complete      bool    `json:"complete"`
 	Key           bool    `json:"identity_key"`
+	// Problem is why data with all labels is not complete, or what is wrong with incomplete data.
+	Problem string `json:"problem,omitempty"`
 }
 
 func postInfo(e *env) *cobra.Command {
 	f := newPostFlags("info --dir DIR [--json]", "describe PoST data",
-		"Describes the PoST data in a directory. The exit code is 1 if it is incomplete.")
+		"Describes the PoST data in a directory, and verifies its VRF nonce. The exit code is 1 if it is incomplete\n"+
+			"or the nonce is wrong.")
 	f.jsonFlag()
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
-		if _, err := f.parse(args); err != nil {
+		params, err := f.parse(args)
+		if err != nil {
 			return exitError, err
 		}
-		info, err := f.printInfo(e)
+		info, err := f.printInfo(e, &params)
 		if err != nil {
 			return exitError, err
 		}
@@ -45,8 +50,8 @@ func postInfo(e *env) *cobra.Command {
 }
 
 // printInfo prints and returns the description of the data.
-func (f *postFlags) printInfo(e *env) (*dataInfo, error) {
-	info, err := describe(f)
+func (f *postFlags) printInfo(e *env, params *post.Params) (*dataInfo, error) {
+	info, err := describe(f, params)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +62,7 @@ func (f *postFlags) printInfo(e *env) (*dataInfo, error) {
 	return info, nil
 }
 
-func describe(f *postFlags) (*dataInfo, error) {
+func describe(f *postFlags, params *post.Params) (*dataInfo, error) {
 	m, err := postdata.LoadMetadata(postdata.At(*f.dir))
 	if err != nil {
 		return nil, err
@@ -81,7 +86,31 @@ func describe(f *postFlags) (*dataInfo, error) {
 		return nil, fmt.Errorf("%s is the key of %s, but the data belongs to %s", postKeyFile, key, m.NodeID)
 	}
 	info.Key = ok
+	if err := f.flaw(m, &stored, params); err != nil {
+		info.Complete, info.Problem = false, err.Error()
+	}
 	return info, nil
+}
+
+// flaw returns what is wrong with data, apart from missing labels.
+func (f *postFlags) flaw(m *post.Metadata, stored *postdata.Stored, params *post.Params) error {
+	if err := postdata.Surplus(postdata.At(*f.dir), m); err != nil {
+		return fmt.Errorf("%w; the metadata may be that of other data", err)
+	}
+	all := stored.Labels == stored.Layout.Labels
+	if stored.Labels == 0 || m.Nonce == nil && !all {
+		return nil
+	}
+	cost, err := f.cost(m, params)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%w; run post verify", err)
+	case m.Nonce != nil:
+		return postdata.CheckNonce(m, cost)
+	case m.LastPosition != nil:
+		return errors.New("the search for the VRF nonce beyond the data was interrupted; run post init")
+	}
+	return errNoNonce
 }
 
 func (i *dataInfo) print(e *env) {
@@ -91,10 +120,10 @@ func (i *dataInfo) print(e *env) {
 	}
 	state := "complete"
 	switch {
+	case i.Problem != "":
+		state = "not usable: " + i.Problem
 	case i.OnDisk < i.Labels:
 		state = fmt.Sprintf("incomplete, %.1f %% on disk", min(100*float64(i.OnDisk)/float64(i.Labels), 99.9))
-	case !i.Complete:
-		state = "incomplete, although all labels are on disk; run post init"
 	}
 	for _, line := range [][2]string{
 		{"identity", i.Identity}, {"commitment", i.Commitment},

@@ -27,14 +27,24 @@ type initFlags struct {
 	files          fileFlags
 	threads        *int
 	providers      *[]uint
+	yes            *bool
 }
 
 func postInit(e *env) *cobra.Command {
-	f := &initFlags{postFlags: newPostFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
+	f := newInitFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
 		"Initializes PoST data on the CPU, or on the devices of --provider. Existing data is resumed, "+
-			"so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key.\n\n"+
+			"so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key. "+
+			"Several runs can share a directory, each with\nits own --from-file and --to-file. "+
+			"It asks before it deletes labels, or begins data that the network rejects.\n\n"+
 			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
-			"--num-units restore it, after they were verified against the labels.")}
+			"--num-units restore it, after they were verified against the labels.\n\n"+
+			"It also accepts the flags of smeshery postcli.")
+	p := newPostcliFlags(f, true)
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) { return p.run(ctx, e, args) })
+}
+
+func newInitFlags(use, summary, text string) *initFlags {
+	f := &initFlags{postFlags: newPostFlags(use, summary, text)}
 	f.id = f.set.String("id", "", "`identity`, in hex or base64")
 	f.commitment = f.set.String("commitment", "", "`ATX` that the data is bound to, in hex or base64")
 	f.units = f.set.Uint32("num-units", 0, "`number` of units")
@@ -42,54 +52,51 @@ func postInit(e *env) *cobra.Command {
 	f.files = newFileFlags(f.set, "initialize")
 	f.threads = f.set.Int("threads", postThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
+	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
 	f.jsonFlag()
-	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
-		params, err := f.parse(args)
-		if err != nil {
-			return exitError, err
-		}
-		if err := f.checkLabels(&params); err != nil {
-			return exitError, err
-		}
-		opts, err := f.options(params)
-		if err != nil {
-			return exitError, err
-		}
-		engine, err := openProviders(e, *f.providers, *f.threads, cpu.InitializingNice)
-		if err != nil {
-			return exitError, err
-		}
-		defer engine.Close()
-		opts.Engine, opts.BatchSize = engine.Until(ctx.Done()), engine.BatchSize(opts.Params.Scrypt.N)
-		if err := f.prepare(ctx, e, opts); err != nil {
-			return exitError, err
-		}
-		labels, _ := post.NumLabels(opts.NumUnits, opts.Params.LabelsPerUnit)
-		bar := newBar(e, "labels on "+providerNames(*f.providers), labels)
-		bar.itemSize = post.LabelSize
-		opts.Progress = bar.to
-		session, err := postdata.Open(*opts)
-		if err != nil {
-			return exitError, err
-		}
-		err = session.Run(ctx)
-		bar.done()
-		if err == nil {
-			err = verifyNonce(new(session.Metadata()), params.Scrypt)
-		}
-		if errors.Is(err, postdata.ErrCanceled) {
-			return exitInterrupted, err
-		}
-		if err != nil {
-			return exitError, err
-		}
-		if f.json {
-			_, err := f.printInfo(e)
-			return exitOK, err
-		}
+	return f
+}
+
+// initialize is post init.
+func (f *initFlags) initialize(ctx context.Context, e *env, params post.Params) error {
+	if err := f.checkLabels(&params); err != nil {
+		return err
+	}
+	opts, err := f.options(params)
+	if err != nil {
+		return err
+	}
+	engine, err := openProviders(e, *f.providers, *f.threads, cpu.InitializingNice)
+	if err != nil {
+		return err
+	}
+	defer engine.Close()
+	opts.Engine, opts.BatchSize = engine.Until(ctx.Done()), engine.BatchSize(opts.Params.Scrypt.N)
+	if err := f.prepare(ctx, e, opts); err != nil {
+		return err
+	}
+	var first uint64
+	bar := newBar(e, "labels on "+providerNames(*f.providers), 0)
+	bar.itemSize, opts.Progress = post.LabelSize, func(position uint64) { bar.to(position - first) }
+	session, err := postdata.Open(*opts)
+	if err != nil {
+		return err
+	}
+	first, end := session.Span()
+	bar.total = end - first
+	err = session.Run(ctx)
+	bar.done()
+	if err == nil {
+		err = postdata.CheckNonce(new(session.Metadata()), params.Scrypt)
+	}
+	switch {
+	case err != nil:
+	case f.json:
+		_, err = f.printInfo(e, &params)
+	default:
 		f.report(e, session)
-		return exitOK, nil
-	})
+	}
+	return err
 }
 
 // report prints the state of the data, which is incomplete if only some files were
@@ -100,7 +107,7 @@ func (f *initFlags) report(e *env, session *postdata.Session) {
 		fmt.Fprintf(e.stdout, "%s is incomplete: %d of %d label files of %s are missing, from %s on\n",
 			*f.dir, missing, layout.Files, meta.NodeID, first)
 		fmt.Fprintln(e.stdout,
-			"copy them from where they were initialized, or run post init without --from-file and --to-file")
+			"wait for the other runs, copy their files here, or run post init without --from-file and --to-file")
 		return
 	}
 	fmt.Fprintf(e.stdout, "%s holds %d units of %d labels for %s\n",
@@ -110,18 +117,30 @@ func (f *initFlags) report(e *env, session *postdata.Session) {
 		return
 	}
 	fmt.Fprintln(e.stdout,
-		"VRF nonce not found yet: run post nonce, and if it finds none, post init without --from-file and --to-file")
+		"VRF nonce not found yet: run post init without --from-file and --to-file")
 }
 
 // prepare sets the identity, and is the first to write to the directory.
-func (f *initFlags) prepare(ctx context.Context, e *env, opts *postdata.Options) (err error) {
-	if err := opts.Validate(); err != nil {
-		return err
-	}
+func (f *initFlags) prepare(ctx context.Context, e *env, opts *postdata.Options) error {
 	meta, _ := f.metadata() // options has handled its errors
-	if opts.NodeID, err = f.identity(meta); err != nil {
+	id, known, err := f.identity(meta)
+	if err != nil {
 		return err
 	}
+	if err := f.guard(e, opts); err != nil {
+		return err
+	}
+	if !known {
+		if !f.files.all() {
+			return usagef("--from-file and --to-file need --id: all parts must be of the same identity")
+		}
+		var seed [32]byte
+		_, _ = rand.Read(seed[:]) // never fails
+		if id, err = f.createKey(seed); err != nil {
+			return err
+		}
+	}
+	opts.NodeID = id
 	return f.restore(ctx, e, opts)
 }
 
@@ -143,7 +162,7 @@ func (f *initFlags) restore(ctx context.Context, e *env, opts *postdata.Options)
 // how to restore it.
 func (f *initFlags) lostMetadata() error {
 	labels, err := postdata.HasLabels(postdata.At(*f.dir))
-	if err != nil || !labels {
+	if err != nil || !labels || !postdata.Unreadable(postdata.At(*f.dir)) { // another run may just have begun
 		return err
 	}
 	_, key, err := f.key()
@@ -181,7 +200,7 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 	}
 	o := &postdata.Options{
 		Dir: postdata.At(*f.dir), Params: params, NumUnits: *f.units, MaxFileSize: *f.maxFileSize,
-		FromFile: files[0],
+		FromFile: files[0], ReadForNonce: true,
 	}
 	if *f.files.to >= 0 {
 		o.ToFile = &files[1]
@@ -204,13 +223,13 @@ func (f *initFlags) options(params post.Params) (*postdata.Options, error) {
 	return o, err
 }
 
-// identity returns the owner of the data. Flag, metadata and key file must agree. Without any
-// of them it creates an identity.
-func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, err error) {
+// identity returns the owner of the data. Flag, metadata and key file must agree; ok is false without any
+// of them.
+func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, ok bool, err error) {
 	known := make(map[string]wire.NodeID)
 	if *f.id != "" {
 		if known["--id"], err = id32("id", *f.id); err != nil {
-			return id, err
+			return id, false, err
 		}
 	}
 	if meta != nil {
@@ -218,7 +237,7 @@ func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, err error) {
 	}
 	key, ok, err := f.key()
 	if err != nil {
-		return id, err
+		return id, false, err
 	}
 	if ok {
 		known[postKeyFile] = key
@@ -229,17 +248,12 @@ func (f *initFlags) identity(meta *post.Metadata) (id wire.NodeID, err error) {
 		switch {
 		case !ok:
 		case from != "" && other != id:
-			return id, fmt.Errorf("identity is %[2]s in %[1]s, but %[4]s in %[3]s", from, id, name, other)
+			return id, false, fmt.Errorf("identity is %[2]s in %[1]s, but %[4]s in %[3]s", from, id, name, other)
 		default:
 			id, from = other, name
 		}
 	}
-	if from != "" {
-		return id, nil
-	}
-	var seed [32]byte
-	_, _ = rand.Read(seed[:]) // never fails
-	return f.createKey(seed)
+	return id, from != "", nil
 }
 
 func (f *initFlags) commitmentATX(meta *post.Metadata) (id wire.ATXID, err error) {

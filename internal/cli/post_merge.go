@@ -24,6 +24,11 @@ func postMerge(e *env) *cobra.Command {
 		if len(args) == 0 {
 			return exitError, usagef("a directory to copy from is missing")
 		}
+		for _, dir := range append([]string{*f.dir}, args...) {
+			if err := checkCost(dir, &params); err != nil {
+				return exitError, err
+			}
+		}
 		for _, from := range args {
 			added, err := postdata.Merge(ctx, postdata.At(*f.dir), postdata.At(from), postdata.CheckConfig{
 				Scrypt: params.Scrypt, Percent: *percent, Last: true,
@@ -36,7 +41,7 @@ func postMerge(e *env) *cobra.Command {
 				return exitError, err
 			}
 		}
-		_, err = f.printInfo(e)
+		_, err = f.printInfo(e, &params)
 		return exitOK, err
 	})
 }

@@ -89,9 +89,14 @@ func TestPostVerify_FindsAWrongNonce(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(path,
 		regexp.MustCompile(`"Nonce": ?\d+`).ReplaceAll(meta, fmt.Appendf(nil, `"Nonce":%d`, large)), 0o600))
-	code, stdout, _ := postRun(t, "verify", "--dir", dir, "--preset", "fastnet")
-	require.Equal(t, exitDifferent, code)
-	require.Contains(t, stdout, "run post nonce")
+	for _, command := range [][]string{{"verify", "--preset", "fastnet"}, {"info"}} {
+		code, stdout, _ := postRun(t, append(command, "--dir", dir)...)
+		require.Equal(t, exitDifferent, code)
+		require.Contains(t, stdout, "run post nonce")
+	}
+	postRun(t, "nonce", "--dir", dir)
+	code, _, stderr := postRun(t, "init", "--dir", dir, "--preset", "fastnet")
+	require.Equal(t, exitOK, code, stderr)
 }
 
 func TestPost_ForeignFilesChangeNoLabels(t *testing.T) {

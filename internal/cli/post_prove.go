@@ -178,7 +178,7 @@ func verifyData(
 		return f.verified(e, fmt.Errorf("%s is the key of %s, but the data belongs to %s",
 			postKeyFile, key, meta.NodeID), "")
 	}
-	if err := f.checkCost(&params); err != nil {
+	if err := checkCost(*f.dir, &params); err != nil {
 		return exitError, err
 	}
 	err = checkFiles(ctx, postdata.At(*f.dir), meta, part, postdata.CheckConfig{
@@ -193,7 +193,10 @@ func verifyData(
 	if !part.all() {
 		return f.verified(e, nil, fmt.Sprintf("valid: checked %g %% of the labels of the selected files", percent))
 	}
-	return f.verified(e, verifyNonce(meta, params.Scrypt),
+	if meta.Nonce == nil {
+		return f.verified(e, errNoNonce, "")
+	}
+	return f.verified(e, postdata.CheckNonce(meta, params.Scrypt),
 		fmt.Sprintf("valid: checked %g %% of the labels of each file", percent))
 }
 
@@ -221,22 +224,6 @@ func checkFiles(
 	}
 	cfg.From, cfg.To = &files[0], &files[1]
 	return postdata.Check(ctx, dir, cfg)
-}
-
-// verifyNonce verifies the VRF nonce, if there is one. With a wrong one the first ATX is invalid.
-func verifyNonce(m *post.Metadata, cost post.Scrypt) error {
-	labeler, err := post.NewLabeler(cost)
-	if err != nil || m.Nonce == nil {
-		return err
-	}
-	claim := post.NonceClaim{
-		NodeID: m.NodeID, CommitmentATX: m.CommitmentATX, NumUnits: m.NumUnits,
-		LabelsPerUnit: m.LabelsPerUnit, Nonce: *m.Nonce,
-	}
-	if err := labeler.CheckNonce(&claim); err != nil {
-		return fmt.Errorf("%s: %w; run post nonce", post.MetadataFile, err)
-	}
-	return nil
 }
 
 // verifyProof verifies a proof, and that it is of some data unless that is nil.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,9 @@ import (
 func postRepair(e *env) *cobra.Command {
 	f := newPostFlags("repair --dir DIR [flags]", "find wrong labels and rewrite them",
 		"Recomputes one label of each 4 KiB, which is what disks lose at once, and rewrites the labels around\n"+
-			"wrong ones. It takes 1/256 of the time that the data took. Nothing else may use the data meanwhile.")
+			"wrong ones, after a confirmation. It takes 1/256 of the time that the data took. It refuses while a\n"+
+			"proof or an initialization is using the directory.")
+	yes := f.yesFlag("rewriting labels")
 	all := f.set.Bool("all", false, "recompute all labels, which takes as long as new data")
 	part := newFileFlags(f.set, "check")
 	threads := f.set.Int("threads", postThreads(), "`cores` to use, one for each file")
@@ -35,6 +38,7 @@ func postRepair(e *env) *cobra.Command {
 		repaired := uint64(0)
 		cfg := postdata.RepairConfig{
 			Scrypt: params.Scrypt, Block: postdata.SectorLabels, Files: files, Threads: *threads,
+			Confirm: func(all []postdata.Damage) error { return confirm(e, *yes, damageText(*f.dir, all)) },
 			Repaired: func(file string, offset, labels uint64) {
 				lock.Lock()
 				defer lock.Unlock()
@@ -60,4 +64,16 @@ func postRepair(e *env) *cobra.Command {
 		}
 		return exitOK, nil
 	})
+}
+
+func damageText(dir string, all []postdata.Damage) string {
+	lines := []string{"This overwrites wrong labels in " + dir + ":"}
+	for _, d := range all {
+		line := fmt.Sprintf("  %s: %d of %d checked labels are wrong", d.File, d.Wrong, d.Checked)
+		if d.Wrong == d.Checked {
+			line += "; it may be a file of other data, which would be lost"
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "\n")
 }

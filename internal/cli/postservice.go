@@ -26,8 +26,8 @@ import (
 	"github.com/smeshery/smeshery/services/post-worker/postservice"
 )
 
-// PostServiceName is the command that a link of this name to the program runs.
-const PostServiceName = "post-service"
+// postServiceName is the command that a link of this name to the program runs.
+const postServiceName = "post-service"
 
 // serviceFlags are those of spec 02 §14.1.
 type serviceFlags struct {
@@ -39,7 +39,7 @@ type serviceFlags struct {
 
 func postServiceCommand(e *env) *cobra.Command {
 	c := &cobra.Command{
-		Use:   PostServiceName + " --dir DIR --address URL [flags]",
+		Use:   postServiceName + " --dir DIR --address URL [flags]",
 		Short: "prove PoST data for a node on another machine",
 		Long: "Proves PoST data for a node, Smeshery or go-spacemesh, with the flags of the existing " +
 			"post-service.\nRepeat --dir for more identities. Defaults are mainnet's; " +

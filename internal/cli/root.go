@@ -29,7 +29,7 @@ func rootCommand(e *env) *cobra.Command {
 		{networks, []*cobra.Command{standaloneCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
 		{
 			accounts, []*cobra.Command{
-				walletCommand(e), identityCommand(e), postCommand(e), postServiceCommand(e),
+				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),
 				k2powCommand(e), certifierCommand(e),
 			},
 		},

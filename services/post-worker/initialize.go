@@ -41,7 +41,7 @@ func (s *Service) initializeIn(
 ) (protobuf.Message, error) {
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
-		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params,
+		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
 	}
 	var release func()
 	opts.Engine, opts.BatchSize, release = s.engine(ctx)

@@ -12,8 +12,9 @@
 // System calls are marked for package diskwatch. When its context ends, a proof releases what it has of the Scheduler,
 // even if it hangs in one of them.
 //
-// A directory is locked while it is written (flock on the directory, without a lock
-// file): a second process gets ErrLocked.
+// What changes a directory locks it (flock on the directory): a second process gets ErrLocked. Proofs
+// share that lock, and so do runs on parts of the files. Such a run locks the file that it fills,
+// and postdata_metadata.lock while it merges its nonce into the metadata.
 //
 // Below a directory that the operator configured, no symbolic link is followed
 // (os.Root), even if files are replaced at the same time. Files must be regular and

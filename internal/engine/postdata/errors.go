@@ -15,7 +15,7 @@ var (
 	// ErrRefused is about a path: a link, a file of another user, or one outside of the allowed
 	// directories. The text describes what to do.
 	ErrRefused        = errors.New("postdata: refused")
-	ErrLocked         = errors.New("postdata: directory is in use by another process or run")
+	ErrLocked         = errors.New("postdata: a proof, an initialization or another command is using the data")
 	ErrNoProvider     = errors.New("postdata: no provider specified")
 	ErrReferenceLabel = errors.New("postdata: reference label mismatch")
 	ErrNonceNotFound  = errors.New("postdata: nonce not found")

@@ -123,6 +123,8 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 	return info, nil
 }
 
+var errReplaced = errors.New("was replaced while it was opened")
+
 // open opens a file to read it.
 func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, os.O_RDONLY) }
 
@@ -140,8 +142,7 @@ func (f *folder) openFile(name string, flag int) (*os.File, error) {
 	}
 	if opened, err := file.Stat(); err != nil || !os.SameFile(seen, opened) {
 		_ = file.Close()
-		return nil, errors.Join(fmt.Errorf("%w: %s was replaced while it was opened",
-			ErrRefused, filepath.Join(f.path, name)), err)
+		return nil, errors.Join(fmt.Errorf("%w: %s %w", ErrRefused, filepath.Join(f.path, name), errReplaced), err)
 	}
 	return file, nil
 }
@@ -194,6 +195,9 @@ func (f *folder) described() (*post.Metadata, post.Layout, error) {
 func (f *folder) read(name string) ([]byte, error) {
 	defer f.call()()
 	file, err := f.open(name)
+	for try := 0; errors.Is(err, errReplaced) && try < 10; try++ { // other runs replace the metadata
+		file, err = f.open(name)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -210,24 +214,6 @@ func (f *folder) saveMetadata(m *post.Metadata) error {
 		return fmt.Errorf("save metadata in %s: %w", f.path, diskError(err))
 	}
 	return nil
-}
-
-// lock locks the directory until unlock is called. The kernel releases the lock when
-// the process ends.
-func (f *folder) lock() (unlock func(), err error) {
-	defer f.call()()
-	dir, err := hostos.OpenLock(f.root)
-	if err != nil {
-		return nil, fmt.Errorf("lock: %w", err)
-	}
-	if err := hostos.Lock(dir); err != nil {
-		_ = dir.Close()
-		if errors.Is(err, hostos.ErrLocked) {
-			return nil, fmt.Errorf("%w: %s", ErrLocked, f.path)
-		}
-		return nil, fmt.Errorf("lock %s: %w", f.path, err)
-	}
-	return func() { _ = dir.Close() }, nil
 }
 
 // free returns the free space in bytes; ok is false if the filesystem does not report it.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -29,7 +30,7 @@ func (s *Session) Run(ctx context.Context) error {
 	}
 	defer folder.close()
 	s.folder = folder
-	unlock, err := folder.lock()
+	unlock, err := s.lock()
 	if err != nil {
 		return err
 	}
@@ -43,19 +44,43 @@ func (s *Session) Run(ctx context.Context) error {
 		return fmt.Errorf("%w: N %d, r %d, p %d; N must be a power of two, r = p = 1",
 			ErrConfig, cost.N, cost.R, cost.P)
 	}
-	if err := s.removeRedundant(); err != nil {
+	if s.shared {
+		// Another run may have begun since Open.
+		if err := s.save(); err != nil {
+			return err
+		}
+	} else if err := s.removeRedundant(); err != nil {
+		return err
+	}
+	return s.fill(ctx, from, to)
+}
+
+// fill fills files, and finds the nonce if they are all files.
+func (s *Session) fill(ctx context.Context, from, to uint64) error {
+	before, err := s.folder.labels()
+	if err != nil {
 		return err
 	}
 	if err := s.checkSpace(from, to); err != nil {
 		return err
 	}
 	for k := from; k <= to; k++ {
-		if err := s.fillFile(ctx, k); err != nil {
+		if err := s.fillFile(ctx, k, k == to); err != nil {
 			return fmt.Errorf("initialize %s: %w", FileName(k), err)
+		}
+	}
+	if s.shared {
+		if err := s.save(); err != nil { // the other runs may have found a nonce
+			return err
 		}
 	}
 	if s.meta.Nonce != nil || from != 0 || to != s.layout.Files-1 {
 		return nil
+	}
+	if s.opts.ReadForNonce && before > 0 && s.meta.LastPosition == nil {
+		if err := s.folder.searchNonce(ctx, &s.meta, nil, nil, s.save); !errors.Is(err, ErrNonceNotFound) {
+			return err
+		}
 	}
 	return s.searchBeyond(ctx)
 }
@@ -98,7 +123,7 @@ func (s *Session) checkSpace(from, to uint64) error {
 }
 
 // fillFile writes the missing labels of one file.
-func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
+func (s *Session) fillFile(ctx context.Context, k uint64, last bool) (err error) {
 	f, err := s.folder.openLabels(FileName(k))
 	if err != nil {
 		return diskError(err)
@@ -109,7 +134,12 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 			err = errors.Join(err, diskError(closeErr))
 		}
 	}()
-	have, err := s.resume(f, k)
+	if s.shared {
+		if err := hostos.Lock(f); err != nil {
+			return lockError("the ranges of two runs overlap", err)
+		}
+	}
+	have, err := s.resume(f, k, last)
 	if err != nil {
 		return err
 	}
@@ -132,7 +162,7 @@ func (s *Session) fillFile(ctx context.Context, k uint64) (err error) {
 
 // resume returns the number of labels that file k retains, and removes the rest: what is too much
 // after a change of units, or was damaged by a crash.
-func (s *Session) resume(f *os.File, k uint64) (have uint64, err error) {
+func (s *Session) resume(f *os.File, k uint64, last bool) (have uint64, err error) {
 	defer s.folder.call()()
 	info, err := f.Stat()
 	if err != nil || info.Size() == 0 {
@@ -140,8 +170,8 @@ func (s *Session) resume(f *os.File, k uint64) (have uint64, err error) {
 	}
 	size, total := uint64(info.Size()), s.layout.InFile(k)
 	have = min(size/post.LabelSize, total)
-	// A file is synced before the next one is created.
-	if _, err := s.folder.stat(FileName(k + 1)); err != nil || have < total {
+	// A run syncs a file before it creates the next one. The file after its last may be of another run.
+	if _, err := s.folder.stat(FileName(k + 1)); err != nil || have < total || last {
 		if have, err = intact(f, have); err != nil {
 			return 0, err
 		}
@@ -209,7 +239,7 @@ func (s *Session) batch(ctx context.Context, start uint64, out []byte, difficult
 	}
 	nonce := found.Nonce
 	s.meta.Nonce, s.meta.NonceValue = &nonce, found.Limit[:post.LabelSize]
-	return s.folder.saveMetadata(&s.meta)
+	return s.save()
 }
 
 // better compares only the first 16 bytes; of equal ones the earlier is retained (spec

@@ -23,6 +23,9 @@ func Merge(ctx context.Context, into, from Dir, cfg CheckConfig) (added int, err
 	if err != nil {
 		return 0, err
 	}
+	if CheckNonce(theirs, cfg.Scrypt) != nil {
+		theirs.Nonce, theirs.NonceValue = nil, nil
+	}
 	target, err := into.open()
 	if err != nil {
 		return 0, fmt.Errorf("merge: %w", err)
@@ -67,20 +70,11 @@ func (f *folder) adopt(theirs *post.Metadata, belong func() error) error {
 	if err != nil {
 		return err
 	}
-	for _, p := range []struct {
-		name       string
-		have, want any
-	}{
-		{"NodeId", ours.NodeID, theirs.NodeID}, {"CommitmentAtxId", ours.CommitmentATX, theirs.CommitmentATX},
-		{"LabelsPerUnit", ours.LabelsPerUnit, theirs.LabelsPerUnit}, {"NumUnits", ours.NumUnits, theirs.NumUnits},
-		{"MaxFileSize", ours.MaxFileSize, theirs.MaxFileSize},
-	} {
-		if p.have != p.want {
-			return &MismatchError{Param: p.name, Have: fmt.Sprint(p.have), Expected: fmt.Sprint(p.want)}
-		}
+	if err := sameData(ours, theirs); err != nil {
+		return err
 	}
 	if err := belong(); err != nil {
-		return fmt.Errorf("%s: %w; remove that file, or run post repair", f.path, err)
+		return fmt.Errorf("%s: %w; move that file away, or run post repair", f.path, err)
 	}
 	if theirs.Nonce != nil && better(theirs.NonceValue, ours.NonceValue) {
 		ours.Nonce, ours.NonceValue = theirs.Nonce, theirs.NonceValue

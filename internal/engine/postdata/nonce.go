@@ -31,15 +31,15 @@ func (s *Session) searchBeyond(ctx context.Context) error {
 		last := position
 		s.meta.LastPosition = &last
 		if ctx.Err() != nil {
-			return errors.Join(ErrCanceled, s.folder.saveMetadata(&s.meta))
+			return errors.Join(ErrCanceled, s.save())
 		}
 		found, err := s.compute(ctx, position, buf, difficulty)
 		if err != nil {
-			return errors.Join(err, s.folder.saveMetadata(&s.meta))
+			return errors.Join(err, s.save())
 		}
 		if found.Found {
 			s.meta.Nonce = &found.Nonce
-			return s.folder.saveMetadata(&s.meta)
+			return s.save()
 		}
 	}
 }
@@ -65,40 +65,84 @@ func SearchNonce(ctx context.Context, dir Dir, from, to *uint64) (*post.Metadata
 	if err != nil {
 		return nil, err
 	}
+	if err := folder.searchNonce(ctx, meta, from, to, func() error { return folder.saveMetadata(meta) }); err != nil {
+		return nil, err
+	}
+	return meta, nil
+}
+
+// searchNonce sets the nonce of meta, and calls save after each file with a better one.
+func (f *folder) searchNonce(ctx context.Context, meta *post.Metadata, from, to *uint64, save func() error) error {
 	layout, err := meta.Layout()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	difficulty, err := post.VRFDifficulty(layout.Labels)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	files, err := folder.list()
+	files, err := f.list()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	best := difficulty[:]
-	for _, f := range files {
-		if (from != nil && f.number < *from) || (to != nil && f.number > *to) {
+	for _, file := range files {
+		if (from != nil && file.number < *from) || (to != nil && file.number > *to) {
 			continue
 		}
-		nonce, value, err := folder.search(ctx, f, best)
+		nonce, value, err := f.search(ctx, file, best)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if value == nil {
 			continue
 		}
-		nonce += layout.FirstOf(f.number)
+		nonce += layout.FirstOf(file.number)
 		best, meta.Nonce, meta.NonceValue = value, &nonce, value
-		if err := folder.saveMetadata(meta); err != nil {
-			return nil, err
+		if err := save(); err != nil {
+			return err
 		}
 	}
 	if len(best) != post.LabelSize {
-		return nil, fmt.Errorf("%w in %s", ErrNonceNotFound, dir)
+		return fmt.Errorf("%w in %s", ErrNonceNotFound, f.path)
 	}
-	return meta, nil
+	return nil
+}
+
+// CheckNonce verifies the VRF nonce, if there is one. With a wrong one the first ATX is invalid.
+func CheckNonce(m *post.Metadata, cost post.Scrypt) error {
+	labeler, err := post.NewLabeler(cost)
+	if err != nil || m.Nonce == nil {
+		return err
+	}
+	err = labeler.CheckNonce(&post.NonceClaim{
+		NodeID: m.NodeID, CommitmentATX: m.CommitmentATX, NumUnits: m.NumUnits,
+		LabelsPerUnit: m.LabelsPerUnit, Nonce: *m.Nonce,
+	})
+	if err != nil {
+		return fmt.Errorf("%s: %w; run post nonce", post.MetadataFile, err)
+	}
+	return nil
+}
+
+// DropWrongNonce removes a VRF nonce that does not verify from the metadata, so that a run finds another.
+func DropWrongNonce(dir Dir, cost post.Scrypt) error {
+	f, err := dir.open()
+	if err != nil {
+		return err
+	}
+	defer f.close()
+	unlock, err := f.lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	m, err := f.metadata()
+	if err != nil || post.RuleOf(CheckNonce(m, cost)) != post.RuleVRFNonce {
+		return err
+	}
+	m.Nonce, m.NonceValue = nil, nil
+	return f.saveMetadata(m)
 }
 
 // search returns the smallest label below best and its index in the file. A label of 16

@@ -23,6 +23,9 @@ type Options struct {
 	Params post.Params
 	// Engine computes the labels; if it is nil, a run fails with ErrNoProvider.
 	Engine post.Engine
+	// ReadForNonce looks for a missing VRF nonce in the labels of earlier runs, before it computes labels
+	// beyond the data as other tools do, which takes far longer.
+	ReadForNonce bool
 	// RetryDelay is the time before a failed computation is retried, up to 10 times;
 	// one second if zero.
 	RetryDelay time.Duration

@@ -85,6 +85,11 @@ func Prove(ctx context.Context, dir Dir, challenge wire.Hash32, cfg ProveConfig)
 		return nil, nil, err
 	}
 	defer f.close()
+	// The lock keeps others from deleting labels. A proof does not depend on it: a repair of many hours
+	// must not cost an epoch.
+	if unlock, err := f.share(); err == nil {
+		defer unlock()
+	}
 	meta, err := f.metadata()
 	if err != nil {
 		return nil, nil, err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -24,9 +25,17 @@ type RepairConfig struct {
 	Files [2]uint64
 	// Threads is how many files are checked at a time.
 	Threads int
+	// Confirm, if set, is called before anything is written, if there is damage. Its error ends the repair.
+	Confirm func([]Damage) error
 	// Repaired, if set, is called for each block with wrong labels, with the position in bytes of the
 	// block in its file. It must be safe for concurrent use.
 	Repaired func(file string, offset, labels uint64)
+}
+
+// Damage describes the wrong labels that were found in a file.
+type Damage struct {
+	File           string
+	Wrong, Checked uint64
 }
 
 // Repair finds blocks with wrong labels, and rewrites these labels. Where it finds one, it also checks
@@ -50,19 +59,50 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 		return err
 	}
 	defer unlock()
-	var group actor.Group
-	group.SetLimit(max(cfg.Threads, 1))
+	var files []*repair
 	for k := cfg.Files[0]; k <= cfg.Files[1] && k < layout.Files; k++ {
-		group.Go(func() error {
-			labeler, err := post.NewLabeler(cfg.Scrypt)
-			if err != nil {
+		files = append(files, &repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
+			name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
+		}})
+	}
+	return cfg.repair(ctx, files)
+}
+
+func (c *RepairConfig) repair(ctx context.Context, files []*repair) error {
+	if err := c.each(ctx, files, (*repair).find); err != nil {
+		return err
+	}
+	files = slices.DeleteFunc(files, func(r *repair) bool { return len(r.starts) == 0 })
+	if len(files) > 0 && c.Confirm != nil {
+		var all []Damage
+		for _, r := range files {
+			all = append(all, r.damage)
+		}
+		if err := c.Confirm(all); err != nil {
+			return err
+		}
+	}
+	return c.each(ctx, files, (*repair).rewrite)
+}
+
+// each does a step for all files, with a labeler only for those in progress.
+func (c *RepairConfig) each(
+	ctx context.Context, files []*repair, step func(*repair, context.Context, *os.File) error,
+) error {
+	var group actor.Group
+	group.SetLimit(max(c.Threads, 1))
+	for _, r := range files {
+		group.Go(func() (err error) {
+			if r.labeler, err = post.NewLabeler(c.Scrypt); err != nil {
 				return err
 			}
-			r := repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
-				name: FileName(k), first: layout.FirstOf(k),
-				commitment: post.Commitment(meta.NodeID, meta.CommitmentATX), labeler: labeler,
-			}}
-			return r.file(ctx)
+			defer func() { r.labeler = nil }()
+			f, err := r.dir.openFile(r.name, os.O_RDWR)
+			if err != nil {
+				return fmt.Errorf("repair labels: %w", err)
+			}
+			defer func() { _ = f.Close() }()
+			return step(r, ctx, f)
 		})
 	}
 	return group.Wait()
@@ -74,53 +114,54 @@ type repair struct {
 	cfg    *RepairConfig
 	dir    *folder
 	labels uint64
+	damage Damage
+	// starts has the first position of each sequence of blocks in which a wrong label was found.
+	starts []uint64
 }
 
 // repairRun is the number of blocks that are checked at a time.
 const repairRun = 1 << 12
 
-func (r *repair) file(ctx context.Context) error {
-	f, err := r.dir.openFile(r.name, os.O_RDWR)
-	if err != nil {
-		return fmt.Errorf("repair labels: %w", err)
-	}
-	defer func() { _ = f.Close() }()
+// find checks a label of each block. One that cannot be read is wrong.
+func (r *repair) find(ctx context.Context, f *os.File) error {
 	if info, err := f.Stat(); err != nil || uint64(info.Size()) < r.labels*post.LabelSize {
 		return errors.Join(err, &AlteredError{
 			File: r.name, Reason: "it is not complete; initialize the data again, which adds what is missing",
 		})
 	}
-	for next := uint64(0); next < r.labels; {
-		end := min(next+repairRun*r.cfg.Block, r.labels)
-		wrong, err := r.firstWrong(ctx, f, onePerBlock(next, end, r.cfg.Block))
-		if err != nil {
-			return err
+	r.damage.File = r.name
+	wasWrong := false
+	visit := func(pos uint64, want [post.LabelSize]byte) error {
+		wrong := r.compare(f, pos, want) != nil
+		if r.damage.Checked++; wrong {
+			r.damage.Wrong++
 		}
-		if next = end; wrong != nil {
-			if next, err = r.around(ctx, f, *wrong); err != nil {
-				return err
-			}
+		if wrong && !wasWrong {
+			r.starts = append(r.starts, pos)
+		}
+		wasWrong = wrong
+		return nil
+	}
+	for next := uint64(0); next < r.labels; next += repairRun * r.cfg.Block {
+		end := min(next+repairRun*r.cfg.Block, r.labels)
+		if err := r.compute(ctx, onePerBlock(next, end, r.cfg.Block), visit); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-var errWrong = errors.New("wrong label")
-
-// firstWrong returns the first position with a wrong label, or one that cannot be read; nil if there is
-// none.
-func (r *repair) firstWrong(ctx context.Context, f *os.File, positions []uint64) (wrong *uint64, err error) {
-	err = r.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
-		if r.compare(f, pos, want) != nil {
-			wrong = &pos
-			return errWrong
+func (r *repair) rewrite(ctx context.Context, f *os.File) (err error) {
+	next := uint64(0)
+	for _, start := range r.starts {
+		if start < next {
+			continue
 		}
-		return nil
-	})
-	if wrong != nil {
-		err = nil
+		if next, err = r.around(ctx, f, start); err != nil {
+			return err
+		}
 	}
-	return wrong, err
+	return nil
 }
 
 // onePerBlock returns a random position in each block from first to end.

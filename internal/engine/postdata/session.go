@@ -29,6 +29,7 @@ type Session struct {
 	position   atomic.Uint64
 	labeler    *post.Labeler // for reference labels, made when needed
 	folder     *folder       // during Open and Run
+	shared     bool          // other runs may use the folder
 }
 
 // Open checks the options and the directory against each other and writes the metadata
@@ -50,7 +51,7 @@ func Open(opts Options) (*Session, error) {
 		return nil, fmt.Errorf("open data directory: %w", diskError(err))
 	}
 	defer s.folder.close()
-	unlock, err := s.folder.lock()
+	unlock, err := s.lock()
 	if err != nil {
 		return nil, err
 	}
@@ -64,7 +65,7 @@ func Open(opts Options) (*Session, error) {
 			return nil, err
 		}
 	}
-	return s, s.folder.saveMetadata(&s.meta)
+	return s, s.save()
 }
 
 // adopt compares the options with the metadata of existing labels and retains its
@@ -141,6 +142,12 @@ func (s *Session) Status() Status {
 	default:
 		return StatusStarted
 	}
+}
+
+// Span returns the index of the run's first label, and that after its last.
+func (s *Session) Span() (first, end uint64) {
+	from, to, _ := s.opts.files(s.layout) // Run reports an invalid range
+	return s.layout.FirstOf(from), s.layout.FirstOf(to) + s.layout.InFile(to)
 }
 
 // Position returns the index after the last label that is on disk, in the range of

@@ -43,3 +43,36 @@ func Measure(dir Dir, m *post.Metadata) (Stored, error) {
 	}
 	return s, nil
 }
+
+// Excess describes the labels that a smaller layout has no place for.
+type Excess struct {
+	// Files are the names of the files to delete or to shorten, in their order.
+	Files []string
+	Bytes uint64
+}
+
+// Beyond returns what a run with the layout would delete; with the zero layout, what Reset would. It fails
+// with ErrLocked if the directory is in use, so that an operator is not asked in vain.
+func Beyond(dir Dir, layout post.Layout) (e Excess, err error) {
+	f, err := dir.open()
+	if err != nil {
+		return e, err
+	}
+	defer f.close()
+	unlock, err := f.lock()
+	if err != nil {
+		return e, err
+	}
+	defer unlock()
+	files, err := f.list()
+	for _, file := range files {
+		var retained uint64
+		if file.number < layout.Files {
+			retained = layout.InFile(file.number) * post.LabelSize
+		}
+		if file.size > retained {
+			e.Files, e.Bytes = append(e.Files, file.name), e.Bytes+file.size-retained
+		}
+	}
+	return e, err
+}

@@ -73,7 +73,7 @@ func readKey(path string) (nkeys.KeyPair, error) {
 	return pair, nil
 }
 
-// Write stores each key as dir/SERVICE.nk with mode 0600. A service needs only its own file.
+// Write stores each key as dir/SERVICE.nk with mode 0600, unless that exists. A service needs only its own file.
 func (k Keys) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("nats keys: %w", err)
@@ -81,9 +81,9 @@ func (k Keys) Write(dir string) error {
 	for service, pair := range k {
 		seed, err := pair.Seed()
 		if err == nil {
-			err = atomicfile.Replace(keyFile(dir, service), append(seed, '\n'), 0o600)
+			err = atomicfile.Create(keyFile(dir, service), append(seed, '\n'), 0o600)
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, os.ErrExist) {
 			return fmt.Errorf("nats key of %s: %w", service, err)
 		}
 	}

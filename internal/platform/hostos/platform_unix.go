@@ -16,8 +16,13 @@ const (
 )
 
 // Lock locks a file until it is closed or the process ends. It fails with ErrLocked rather than wait.
-func Lock(f *os.File) error {
-	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+func Lock(f *os.File) error { return flock(f, syscall.LOCK_EX) }
+
+// LockShared is Lock for one of several holders, which only exclude Lock.
+func LockShared(f *os.File) error { return flock(f, syscall.LOCK_SH) }
+
+func flock(f *os.File, how int) error {
+	err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		return ErrLocked
 	}

@@ -16,9 +16,15 @@ const (
 )
 
 // Lock locks a file until it is closed or the process ends. It fails with ErrLocked rather than wait.
-func Lock(f *os.File) error {
-	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY,
-		0, 1, 0, new(windows.Overlapped))
+func Lock(f *os.File) error { return lock(f, windows.LOCKFILE_EXCLUSIVE_LOCK) }
+
+// LockShared is Lock for one of several holders, which only exclude Lock.
+func LockShared(f *os.File) error { return lock(f, 0) }
+
+// lock locks a byte beyond the end of any file, since Windows refuses to read locked bytes.
+func lock(f *os.File, flags uint32) error {
+	err := windows.LockFileEx(windows.Handle(f.Fd()), flags|windows.LOCKFILE_FAIL_IMMEDIATELY,
+		0, 1, 0, &windows.Overlapped{OffsetHigh: 1 << 30})
 	if errors.Is(err, windows.ERROR_LOCK_VIOLATION) {
 		return ErrLocked
 	}

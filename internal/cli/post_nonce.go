@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+var errNoNonce = errors.New(post.MetadataFile + " has no VRF nonce; run post nonce, which reads it from the labels")
+
+func postNonce(e *env) *cobra.Command {
+	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
+		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.")
+	part := newFileFlags(f.set, "read")
+	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
+		params, err := f.parse(args)
+		if err != nil {
+			return exitError, err
+		}
+		files, err := part.bounds()
+		if err != nil {
+			return exitError, err
+		}
+		m, err := f.findNonce(ctx, &params, files)
+		if err != nil {
+			return exitError, err
+		}
+		if m.Nonce == nil {
+			fmt.Fprintln(e.stdout, "none of these labels is a nonce; post init searches beyond the data")
+			return exitDifferent, nil
+		}
+		fmt.Fprintf(e.stdout, "nonce %d\n", *m.Nonce)
+		return exitOK, nil
+	})
+}
+
+// findNonce returns the metadata after the search. It has a valid nonce, or none.
+func (f *postFlags) findNonce(ctx context.Context, params *post.Params, files [2]uint64) (*post.Metadata, error) {
+	dir := postdata.At(*f.dir)
+	m, err := postdata.LoadMetadata(dir)
+	if err != nil {
+		return nil, err
+	}
+	cost, err := f.cost(m, params)
+	if err != nil {
+		return nil, fmt.Errorf("%w; run post verify", err)
+	}
+	_, err = postdata.SearchNonce(ctx, dir, &files[0], &files[1])
+	if err != nil && !errors.Is(err, postdata.ErrNonceNotFound) {
+		return nil, err
+	}
+	if err := postdata.DropWrongNonce(dir, cost); err != nil {
+		return nil, err
+	}
+	return postdata.LoadMetadata(dir)
+}

@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+func postReset(e *env) *cobra.Command {
+	f := newPostFlags("reset --dir DIR [--yes]", "delete labels and metadata",
+		"Deletes labels and metadata, but no other files, after a confirmation. It refuses while a proof or an\n"+
+			"initialization is using the directory.")
+	yes := f.yesFlag("deleting")
+	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {
+		if _, err := f.parse(args); err != nil {
+			return exitError, err
+		}
+		excess, err := postdata.Beyond(postdata.At(*f.dir), post.Layout{})
+		if err != nil {
+			return exitError, err
+		}
+		what := fmt.Sprintf("%s and %s in %s", excessText(excess), post.MetadataFile, *f.dir)
+		switch meta, err := f.metadata(); {
+		case meta != nil:
+			what += fmt.Sprintf(": the %d units of identity %s", meta.NumUnits, meta.NodeID)
+		case err == nil && excess.Bytes == 0:
+			fmt.Fprintf(e.stdout, "%s has no PoST data\n", *f.dir)
+			return exitOK, nil
+		}
+		if err := confirm(e, *yes, "This deletes "+what+"."); err != nil {
+			return exitError, err
+		}
+		if err := postdata.Reset(postdata.At(*f.dir)); err != nil {
+			return exitError, err
+		}
+		fmt.Fprintf(e.stdout, "deleted %s\n", what)
+		return exitOK, nil
+	})
+}
+
+func excessText(x postdata.Excess) string {
+	switch size := humanize.IBytes(x.Bytes); len(x.Files) {
+	case 0:
+		return "no labels"
+	case 1:
+		return fmt.Sprintf("%s of labels (in %s)", size, x.Files[0])
+	default:
+		return fmt.Sprintf("%s of labels (in %d files, %s to %s)", size, len(x.Files), x.Files[0],
+			x.Files[len(x.Files)-1])
+	}
+}
