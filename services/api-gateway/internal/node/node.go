@@ -70,7 +70,8 @@ func New(cfg Config, deps Deps) (*Node, error) {
 		return nil, errors.New("network: layers per epoch, layer duration and prefix must be set")
 	}
 	n := &Node{
-		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone, timeout: cfg.Timeout,
+		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone,
+		timeout: cfg.Timeout,
 		Cursors: state.NewCursors(), ATXCursors: activation.NewCursors(),
 		ProofCursors: activation.NewProofCursors(), LayerCursors: consensus.NewCursors(),
 		genesis: cfg.Network.Genesis.ID(),

@@ -250,7 +250,8 @@ func (d *Driver) Notify() {
 // OnLayer starts a layer: it drops proposals of old layers, and starts a session of the
 // version that decides the layer, unless the layer had started before the driver, the
 // node is not synced, or the epoch has no beacon. Call it for every layer in order, also
-// for missed ones, and again if the node becomes synced before the preround. It blocks until the driver accepts the call or ctx ends.
+// for missed ones, and again if the node becomes synced before the preround.
+// It blocks until the driver accepts the call or ctx ends.
 func (d *Driver) OnLayer(ctx context.Context, layer wire.LayerID, synced bool) error {
 	d.deps.Proposals.OnLayer(layer)
 	return d.post(ctx, func() { d.startLayer(layer, synced) })
