@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
@@ -32,7 +33,7 @@ func (f *initFlags) guard(e *env, o *postdata.Options) error {
 	} else if loss, err := f.shrinking(o); err != nil {
 		return err
 	} else if loss != "" {
-		concerns = append(unusual, loss)
+		concerns = slices.Concat(unusual, []string{loss})
 	}
 	if len(concerns) == 0 {
 		return nil
