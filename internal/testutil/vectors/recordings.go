@@ -56,7 +56,18 @@ func ReadManifest(t testing.TB, recording string) (m Manifest) {
 // Rows reads a file of a recording. T is the type of a line.
 func Rows[T any](t testing.TB, recording, file string) (rows []T) {
 	t.Helper()
-	f, err := os.Open(filepath.Join(RecordingsDir(), recording, file+".jsonl.gz"))
+	return readRows[T](t, filepath.Join(RecordingsDir(), recording, file))
+}
+
+// Transcript reads a transcript of go-spacemesh. T is the type of a line.
+func Transcript[T any](t testing.TB, name string) []T {
+	t.Helper()
+	return readRows[T](t, filepath.Join(ownDir("go-spacemesh"), "transcripts", name))
+}
+
+func readRows[T any](t testing.TB, path string) (rows []T) {
+	t.Helper()
+	f, err := os.Open(path + ".jsonl.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
