@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
 	"net"
 	"os"
 	"path/filepath"
@@ -49,7 +48,7 @@ type Config struct {
 	// Registrations is how many registrations an IP address may submit per second, with a
 	// burst of ten times as many; 0 is no limit.
 	Registrations int
-	// MaxMembers is the most members of a round; 0 is 2^32.
+	// MaxMembers is the most members of a round; 0 is the most that nodes accept.
 	MaxMembers uint64
 	// CertifierURL and CertifierKey advertise a certifier whose certificates replace the
 	// proof of work; empty is none. CertifierKeys is a directory of more keys (*.key).
@@ -180,7 +179,7 @@ func (s *Service) validate() error {
 
 func (c *Config) setDefaults() {
 	if c.MaxMembers == 0 {
-		c.MaxMembers = math.MaxUint32 + 1
+		c.MaxMembers = rest.MaxMembers
 	}
 	if c.ConnLimits == (connlimit.Limits{}) {
 		c.ConnLimits = connlimit.DefaultLimits()

@@ -65,7 +65,7 @@ func (f fields) bytes(dst *[]byte, names ...string) error {
 	}
 	decoded, err := decodeBase64(text)
 	if err != nil {
-		return fmt.Errorf("invalid value for bytes field %s: %q", names[0], text)
+		return fmt.Errorf("invalid value for bytes field %s: %.100q", names[0], text)
 	}
 	*dst = decoded
 	return nil
@@ -94,7 +94,7 @@ func (f fields) list(dst *[][]byte, names ...string) error {
 	for _, text := range texts {
 		decoded, err := decodeBase64(text)
 		if err != nil {
-			return fmt.Errorf("invalid value for bytes field %s: %q", names[0], text)
+			return fmt.Errorf("invalid value for bytes field %s: %.100q", names[0], text)
 		}
 		*dst = append(*dst, decoded)
 	}
@@ -113,7 +113,7 @@ func (f fields) unsigned(dst *uint64, bits int, names ...string) error {
 		value, err = wholeFloat(text, bits)
 	}
 	if err != nil {
-		return fmt.Errorf("invalid value for uint%d field %s: %s", bits, names[0], raw)
+		return fmt.Errorf("invalid value for uint%d field %s: %.100s", bits, names[0], raw)
 	}
 	*dst = value
 	return nil
@@ -141,7 +141,7 @@ func (f fields) timestamp(dst **time.Time, names ...string) error {
 	}
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil {
-		return fmt.Errorf("invalid value for timestamp field %s: %q", names[0], text)
+		return fmt.Errorf("invalid value for timestamp field %s: %.100q", names[0], text)
 	}
 	*dst = &at
 	return nil
@@ -154,7 +154,7 @@ func (f fields) duration(dst *time.Duration, names ...string) error {
 	}
 	value, err := time.ParseDuration(text)
 	if err != nil || !strings.HasSuffix(text, "s") {
-		return fmt.Errorf("invalid value for duration field %s: %q", names[0], text)
+		return fmt.Errorf("invalid value for duration field %s: %.100q", names[0], text)
 	}
 	*dst = value
 	return nil
