@@ -67,6 +67,8 @@ type IdentityStep struct {
 	// Unavailable is set if data on a post-worker's disk is missing or damaged; Message has the
 	// reason.
 	Unavailable bool
+	// WrongCommitment is set if the data, complete or not, is bound to another ATX than the identity is.
+	WrongCommitment bool
 }
 
 // Data describes where the identity's PoST data is.
@@ -94,7 +96,7 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 		var node []byte
 		var publish, until, units int64
 		if err = row.Scan(&node, &s.Name, &s.Step, &publish, &until, &s.Message, &s.Since, &s.Remote, &s.Connected,
-			&units, &s.Unavailable); err != nil {
+			&units, &s.Unavailable, &s.WrongCommitment); err != nil {
 			return s, err
 		}
 		s.Node, s.Publish, s.Units = wire.NodeID(node), wire.EpochID(publish), uint32(units)

@@ -94,12 +94,28 @@ func (q *Queue) logTroubles(changed []trouble) {
 var ErrComplete = errors.New(
 	"no PoST data to reinitialize: it is complete, or the identity's post-service has it (--post-init-keys)")
 
+// ErrCommitment means that completing PoST data would be useless.
+var ErrCommitment = errors.New("the PoST data on its disk contradicts the identity's first ATX; remove it first")
+
+// rebind prevents that data is initialized with a wrong commitment a second time.
+func rebind(ctx context.Context, tx pgx.Tx, id wire.NodeID) error {
+	var bound []byte
+	err := tx.QueryRow(ctx, statement("rebind_data"), id[:], causeDisk, causeMissing).Scan(&bound)
+	if err == nil && bound != nil {
+		return fmt.Errorf("%w: expected commitment %x", ErrCommitment, bound)
+	}
+	return err
+}
+
 // Reinitialize requests that missing PoST data of an identity is initialized again. Labels on disk
 // are retained. db connects as activation.
 func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
 	err := store.RetryTx(ctx, db, func(tx pgx.Tx) error {
 		var commitment []byte
 		var units int64
+		if err := rebind(ctx, tx, id); err != nil {
+			return err
+		}
 		err := tx.QueryRow(ctx, reinitializeSQL, id[:]).Scan(&commitment, &units)
 		if store.NotFound(err) {
 			return ErrComplete

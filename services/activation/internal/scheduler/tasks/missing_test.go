@@ -172,3 +172,24 @@ func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 	require.Empty(t, q.trouble(t, 1))
 	require.Contains(t, q.trouble(t, 2), "missing on its disk (a:/post)")
 }
+
+// Data with another commitment than the identity's ATXs is neither completed nor made again.
+func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
+	q, id, bound := queue(t, Config{}), node(1), wire.ATXID{0xaa}
+	_, err := q.db.Exec(t.Context(), "INSERT INTO atxs VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, $1, NULL, 0, 0, 1)",
+		bound[:], id[:], make([]byte, 24))
+	require.NoError(t, err)
+	r := contract.AnnounceRequest{Disk: "disk", Place: "host:/post", Data: []contract.PostData{data(1)}}
+	r.Data[0].Complete = false
+	_, err = q.Announce(t.Context(), r)
+	require.NoError(t, err)
+	require.ErrorIs(t, Reinitialize(t.Context(), q.db, id), ErrCommitment)
+
+	r.Data = nil // its operator has removed it
+	_, err = q.Announce(t.Context(), r)
+	require.NoError(t, err)
+	require.NoError(t, Reinitialize(t.Context(), q.db, id))
+	var in contract.PostInitInput
+	require.NoError(t, protobuf.Unmarshal(q.takeOne(t, "w", "disk", contract.PostInit).Input, &in))
+	require.Equal(t, bound, in.Commitment)
+}

@@ -70,7 +70,7 @@ WHERE node_id = $1 AND (publish_epoch = 0 OR publish_epoch BETWEEN $2 AND $3)
 ORDER BY began
 
 -- name: steps
--- Missing or damaged data replaces the message of the identity.
+-- Data that is missing, damaged or contradicts the identity's ATXs replaces the message of the identity.
 WITH s AS (
 	SELECT node_id, name, step, publish_epoch, until, message, since, remote, false AS stopped
 	FROM activation.steps
@@ -85,9 +85,20 @@ WITH s AS (
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
-	CASE WHEN p.node_id IS NULL AND d.trouble <> '' AND NOT s.stopped THEN d.trouble ELSE s.message END, s.since, s.remote,
-	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> ''
+	CASE WHEN s.stopped THEN s.message
+		WHEN p.node_id IS NULL AND d.trouble <> '' THEN d.trouble
+		WHEN coalesce(p.commitment, d.commitment) <> a.commitment THEN format(
+			'its PoST data has the commitment %s, but its ATXs have %s: bring the right data, or delete this data and initialize it again',
+			encode(coalesce(p.commitment, d.commitment), 'hex'), encode(a.commitment, 'hex'))
+		ELSE s.message END,
+	s.since, s.remote,
+	p.node_id IS NOT NULL, coalesce(p.units, CASE WHEN d.complete THEN d.units END, 0), coalesce(d.trouble, '') <> '',
+	coalesce((p.node_id IS NOT NULL OR d.trouble = '') AND coalesce(p.commitment, d.commitment) <> a.commitment, false)
 FROM s
+LEFT JOIN LATERAL (
+	SELECT commitment FROM activation.atxs WHERE node_id = s.node_id AND commitment IS NOT NULL
+	ORDER BY publish_epoch DESC, seq DESC LIMIT 1
+) AS a ON true
 LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'
 LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id

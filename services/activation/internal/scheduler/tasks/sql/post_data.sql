@@ -95,6 +95,22 @@ WITH announced AS (
 )
 SELECT node_id FROM announced WHERE node_id NOT IN (SELECT node_id FROM put)
 
+-- name: rebind_data
+-- Gives data that is gone (its trouble begins with $2 or $3) the commitment of the identity's ATXs.
+-- It returns that commitment if a disk still has labels with another one.
+WITH wrong AS (
+	SELECT s.node_id, a.commitment, starts_with(s.trouble, $2) OR starts_with(s.trouble, $3) AS gone
+	FROM post_data AS s, LATERAL (
+		SELECT commitment FROM atxs WHERE node_id = $1 AND commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1
+	) AS a
+	WHERE s.node_id = $1 AND s.commitment <> a.commitment
+), rebound AS (
+	UPDATE post_data AS s SET commitment = wrong.commitment, nonce = NULL FROM wrong WHERE s.node_id = wrong.node_id AND gone
+), proof AS (
+	DELETE FROM initial_posts AS i USING wrong WHERE i.node_id = wrong.node_id AND i.commitment <> wrong.commitment AND gone
+)
+SELECT (SELECT commitment FROM wrong WHERE NOT gone)
+
 -- name: reinitialize
 -- Requests to initialize missing data again, with the commitment and the size that it had.
 -- If no running worker has its disk, any disk may be used.
