@@ -109,6 +109,9 @@ func (s *Service) adopt(ctx context.Context, o *postdata.Options) error {
 	if m.CommitmentATX != o.CommitmentATX {
 		s.deps.Log.Info("PoST data retains its commitment", "smesher", o.NodeID, "commitment", m.CommitmentATX)
 	}
+	if m.MaxFileSize != o.MaxFileSize {
+		s.deps.Log.Info("PoST data retains its file size", "smesher", o.NodeID, "bytes", m.MaxFileSize)
+	}
 	o.CommitmentATX, o.MaxFileSize = m.CommitmentATX, m.MaxFileSize
 	return nil
 }

@@ -87,6 +87,9 @@ func (s *smesherService) StartSmeshing(
 	o, description := options(in.GetOpts()), "Start smeshing, coinbase: "+s.Node.Text(coinbase)
 	if o.Units > 0 {
 		description += fmt.Sprintf(", units: %d, directory: %.200q", o.Units, o.Dir)
+	} else if given := in.GetOpts(); given.GetDataDir() != "" || given.GetNumUnits() > 0 || given.GetMaxFileSize() > 0 {
+		// go-spacemesh drops them, too (spec 09).
+		description += ", options ignored: they need data_dir, num_units and max_file_size"
 	}
 	return &pb.StartSmeshingResponse{Status: &rpc.Status{}}, s.change(ctx, description,
 		func(ctx context.Context) error {
