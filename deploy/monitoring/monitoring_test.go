@@ -122,7 +122,7 @@ func TestChecks_ReadMetricsThatExist(t *testing.T) {
 		for name, labels := range everyMetric(t) {
 			if _, ok := q.Selects(name); ok {
 				found = true
-				require.Subset(t, append(labels, ""), []string{q.By, q.Label}, name)
+				require.Subset(t, append(labels, ""), append(strings.Split(q.By, ","), q.Label), name)
 			}
 		}
 		require.True(t, found, "no metric %s", q.Metric)

@@ -111,6 +111,29 @@ func BestProof(fetched []FetchedProof) (FetchedProof, error) {
 	return best, nil
 }
 
+// ProofDue returns when to request the proof of a round whose PoET claims an end. A claim that is later
+// than the network's schedule, or earlier by more than a cycle gap, is ignored.
+func (c Calendar) ProofDue(publish wire.EpochID, claimed time.Time) time.Time {
+	ends := c.RoundEnds(publish)
+	if claimed.After(ends) || claimed.Before(ends.Add(-c.Poet.CycleGap)) {
+		return ends
+	}
+	return claimed
+}
+
+// ProofPatience returns until when an identity that has a proof waits for those of other PoETs: usually,
+// and if it has a ShortProof. The rest of the cycle gap is for its PoST proof. now is when it began to ask.
+func (c Calendar) ProofPatience(publish wire.EpochID, now time.Time) (usual, longest time.Time) {
+	patience, ends := c.Poet.CycleGap/6, c.RoundEnds(publish)
+	if timeout := c.Poet.RequestTimeout; timeout > 0 {
+		patience = min(patience, timeout)
+	}
+	return ends.Add(max(now.Sub(ends), 0) + patience), ends.Add(c.Poet.CycleGap / 2)
+}
+
+// ShortProof reports whether a proof has no ticks, or less than half of those of the positioning ATX.
+func ShortProof(ticks, positioning uint64) bool { return ticks == 0 || ticks < positioning/2 }
+
 // ProofJitter returns the limits of the random delay between the end of a round and the
 // request for its proof (spec 04 §4).
 func (c Calendar) ProofJitter() (low, high time.Duration) {

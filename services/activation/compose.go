@@ -78,7 +78,7 @@ func (c *Config) scheduler() scheduler.Config {
 				MaxRetries: s.CertifierRetries, RetryDelay: s.CertifierRetryDelay,
 				MaxRetryDelay: s.CertifierMaxRetryDelay,
 			},
-			Registrations: int64(s.Registrations), PowWorkers: int64(s.PowWorkers),
+			Registrations: s.Registrations, PowWorkers: int64(s.PowWorkers),
 		},
 		Tasks:        tasks.Config{WorkerTimeout: c.WorkerTimeout},
 		PostServices: c.PostServices,

@@ -1,13 +1,8 @@
 package poetclient
 
 import (
-	"bytes"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
-	"errors"
 	"fmt"
-	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -19,10 +14,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
-// maxResponse limits the size of a response. The largest proof that a server can
-// publish has less than 12 MB.
-const maxResponse = 64 << 20
-
 // Config configures a Client.
 type Config struct {
 	// Address is the server's URL; http is assumed without a scheme.
@@ -31,15 +22,22 @@ type Config struct {
 	MaxRetries int
 	// RetryDelay is the initial backoff (spec 03 §14.2).
 	RetryDelay time.Duration
-	// HTTP is http.DefaultClient if nil.
-	HTTP *http.Client
+	// Requests bounds the registrations that are sent at a time, and as many requests to the certifier.
+	Requests  int
+	Certifier CertifierConfig
+	// Transport replaces the client's own connections; optional.
+	Transport http.RoundTripper
 }
 
-// Client sends requests to one PoET. It is safe for concurrent use. Errors of its methods wrap one
-// of package rest, or are that of the context.
+// Client sends requests to one PoET and its certifier. It is safe for concurrent use. Errors of its methods
+// wrap one of package rest, or that of the context, and the *StatusError of the last reply.
 type Client struct {
 	cfg  Config
 	base *url.URL
+	http *http.Client
+	// gates are by operation, so that thousands of registrations do not delay the parameters that they need.
+	gates     map[rest.Operation]*gate
+	certifier *gate
 }
 
 // New returns a client. It fails if the address is not a URL.
@@ -51,13 +49,20 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("poet address: %w", err)
 	}
-	if cfg.HTTP == nil {
-		cfg.HTTP = http.DefaultClient
+	if cfg.Transport == nil {
+		cfg.Transport = newTransport(cfg.Requests)
 	}
-	return &Client{cfg: cfg, base: base}, nil
+	return &Client{
+		cfg: cfg, base: base, http: &http.Client{Transport: cfg.Transport, CheckRedirect: checkRedirect},
+		gates: map[rest.Operation]*gate{
+			rest.OpInfo: newGate(1), rest.OpPowParams: newGate(1), rest.OpProof: newGate(1),
+			rest.OpSubmit: newGate(cfg.Requests),
+		},
+		certifier: newGate(cfg.Requests),
+	}, nil
 }
 
-// Address returns the normalised URL, which identifies the PoET in a node.
+// Address returns the normalised URL.
 func (c *Client) Address() string { return c.base.String() }
 
 // Info requests the server's configuration.
@@ -80,48 +85,36 @@ func (c *Client) Submit(ctx context.Context, request *rest.SubmitRequest) (rest.
 	return call(ctx, c, rest.OpSubmit, "submit", request.Body(), rest.ParseRegistered)
 }
 
+// call sends a request and retries it by the rules of its operation.
 func call[T any](
 	ctx context.Context, c *Client, op rest.Operation, path string, body []byte, parse func([]byte) (T, error),
 ) (T, error) {
-	var none T
-	method := http.MethodGet
-	if op == rest.OpSubmit {
-		method = http.MethodPost
+	r := &request{http.MethodGet, c.base.JoinPath("v1", path).String(), body, c.gates[op], maxReply}
+	switch op {
+	case rest.OpSubmit:
+		r.method = http.MethodPost
+	case rest.OpProof:
+		r.limit = maxProof
 	}
-	target := c.base.JoinPath("v1", path).String()
-	reply, err := c.try(ctx, op, func() (int, []byte, error) {
-		return exchange(ctx, c.cfg.HTTP, method, target, body)
-	})
-	if err != nil {
-		return none, err
-	}
-	value, err := parse(reply)
-	if err != nil {
-		return none, fmt.Errorf("%w: %w", rest.ErrMalformed, err)
-	}
-	return value, nil
-}
-
-// try sends a request and retries it by the rules of its operation.
-func (c *Client) try(ctx context.Context, op rest.Operation, request func() (int, []byte, error)) ([]byte, error) {
 	var failed error
 	for retry := 1; ; retry++ {
-		status, body, err := request()
-		switch {
+		value, err := exchange(ctx, c, r, parse)
+		switch status := statusOf(err); {
+		case err == nil:
+			return value, nil
 		case ctx.Err() != nil:
-			return nil, ended(ctx, failed)
-		case err != nil && isPermanent(err):
-			return nil, err
-		case err == nil && !op.Retryable(status):
-			return body, withResponse(rest.Outcome(status), status, body)
+			return value, ended(ctx, failed)
+		case isPermanent(err):
+			return value, err
+		case !op.Retryable(status):
+			return value, fmt.Errorf("%w: %w", rest.Outcome(status), err)
 		case !op.Endless() && retry > c.cfg.MaxRetries:
-			c.cfg.HTTP.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
-			return nil, fmt.Errorf("%w after %d retries: status %d: %w", rest.ErrAborted, c.cfg.MaxRetries, status,
-				orNone(err))
+			c.http.CloseIdleConnections() // they may lead to a server that no longer has the PoET's address
+			return value, fmt.Errorf("%w after %d retries: %w", rest.ErrAborted, c.cfg.MaxRetries, err)
 		}
-		failed = fmt.Errorf("try %d had status %d: %w", retry, status, orNone(err))
+		failed = err
 		if actor.Sleep(ctx, op.Wait(retry, c.cfg.RetryDelay, rand.Float64())) != nil {
-			return nil, ended(ctx, failed)
+			return value, ended(ctx, failed)
 		}
 	}
 }
@@ -131,51 +124,5 @@ func ended(ctx context.Context, failed error) error {
 	if failed == nil {
 		return context.Cause(ctx)
 	}
-	return fmt.Errorf("%w; %w", context.Cause(ctx), failed)
-}
-
-var errNone = errors.New("server unavailable")
-
-func orNone(err error) error {
-	if err == nil {
-		return errNone
-	}
-	return err
-}
-
-func withResponse(err error, status int, body []byte) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("%w: status %d: %.200q", err, status, body)
-}
-
-// isPermanent reports whether a retry is useless.
-func isPermanent(err error) bool {
-	var certificate *tls.CertificateVerificationError
-	var authority x509.UnknownAuthorityError
-	if errors.As(err, &certificate) || errors.As(err, &authority) {
-		return true
-	}
-	for _, text := range []string{"unsupported protocol scheme", "stopped after", "invalid header"} {
-		if strings.Contains(err.Error(), text) {
-			return true
-		}
-	}
-	return false
-}
-
-func exchange(ctx context.Context, client *http.Client, method, target string, body []byte) (int, []byte, error) {
-	request, err := http.NewRequestWithContext(ctx, method, target, bytes.NewReader(body))
-	if err != nil {
-		return 0, nil, err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := client.Do(request)
-	if err != nil {
-		return 0, nil, err
-	}
-	defer func() { _ = response.Body.Close() }()
-	reply, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
-	return response.StatusCode, reply, err
+	return fmt.Errorf("%w; last failure: %w", context.Cause(ctx), failed)
 }

@@ -24,7 +24,7 @@ func TestClient_ReconnectsAfterItsRetries(t *testing.T) {
 		_, _ = io.WriteString(w, `{"phaseShift": "50s"}`)
 	}))
 	defer server.Close()
-	client, err := poetclient.New(poetclient.Config{Address: server.URL, MaxRetries: 2, HTTP: server.Client()})
+	client, err := poetclient.New(poetclient.Config{Address: server.URL, MaxRetries: 2})
 	require.NoError(t, err)
 	_, err = client.Info(t.Context())
 	require.ErrorIs(t, err, rest.ErrAborted)

@@ -224,7 +224,9 @@ func TestCertifierClient_Vectors(t *testing.T) {
 			Now: func() time.Time { return time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC) },
 		}
 		at := rest.CertifierInfo{URL: server.URL, Pubkey: c.Pubkey}
-		_, err := poetclient.Certify(context.Background(), cfg, at, &rest.CertifyRequest{
+		client, err := poetclient.New(poetclient.Config{Certifier: cfg})
+		require.NoError(t, err)
+		_, err = client.Certify(context.Background(), at, &rest.CertifyRequest{
 			Post:          wire.PostV1{Nonce: c.Post.Nonce, Indices: c.Post.Indices, Pow: uint64(c.Post.Pow)},
 			NodeID:        wire.NodeID(c.NodeID.Array32()),
 			CommitmentATX: wire.ATXID(c.Post.CommitmentATX.Array32()),

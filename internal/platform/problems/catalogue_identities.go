@@ -41,14 +41,25 @@ var identitiesProblems = []*Problem{
 	ATXMissed,
 	ATXMissedEarlier,
 	{
-		Name: "PoetUnreachable", For: time.Minute, Severity: Warning,
-		Check:   rises(metric("activation_poet_requests_total").where("outcome", "failed"), 0, 10*time.Minute),
-		Summary: "{count} requests to PoETs failed after all retries",
-		Meaning: "A PoET is unavailable, refuses requests, or has another phase shift. If other PoETs are " +
-			"available, this costs nothing.",
-		Diagnosis: "Logs `not registered` and `no proof` with PoET and reason; the PoET's `/v1/info`.",
-		Resolution: "For a PoET of your own see dashboard PoET. Otherwise contact its operator, and configure " +
-			"another one before the round begins.",
+		Name: "PoetFailing", For: time.Minute, Severity: Warning,
+		Check:   exceeds(metric("activation_poet_failing_identities").by("poet", "reason"), 0),
+		Summary: "A PoET fails for {count} identities: {subject}",
+		Meaning: "The PoET has not accepted their registrations, or has not returned a valid proof for them. Another " +
+			"PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.",
+		Diagnosis: "Logs `PoET request failed` with the PoET and the full error; the PoET's `/v1/info`.",
+		Resolution: "For a PoET of your own see dashboard PoET. Otherwise contact its operator, or replace it in " +
+			"`main.poet-servers`. The problem ends with the next request that succeeds, usually in the next round.",
+	},
+	WrongCommitment,
+	{
+		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning,
+		Check:   exceeds(metric("activation_post_data_other_size"), 0),
+		Summary: "The PoST data of {count} identities has another size than the settings request",
+		Meaning: "`smeshing-opts-numunits`, or the units of `StartSmeshing`, apply to new data only. Existing data " +
+			"cannot grow, and no setting deletes labels. The identities smesh with the data that they have.",
+		Diagnosis: "Logs `PoST data cannot grow` and `PoST data is not shrunk by a setting` with both sizes.",
+		Resolution: "Set the size that the data has. For more space, add an identity. To shrink data, stop smeshing " +
+			"and run `smeshery post init` with fewer units.",
 	},
 }
 
@@ -104,6 +115,15 @@ var (
 		Diagnosis:  "The audit shows who stopped it; otherwise the setting `smeshing-start` is off.",
 		Resolution: "Start smeshing before the registration closes.",
 	}
+	WrongCommitment = &Problem{
+		Name: "WrongCommitment", Severity: Critical,
+		Summary: "The PoST data of {count} identities contradicts their first ATX",
+		Meaning: "An identity is bound for ever to the commitment of its first ATX. The network rejects all proofs " +
+			"of data with another commitment, so it is useless to complete or to retain such data.",
+		Diagnosis: "`smeshery identity list` shows both commitments; logs `PoST data has the wrong commitment`.",
+		Resolution: "Bring the identity's original data. If it is lost, remove the wrong data from its disk, and run " +
+			"`smeshery identity initialize NAME.key`, which uses the commitment of the first ATX.",
+	}
 	StepFailing = &Problem{
 		Name: "StepFailing", For: 10 * time.Minute, Severity: Warning,
 		Summary:    "Identities do not advance",
@@ -117,7 +137,7 @@ var (
 		Meaning: "Without a registration before the round begins, the identity has no ATX for the following " +
 			"epoch, and no rewards.",
 		Diagnosis: "Requests to PoETs on dashboard Identities; `smeshery identity list` for the identity and its " +
-			"note; logs `not registered`.",
+			"note; logs `PoET request failed`.",
 		Resolution: "Check that this machine can reach the PoETs (`/v1/info`). Add another PoET to the configuration " +
 			"and restart activation, which resumes from the database.",
 	}
@@ -126,7 +146,7 @@ var (
 		Summary: "An identity has {duration} left to publish its ATX",
 		Meaning: "An ATX that is not published before its epoch ends is lost, and with it the rewards of the next " +
 			"epoch.",
-		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetUnreachable), proving (see " +
+		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetFailing), proving (see " +
 			"TaskWithoutWorker, TaskStalled), publishing.",
 		Resolution: "Fix the current step. More or faster workers shorten proving; any worker with the data's disk " +
 			"can run the task.",

@@ -59,7 +59,7 @@ func (s *Sampler) Value(q Query) Values {
 		}
 		for _, m := range family.GetMetric() {
 			if match.MatchString(label(m, q.Label)) != q.Except {
-				out[Place{service, label(m, q.By)}] += value(m, q.Over)
+				out[Place{service, subject(m, q.By)}] += value(m, q.Over)
 			}
 		}
 	}
@@ -76,6 +76,14 @@ func (q Query) Selects(name string) (service string, ok bool) {
 		}
 	}
 	return "", q.Metric == name
+}
+
+func subject(m *dto.Metric, by string) string {
+	values := strings.Split(by, ",")
+	for i, name := range values {
+		values[i] = label(m, name)
+	}
+	return strings.Join(values, ": ")
 }
 
 func label(m *dto.Metric, name string) string {

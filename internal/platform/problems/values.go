@@ -3,6 +3,7 @@ package problems
 import (
 	"maps"
 	"math"
+	"strings"
 	"time"
 )
 
@@ -20,7 +21,7 @@ type Metrics interface {
 type Query struct {
 	// Metric is a name without the prefix "smeshery_". A leading "*" stands for any service.
 	Metric string
-	// By is the label that becomes the subject; optional.
+	// By has the labels whose values become the subject, separated by commas; optional.
 	By string
 	// Only the series whose Label matches the regular expression Match are selected, or with Except
 	// only the others; optional.
@@ -33,8 +34,8 @@ type Query struct {
 
 func metric(name string) Query { return Query{Metric: name} }
 
-func (q Query) by(label string) Query {
-	q.By = label
+func (q Query) by(labels ...string) Query {
+	q.By = strings.Join(labels, ",")
 	return q
 }
 

@@ -25,5 +25,14 @@ func Retryable(err error) bool {
 	return false
 }
 
+// Permanent reports whether the server rejected the statement or its values, so that it will do so again.
+func Permanent(err error) bool {
+	switch code := Code(err); code[:min(2, len(code))] {
+	case "0A", "21", "22", "23", "42", "54": // unsupported, cardinality, data, constraint, syntax or access, limit
+		return true
+	}
+	return false
+}
+
 // NotFound reports whether a query for one row returned none.
 func NotFound(err error) bool { return errors.Is(err, pgx.ErrNoRows) }

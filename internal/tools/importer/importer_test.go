@@ -138,7 +138,7 @@ func TestRead_ProgressOfEachPhase(t *testing.T) {
 	require.Equal(t, want, i.Records.Progress)
 	require.Equal(t, "registered with http://poet.example:80", i.Step)
 
-	require.Equal(t, []string{"PoET http://poet.example:80 in main.poet-servers: its proof cannot be fetched"},
+	require.Equal(t, []string{"PoET http://poet.example:80 in main.poet-servers, at this address or a new one"},
 		i.Missing)
 
 	membership := codec.MustEncode(&wire.MerkleProofV1{Nodes: []wire.Hash32{{1}, {2}}, LeafIndex: 9})

@@ -68,7 +68,7 @@ func (r *reader) progress(ctx context.Context, i *Identity) error {
 	}
 	for _, g := range p.Registrations {
 		if r.PoETs != nil && !slices.Contains(r.PoETs, g.Poet) {
-			i.Missing = append(i.Missing, fmt.Sprintf("PoET %s in main.poet-servers: its proof cannot be fetched",
+			i.Missing = append(i.Missing, fmt.Sprintf("PoET %s in main.poet-servers, at this address or a new one",
 				g.Poet))
 		}
 	}

@@ -109,7 +109,7 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 func (s *Scheduler) newSmesher() error {
 	cfg, deps := &s.cfg, &s.deps
 	servers, err := poets.New(cfg.PoETAddresses, cfg.PoETs, poets.Deps{
-		Now: deps.Clock.Now, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
+		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
 		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
 	})
 	if err != nil {

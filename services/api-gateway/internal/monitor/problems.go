@@ -16,7 +16,7 @@ import (
 // causes are the problems of identities, the worst first.
 var causes = []*problems.Problem{
 	problems.GuardRefusal, problems.IdentityMalicious, problems.SigningHalted, problems.KeyMissing,
-	problems.IdentityWithoutLease,
+	problems.IdentityWithoutLease, problems.WrongCommitment,
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
 	problems.StepFailing, problems.ATXMissedEarlier, problems.EligibilitiesLost,
@@ -91,6 +91,8 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 			all.add(problems.IdentityMalicious, finding{identity: i, note: s.Message})
 		}
 		return
+	case s.WrongCommitment:
+		all.add(problems.WrongCommitment, finding{identity: i, note: s.Message})
 	case s.Unavailable && !s.Connected:
 		all.add(problems.PostDataUnavailable, finding{identity: i, note: s.Message})
 	case s.Message != "":

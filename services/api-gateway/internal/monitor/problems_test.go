@@ -98,7 +98,8 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"of 2 identities is missing": func(f *facts) {
 			f.steps[0].Unavailable, f.steps[1].Unavailable = true, true
 		},
-		"without weight are missing": func(f *facts) { delete(f.keys, wire.NodeID{1}) },
+		"contradicts their first ATX": func(f *facts) { f.steps[0].WrongCommitment = true },
+		"without weight are missing":  func(f *facts) { delete(f.keys, wire.NodeID{1}) },
 		"Keys are missing": func(f *facts) {
 			f.earnings.weights = map[wire.NodeID]uint64{{1}: 5}
 			delete(f.keys, wire.NodeID{1})

@@ -45,13 +45,15 @@ COMMENT ON TABLE challenges IS 'What each identity registers with PoETs, and the
 CREATE TABLE registrations (
 	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
 	poet      text NOT NULL,
+	-- The public key that the PoET claimed; NULL if it is not known.
+	poet_key  bytea CHECK (length(poet_key) = 32),
 	challenge bytea NOT NULL CHECK (length(challenge) = 32),
 	round     text NOT NULL,
 	-- Nanoseconds since 1970.
 	round_end bigint NOT NULL,
 	PRIMARY KEY (node_id, poet)
 );
-COMMENT ON TABLE registrations IS 'PoETs that took an identity''s challenge, by their normalised address.';
+COMMENT ON TABLE registrations IS 'PoETs that took an identity''s challenge, by their normalised address; the key finds one that has moved.';
 
 CREATE TABLE niposts (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
@@ -69,6 +71,8 @@ COMMENT ON TABLE niposts IS 'The proof of space on the chosen PoET proof: all th
 CREATE TABLE certificates (
 	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
 	certifier bytea NOT NULL,
+	-- The PoET that named the certifier; NULL after an import.
+	poet      text,
 	data      bytea NOT NULL,
 	signature bytea NOT NULL,
 	PRIMARY KEY (node_id, certifier)

@@ -61,6 +61,7 @@ type Challenge struct {
 // Registration is a row of registrations; RoundEnd is in nanoseconds since 1970.
 type Registration struct {
 	Poet      string `json:"poet"`
+	PoetKey   Bytes  `json:"poet_key,omitempty"`
 	Challenge Bytes  `json:"challenge"`
 	Round     string `json:"round"`
 	RoundEnd  int64  `json:"round_end"`
@@ -138,6 +139,7 @@ func (p *Progress) check() error {
 	}
 	for i := range p.Registrations {
 		length("challenge of a registration", p.Registrations[i].Challenge, 32, false)
+		length("key of a PoET", p.Registrations[i].PoetKey, 32, true)
 	}
 	if n := p.NIPoST; n != nil {
 		length("coinbase", n.Coinbase, 24, false)

@@ -4,9 +4,9 @@
 // Replies for one identity serve the others: a server's description and parameters are
 // cached, and a round's proof is downloaded, validated and stored once, with one
 // membership tree that proves every identity's challenge. No lock is held during a
-// request; concurrent callers wait for its response. Registrations run concurrently up to
-// a limit, and proofs of work use only a part of the cores.
+// request; concurrent callers wait for its response.
 //
-// Servers are not trusted. Package rest limits and parses their replies, proofs are
-// validated before use, and a faulty server does not affect others.
+// Servers are not trusted (ADR 0039). Each has its own connections, slots for requests and cache of
+// rounds, an equal part of the cores for proofs of work, and one row for each identity's certificate.
+// What a server returns is validated before it is used or stored.
 package poets

@@ -2,7 +2,10 @@ package poets
 
 import (
 	"context"
+	"crypto/ed25519"
+	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -11,9 +14,17 @@ import (
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
-// cachedRounds is how many rounds are cached for a PoET: the one in use, and the previous one for
-// late identities.
-const cachedRounds = 2
+// Errors of proofs.
+var (
+	ErrInvalidProof = errors.New("invalid proof")
+	ErrNotMember    = errors.New("round does not contain the challenge")
+)
+
+// roundKey is a round with the publish epoch of its members.
+type roundKey struct {
+	publish wire.EpochID
+	name    string
+}
 
 // Round is a finished round whose proof is stored.
 type Round struct {
@@ -24,46 +35,67 @@ type Round struct {
 	index map[poet.Node]uint64
 }
 
-// Membership returns the proof that a challenge is a member; false if it is none.
-func (r *Round) Membership(challenge wire.Hash32) (wire.MerkleProofV1, bool) {
-	index, ok := r.index[poet.Node(challenge)]
-	if !ok {
-		return wire.MerkleProofV1{}, false
-	}
-	nodes, err := r.tree.Prove(index)
-	return wire.MerkleProofV1{Nodes: nodes, LeafIndex: index}, err == nil
+// Membership is the place of a challenge in a round.
+type Membership struct {
+	*Round
+	Proof wire.MerkleProofV1
 }
 
-// Proof downloads, validates and stores a round's proof, once for all identities (spec 03 §14.6).
-func (s *Server) Proof(ctx context.Context, round string) (*Round, error) {
-	got, err := cached(ctx, s, s.round(round), shared.Forever, func(ctx context.Context) (*Round, error) {
+// Find returns the membership of a challenge in a round. The round's proof is downloaded, validated and
+// stored once for all identities (spec 03 §14.6). After ErrNotMember a repeat is useless.
+func (s *Server) Find(
+	ctx context.Context, publish wire.EpochID, round string, challenge wire.Hash32,
+) (Membership, error) {
+	cached := s.round(roundKey{publish, round})
+	r, err := cached.Get(ctx, s.deps.Now, shared.Forever, func(ctx context.Context) (*Round, error) {
 		return s.download(ctx, round)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("poet %s: proof of round %q: %w", s.Name(), round, err)
+		return Membership{}, fmt.Errorf("proof of round %q: %w", round, err)
 	}
-	return got, nil
+	index, ok := r.index[poet.Node(challenge)]
+	if !ok {
+		return Membership{}, fmt.Errorf("%w: round %q", ErrNotMember, round)
+	}
+	nodes, err := r.tree.Prove(index)
+	return Membership{r, wire.MerkleProofV1{Nodes: nodes, LeafIndex: index}}, err
 }
 
-func (s *Server) round(name string) *shared.Value[*Round] {
+// round returns an entry of the cache, which retains the epoch in use, and the previous one for late identities.
+func (s *Server) round(key roundKey) *shared.Value[*Round] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if r, ok := s.rounds[name]; ok {
-		return r
+	if s.rounds[key] == nil {
+		maps.DeleteFunc(s.rounds, func(k roundKey, _ *shared.Value[*Round]) bool { return k.publish+1 < key.publish })
+		s.rounds[key] = &shared.Value[*Round]{ErrorTTL: errorTTL}
 	}
-	if len(s.order) >= cachedRounds {
-		delete(s.rounds, s.order[0])
-		s.order = s.order[1:]
-	}
-	r := new(shared.Value[*Round])
-	s.rounds[name], s.order = r, append(s.order, name)
-	return r
+	return s.rounds[key]
 }
 
 func (s *Server) download(ctx context.Context, round string) (*Round, error) {
+	ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
+	defer cancel()
 	got, err := s.client.Proof(ctx, round)
 	if err != nil {
 		return nil, err
+	}
+	r, encoded, err := validate(&got, round)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrInvalidProof, err)
+	}
+	if err := s.deps.Store(ctx, r.Ref, encoded); err != nil {
+		return nil, err
+	}
+	s.deps.Downloaded(s.name, round, r.Leaves)
+	return r, nil
+}
+
+// validate returns a round with its message. It cannot leave the verification to Deps.Store, which skips known
+// references: a reference does not cover the members, so a known proof could come with false ones.
+func validate(got *rest.Proof, round string) (*Round, []byte, error) {
+	// Peers fetch this message, and a short key crashes go-spacemesh (spec 03 §21 item 9).
+	if len(got.Pubkey) != ed25519.PublicKeySize {
+		return nil, nil, fmt.Errorf("public key of %d bytes", len(got.Pubkey))
 	}
 	members := make([]poet.Node, len(got.Members))
 	for i, m := range got.Members {
@@ -76,14 +108,10 @@ func (s *Server) download(ctx context.Context, round string) (*Round, error) {
 	}
 	encoded, err := codec.Encode(msg)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", rest.ErrMalformed, err)
+		return nil, nil, err
 	}
 	r.Ref, r.Leaves = msg.Ref(), msg.LeafCount
-	if err := s.deps.Store(ctx, r.Ref, encoded); err != nil {
-		return nil, err
-	}
-	s.deps.Downloaded(s.Name(), round, r.Leaves)
-	return r, nil
+	return r, encoded, poet.VerifyMessage(msg)
 }
 
 // roundOf indexes members; of equal challenges the first is used.

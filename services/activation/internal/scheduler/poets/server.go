@@ -2,8 +2,11 @@ package poets
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"log/slog"
+	"math/rand/v2"
 	"net/http"
 	"sync"
 	"time"
@@ -11,12 +14,18 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
-	"github.com/smeshery/smeshery/internal/platform/dialer"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
+
+// MaxTry bounds each try to register, and each pause between two tries. So a PoET that is reachable for
+// a minute gets the registrations, whatever happened to the requests before.
+const MaxTry = 20 * time.Second
+
+// errorTTL is how long the failure of a request for all identities is their result.
+const errorTTL = time.Second
 
 // ErrPhaseShift means that the PoET's rounds begin at other times than the network requires (spec 03 §14.5).
 var ErrPhaseShift = errors.New("PoET has another phase shift than this network")
@@ -32,24 +41,19 @@ type Config struct {
 	MaxRetries            int
 	RetryDelay            time.Duration
 	Certifier             poetclient.CertifierConfig
-	// Registrations bounds how many are submitted to a PoET at a time.
-	Registrations int64
-	// PowWorkers bounds how many proofs of work are pows at a time, for all PoETs together.
+	// Registrations bounds how many are sent to a PoET at a time.
+	Registrations int
+	// PowWorkers bounds how many proofs of work are solved at a time, for all PoETs together.
 	PowWorkers int64
-	HTTP       *http.Client
-}
-
-// Certificates stores certificates by identity and certifier. Load returns false if there is none.
-type Certificates interface {
-	Load(ctx context.Context, id wire.NodeID, certifier []byte) (poet.SignedCertificate, bool, error)
-	Save(ctx context.Context, id wire.NodeID, certifier []byte, c poet.SignedCertificate) error
-	Drop(ctx context.Context, id wire.NodeID, certifier []byte) error
+	// Transport replaces the connections; optional.
+	Transport http.RoundTripper
 }
 
 // Deps are the dependencies of Servers.
 type Deps struct {
 	Now func() time.Time
-	// Store validates and stores a proof, like a fetched one.
+	Log *slog.Logger
+	// Store stores a proof, like a fetched one.
 	Store func(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error
 	// Downloaded is called after a proof was stored.
 	Downloaded   func(address, round string, leaves uint64)
@@ -58,44 +62,35 @@ type Deps struct {
 
 // Servers are the configured PoETs.
 type Servers struct {
-	list     []*Server
-	byName   map[string]*Server
-	names    []string
-	powSlots *semaphore.Weighted
+	list   []*Server
+	byName map[string]*Server
+	names  []string
 }
 
 // New returns the servers at the addresses; it sends no request.
 func New(addresses []string, cfg Config, deps Deps) (*Servers, error) {
-	all := &Servers{byName: make(map[string]*Server), powSlots: semaphore.NewWeighted(max(cfg.PowWorkers, 1))}
-	if cfg.HTTP == nil {
-		// All identities send requests to the same few hosts at the same time.
-		transport := http.DefaultTransport.(*http.Transport).Clone()
-		transport.MaxIdleConnsPerHost = int(max(cfg.Registrations, 1))
-		// A request may take as long as the deadline of a registration, so a dead connection must end by itself.
-		transport.DialContext = dialer.New().DialContext
-		transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second, PingTimeout: 10 * time.Second}
-		cfg.HTTP = &http.Client{Transport: transport}
-	}
-	cfg.Certifier.HTTP, cfg.Certifier.Now = cfg.HTTP, deps.Now
+	all := &Servers{byName: make(map[string]*Server)}
+	cfg.PowWorkers, cfg.Certifier.Now = max(cfg.PowWorkers, 1), deps.Now
+	cores := semaphore.NewWeighted(cfg.PowWorkers)
 	for _, address := range addresses {
 		client, err := poetclient.New(poetclient.Config{
-			Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay, HTTP: cfg.HTTP,
+			Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay,
+			Requests: cfg.Registrations, Certifier: cfg.Certifier, Transport: cfg.Transport,
 		})
 		if err != nil {
 			return nil, err
 		}
-		if all.byName[client.Address()] != nil {
-			return nil, fmt.Errorf("poet %s is configured twice", client.Address())
+		name := client.Address()
+		if all.byName[name] != nil {
+			return nil, fmt.Errorf("poet %s is configured twice", name)
 		}
 		s := &Server{
-			cfg: cfg, deps: deps, client: client, powSlots: all.powSlots,
-			slots:  semaphore.NewWeighted(max(cfg.Registrations, 1)),
-			rounds: make(map[string]*shared.Value[*Round]),
-			pows:   make(map[wire.NodeID]powSearch),
+			cfg: cfg, deps: deps, name: name, client: client,
+			solver: solver{searches: semaphore.NewWeighted(cfg.PowWorkers), cores: cores},
+			rounds: make(map[roundKey]*shared.Value[*Round]), accepted: make(map[wire.EpochID][]string),
 		}
-		all.list = append(all.list, s)
-		all.names = append(all.names, client.Address())
-		all.byName[client.Address()] = s
+		s.info.ErrorTTL, s.pow.ErrorTTL = errorTTL, errorTTL
+		all.list, all.names, all.byName[name] = append(all.list, s), append(all.names, name), s
 	}
 	return all, nil
 }
@@ -111,40 +106,52 @@ func (s *Servers) Server(name string) *Server { return s.byName[name] }
 
 // Server is one PoET. It is safe for concurrent use.
 type Server struct {
-	cfg      Config
-	deps     Deps
-	client   *poetclient.Client
-	slots    *semaphore.Weighted
-	powSlots *semaphore.Weighted
+	cfg    Config
+	deps   Deps
+	name   string
+	client *poetclient.Client
+	solver solver
 
 	info shared.Value[rest.Info]
 	pow  shared.Value[poet.PowParams]
 
 	mu     sync.Mutex
-	rounds map[string]*shared.Value[*Round]
-	order  []string // of rounds, oldest first
-	pows   map[wire.NodeID]powSearch
+	rounds map[roundKey]*shared.Value[*Round]
+	// accepted has the rounds that registrations were accepted for, by publish epoch.
+	accepted map[wire.EpochID][]string
+	failures failures
 }
 
 // Name returns the normalised address.
-func (s *Server) Name() string { return s.client.Address() }
+func (s *Server) Name() string { return s.name }
 
-// Info returns the server's description, cached for InfoTTL.
+// Info returns the server's description, cached for InfoTTL. A key or a certifier that cannot be
+// one is left out.
 func (s *Server) Info(ctx context.Context) (rest.Info, error) {
-	return cached(ctx, s, &s.info, s.cfg.InfoTTL, s.client.Info)
-}
-
-func (s *Server) powParams(ctx context.Context) (poet.PowParams, error) {
-	return cached(ctx, s, &s.pow, s.cfg.PowParamsTTL, s.client.PowParams)
-}
-
-// cached returns a value of the server, and requests it if it is older than ttl.
-func cached[T any](
-	ctx context.Context, s *Server, v *shared.Value[T], ttl time.Duration, request func(context.Context) (T, error),
-) (T, error) {
-	return v.Get(ctx, s.deps.Now, ttl, func(ctx context.Context) (T, error) {
-		ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
+	return s.info.Get(ctx, s.deps.Now, s.cfg.InfoTTL, func(ctx context.Context) (rest.Info, error) {
+		ctx, cancel := context.WithTimeout(ctx, min(s.cfg.RequestTimeout, MaxTry))
 		defer cancel()
-		return request(ctx)
+		info, err := s.client.Info(ctx)
+		if err != nil {
+			return info, fmt.Errorf("info: %w", err)
+		}
+		if info.PhaseShift != s.cfg.PhaseShift {
+			return info, fmt.Errorf("%w: %v instead of %v", ErrPhaseShift, info.PhaseShift, s.cfg.PhaseShift)
+		}
+		if len(info.ServicePubkey) != ed25519.PublicKeySize {
+			info.ServicePubkey = nil
+		}
+		if c := info.Certifier; c != nil && (c.URL == "" || len(c.Pubkey) != ed25519.PublicKeySize) {
+			info.Certifier = nil
+		}
+		return info, nil
 	})
+}
+
+// Jitter returns a random delay between two bounds.
+func Jitter(low, high time.Duration) time.Duration {
+	if high <= low {
+		return low
+	}
+	return low + rand.N(high-low)
 }

@@ -10,23 +10,25 @@ import (
 // Forever is the TTL of values that never change.
 const Forever time.Duration = math.MaxInt64
 
-// Value is a cached value that many callers need and one of them fetches. Errors are not cached.
-// The zero Value is empty.
+// Value is a cached value that many callers need and one of them fetches. The zero Value is empty.
 type Value[T any] struct {
-	mu      sync.Mutex
-	value   T
-	fetched time.Time
-	valid   bool
-	running *flight[T]
+	// ErrorTTL is how long an error is cached, so that each caller does not repeat a fetch that fails.
+	ErrorTTL time.Duration
+
+	mu sync.Mutex
+	// last is the flight that has finished, running the one that has not.
+	last, running *flight[T]
 }
 
-// flight is a fetch in progress.
+// flight is a fetch.
 type flight[T any] struct {
+	// turn is held by the caller that fetches. If that caller leaves, only its successor wakes up.
+	turn chan struct{}
 	done chan struct{}
-	// finished is false if the caller panicked or its context ended, which does not concern others.
-	finished bool
-	value    T
-	err      error
+
+	value T
+	err   error
+	at    time.Time
 }
 
 // Get returns the value if it is younger than ttl. Otherwise it calls fetch, or waits for the caller
@@ -34,52 +36,61 @@ type flight[T any] struct {
 func (v *Value[T]) Get(
 	ctx context.Context, now func() time.Time, ttl time.Duration, fetch func(context.Context) (T, error),
 ) (T, error) {
-	for ctx.Err() == nil {
-		v.mu.Lock()
-		if v.valid && (ttl == Forever || ttl > 0 && now().Sub(v.fetched) < ttl) {
-			defer v.mu.Unlock()
-			return v.value, nil
-		}
-		f := v.running
-		if f == nil {
-			f = &flight[T]{done: make(chan struct{})}
-			v.running = f
-			v.mu.Unlock()
-			return v.run(ctx, f, now, fetch)
-		}
-		v.mu.Unlock()
+	if ctx.Err() == nil {
+		f := v.flight(now(), ttl)
 		select {
 		case <-ctx.Done():
 		case <-f.done:
-			if f.finished {
-				return f.value, f.err
-			}
+			return f.value, f.err
+		case f.turn <- struct{}{}:
+			return v.run(ctx, f, now, fetch)
 		}
 	}
 	var none T
 	return none, context.Cause(ctx)
 }
 
+// flight returns the last one if its result is fresh, and otherwise the next one.
+func (v *Value[T]) flight(now time.Time, ttl time.Duration) *flight[T] {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	if f := v.last; f != nil {
+		if f.err != nil {
+			ttl = v.ErrorTTL
+		}
+		if ttl == Forever || ttl > 0 && now.Sub(f.at) < ttl {
+			return f
+		}
+	}
+	if v.running == nil {
+		v.running = &flight[T]{turn: make(chan struct{}, 1), done: make(chan struct{})}
+	}
+	return v.running
+}
+
+// run finishes the flight, unless the caller panics or its context ends, which does not concern others.
 func (v *Value[T]) run(
 	ctx context.Context, f *flight[T], now func() time.Time, fetch func(context.Context) (T, error),
 ) (T, error) {
 	defer func() {
+		if !closed(f.done) {
+			<-f.turn
+		}
+	}()
+	value, err := fetch(ctx)
+	if err == nil || ctx.Err() == nil {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.running = nil
-		if f.finished && f.err == nil {
-			v.value, v.fetched, v.valid = f.value, now(), true
-		}
+		f.value, f.err, f.at = value, err, now()
+		v.last, v.running = f, nil
 		close(f.done)
-	}()
-	f.value, f.err = fetch(ctx)
-	f.finished = f.err == nil || ctx.Err() == nil
-	return f.value, f.err
+	}
+	return value, err
 }
 
 // Invalidate makes the next Get fetch the value.
 func (v *Value[T]) Invalidate() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.valid = false
+	v.last = nil
 }

@@ -53,6 +53,8 @@ func (w *worker) readBackup() (b backup, err error) {
 
 // backUp changes the backup durably.
 func (w *worker) backUp(change func(*backup)) error {
+	_ = w.files.Acquire(context.Background(), 1) // it fails only with its context
+	defer w.files.Release(1)
 	b, err := w.readBackup()
 	if err != nil {
 		return err
@@ -91,7 +93,7 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 	for err == nil {
 		var rows *rows
 		var last *atx.Row
-		if err := w.inTime(ctx, "progress", func(ctx context.Context) (err error) {
+		if err := w.inTurn(ctx, "progress", func(ctx context.Context) (err error) {
 			if rows, err = w.load(ctx); err == nil {
 				last, err = w.lastATX(ctx)
 			}
@@ -156,7 +158,7 @@ func (w *worker) restoreChallenge(ctx context.Context, b *backup, stored *challe
 			}
 		}
 		for i := 0; err == nil && i < len(b.Registrations); i++ {
-			err = w.insertRegistration(ctx, tx, &b.Registrations[i])
+			err = insertRegistrations(ctx, tx, registrationRow{registration: b.Registrations[i], w: w})
 		}
 		return err
 	})

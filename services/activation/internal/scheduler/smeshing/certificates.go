@@ -19,9 +19,7 @@ type Certificates struct{ DB *store.DB }
 func (c Certificates) Load(
 	ctx context.Context, id wire.NodeID, certifier []byte,
 ) (out poet.SignedCertificate, ok bool, err error) {
-	err = c.DB.QueryRow(ctx, `SELECT data, signature FROM certificates WHERE node_id = $1 AND certifier = $2`, id[:],
-		certifier).
-		Scan(&out.Data, &out.Signature)
+	err = c.DB.QueryRow(ctx, statement("load_certificate"), id[:], certifier).Scan(&out.Data, &out.Signature)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return out, false, nil
 	}
@@ -32,21 +30,12 @@ func (c Certificates) Load(
 }
 
 // Save implements poets.Certificates.
-func (c Certificates) Save(ctx context.Context, id wire.NodeID, certifier []byte, cert poet.SignedCertificate) error {
-	_, err := c.DB.Exec(ctx, `INSERT INTO certificates (node_id, certifier, data, signature) VALUES ($1, $2, $3, $4)
-		ON CONFLICT (node_id, certifier) DO UPDATE SET data = excluded.data, signature = excluded.signature`,
-		id[:], certifier, cert.Data, cert.Signature)
+func (c Certificates) Save(
+	ctx context.Context, id wire.NodeID, address string, certifier []byte, cert poet.SignedCertificate,
+) error {
+	_, err := c.DB.Exec(ctx, statement("save_certificate"), id[:], address, certifier, cert.Data, cert.Signature)
 	if err != nil {
 		return fmt.Errorf("save certificate: %w", err)
-	}
-	return nil
-}
-
-// Drop implements poets.Certificates.
-func (c Certificates) Drop(ctx context.Context, id wire.NodeID, certifier []byte) error {
-	_, err := c.DB.Exec(ctx, `DELETE FROM certificates WHERE node_id = $1 AND certifier = $2`, id[:], certifier)
-	if err != nil {
-		return fmt.Errorf("drop certificate: %w", err)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -103,7 +104,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 	for {
 		var c *challenge
 		var plan atx.Plan
-		err := w.inTime(ctx, "challenge", func(ctx context.Context) error {
+		err := w.inTurn(ctx, "challenge", func(ctx context.Context) error {
 			prev, err := w.previous(ctx) // again after waiting: a newer ATX changes the plan
 			if err != nil {
 				return err
@@ -129,13 +130,28 @@ func epochOf(prev *atx.Row) *wire.EpochID {
 	return &prev.PublishEpoch
 }
 
+// waitWindow gets certificates while it waits.
 func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
+	group, certifying := actor.NewGroup(ctx)
+	defer group.Stop()
+	w.certify(certifying, group)
 	w.setStep(ctx, read.StepWaitWindow, plan.Publish, plan.WaitUntil)
 	w.emit(ctx, fmt.Sprint(plan.Publish), &events.PoetWaitRound{
 		Node: w.id, Current: plan.Registration, Publish: plan.Publish,
 		Wait: plan.WaitUntil.Sub(w.now()), Until: plan.WaitUntil,
 	})
-	return w.deps.Clock.Sleep(ctx, plan.WaitUntil)
+	if err := w.deps.Clock.Sleep(certifying, plan.WaitUntil); err != nil {
+		return err
+	}
+	group.Stop()
+	if !w.deps.Synced() {
+		// The node fell behind meanwhile. If that lasts, what it has is still better than losing the epoch.
+		syncing, cancel := w.deps.Clock.WithDeadline(ctx, plan.WaitUntil.Add(w.cfg.Network.Poet.GracePeriod/2))
+		defer cancel()
+		_ = w.waitSynced(syncing)
+	}
+	w.setStep(ctx, read.StepRegister, plan.Publish, w.calendar.RoundStart(plan.Publish))
+	return context.Cause(ctx)
 }
 
 func (w *worker) build(ctx context.Context, publish wire.EpochID, prev *atx.Row) (*challenge, error) {

@@ -3,6 +3,9 @@ package smeshing
 import (
 	"context"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 
 // An identity that misses the start of a PoET round loses an epoch. So no pause and no unanswered
@@ -25,11 +28,38 @@ func (w *worker) retryAt(d time.Duration) time.Time {
 	return now.Add(min(d, max(w.untilRound(now)/pauseParts, minPause)))
 }
 
+// poetPause returns the pause after the nth failure of a PoET.
+func (w *worker) poetPause(n int) time.Duration {
+	return actor.Backoff{Initial: min(w.cfg.RetryInterval, poets.MaxTry), Max: poets.MaxTry}.Pause(n)
+}
+
+// tryParts are the parts of the time that is left which the first tries get; the next one gets all of it.
+var tryParts = [...]time.Duration{7, 3}
+
+// tryEnds returns the deadline of a try to register after some that timed out.
+func tryEnds(now, closes time.Time, timeouts int) time.Time {
+	left := closes.Sub(now)
+	if timeouts < len(tryParts) {
+		left = min(left, max(left/tryParts[timeouts], minTry))
+	}
+	return now.Add(min(left, poets.MaxTry))
+}
+
+// inTurn is inTime for steps with several statements. Only a few identities run them at a time. Otherwise thousands
+// would advance in lockstep through the queue for connections, and all would time out before one has finished.
+func (w *worker) inTurn(ctx context.Context, what string, f func(context.Context) error) error {
+	if w.turns.Acquire(ctx, 1) != nil {
+		return context.Cause(ctx)
+	}
+	defer w.turns.Release(1)
+	return w.inTime(ctx, what, f)
+}
+
 // inTime calls f up to three times, if it neither succeeds nor fails in its part of the time until
 // the next round: one, two and four sevenths. The last call is not cancelled, so that a slow server
 // is not mistaken for a dead one. A repeat of f must be harmless.
 func (w *worker) inTime(ctx context.Context, what string, f func(context.Context) error) error {
-	for _, parts := range []time.Duration{7, 3} {
+	for _, parts := range tryParts {
 		now := w.now()
 		timeout := max(w.untilRound(now)/parts, minTry)
 		try, cancel := w.deps.Clock.WithDeadline(ctx, now.Add(timeout))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,54 +17,55 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// emitTx adds events to the outbox. key gives them the same IDs when a step is repeated after a
-// crash.
-func (w *worker) emitTx(ctx context.Context, tx pgx.Tx, key string, bodies ...events.Body) error {
-	return addEvents(ctx, tx, w.now(), w.id.String()+"/"+key, bodies...)
+// event returns an event of the identity. key gives it the same ID when a step is repeated after a crash.
+func (w *worker) event(key string, body events.Body) (contract.Outgoing, error) {
+	return events.New(contract.ActivationService, w.now(), w.id.String()+"/"+key, body)
 }
 
-func addEvents(ctx context.Context, tx pgx.Tx, at time.Time, key string, bodies ...events.Body) error {
-	messages := make([]contract.Outgoing, len(bodies))
-	for i, body := range bodies {
-		var err error
-		if messages[i], err = events.New(contract.ActivationService, at, key, body); err != nil {
-			return err
-		}
+// emitTx adds an event to the outbox.
+func (w *worker) emitTx(ctx context.Context, tx pgx.Tx, key string, body events.Body) error {
+	m, err := w.event(key, body)
+	if err != nil {
+		return err
 	}
-	return outbox.AddTx(ctx, tx, messages...)
+	return outbox.AddTx(ctx, tx, m)
 }
 
-// emit publishes events that are not part of a step, best-effort.
-func (w *worker) emit(ctx context.Context, key string, bodies ...events.Body) {
-	err := store.InTx(ctx, w.deps.DB, func(tx pgx.Tx) error { return w.emitTx(ctx, tx, key, bodies...) })
+// emit publishes an event that is not part of a step, best-effort.
+func (w *worker) emit(ctx context.Context, key string, body events.Body) {
+	m, err := w.event(key, body)
+	if err == nil {
+		err = w.inTime(ctx, "event", func(ctx context.Context) error {
+			_, err := w.emitting.Do(ctx, m)
+			return err
+		})
+	}
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("event not published", "err", err)
 	}
-	w.deps.NotifyOutbox()
+}
+
+func (s *Smesher) saveEvents(ctx context.Context, messages []contract.Outgoing) ([]struct{}, error) {
+	defer s.deps.NotifyOutbox()
+	return make([]struct{}, len(messages)), store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
+		return outbox.AddTx(ctx, tx, messages...)
+	})
 }
 
 // Downloaded publishes that a PoET's proof was stored.
 func (s *Smesher) Downloaded(address, round string, leaves uint64) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
-	err := store.InTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
-		return addEvents(ctx, tx, s.deps.Clock.Now(), address+"/"+round, &events.PoetProofDownloaded{
-			URL: address, Round: round, Ticks: leaves / s.cfg.Network.TickSize,
-		})
+	m, err := events.New(contract.ActivationService, s.deps.Clock.Now(), address+"/"+round, &events.PoetProofDownloaded{
+		URL: address, Round: round, Ticks: leaves / s.cfg.Network.TickSize,
 	})
+	if err == nil {
+		_, err = s.emitting.Do(ctx, m)
+	}
 	if err != nil {
 		s.deps.Log.Warn("event not published", "err", err)
 	}
-	s.deps.NotifyOutbox()
 }
-
-const saveStep = `INSERT INTO steps AS s (node_id, name, step, publish_epoch, until, message, remote)
-	SELECT $1, $2, $3, $4, $5, $6, $9 FROM lease WHERE name = $7 AND term = $8
-	ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step,
-	publish_epoch = excluded.publish_epoch,
-		until = excluded.until, message = excluded.message, remote = excluded.remote,
-		since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch THEN s.since ELSE
-	clock_timestamp() END`
 
 // MarkStopped stores that identities wait for an operator.
 func (s *Smesher) MarkStopped(ctx context.Context, ids []wire.NodeID) error {
@@ -86,32 +88,63 @@ func (w *worker) setStep(ctx context.Context, step read.Step, publish wire.Epoch
 	w.writeStep(ctx, step, publish, until, "")
 }
 
-// setMessage stores why the identity does not advance.
+// setMessage stores why the identity does not advance. The reason may quote a server, so it is made a short text.
 func (w *worker) setMessage(ctx context.Context, reason error) {
-	_, err := w.deps.DB.Exec(ctx, `INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4
-		FROM lease WHERE name = $5 AND term = $6
-		ON CONFLICT (node_id) DO UPDATE SET message = excluded.message, step = CASE s.step WHEN 'stopped' THEN
-		excluded.step ELSE s.step END`,
-		w.id[:], w.deps.Name(w.id), string(cmp.Or(w.lastStep, read.StepWaitWindow)), fmt.Sprintf("%.500s", reason),
-		w.lease, int64(w.term))
+	w.written = stepRow{}
+	message := strings.NewReplacer("\x00", "?", "\n", "; ").Replace(fmt.Sprintf("%.500s", reason))
+	err := w.inTime(ctx, "message", func(ctx context.Context) error {
+		_, err := w.deps.DB.Exec(ctx, statement("save_message"), w.id[:], w.deps.Name(w.id),
+			string(cmp.Or(w.lastStep, read.StepWaitWindow)), strings.ToValidUTF8(message, "?"), w.lease, int64(w.term))
+		return err
+	})
 	if err != nil && ctx.Err() == nil {
 		w.log.Warn("storing message of identity failed", "err", err)
 	}
 }
 
+// stepRow is a row of steps; until is in nanoseconds.
+type stepRow struct {
+	position
+	w       *worker
+	until   int64
+	message string
+	remote  bool
+}
+
 func (w *worker) writeStep(ctx context.Context, step read.Step, publish wire.EpochID, until time.Time, message string) {
-	w.position.Store(&position{step, publish})
-	var nanos int64
+	row := stepRow{position: position{step, publish}, w: w, message: message, remote: w.remote()}
 	if !until.IsZero() {
-		nanos = until.UnixNano()
+		row.until = until.UnixNano()
 	}
-	_, err := w.deps.DB.Exec(ctx, saveStep, w.id[:], w.deps.Name(w.id), string(step), int64(publish), nanos, message,
-		w.lease, int64(w.term), w.remote())
-	if err != nil && ctx.Err() == nil {
-		w.log.Warn("storing step of identity failed", "err", err)
+	if row == w.written {
+		return
+	}
+	w.position.Store(&row.position)
+	err := w.inTime(ctx, "step", func(ctx context.Context) error {
+		_, err := w.stepping.Do(ctx, row)
+		return err
+	})
+	if w.written = row; err != nil {
+		if w.written = (stepRow{}); ctx.Err() == nil {
+			w.log.Warn("storing step of identity failed", "err", err)
+		}
 	}
 	if w.lastStep != step {
 		w.lastStep = step
 		w.log.Info("identity step changed", "step", string(step), "publish", publish, "until", until)
 	}
+}
+
+func (s *Smesher) saveSteps(ctx context.Context, rows []stepRow) ([]struct{}, error) {
+	_, err := s.deps.DB.Exec(ctx, statement("save_steps"),
+		store.Column(rows, func(r *stepRow) []byte { return r.w.id[:] }),
+		store.Column(rows, func(r *stepRow) string { return s.deps.Name(r.w.id) }),
+		store.Column(rows, func(r *stepRow) string { return string(r.step) }),
+		store.Column(rows, func(r *stepRow) int64 { return int64(r.publish) }),
+		store.Column(rows, func(r *stepRow) int64 { return r.until }),
+		store.Column(rows, func(r *stepRow) string { return r.message }),
+		store.Column(rows, func(r *stepRow) bool { return r.remote }),
+		store.Column(rows, func(r *stepRow) string { return r.w.lease }),
+		store.Column(rows, func(r *stepRow) int64 { return int64(r.w.term) }))
+	return make([]struct{}, len(rows)), err
 }

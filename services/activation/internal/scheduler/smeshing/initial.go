@@ -11,17 +11,14 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
 
-// prepare initializes the data, and makes the initial PoST proof and certificates (spec 04 §5.3–5.4). It requires a
+// prepare initializes the data, and makes the initial PoST proof (spec 04 §5.3). It requires a
 // post-service only when there is something to prove: some are started when PostInfoService reports
 // that.
 func (w *worker) prepare(ctx context.Context) error {
@@ -31,7 +28,7 @@ func (w *worker) prepare(ctx context.Context) error {
 	}
 	w.hasUnits = options.Units > 0
 	if !w.remote() {
-		if err := w.data(ctx); err != nil {
+		if err := w.data(ctx, options.Units); err != nil {
 			return err
 		}
 	}
@@ -39,44 +36,61 @@ func (w *worker) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if rows.initial == nil && rows.challenge == nil {
-		known, err := w.previous(ctx)
-		if err != nil && !errors.Is(err, errAwaited) { // then it has an ATX, which an attempt restores or waits for
-			return err
-		}
-		if known == nil && err == nil {
-			if err := w.initialPost(ctx); err != nil {
-				return err
-			}
-		}
+	if rows.initial != nil || rows.challenge != nil {
+		return nil
 	}
-	w.certify(ctx)
-	return ctx.Err()
+	if err := w.waitSynced(ctx); err != nil {
+		return err
+	}
+	known, err := w.previous(ctx)
+	switch {
+	case errors.Is(err, errAwaited): // it has an ATX, which an attempt restores or waits for
+		return nil
+	case err != nil || known != nil:
+		return err
+	}
+	return w.initialPost(ctx)
 }
 
 // remote reports whether the data is initialized by a post-service instead of the node's workers.
 func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
 
-// data initializes the identity's data unless there is some.
-func (w *worker) data(ctx context.Context) error {
-	_, ok, err := w.deps.PostProvider.Info(ctx, w.id)
+// data initializes the identity's data unless there is some. units are those of the identity's options.
+func (w *worker) data(ctx context.Context, units uint32) error {
+	info, ok, err := w.deps.PostProvider.Info(ctx, w.id)
+	if err == nil && !ok {
+		// Only the network knows whether a key that is new here had data. What was begun here resumes at once.
+		if _, _, err = w.storedSetup(ctx); errors.Is(err, pgx.ErrNoRows) {
+			if err = w.waitSynced(ctx); err == nil {
+				info, ok, err = w.deps.PostProvider.Info(ctx, w.id)
+			}
+		}
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("PoST data: %w", err)
 	case ok:
+		w.compareSize(info.Units, units)
 		return nil
 	}
 	if never, err := w.neverHadData(ctx); err != nil || !never {
 		return err
 	}
-	return w.initialize(ctx)
+	return w.initialize(ctx, units)
 }
 
-func (w *worker) initialize(ctx context.Context) error {
+func (w *worker) initialize(ctx context.Context, units uint32) error {
 	setup, complete, err := w.setup(ctx)
 	if err != nil {
 		return err
 	}
+	// The identity's ATXs decide, whatever was stored before they arrived.
+	if bound, err := w.commitment(ctx); err == nil {
+		setup.Commitment = bound
+	} else if !errors.Is(err, pgx.ErrNoRows) {
+		return err
+	}
+	w.compareSize(setup.Units, units)
 	w.setStep(ctx, read.StepInit, 0, time.Time{})
 	if !complete {
 		w.emit(ctx, "init", &events.InitStart{Node: w.id, Commitment: setup.Commitment})
@@ -102,7 +116,7 @@ func (w *worker) initialize(ctx context.Context) error {
 }
 
 // setup returns the stored options of the identity's data, or stores new ones. A size that an
-// operator sets replaces the stored one; existing labels never grow in size (spec 02 §5.9).
+// operator sets replaces the stored one; existing labels never grow in size (spec 02 §5.7).
 func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	options := w.dataOptionsFor(w.id)
 	setup, complete, err := w.storedSetup(ctx)
@@ -150,15 +164,15 @@ func (w *worker) storedSetup(ctx context.Context) (setup PostSetup, complete boo
 
 // chooseCommitment returns the ATX that new data is bound to (spec 04 §6.5).
 func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
+	if err := w.waitSynced(ctx); err != nil {
+		return wire.ATXID{}, err
+	}
 	known, err := w.previous(ctx)
 	if err != nil {
 		return wire.ATXID{}, err
 	}
 	if known != nil {
 		return w.commitment(ctx)
-	}
-	if err := w.waitSynced(ctx); err != nil {
-		return wire.ATXID{}, err
 	}
 	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.calendar.EpochAt(w.now())},
 		wire.NodeID{}, time.Time{})
@@ -215,43 +229,23 @@ func (w *worker) valid(ctx context.Context, p *wire.PostV1, about post.Statement
 	return found[0].Valid, errs[0]
 }
 
-// certify gets certificates from the certifiers of all PoETs. Registrations without one need a
-// proof of work.
-func (w *worker) certify(ctx context.Context) {
-	group, ctx := actor.NewGroup(ctx)
-	for _, server := range w.deps.PoETs.All() {
-		group.Spawn(func() {
-			if err := server.Certify(ctx, w.id, w.certifyRequest); err != nil &&
-				!errors.Is(err, poets.ErrNoCertifier) && ctx.Err() == nil {
-				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", err)
-			}
-		})
-	}
-	group.Join()
-}
-
 // errNothingToCertify: the identity has no PoST proof yet.
 var errNothingToCertify = errors.New("no PoST proof to certify")
 
-// certifyRequest returns the proof for certifiers: the stored one, or that of the identity's last
-// ATX.
-func (w *worker) certifyRequest(ctx context.Context) (*rest.CertifyRequest, error) {
+// postToCertify returns the proof for certifiers: the stored one, or that of the identity's last ATX.
+func (w *worker) postToCertify(ctx context.Context) (*initialPost, error) {
 	rows, err := w.load(ctx)
 	if err != nil {
 		return nil, err
 	}
-	p := rows.initial
-	if p == nil {
-		if p, err = w.lastPost(ctx); err != nil {
-			return nil, err
-		}
-		if err = w.tx(ctx, "certified post", func(tx pgx.Tx) error { return w.insertInitial(ctx, tx, p) }); err != nil {
-			return nil, err
-		}
+	if rows.initial != nil {
+		return rows.initial, nil
 	}
-	return &rest.CertifyRequest{
-		Post: p.Post, NodeID: w.id, CommitmentATX: p.Commitment, Challenge: p.Challenge[:], NumUnits: p.Units,
-	}, nil
+	p, err := w.lastPost(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return p, w.tx(ctx, "certified post", func(tx pgx.Tx) error { return w.insertInitial(ctx, tx, p) })
 }
 
 func (w *worker) lastPost(ctx context.Context) (*initialPost, error) {

@@ -20,7 +20,7 @@ type metrics struct {
 	failures  *prometheus.CounterVec
 	restarts  prometheus.Counter
 
-	steps, closes, ends *prometheus.Desc
+	steps, closes, ends, failing, otherSize *prometheus.Desc
 }
 
 // Labels of requests to PoETs.
@@ -41,7 +41,7 @@ func newMetrics(s *Smesher) *metrics {
 		}),
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "poet_requests_total",
-			Help: "Registrations at PoETs and downloads of their proofs, with all retries counted once.",
+			Help: "Tries of identities to register at PoETs and to get their proofs.",
 		}, []string{"operation", "outcome"}),
 		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "rounds_failed_total",
@@ -51,6 +51,9 @@ func newMetrics(s *Smesher) *metrics {
 			Name: prefix + "worker_restarts_total", Help: "Identity workers that panicked and were restarted.",
 		}),
 		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
+		failing: desc("poet_failing_identities",
+			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
+		otherSize: desc("post_data_other_size", "Identities whose PoST data lacks the size that the settings request."),
 		closes: desc("registration_closes_seconds",
 			"Time until the next PoET round begins, which ends registration for it."),
 		ends: desc("publish_ends_seconds",
@@ -111,6 +114,8 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- m.steps
 	ch <- m.closes
 	ch <- m.ends
+	ch <- m.failing
+	ch <- m.otherSize
 }
 
 // Collect implements prometheus.Collector.
@@ -122,6 +127,16 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
+	for _, server := range m.s.deps.PoETs.All() {
+		if identities, reason := server.Failing(); identities > 0 {
+			gauge(m.failing, float64(identities), server.Name(), reason)
+		}
+	}
+	otherSize := 0
+	for range m.s.otherSize.Range {
+		otherSize++
+	}
+	gauge(m.otherSize, float64(otherSize))
 	count := make(map[read.Step]int)
 	var ends time.Time
 	for _, p := range m.s.positions() {

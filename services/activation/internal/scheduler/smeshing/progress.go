@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -40,8 +39,10 @@ type initialPost struct {
 // registration is a row of registrations.
 type registration struct {
 	Poet, Round string
-	Challenge   wire.Hash32
-	End         time.Time
+	// Key is the public key that the PoET claimed; nil if it is not known.
+	Key       []byte
+	Challenge wire.Hash32
+	End       time.Time
 }
 
 // nipost is a row of niposts.
@@ -70,7 +71,7 @@ func (w *worker) load(ctx context.Context) (*rows, error) {
 	b.Queue(`SELECT nonce, indices, pow, challenge, units, commitment, vrf_nonce FROM initial_posts WHERE node_id = $1`,
 		w.id[:]).QueryRow(optionalRow(&r.initial, scanInitial))
 	b.Queue(selectChallenge, w.id[:]).QueryRow(optionalRow(&r.challenge, scanChallenge))
-	b.Queue(`SELECT poet, round, challenge, round_end FROM registrations WHERE node_id = $1 ORDER BY poet`,
+	b.Queue(`SELECT poet, poet_key, round, challenge, round_end FROM registrations WHERE node_id = $1 ORDER BY poet`,
 		w.id[:]).Query(func(rows pgx.Rows) error {
 		var err error
 		r.registrations, err = pgx.CollectRows(rows, scanRegistration)
@@ -142,7 +143,7 @@ func id32[T ~[32]byte](b []byte) *T {
 func scanRegistration(row pgx.CollectableRow) (r registration, err error) {
 	var challenge []byte
 	var end int64
-	if err = row.Scan(&r.Poet, &r.Round, &challenge, &end); err == nil {
+	if err = row.Scan(&r.Poet, &r.Key, &r.Round, &challenge, &end); err == nil {
 		r.Challenge, r.End = wire.Hash32(challenge), time.Unix(0, end)
 	}
 	return r, err
@@ -167,15 +168,12 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 		return err
 	}
 	err := store.RetryTx(ctx, w.deps.DB, func(tx pgx.Tx) error {
-		var held bool
-		err := tx.QueryRow(ctx, `SELECT true FROM lease WHERE name = $1 AND term = $2
-			AND NOT EXISTS (SELECT FROM signing_records WHERE stopped AND node_id = $3) FOR SHARE OF lease`,
-			w.lease, int64(w.term), w.id[:]).Scan(&held)
-		if errors.Is(err, pgx.ErrNoRows) {
-			return errLost
-		}
+		held, err := lockHolders(ctx, tx, w)
 		if err != nil {
 			return err
+		}
+		if !held[0] {
+			return errLost
 		}
 		return f(tx)
 	})
@@ -186,24 +184,20 @@ func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) err
 	return w.step("after " + place)
 }
 
+// lockHolders reports for each worker whether it may write, and locks the leases of those that may.
+func lockHolders(ctx context.Context, tx pgx.Tx, workers ...*worker) ([]bool, error) {
+	rows, _ := tx.Query(ctx, statement("lock_holders"),
+		store.Column(workers, func(w **worker) []byte { return (*w).id[:] }),
+		store.Column(workers, func(w **worker) string { return (*w).lease }),
+		store.Column(workers, func(w **worker) int64 { return int64((*w).term) }))
+	held := make([]bool, len(workers))
+	var at int64
+	_, err := pgx.ForEachRow(rows, []any{&at}, func() error { held[at-1] = true; return nil })
+	return held, err
+}
+
 // storeBackoff is for results that could not be stored.
 func storeBackoff() actor.Backoff { return actor.Backoff{Initial: time.Second, Max: time.Minute} }
-
-// retryTx retries tx until the database is available, for results that cannot be requested again
-// once a PoET round has begun.
-func (w *worker) retryTx(ctx context.Context, place string, f func(pgx.Tx) error) error {
-	for failures := 1; ; failures++ {
-		err := w.tx(ctx, place, f)
-		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) ||
-			strings.HasPrefix(store.Code(err), "23") || ctx.Err() != nil {
-			return err
-		}
-		w.log.Warn("storing result failed; retrying", "what", place, "err", err)
-		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
-			return err
-		}
-	}
-}
 
 // reset deletes the challenge and the progress for it.
 func (w *worker) reset(ctx context.Context) error {

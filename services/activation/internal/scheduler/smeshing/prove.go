@@ -60,15 +60,7 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 // replaced since the initial proof.
 func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, info *PostInfo) error {
 	if c.Initial == nil {
-		commitment, err := w.commitment(ctx)
-		switch {
-		case errors.Is(err, pgx.ErrNoRows): // not in a checkpoint
-			return nil
-		case err == nil && commitment != info.Commitment:
-			err = fmt.Errorf("%w: the data is bound to ATX %v, expected %v as in the identity's ATXs",
-				errProof, info.Commitment, commitment)
-		}
-		return err
+		return w.checkCommitment(ctx, info.Commitment)
 	}
 	if initial != nil && info.Commitment == initial.Commitment && info.Units == initial.Units {
 		return nil // it was verified with these

@@ -2,92 +2,179 @@ package smeshing
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"sync"
 
-	"github.com/jackc/pgx/v5"
-
-	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 )
 
-// register registers with PoETs concurrently, until their rounds begin (spec 04 §5.8). It returns
-// the successful registrations.
-func (w *worker) register(ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step) ([]registration, error) {
-	var signature wire.EdSignature
-	err := w.inTime(ctx, "signature", func(ctx context.Context) (err error) {
+// outcome is what a child of a worker reports about its PoET: the first failure, and the end.
+type outcome[T any] struct {
+	poet  string
+	value T
+	err   error
+	final bool
+}
+
+// register registers with each PoET until it accepts or its round begins (spec 04 §5.8). One that accepts is no
+// reason to stop with the others, because it may never publish a proof. It returns all registrations.
+func (w *worker) register(
+	ctx context.Context, c *challenge, hash wire.Hash32, step *atx.Step, rows *rows,
+) ([]registration, error) {
+	registered := rows.registrations
+	if len(registered) > 0 {
+		w.waitForRound(ctx, c)
+	} else {
 		w.setStep(ctx, read.StepRegister, c.Publish, step.Abort)
-		signature, err = w.sign(ctx, signing.SignPoet{Challenge: hash})
-		return err
-	})
-	if err != nil {
-		return nil, err
 	}
 	request := &poets.Registration{
-		Node: w.id, Challenge: hash, Prefix: w.prefix[:], Signature: signature,
-		Deadline: step.Deadline, CertifyRequest: w.certifyRequest,
+		Node: w.id, Publish: c.Publish, Challenge: hash, Prefix: w.prefix[:], Deadline: step.Deadline,
+		CertifyRequest: w.certifyRequest(rows.initial),
+	}
+	if err := w.inTime(ctx, "signature", func(ctx context.Context) (err error) {
+		request.Signature, err = w.sign(ctx, signing.SignPoet{Challenge: hash})
+		return err
+	}); err != nil {
+		return nil, err
 	}
 	group, ctx := actor.NewGroup(ctx)
-	trying, cancel := w.deps.Clock.WithDeadline(ctx, step.Abort)
-	defer cancel()
-	var mu sync.Mutex
-	var done []registration
-	var failed error
+	defer group.Stop()
+	outcomes := make(chan outcome[registration], 2*len(step.Register))
 	for _, name := range step.Register {
+		group.Go(func() error { return w.registerAt(ctx, w.deps.PoETs.Server(name), request, outcomes) })
+	}
+	return w.collectRegistrations(ctx, c, registered, len(step.Register), outcomes)
+}
+
+// collectRegistrations waits for the outcomes of some PoETs, and updates the identity's step meanwhile.
+func (w *worker) collectRegistrations(
+	ctx context.Context, c *challenge, registered []registration, count int, outcomes <-chan outcome[registration],
+) ([]registration, error) {
+	var failed []error
+	for open := count; open > 0; {
+		var o outcome[registration]
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case o = <-outcomes:
+		}
+		if !o.final {
+			failed = append(failed, fmt.Errorf("%s: %w", o.poet, o.err))
+			if len(failed) == count && len(registered) == 0 {
+				w.setMessage(ctx, fmt.Errorf("no PoET has accepted the registration: %w", errors.Join(failed...)))
+			}
+			continue
+		}
+		if open--; o.err != nil {
+			continue
+		}
+		if registered = append(registered, o.value); len(registered) == 1 {
+			w.waitForRound(ctx, c)
+		}
+	}
+	return registered, nil
+}
+
+// registerAt tries one PoET until its round begins. It returns the errors that end the worker.
+func (w *worker) registerAt(
+	ctx context.Context, server *poets.Server, request *poets.Registration, outcomes chan<- outcome[registration],
+) error {
+	attempt, closes := server.Attempt(request), w.calendar.RoundStart(request.Publish)
+	o := outcome[registration]{poet: server.Name(), err: atx.ErrChallengeExpired}
+	for tries, timeouts := 1, 0; w.now().Before(closes); tries++ {
+		now := w.now()
+		try, cancel := w.deps.Clock.WithDeadline(ctx, tryEnds(now, closes, timeouts))
+		got, err := attempt.Try(try)
+		timedOut := err != nil && try.Err() != nil
+		cancel()
+		if o.err = err; err == nil {
+			o.value = registration{
+				Poet: o.poet, Key: got.Key, Round: got.Round, Challenge: request.Challenge, End: got.End,
+			}
+			o.err = w.storeRegistration(ctx, request.Publish, o.value)
+		}
+		if errors.Is(o.err, errLost) || errors.Is(o.err, errCrash) || ctx.Err() != nil {
+			return o.err
+		}
+		w.report(server, opRegister, request.Publish, o.err)
+		if o.err == nil {
+			break
+		}
+		if tries == 1 {
+			outcomes <- o
+		}
+		if timedOut {
+			timeouts++
+		} else if err := w.deps.Clock.Sleep(ctx, earliest(w.retryAt(w.poetPause(tries)), closes)); err != nil {
+			return err
+		}
+	}
+	o.final = true
+	outcomes <- o
+	return nil
+}
+
+// report makes the outcome of a request to a PoET visible to operators.
+func (w *worker) report(server *poets.Server, operation string, publish wire.EpochID, err error) {
+	w.metrics.countRequest(operation, err)
+	server.Report(w.id, publish, err)
+}
+
+// storeRegistration retries until the database is available, because a registration cannot be
+// requested again once its round has begun.
+func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
+	for failures := 1; ; failures++ {
+		err := w.saveRegistration(ctx, publish, r)
+		if err == nil || errors.Is(err, errLost) || errors.Is(err, errCrash) || store.Permanent(err) ||
+			ctx.Err() != nil {
+			return err
+		}
+		w.log.Warn("storing registration failed; retrying", "poet", r.Poet, "err", err)
+		if err := w.deps.Clock.Sleep(ctx, w.retryAt(storeBackoff().Pause(failures))); err != nil {
+			return err
+		}
+	}
+}
+
+// certify gets certificates from the certifiers of all PoETs, in the group. A registration without one
+// requests it again, or uses a proof of work.
+func (w *worker) certify(ctx context.Context, group *actor.Group) {
+	request := w.certifyRequest(nil)
+	for _, server := range w.deps.PoETs.All() {
 		group.Spawn(func() {
-			r, err := w.registerAt(ctx, trying, name, c, request)
-			mu.Lock()
-			defer mu.Unlock()
-			switch {
-			case err == nil:
-				done = append(done, r)
-			case r.Poet != "": // accepted there, but not stored here
-				failed = err
-			default:
-				w.log.Warn("PoET registration failed", "poet", name, "err", err)
+			if err := server.Certify(ctx, w.id, request); err != nil && ctx.Err() == nil {
+				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", fmt.Sprintf("%.500s", err))
 			}
 		})
 	}
-	group.Join()
-	return done, failed
 }
 
-func (w *worker) registerAt(
-	ctx, trying context.Context, name string, c *challenge, request *poets.Registration,
-) (registration, error) {
-	var got poets.Registered
-	err := w.inTime(trying, "registration", func(ctx context.Context) (err error) {
-		got, err = w.deps.PoETs.Server(name).Register(ctx, request)
-		return err
-	})
-	w.metrics.countRequest(opRegister, err)
-	if err != nil {
-		return registration{}, err
-	}
-	r := registration{Poet: name, Round: got.Round, Challenge: request.Challenge, End: got.End}
-	return r, w.retryTx(ctx, "registration", func(tx pgx.Tx) error {
-		if err := w.insertRegistration(ctx, tx, &r); err != nil {
-			return err
-		}
-		return w.emitTx(ctx, tx, fmt.Sprintf("%d/%s", c.Publish, name), &events.PoetRegistered{
-			Node: w.id, URL: name, Round: r.Round,
+// certifyRequest returns a function for the proof that certifiers get. It reads the proof once, unless it is known.
+func (w *worker) certifyRequest(known *initialPost) poets.CertifyRequest {
+	var cached shared.Value[*initialPost]
+	return func(ctx context.Context) (*rest.CertifyRequest, error) {
+		p, err := cached.Get(ctx, w.now, shared.Forever, func(ctx context.Context) (*initialPost, error) {
+			if known != nil {
+				return known, nil
+			}
+			return w.postToCertify(ctx)
 		})
-	})
-}
-
-func (w *worker) insertRegistration(ctx context.Context, tx pgx.Tx, r *registration) error {
-	_, err := tx.Exec(ctx,
-		`INSERT INTO registrations (node_id, poet, challenge, round, round_end) VALUES ($1, $2, $3, $4, $5)
-		ON CONFLICT (node_id, poet) DO UPDATE SET challenge = excluded.challenge, round = excluded.round,
-		round_end = excluded.round_end`,
-		w.id[:], r.Poet, r.Challenge[:], r.Round, r.End.UnixNano())
-	return err
+		if err != nil {
+			return nil, err
+		}
+		return &rest.CertifyRequest{
+			Post: p.Post, NodeID: w.id, CommitmentATX: p.Commitment, Challenge: p.Challenge[:], NumUnits: p.Units,
+		}, nil
+	}
 }
 
 // sign requests a signature from the guard. A refusal of the slot is permanent.
@@ -106,93 +193,4 @@ func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature,
 	default:
 		return wire.EdSignature{}, fmt.Errorf("%w: %v: %s", errPermanent, r.Slot(), v.Reason)
 	}
-}
-
-// fetch waits for the rounds to end and chooses the best available proof (spec 04 §5.9).
-func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, registered []registration) error {
-	ends := w.calendar.RoundEnds(c.Publish)
-	w.setStep(ctx, read.StepWaitPoet, c.Publish, ends)
-	w.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
-		Node: w.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(w.now())), Until: ends,
-	})
-	group, waiting := actor.NewGroup(ctx)
-	var mu sync.Mutex
-	var list []atx.FetchedProof
-	rounds := make(map[string]*poets.Round)
-	places := make(map[string]registration)
-	for _, r := range registered {
-		server := w.deps.PoETs.Server(r.Poet)
-		if server == nil || r.Challenge != hash {
-			continue
-		}
-		group.Spawn(func() {
-			round, err := w.await(waiting, server, &r, c.Publish)
-			if err != nil {
-				if waiting.Err() == nil {
-					w.log.Warn("PoET proof not available", "poet", r.Poet, "round", r.Round, "err", err)
-				}
-				return
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			list = append(list, atx.FetchedProof{Poet: r.Poet, Leaves: round.Leaves})
-			rounds[r.Poet], places[r.Poet] = round, r
-		})
-	}
-	group.Join()
-	best, err := atx.BestProof(list)
-	if err != nil {
-		return err
-	}
-	return w.choose(ctx, c, hash, places[best.Poet], rounds[best.Poet])
-}
-
-// await returns a round that has ended and contains the challenge.
-func (w *worker) await(
-	ctx context.Context, server *poets.Server, r *registration, publish wire.EpochID,
-) (*poets.Round, error) {
-	end := r.End
-	if end.After(w.calendar.ProofDeadline(publish)) {
-		end = w.calendar.RoundEnds(publish) // the PoET's end is impossible
-	}
-	if err := w.deps.Clock.Sleep(ctx, end.Add(poets.Jitter(w.calendar.ProofJitter()))); err != nil {
-		return nil, err
-	}
-	round, err := server.Proof(ctx, r.Round)
-	w.metrics.countRequest(opProof, err)
-	if err != nil {
-		return nil, err
-	}
-	if _, ok := round.Membership(r.Challenge); !ok {
-		return nil, fmt.Errorf("round %q does not contain the challenge", r.Round)
-	}
-	return round, nil
-}
-
-func (w *worker) choose(
-	ctx context.Context, c *challenge, hash wire.Hash32, at registration, round *poets.Round,
-) error {
-	membership, ok := round.Membership(hash)
-	if !ok {
-		return atx.ErrPoetUnstable
-	}
-	nodes := make([]byte, 0, 32*len(membership.Nodes))
-	for i := range membership.Nodes {
-		nodes = append(nodes, membership.Nodes[i][:]...)
-	}
-	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx,
-			`UPDATE challenges SET poet_ref = $2, poet = $3, member_nodes = $4, member_index = $5 WHERE node_id = $1`,
-			w.id[:], round.Ref[:], at.Poet, nodes, int64(membership.LeafIndex))
-		if err != nil {
-			return err
-		}
-		return w.emitTx(ctx, tx, fmt.Sprint(c.Publish), &events.PoetBestProof{
-			Node: w.id, URL: at.Poet, Round: at.Round, Ticks: round.Leaves / w.cfg.Network.TickSize,
-		})
-	})
-	if err == nil {
-		c.Ref, c.Membership = &round.Ref, membership
-	}
-	return err
 }

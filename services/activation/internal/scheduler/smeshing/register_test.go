@@ -8,11 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
 )
 
 // requireRegistered opens the first window for registrations and waits for a fault in it. Then it
@@ -96,4 +99,46 @@ func TestRegister_OutdatedPowParams(t *testing.T) {
 		}
 	})
 	p.start(t, newDB(t), nil, nil).requireRegistered(t, sent.Load)
+}
+
+// Postgres rejects the rows for one PoET for ever. The status names that PoET, and the other one is used.
+func TestRegister_PermanentErrorOfPostgres(t *testing.T) {
+	url := storetest.URL(t, schema)
+	p := newSite(t, testNetwork(), 2, 300)
+	other := poetstest.Start(t, p.clock, &p.network, 900).URL
+	p.others = []string{other}
+	_, err := storetest.Open(t, url, "").Exec(t.Context(), fmt.Sprintf(
+		"ALTER TABLE activation.registrations ADD CHECK (1 / (poet <> '%s')::int = 1)", other))
+	require.NoError(t, err)
+	w := p.start(t, storetest.Open(t, url, schema.Name), nil, nil)
+	registry := prometheus.NewPedanticRegistry()
+	require.NoError(t, w.metrics.register(registry))
+	w.requireRegistered(t, func() bool {
+		return gathered(t, registry)["smeshery_activation_poet_failing_identities "+other+" request failed"] == 2
+	})
+	w.drive(t, func() bool { return w.published(t) == 2 })
+	require.Equal(t, 2, w.count(t, "atxs WHERE publish_epoch = 1"))
+}
+
+// One PoET accepts at once. The requests to the other one hang, and are repeated soon although the window is long.
+func TestRegister_ContinuesAfterAnotherPoetAccepted(t *testing.T) {
+	n := testNetwork()
+	n.LayerDuration, n.Poet.PhaseShift, n.Poet.GracePeriod = time.Hour, 2*time.Hour, time.Hour
+	p := newSite(t, n, 3, 300, 700)
+	var available, asked atomic.Bool
+	p.intercept = func(r *http.Request) error {
+		if "http://"+r.URL.Host == p.poets[1].URL && r.URL.Path == atSubmit && !available.Load() {
+			asked.Store(true)
+			<-r.Context().Done()
+		}
+		return r.Context().Err()
+	}
+	w := p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+	p.clock.Set(w.calendar.WindowOpens(1))
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_poet'")
+	await(t, "a request hangs", asked.Load)
+	available.Store(true)
+	p.clock.Set(p.clock.Now().Add(poets.MaxTry))
+	w.awaitRows(t, "registrations WHERE poet = '"+p.poets[1].URL+"'")
 }

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
@@ -30,6 +32,14 @@ type Smesher struct {
 	prefix   [20]byte
 	signing  *shared.Batcher[guard.Item, guard.SignResult]
 	storing  *shared.Batcher[intake.Item, atx.Outcome]
+	stepping *shared.Batcher[stepRow, struct{}]
+	emitting *shared.Batcher[contract.Outgoing, struct{}]
+	// registering has a batcher for each PoET.
+	registering map[string]*shared.Batcher[registrationRow, bool]
+	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
+	turns, files *semaphore.Weighted
+	// otherSize has the identities whose data lacks the size that the settings request.
+	otherSize sync.Map
 
 	coinbase atomic.Pointer[wire.Address]
 	options  atomic.Pointer[contract.DataOptions]
@@ -72,10 +82,17 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s := &Smesher{
 		cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network), prefix: cfg.Network.Genesis.ID(),
 		workers: make(map[wire.NodeID]*handle), updates: make(chan struct{}, 1),
+		turns: semaphore.NewWeighted(32), files: semaphore.NewWeighted(64),
 		step: func(string) error { return nil },
 	}
 	s.signing = shared.NewBatcher(1<<12, deps.Sign)
 	s.storing = shared.NewBatcher(1<<9, s.handle)
+	s.stepping = shared.NewBatcher(1<<10, s.saveSteps)
+	s.emitting = shared.NewBatcher(1<<10, s.saveEvents)
+	s.registering = make(map[string]*shared.Batcher[registrationRow, bool])
+	for _, name := range deps.PoETs.Names() {
+		s.registering[name] = shared.NewBatcher(1<<10, s.saveRegistrations)
+	}
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
@@ -139,8 +156,8 @@ func (s *Smesher) Stop() []wire.NodeID {
 	return ids
 }
 
-// reconcileInterval is how often Run compares workers with leases.
-const reconcileInterval = 100 * time.Millisecond
+// Run compares workers with leases every reconcileInterval, or less often if they are thousands: each costs time.
+const reconcileInterval, reconcileIntervalEach = 100 * time.Millisecond, 100 * time.Microsecond
 
 // Run runs workers until ctx ends, and returns when all have stopped. It is called once.
 func (s *Smesher) Run(ctx context.Context) error {
@@ -148,7 +165,7 @@ func (s *Smesher) Run(ctx context.Context) error {
 	defer tick.Stop()
 	defer s.endAll()
 	for {
-		s.reconcile(ctx)
+		tick.Reset(max(reconcileInterval, time.Duration(s.reconcile(ctx))*reconcileIntervalEach))
 		select {
 		case <-ctx.Done():
 			return nil
@@ -158,8 +175,8 @@ func (s *Smesher) Run(ctx context.Context) error {
 	}
 }
 
-// reconcile starts and stops workers according to leases.
-func (s *Smesher) reconcile(ctx context.Context) {
+// reconcile starts and stops workers according to leases, and returns how many are held.
+func (s *Smesher) reconcile(ctx context.Context) int {
 	held := s.deps.Held()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -198,6 +215,7 @@ func (s *Smesher) reconcile(ctx context.Context) {
 			})
 		})
 	}
+	return len(held)
 }
 
 // End stops the workers of identities whose leases are about to be released, and waits for them.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -36,6 +37,8 @@ type worker struct {
 	hasUnits bool
 	// lastStep is the step that was stored last.
 	lastStep read.Step
+	// written is the identity's row of steps, if it is known.
+	written  stepRow
 	position *atomic.Pointer[position]
 }
 
@@ -48,6 +51,7 @@ func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[
 
 // run publishes ATXs until ctx ends or the lease is lost.
 func (w *worker) run(ctx context.Context) {
+	defer w.otherSize.Delete(w.id)
 	next := w.prepare
 	for ctx.Err() == nil {
 		err := next(ctx)
@@ -121,11 +125,10 @@ func (w *worker) nextLayer() time.Time {
 // pollInterval is how often conditions are checked for which there is no notification.
 const pollInterval = 2 * time.Second
 
+// waitSynced must precede each conclusion that the identity or the network has no ATX.
 func (w *worker) waitSynced(ctx context.Context) error {
 	for !w.deps.Synced() {
-		if w.lastStep != read.StepWaitSync { // thousands of identities may wait for days
-			w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
-		}
+		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
 		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
 			return err
 		}
@@ -136,6 +139,9 @@ func (w *worker) waitSynced(ctx context.Context) error {
 // attempt continues from the stored rows to a published ATX (spec 04 §5.5).
 func (w *worker) attempt(ctx context.Context) error {
 	if err := w.waitSynced(ctx); err != nil {
+		return err
+	}
+	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
 		return err
 	}
 	rows, err := w.progress(ctx)
@@ -149,7 +155,7 @@ func (w *worker) attempt(ctx context.Context) error {
 	if c == nil {
 		c, err = w.challenge(ctx)
 	} else {
-		err = w.inTime(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
+		err = w.inTurn(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
 	}
 	if err != nil {
 		return err
@@ -168,27 +174,21 @@ func (w *worker) attempt(ctx context.Context) error {
 func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
 	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
-	registered := rows.registrations
 	for rows.nipost == nil {
-		if err := w.backUpChallenge(c, registered); err != nil {
+		if err := w.backUpChallenge(c, rows.registrations); err != nil {
 			return err
 		}
-		progress.Registered = progress.Registered[:0]
-		for i := range registered {
-			progress.Registered = append(progress.Registered, registered[i].Poet)
-		}
+		progress.Registered = w.registeredAt(c, rows.registrations)
 		step, err := w.calendar.NextStep(c.Publish, w.now(), w.deps.PoETs.Names(), progress)
 		if err != nil {
 			return err
 		}
 		switch {
 		case len(step.Register) > 0:
-			var more []registration
-			if more, err = w.register(ctx, c, hash, &step); err == nil {
-				registered, progress.Tried = append(registered, more...), true
-			}
+			rows.registrations, err = w.register(ctx, c, hash, &step, rows)
+			progress.Tried = true
 		case len(step.Fetch) > 0:
-			if err = w.fetch(ctx, c, hash, registered); err == nil {
+			if err = w.fetch(ctx, c, hash, rows.registrations); err == nil {
 				progress.ProofChosen = true
 			}
 		default:
@@ -199,4 +199,13 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 		}
 	}
 	return w.publish(ctx, c, rows.nipost)
+}
+
+// registeredAt returns the addresses at which the identity need not register. Once the round has begun, a PoET that
+// accepted the challenge may be at any address.
+func (w *worker) registeredAt(c *challenge, registered []registration) []string {
+	if len(registered) > 0 && !w.now().Before(w.calendar.RoundStart(c.Publish)) {
+		return w.deps.PoETs.Names()
+	}
+	return store.Column(registered, func(r *registration) string { return r.Poet })
 }

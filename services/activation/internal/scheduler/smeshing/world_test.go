@@ -6,12 +6,15 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
@@ -62,6 +65,15 @@ type site struct {
 	homes map[*store.DB]string
 	// intercept, if set, sees each request to a PoET or certifier first, in the goroutine that sends it.
 	intercept func(*http.Request) error
+	// others are the addresses of more PoETs, which need not accept registrations.
+	others []string
+	// verifier replaces the verification of PoST proofs, if set.
+	verifier intake.PostVerifier
+	// behind is set while the node is not synced.
+	behind atomic.Bool
+	// slots are the registrations that a PoET gets at a time.
+	slots      int
+	retryDelay time.Duration
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -71,11 +83,13 @@ func (p *site) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
-	return http.DefaultTransport.RoundTrip(r)
+	return transport.RoundTrip(r)
 }
 
+var transport = &http.Transport{MaxIdleConnsPerHost: 64}
+
 func newSite(t testing.TB, n network.Params, identities int, leaves ...uint64) *site {
-	p := &site{network: n, clock: clocktest.At(n.Genesis.Time), disk: newDisk(t, postParams(&n))}
+	p := &site{network: n, clock: clocktest.At(n.Genesis.Time), disk: newDisk(t, postParams(&n)), slots: 64}
 	p.homes = make(map[*store.DB]string)
 	for _, l := range leaves {
 		p.poets = append(p.poets, poetstest.Start(t, p.clock, &n, l))
@@ -140,21 +154,29 @@ func (p *site) startWith(
 	require.NoError(t, err)
 	verifier, err := post.NewVerifier(postParams(&p.network), noPow{}, 2)
 	require.NoError(t, err)
-	verify := intake.CPU{
+	var verify intake.PostVerifier = intake.CPU{
 		Verifier: verifier, Pool: verifying.New(verifier, verifying.Config{Workers: 2}), Seed: []byte("seed"),
+	}
+	if p.verifier != nil {
+		verify = p.verifier
 	}
 	in := intake.New(db, intake.Config{
 		Rules:        &atx.Rules{Params: atx.ParamsOf(&p.network), Verifier: signing.NewVerifier(prefix[:])},
 		PostVerifier: verify, IsLocal: g.HasKey, Metrics: metrics,
 	})
 	w := &process{site: p, db: db, leases: leases, guard: g}
-	servers, err := poets.New(p.addresses(), poets.Config{
-		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: 5 * time.Second,
+	log := slog.New(slog.DiscardHandler)
+	if os.Getenv("SMESHING_LOG") != "" {
+		log = slog.New(slog.NewTextHandler(os.Stderr, nil))
+	}
+	servers, err := poets.New(slices.Concat(p.others, p.addresses()), poets.Config{
+		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: time.Minute,
 		InfoTTL: time.Minute, PowParamsTTL: time.Minute,
-		MaxRetries: 1, RetryDelay: time.Millisecond, Registrations: 16, PowWorkers: 2,
-		HTTP: &http.Client{Transport: p},
+		MaxRetries: 1, RetryDelay: max(p.retryDelay, time.Millisecond),
+		Registrations: p.slots, PowWorkers: 1, Transport: p,
+		Certifier: poetclient.CertifierConfig{MaxRetries: 5, RetryDelay: time.Hour, MaxRetryDelay: time.Hour},
 	}, poets.Deps{
-		Now: p.clock.Now, Certificates: Certificates{DB: db},
+		Now: p.clock.Now, Log: log, Certificates: Certificates{DB: db},
 		Store: func(ctx context.Context, ref wire.PoetProofRef, encoded []byte) error {
 			results, err := in.Poets(ctx, []intake.PoetItem{{Ref: ref, Blob: encoded}})
 			if err == nil {
@@ -172,13 +194,10 @@ func (p *site) startWith(
 	if change != nil {
 		change(&cfg)
 	}
-	log := slog.New(slog.DiscardHandler)
-	if os.Getenv("SMESHING_LOG") != "" {
-		log = slog.New(slog.NewTextHandler(os.Stderr, nil))
-	}
 	w.Smesher, err = New(cfg, Deps{
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
+		Synced: func() bool { return !p.behind.Load() },
 	})
 	require.NoError(t, err)
 	if hook != nil {
@@ -222,6 +241,8 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 			at = now.Add(100 * time.Millisecond)
 		case !waits:
 			return now, false
+		case s.Step == read.StepWaitPoet && len(w.poets) > 1 && w.asksPoets(t, &s, now):
+			return now, false
 		case s.Until.After(now):
 			at = s.Until
 		}
@@ -230,6 +251,26 @@ func (w *process) next(t testing.TB) (time.Time, bool) {
 		}
 	}
 	return next, len(steps) == len(w.keys)
+}
+
+// asksPoets reports whether an identity has requests to PoETs open, for which it would wait only for some time.
+func (w *process) asksPoets(t testing.TB, s *read.IdentityStep, now time.Time) bool {
+	if now.Before(w.calendar.RoundStart(s.Publish)) {
+		return w.count(t, fmt.Sprintf(`registrations WHERE node_id = '\x%x'`, s.Node[:])) < len(w.poets)
+	}
+	return now.After(s.Until.Add(time.Second))
+}
+
+// await waits without moving the clock.
+func await(t testing.TB, what string, done func() bool) {
+	t.Helper()
+	require.Eventually(t, done, time.Minute, 2*time.Millisecond, what)
+}
+
+// awaitRows waits until a query finds a row for each identity.
+func (w *process) awaitRows(t testing.TB, sql string) {
+	t.Helper()
+	await(t, sql, func() bool { return w.count(t, sql) == len(w.keys) })
 }
 
 // storedATX is an ATX of the site's identities.

@@ -94,7 +94,7 @@ func (p *Server) Tamper(f func(*http.Request, *rest.Response)) {
 func (p *Server) Register(r poet.Registration) error {
 	open := p.Rest.Schedule.OpenRound(p.clock.Now())
 	if p.rounds[open] == nil {
-		p.rounds[open] = rest.NewMembers(1000)
+		p.rounds[open] = rest.NewMembers(rest.MaxMembers)
 	}
 	_, err := p.rounds[open].Add(r)
 	return err

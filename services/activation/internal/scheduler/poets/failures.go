@@ -1,0 +1,66 @@
+package poets
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// failures are the identities whose last registration or request for a proof failed at a PoET.
+type failures struct {
+	// publish is the newest epoch that was reported.
+	publish    wire.EpochID
+	identities map[wire.NodeID]struct{}
+	last       error
+}
+
+// Report notes the outcome of an identity's registration or request for a proof. It logs the first
+// failure, because thousands of identities fail in the same way.
+func (s *Server) Report(id wire.NodeID, publish wire.EpochID, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := &s.failures
+	if f.identities == nil || publish > f.publish {
+		*f = failures{publish: publish, identities: make(map[wire.NodeID]struct{})}
+	}
+	if err == nil {
+		delete(f.identities, id)
+		return
+	}
+	if len(f.identities) == 0 {
+		s.deps.Log.Warn("PoET request failed", "poet", s.name, "smesher", id, "err", fmt.Sprintf("%.500s", err))
+	}
+	f.identities[id], f.last = struct{}{}, err
+}
+
+// Failing returns for how many identities the PoET fails, and the last reason.
+func (s *Server) Failing() (identities int, reason string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.failures.identities), reasonOf(s.failures.last)
+}
+
+// reasonOf returns one of a few texts: it becomes a label, so the server must not choose it.
+func reasonOf(err error) string {
+	for _, known := range []error{
+		ErrPhaseShift, ErrDifficulty, ErrNotMember, ErrInvalidProof, rest.ErrTooManyMembers, poetclient.ErrRedirect,
+	} {
+		if errors.Is(err, known) {
+			return known.Error()
+		}
+	}
+	var status *poetclient.StatusError
+	switch {
+	case errors.Is(err, rest.ErrMalformed):
+		return "invalid reply"
+	case errors.As(err, &status):
+		return fmt.Sprintf("HTTP status %d", status.Status)
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return "no reply in time"
+	}
+	return "request failed"
+}

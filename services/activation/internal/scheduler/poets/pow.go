@@ -1,0 +1,83 @@
+package poets
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
+)
+
+const (
+	// maxDifficulty takes a core about as long as mainnet's window for registrations lasts.
+	maxDifficulty = 32
+	// maxPowChallenge is twice the size of the challenges of PoETs.
+	maxPowChallenge = 64
+	// powStep is how many nonces are tried before the core goes to the next PoET.
+	powStep = 1 << 9
+)
+
+// ErrDifficulty means that a proof of work would not be found in time.
+var ErrDifficulty = errors.New("proof of work is too difficult")
+
+func (s *Server) powParams(ctx context.Context) (poet.PowParams, error) {
+	return s.pow.Get(ctx, s.deps.Now, s.cfg.PowParamsTTL, func(ctx context.Context) (poet.PowParams, error) {
+		ctx, cancel := context.WithTimeout(ctx, min(s.cfg.RequestTimeout, MaxTry))
+		defer cancel()
+		params, err := s.client.PowParams(ctx)
+		switch {
+		case err != nil:
+			err = fmt.Errorf("pow params: %w", err)
+		case params.Difficulty > maxDifficulty:
+			err = fmt.Errorf("%w: %d bits, expected at most %d", ErrDifficulty, params.Difficulty, maxDifficulty)
+		case len(params.Challenge) > maxPowChallenge:
+			err = fmt.Errorf("%w: challenge of %d bytes for proofs of work", rest.ErrMalformed, len(params.Challenge))
+		}
+		return params, err
+	})
+}
+
+// solver is a PoET's share of the cores. All PoETs have the same number of searches, which use
+// the cores in turns of one step. So each gets an equal part, whatever its difficulty is.
+type solver struct {
+	searches *semaphore.Weighted
+	// cores are the same for all PoETs.
+	cores *semaphore.Weighted
+}
+
+// powSearch is how far a proof of work has come: nonce is the solution, or the next one to try.
+type powSearch struct {
+	params poet.PowParams
+	nonce  uint64
+	solved bool
+}
+
+// solve resumes a search.
+func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) error {
+	if search.solved {
+		return nil
+	}
+	if s.searches.Acquire(ctx, 1) != nil {
+		return fmt.Errorf("proof of work: %w", context.Cause(ctx))
+	}
+	defer s.searches.Release(1)
+	for !search.solved {
+		if s.cores.Acquire(ctx, 1) != nil {
+			return fmt.Errorf("%w: %d bits: %w", ErrDifficulty, search.params.Difficulty, context.Cause(ctx))
+		}
+		s.step(search, r)
+	}
+	return nil
+}
+
+// step releases its core.
+func (s solver) step(search *powSearch, r *Registration) {
+	defer s.cores.Release(1)
+	nonce, found := poet.SolvePow(search.params, r.Node[:], r.Challenge[:], search.nonce, powStep)
+	if search.nonce += powStep; found {
+		search.nonce, search.solved = nonce, true
+	}
+}

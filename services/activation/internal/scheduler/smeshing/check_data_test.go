@@ -1,0 +1,103 @@
+package smeshing
+
+import (
+	"os"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// newHome starts a node that has not synced, with a key that has published on another node.
+func (p *site) newHome(t *testing.T) (w *process, sync func()) {
+	old := p.startUntil(t, "after publish", 2)
+	p.behind.Store(true)
+	p.disk = newDisk(t, postParams(&p.network))
+	w = p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = '"+string(read.StepWaitSync)+"'")
+	return w, func() {
+		w.sync(t, old)
+		p.behind.Store(false)
+	}
+}
+
+// Before the sync a node cannot know that a key has no ATX, and so no data and no commitment.
+func TestCommitment_IsChosenAfterTheSync(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	w, sync := p.newHome(t)
+	sync()
+	await(t, "it waits for the old data", func() bool {
+		p.clock.Set(p.clock.Now().Add(pollInterval))
+		return w.count(t, "steps WHERE message LIKE '%no disk of this node has it%'") == 1
+	})
+	id := p.keys[0].NodeID()
+	_, err := os.Stat(p.disk.of(id))
+	require.ErrorIs(t, err, os.ErrNotExist)
+	_, err = w.db.Exec(t.Context(), "INSERT INTO post_data (node_id, reinitialize) VALUES ($1, true)", id[:])
+	require.NoError(t, err)
+	w.drive(t, func() bool { return w.count(t, "initializations WHERE complete") == 1 })
+	info, _, err := p.disk.Info(t.Context(), id)
+	require.NoError(t, err)
+	require.Equal(t, p.network.Genesis.GoldenATX(), info.Commitment)
+	require.Zero(t, w.count(t, "initial_posts WHERE challenge = decode(repeat('00', 32), 'hex')"))
+}
+
+// Data that contradicts the identity's ATXs is reported when they are known, and no initial proof is made before.
+func TestCommitment_WrongOneIsReportedAtOnce(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	w, sync := p.newHome(t)
+	w.stop()
+	setup := PostSetup{Node: p.keys[0].NodeID(), Commitment: wire.ATXID{7}}
+	setup.Units = p.network.Post.MinNumUnits
+	_, err := p.disk.Initialize(t.Context(), setup)
+	require.NoError(t, err)
+	_, err = w.db.Exec(t.Context(), "INSERT INTO post_data (node_id, commitment) VALUES ($1, $2)",
+		setup.Node[:], setup.Commitment[:])
+	require.NoError(t, err)
+	w = p.start(t, w.db, nil, nil)
+	w.awaitRows(t, "steps WHERE step = '"+string(read.StepWaitSync)+"'")
+	sync()
+	steps, err := read.Steps(t.Context(), w.db)
+	require.NoError(t, err)
+	require.True(t, steps[0].WrongCommitment)
+	require.Contains(t, steps[0].Message, "commitment 0700")
+	w.drive(t, func() bool { return w.count(t, "outbox WHERE subject = 'events.activation.init_failed'") > 0 })
+	w.stop()
+	require.Empty(t, p.disk.proofs)
+}
+
+// A node that falls behind while it waits for the window builds no challenge at once, but does not lose the epoch.
+func TestChallenge_WaitsForTheSyncInHalfOfTheWindow(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	w := p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+	p.behind.Store(true)
+	p.clock.Set(w.calendar.WindowOpens(1))
+	w.awaitRows(t, "steps WHERE step = '"+string(read.StepWaitSync)+"'")
+	require.Zero(t, w.count(t, "challenges"))
+	p.clock.Set(w.calendar.WindowOpens(1).Add(p.network.Poet.GracePeriod / 2))
+	w.awaitRows(t, "registrations")
+}
+
+// A setting does not change the size of existing data, and the status reports that.
+func TestUnits_RaisedSettingIsReported(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	db := newDB(t)
+	for _, c := range []struct {
+		units    uint32
+		reported float64
+	}{{3, 0}, {4, 1}, {2, 0}} {
+		w := p.start(t, db, func(cfg *Config) { cfg.Units = c.units }, nil)
+		w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+		registry := prometheus.NewPedanticRegistry()
+		require.NoError(t, w.metrics.register(registry))
+		require.InDelta(t, c.reported, gathered(t, registry)["smeshery_activation_post_data_other_size"], 0)
+		info, _, err := p.disk.Info(t.Context(), p.keys[0].NodeID())
+		require.NoError(t, err)
+		require.EqualValues(t, 3, info.Units)
+		w.stop()
+	}
+}

@@ -1,0 +1,167 @@
+package smeshing
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
+)
+
+// errOtherPoet: a server is not one that the identity registered with.
+var errOtherPoet = errors.New("no registration with this address or public key")
+
+// found is the membership of the identity in a round.
+type found struct {
+	poets.Membership
+	round string
+}
+
+// waitForRound reports that the identity is registered.
+func (w *worker) waitForRound(ctx context.Context, c *challenge) {
+	ends, before := w.calendar.RoundEnds(c.Publish), w.lastStep
+	if w.setStep(ctx, read.StepWaitPoet, c.Publish, ends); before != read.StepWaitPoet {
+		w.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
+			Node: w.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(w.now())), Until: ends,
+		})
+	}
+}
+
+// fetch waits for the rounds to end, and stores the best proof that arrives in time (spec 04 §5.9).
+func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, registered []registration) error {
+	began := w.now()
+	w.waitForRound(ctx, c)
+	registered = slices.DeleteFunc(slices.Clone(registered), func(r registration) bool { return r.Challenge != hash })
+	begins := w.calendar.RoundEnds(c.Publish)
+	for i := range registered {
+		begins = earliest(begins, w.calendar.ProofDue(c.Publish, registered[i].End))
+	}
+	if err := w.deps.Clock.Sleep(ctx, begins); err != nil {
+		return err
+	}
+	group, asking := actor.NewGroup(ctx)
+	defer group.Stop()
+	servers := w.deps.PoETs.All()
+	all := newProofs(w, len(servers))
+	moved := slices.ContainsFunc(registered, w.isMoved)
+	for _, server := range servers {
+		own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() })
+		due := w.calendar.RoundEnds(c.Publish)
+		if own >= 0 {
+			due = w.calendar.ProofDue(c.Publish, registered[own].End)
+		}
+		all.expect(server, own >= 0 || moved)
+		group.Spawn(func() { w.fetchFrom(asking, server, c.Publish, due, registered, all.outcomes) })
+	}
+	best, err := all.best(asking, c, began)
+	if err != nil {
+		return err
+	}
+	group.Stop()
+	return w.choose(ctx, c, best.poet, &best.value)
+}
+
+// isMoved reports whether the address of a registration is not configured any more.
+func (w *worker) isMoved(r registration) bool { return w.deps.PoETs.Server(r.Poet) == nil }
+
+// fetchFrom asks one server until it has a final reply or ctx ends.
+func (w *worker) fetchFrom(
+	ctx context.Context, server *poets.Server, publish wire.EpochID, due time.Time, registered []registration,
+	outcomes chan<- outcome[found],
+) {
+	due = due.Add(poets.Jitter(w.calendar.ProofJitter()))
+	for tries := 1; w.deps.Clock.Sleep(ctx, due) == nil; tries++ {
+		o := outcome[found]{poet: server.Name()}
+		if o.value, o.err = w.find(ctx, server, publish, registered); ctx.Err() != nil {
+			return
+		}
+		o.final = o.err == nil || errors.Is(o.err, poets.ErrNotMember) || errors.Is(o.err, errOtherPoet)
+		if o.final || tries == 1 {
+			outcomes <- o
+		}
+		if o.final {
+			return
+		}
+		due = w.now().Add(w.poetPause(tries))
+	}
+}
+
+// find looks for the challenge in the round that was named at the server's address. It also tries the rounds of other
+// addresses with the server's public key, because PoETs move. Any server can claim any key, so a key only selects
+// what is requested: the evidence is a valid proof that contains the challenge.
+func (w *worker) find(
+	ctx context.Context, server *poets.Server, publish wire.EpochID, registered []registration,
+) (found, error) {
+	var errs []error
+	own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() })
+	if own >= 0 {
+		f, err := findIn(ctx, server, publish, &registered[own])
+		if err == nil || len(registered) == 1 {
+			return f, err
+		}
+		errs = append(errs, err)
+	}
+	info, failed := server.Info(ctx)
+	others := make([]error, len(registered))
+	var calls []func(context.Context) (found, error)
+	for i, r := range registered {
+		unknown := failed != nil || info.ServicePubkey == nil || r.Key == nil
+		if i != own && (unknown && w.isMoved(r) || !unknown && bytes.Equal(r.Key, info.ServicePubkey)) {
+			calls = append(calls, func(ctx context.Context) (f found, _ error) {
+				f, others[i] = findIn(ctx, server, publish, &r)
+				return f, others[i]
+			})
+		}
+	}
+	if len(calls) == 0 {
+		return found{}, cmp.Or(errors.Join(errs...), failed, errOtherPoet)
+	}
+	// Side by side: a liar with this key may have named a round that never ends.
+	f, err := shared.First(ctx, calls...)
+	if err == nil {
+		return f, nil
+	}
+	// One round that may still arrive is a reason to ask again.
+	for _, open := range append(errs, others...) {
+		if open != nil && !errors.Is(open, poets.ErrNotMember) {
+			return f, open
+		}
+	}
+	return f, err
+}
+
+func findIn(ctx context.Context, server *poets.Server, publish wire.EpochID, r *registration) (found, error) {
+	m, err := server.Find(ctx, publish, r.Round, r.Challenge)
+	return found{m, r.Round}, err
+}
+
+func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found) error {
+	nodes := make([]byte, 0, 32*len(f.Proof.Nodes))
+	for i := range f.Proof.Nodes {
+		nodes = append(nodes, f.Proof.Nodes[i][:]...)
+	}
+	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, statement("choose_proof"), w.id[:], f.Ref[:], poet, nodes, int64(f.Proof.LeafIndex))
+		if err != nil {
+			return err
+		}
+		return w.emitTx(ctx, tx, fmt.Sprint(c.Publish), &events.PoetBestProof{
+			Node: w.id, URL: poet, Round: f.round, Ticks: f.Leaves / w.cfg.Network.TickSize,
+		})
+	})
+	if err == nil {
+		c.Ref, c.Membership = new(f.Ref), f.Proof
+	}
+	return err
+}

@@ -1,0 +1,107 @@
+package smeshing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+)
+
+// proofs collects what the PoETs return for one identity, and decides when to stop waiting (ADR 0039).
+type proofs struct {
+	w        *worker
+	outcomes chan outcome[found]
+	// open counts the servers without a final outcome.
+	open int
+	// awaited are those of them that owe a proof; silent are those of these that have not failed yet.
+	awaited, silent map[string]bool
+
+	fetched []atx.FetchedProof
+	byPoet  map[string]outcome[found]
+	errs    []error
+}
+
+func newProofs(w *worker, servers int) *proofs {
+	return &proofs{
+		w: w, outcomes: make(chan outcome[found], 2*servers),
+		awaited: make(map[string]bool), silent: make(map[string]bool), byPoet: make(map[string]outcome[found]),
+	}
+}
+
+func (p *proofs) expect(server *poets.Server, awaited bool) {
+	if p.open++; awaited {
+		p.awaited[server.Name()], p.silent[server.Name()] = true, true
+	}
+}
+
+// best waits for the first proof as long as it is of use, for a better one only briefly, and longer if the best
+// one would lose most of the identity's weight.
+func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outcome[found], error) {
+	w, last := p.w, p.w.calendar.ProofDeadline(c.Publish)
+	usual, longest := w.calendar.ProofPatience(c.Publish, began)
+	p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 || len(p.silent) == 0 })
+	if len(p.fetched) == 0 && p.open > 0 && ctx.Err() == nil {
+		w.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))
+		p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 })
+	}
+	p.collect(ctx, c, usual, func() bool { return len(p.silent) == 0 })
+	if len(p.awaited) > 0 && len(p.fetched) > 0 {
+		var ticks int64
+		if err := w.deps.DB.QueryRow(ctx, statement("ticks"), c.Positioning[:]).Scan(&ticks); err != nil {
+			return outcome[found]{}, fmt.Errorf("read ticks of positioning ATX: %w", err)
+		}
+		p.collect(ctx, c, longest, func() bool {
+			best, _ := atx.BestProof(p.fetched)
+			return len(p.awaited) == 0 || !atx.ShortProof(best.Leaves/w.cfg.Network.TickSize, uint64(ticks))
+		})
+	}
+	if ctx.Err() != nil {
+		return outcome[found]{}, context.Cause(ctx)
+	}
+	for name := range p.silent {
+		w.report(w.deps.PoETs.Server(name), opProof, c.Publish, fmt.Errorf("proof: %w", context.DeadlineExceeded))
+	}
+	best, err := atx.BestProof(p.fetched)
+	if err != nil {
+		return outcome[found]{}, fmt.Errorf("%w: %w", err, errors.Join(p.errs...))
+	}
+	return p.byPoet[best.Poet], nil
+}
+
+// collect receives outcomes until there are enough, or no more can come, or the time has come.
+func (p *proofs) collect(ctx context.Context, c *challenge, until time.Time, enough func() bool) {
+	if enough() {
+		return
+	}
+	ctx, cancel := p.w.deps.Clock.WithDeadline(ctx, until)
+	defer cancel()
+	for p.open > 0 && !enough() {
+		select {
+		case o := <-p.outcomes:
+			p.add(c, o)
+		case <-ctx.Done():
+			if len(p.outcomes) == 0 {
+				return
+			}
+		}
+	}
+}
+
+func (p *proofs) add(c *challenge, o outcome[found]) {
+	if o.err == nil || p.awaited[o.poet] && !errors.Is(o.err, errOtherPoet) {
+		p.w.report(p.w.deps.PoETs.Server(o.poet), opProof, c.Publish, o.err)
+	}
+	delete(p.silent, o.poet)
+	if o.final {
+		p.open--
+		delete(p.awaited, o.poet)
+	}
+	if o.err != nil {
+		p.errs = append(p.errs, fmt.Errorf("%s: %w", o.poet, o.err))
+		return
+	}
+	p.fetched, p.byPoet[o.poet] = append(p.fetched, atx.FetchedProof{Poet: o.poet, Leaves: o.value.Leaves}), o
+}

@@ -1,0 +1,76 @@
+package smeshing
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// registrationRow is a registration of a worker's identity, with its event.
+type registrationRow struct {
+	registration
+	w     *worker
+	event contract.Outgoing
+}
+
+// saveRegistration does what tx does, together with other identities that the PoET has accepted.
+func (w *worker) saveRegistration(ctx context.Context, publish wire.EpochID, r registration) error {
+	if err := w.step("before registration"); err != nil {
+		return err
+	}
+	event, err := w.event(fmt.Sprintf("%d/%s", publish, r.Poet), &events.PoetRegistered{
+		Node: w.id, URL: r.Poet, Round: r.Round,
+	})
+	if err != nil {
+		return err
+	}
+	held, err := w.registering[r.Poet].Do(ctx, registrationRow{r, w, event})
+	if err != nil {
+		return fmt.Errorf("store registration: %w", err)
+	}
+	if !held {
+		return errLost
+	}
+	return w.step("after registration")
+}
+
+// saveRegistrations reports for each row whether its identity is still held; only those rows are stored.
+func (s *Smesher) saveRegistrations(ctx context.Context, rows []registrationRow) (held []bool, err error) {
+	defer s.deps.NotifyOutbox()
+	err = store.RetryTx(ctx, s.deps.DB, func(tx pgx.Tx) error {
+		workers := store.Column(rows, func(r *registrationRow) *worker { return r.w })
+		if held, err = lockHolders(ctx, tx, workers...); err != nil {
+			return err
+		}
+		var accepted []registrationRow
+		for i := range rows {
+			if held[i] {
+				accepted = append(accepted, rows[i])
+			}
+		}
+		if err := insertRegistrations(ctx, tx, accepted...); err != nil {
+			return err
+		}
+		return outbox.AddTx(ctx, tx,
+			store.Column(accepted, func(r *registrationRow) contract.Outgoing { return r.event })...)
+	})
+	return held, err
+}
+
+func insertRegistrations(ctx context.Context, tx pgx.Tx, rows ...registrationRow) error {
+	_, err := tx.Exec(ctx, statement("save_registrations"),
+		store.Column(rows, func(r *registrationRow) []byte { return r.w.id[:] }),
+		store.Column(rows, func(r *registrationRow) string { return r.Poet }),
+		store.Column(rows, func(r *registrationRow) []byte { return r.Key }),
+		store.Column(rows, func(r *registrationRow) []byte { return r.Challenge[:] }),
+		store.Column(rows, func(r *registrationRow) string { return r.Round }),
+		store.Column(rows, func(r *registrationRow) int64 { return r.End.UnixNano() }))
+	return err
+}

@@ -1,0 +1,14 @@
+-- name: save_steps
+INSERT INTO steps AS s (node_id, name, step, publish_epoch, until, message, remote)
+SELECT n.node_id, n.name, n.step, n.publish_epoch, n.until, n.message, n.remote
+FROM unnest($1::bytea[], $2::text[], $3::text[], $4::bigint[], $5::bigint[], $6::text[], $7::boolean[], $8::text[], $9::bigint[])
+	AS n (node_id, name, step, publish_epoch, until, message, remote, lease, term)
+JOIN lease AS l ON l.name = n.lease AND l.term = n.term
+ON CONFLICT (node_id) DO UPDATE SET name = excluded.name, step = excluded.step, publish_epoch = excluded.publish_epoch,
+	until = excluded.until, message = excluded.message, remote = excluded.remote,
+	since = CASE WHEN s.step = excluded.step AND s.publish_epoch = excluded.publish_epoch THEN s.since ELSE clock_timestamp() END
+
+-- name: save_message
+INSERT INTO steps AS s (node_id, name, step, message) SELECT $1, $2, $3, $4 FROM lease WHERE name = $5 AND term = $6
+ON CONFLICT (node_id) DO UPDATE SET message = excluded.message,
+	step = CASE s.step WHEN 'stopped' THEN excluded.step ELSE s.step END
