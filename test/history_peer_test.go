@@ -5,10 +5,10 @@ import (
 	"io"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -16,19 +16,18 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
+	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
-// serve serves the history as a peer until stop is called, and returns the peer's address.
-func (h *history) serve() (address string, stop func()) {
+// serve serves the history through a peer until stop is called, and returns the peer's address.
+func (h *history) serve(p *peertest.Peer) (address string, stop func()) {
+	p.Store = h
 	cfg := p2p.DefaultConfig(h.params)
 	cfg.Dir, cfg.Listen = h.t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}
 	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT = true, true, true
-	// This peer serves at the rates of a Smeshery node, which are settings. A host alone has go-spacemesh's.
-	settings, _, err := config.Resolve(config.Input{Optional: true})
-	require.NoError(h.t, err)
 	cfg.Requests.Servers = make(map[string]peer.Rate)
-	for protocol, s := range settings.Fetch.Servers {
-		cfg.Requests.Servers[protocol] = peer.Rate{Queue: s.Queue, Requests: s.Requests, Interval: s.Interval}
+	for _, protocol := range fetch.Protocols() { // the limits are those of p
+		cfg.Requests.Servers[protocol] = peer.Rate{Queue: 10_000, Requests: 10_000, Interval: time.Second}
 	}
 	host, err := p2p.Listen(cfg, p2p.Deps{})
 	require.NoError(h.t, err)
@@ -39,9 +38,8 @@ func (h *history) serve() (address string, stop func()) {
 		Serve: make(map[string]gossip.ServeFunc),
 	}
 	for _, protocol := range fetch.Protocols() {
-		handlers.Serve[protocol] = func(_ context.Context, _ string, request []byte, response io.Writer) error {
-			_, err := (&fetch.Server{Store: h, Streaming: true}).Serve(response, protocol, request)
-			return err
+		handlers.Serve[protocol] = func(ctx context.Context, _ string, request []byte, response io.Writer) error {
+			return p.Serve(ctx, protocol, request, response)
 		}
 	}
 	return host.Addrs()[0], runHost(h.t, host, handlers)

@@ -16,12 +16,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
+	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
 var (
-	syncEpochs = flag.Int("sync-epochs", 40, "`number` of epochs that TestSync_FromOnePeer syncs")
+	syncEpochs = flag.Int("sync-epochs", 20, "`number` of epochs that TestSync_FromOnePeer syncs")
 	syncIdle   = flag.Duration("sync-idle", 0,
 		"`time` after which TestSync_FromOnePeer prints the memory of an idle node")
 	syncPost       = flag.Bool("sync-post", true, "whether the nodes of TestSync_FromOnePeer verify PoST proofs")
@@ -34,10 +36,13 @@ func TestSync_FromOnePeer(t *testing.T) {
 	_, err := program() // the history ages while it is built
 	require.NoError(t, err)
 	h := newHistory(t, *syncEpochs, *syncIdentities)
-	origin, stop := h.serve()
+	reference := new(peertest.Peer)
+	origin, stop := h.serve(reference)
 	first := h.join(origin)
-	first.sync("from memory")
+	first.sync("from a peer with the limits of go-spacemesh")
 	stop()
+	lists := reference.Count(fetch.EpochInfo)
+	require.Zero(t, lists.Abandoned+lists.Dropped, "requests for lists were wasted")
 	second := h.join(first.address)
 	second.sync("from a node")
 	<-time.After(*syncIdle)
@@ -51,8 +56,8 @@ type newcomer struct {
 	address string // for peers
 }
 
-// join starts a node with an empty directory and one peer.
-func (h *history) join(peer string) *newcomer {
+// join starts a node with an empty directory and some peers.
+func (h *history) join(peers ...string) *newcomer {
 	t := h.t
 	s := &standalone{t: t, dir: filepath.Join(dataDir(t), "node")}
 	listen, api, metrics := "/ip4/"+strings.Replace(port(t), ":", "/tcp/", 1), port(t), port(t)
@@ -68,7 +73,7 @@ func (h *history) join(peer string) *newcomer {
 		},
 		"post": section{"post-min-numunits": 1},
 		"p2p": section{
-			"listen": []string{listen}, "bootnodes": []string{peer}, "min-peers": 1,
+			"listen": []string{listen}, "bootnodes": peers, "min-peers": len(peers),
 			"p2p-private-network": true, "disable-natport": true,
 		},
 		"bootstrap": section{"bootstrap-url": ""},
@@ -87,8 +92,9 @@ func (h *history) join(peer string) *newcomer {
 	return &newcomer{s, h, listen + "/p2p/" + id}
 }
 
-// sync waits until the node has the history, except for the last layers, which too few ballots vote on.
-func (n *newcomer) sync(source string) {
+// sync waits until the node has the history, except for the last layers, which too few ballots vote on. It returns
+// the time for that.
+func (n *newcomer) sync(source string) time.Duration {
 	t, h := n.t, n.history
 	genesis, last := uint32(h.params.EffectiveGenesis()), uint32(h.last)-2*h.params.LayersPerEpoch
 	started := time.Now()
@@ -111,6 +117,7 @@ func (n *newcomer) sync(source string) {
 			next++
 		}
 	}
+	return atxs + layers
 }
 
 // metric returns the sum of the series that match a pattern.

@@ -17,7 +17,7 @@ const (
 	FetchFailed FetchOutcome = 0
 	// FetchStored: its owner has stored it.
 	FetchStored FetchOutcome = 1
-	// FetchRejected: the object is invalid.
+	// FetchRejected: its owner does not accept it, although nothing that it needs is unavailable.
 	FetchRejected FetchOutcome = 2
 )
 

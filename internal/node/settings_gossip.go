@@ -2,14 +2,11 @@ package node
 
 import (
 	"slices"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/catchup"
-	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
@@ -22,9 +19,9 @@ func (c *Config) gossip() gossip.Config {
 	}
 	if !s.Main.Standalone {
 		f := &s.Fetch
-		out.Sync, out.Fetch.Collect = c.sync(), f.BatchTimeout
-		out.Fetch.Queue = fetch.QueueParams{
-			Size: f.QueueSize, BatchSize: f.BatchSize, MaxRetries: f.MaxRetriesForRequest,
+		out.Sync, out.Fetch.Timeout = c.sync(), f.RequestTimeout
+		out.Fetch.Batching = gossip.FetchBatching{
+			Size: f.BatchSize, Collect: f.BatchTimeout, Enough: f.QueueSize, MaxRetries: f.MaxRetriesForRequest,
 		}
 	}
 	return out
@@ -37,11 +34,8 @@ func (c *Config) sync() *gossip.SyncConfig {
 		Network: c.Network, Interval: s.Interval, EpochEndFraction: s.EpochEndFraction,
 		Threshold: s.OutOfSyncThreshold, GossipDuration: s.GossipDuration,
 		CompareMesh: !s.DisableMeshAgreement, MaxStale: s.MaxStaleDuration,
-		ATXs: catchup.DownloadParams{
-			InfoInterval: atxs.EpochInfoRequestInterval, RetryInterval: time.Second,
-			RequestsLimit: atxs.RequestsLimit, Batch: atxs.ATXsBatch,
-		},
-		ATXPeers:            atxs.EpochInfoPeers,
+		ATXInterval: atxs.EpochInfoRequestInterval, ATXPeers: atxs.EpochInfoPeers,
+		ATXAttempts: atxs.RequestsLimit, ATXBatch: atxs.ATXsBatch,
 		MalfeasanceInterval: proofs.IDRequestInterval, MalfeasancePeers: proofs.MalfeasanceIDPeers,
 	}
 }

@@ -16,9 +16,9 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/signing"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -199,7 +199,8 @@ func TestSettings_ReachTheirFields(t *testing.T) {
 		"fetch.servers": file{"ax/1": file{"interval": "1s", "queue": 10, "requests": 1}},
 		"smeshing.smeshing-opts.smeshing-opts-provider": 1, "smeshery.remote-k2pow": config.ClusterPow,
 	}.input(t))
-	require.Equal(t, fetch.QueueParams{Size: 32, BatchSize: 7}, cfg.gossip().Fetch.Queue)
+	require.Equal(t, gossip.FetchBatching{Size: 7, Collect: 3 * time.Millisecond, Enough: 32},
+		cfg.gossip().Fetch.Batching)
 	require.Equal(t, 9*time.Second, cfg.smeshing().InfoTTL)
 	require.Zero(t, cfg.smeshing().MaxRetries)
 	servers := cfg.host().Requests.Servers

@@ -9,6 +9,10 @@ type Rate struct {
 	Interval time.Duration
 }
 
+// QueueTime is how long a request waits in a full queue, which is the same for all rates of ServerRate that
+// go-spacemesh names. The server reads a request only after that.
+const QueueTime = 10 * time.Second
+
 // ServerRate returns the default rate of a protocol.
 func ServerRate(protocol string) Rate {
 	rate := Rate{Queue: 10_000, Requests: 100, Interval: time.Second}

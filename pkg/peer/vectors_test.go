@@ -395,20 +395,6 @@ func FuzzParseID(f *testing.F) {
 	})
 }
 
-func TestHolders_EvictsOldest(t *testing.T) {
-	h := NewHolders("self")
-	for i := range maxHeldHashes + 1 {
-		hash := wire.Hash32{byte(i), byte(i >> 8)}
-		h.Add(hash, "b")
-		h.Add(hash, "a")
-		h.Add(hash, "self")
-		h.Of(wire.Hash32{}) // marks the hash as used
-	}
-	require.Equal(t, []ID{"a", "b"}, h.Of(wire.Hash32{}))
-	require.Empty(t, h.Of(wire.Hash32{1}))
-	require.Equal(t, []ID{"a", "b"}, h.Of(wire.Hash32{2}))
-}
-
 func TestLimiter_QueuesAndDelays(t *testing.T) {
 	now := time.Unix(1_700_000_000, 0)
 	l := NewLimiter(ServerRate("ax/1"))

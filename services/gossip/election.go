@@ -43,6 +43,7 @@ func (s *Service) sync(ctx context.Context, term lease.Leadership) error {
 			return layer, err
 		},
 	})
+	syncer.Resume(ctx)
 	if err := s.serveStatus(ctx, syncer.Status); err != nil {
 		return err
 	}

@@ -47,6 +47,9 @@ type Config struct {
 // FetchConfig has the parameters of fetching.
 type FetchConfig = fetching.Config
 
+// FetchBatching has the size and the timing of requests for objects.
+type FetchBatching = fetching.Batching
+
 // SyncConfig has the parameters of syncing.
 type SyncConfig = syncing.Config
 

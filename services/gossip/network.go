@@ -28,8 +28,8 @@ type Network interface {
 	Peers() []string
 	// Describe returns a description of the local host and its peers.
 	Describe() contract.HostReply
-	// Disconnect closes all connections to a peer that broke a rule.
-	Disconnect(peer, rule string)
+	// Ban closes all connections to a peer that broke a rule, and refuses it for some time.
+	Ban(peer, rule string)
 }
 
 // Handlers handle messages and requests of peers. They are called concurrently.
@@ -65,5 +65,5 @@ func (NoPeers) Peers() []string { return nil }
 // Describe implements Network.
 func (NoPeers) Describe() contract.HostReply { return contract.HostReply{} }
 
-// Disconnect implements Network.
-func (NoPeers) Disconnect(string, string) {}
+// Ban implements Network.
+func (NoPeers) Ban(string, string) {}

@@ -183,7 +183,11 @@ func (s *served) response(protocol string, request codec.Serializer) (data []byt
 // ids returns a response that is a list.
 func ids[T ~[32]byte](s *served, protocol string, request []byte) (out []T, err error) {
 	err = s.ask(protocol, request, func(r io.Reader) (err error) {
-		out, _, err = fetch.ReadIDs[T](r, fetch.MaxIDs)
+		_, err = fetch.ReadIDs(r, fetch.MaxIDs, func(piece []wire.Hash32) {
+			for _, id := range piece {
+				out = append(out, T(id))
+			}
+		})
 		return err
 	})
 	return out, err

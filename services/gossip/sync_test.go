@@ -16,7 +16,6 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -86,7 +85,7 @@ func TestSync_NewNode(t *testing.T) {
 	n.serve(t, connect)
 	run(t, gossip.Config{Sync: &gossip.SyncConfig{
 		Network: params, Interval: tick, Threshold: 3, GossipDuration: tick, EpochEndFraction: 0.5,
-		ATXs:     catchup.DownloadParams{InfoInterval: time.Hour, RetryInterval: tick, RequestsLimit: 2, Batch: 10},
+		ATXInterval: time.Hour, ATXAttempts: 2, ATXBatch: 10,
 		ATXPeers: 1, MalfeasancePeers: 1, MalfeasanceInterval: time.Hour,
 	}}, gossip.Deps{
 		Bus: connect(contract.GossipService), Network: connection,

@@ -76,8 +76,12 @@ func decode[T any, P interface {
 	return v
 }
 
-func ids[T ~[32]byte](t *testing.T, response []byte) []T {
-	list, _, err := fetch.ReadIDs[T](bytes.NewReader(response), fetch.MaxIDs)
+func ids[T ~[32]byte](t *testing.T, response []byte) (list []T) {
+	_, err := fetch.ReadIDs(bytes.NewReader(response), fetch.MaxIDs, func(piece []wire.Hash32) {
+		for _, id := range piece {
+			list = append(list, T(id))
+		}
+	})
 	require.NoError(t, err)
 	return list
 }

@@ -12,12 +12,11 @@
 //
 // Review selects layers that are listed again because votes do not decide them.
 //
-// Download fetches all ATXs of an epoch by lists and batches, and resumes after a
-// restart (spec 08 §8.4).
+// Quorum decides when enough peers have done the same task that the others need not be waited for.
 //
 // Invariants:
 //   - ATX-synced, once set, is never reset.
 //   - A search requests only ranges for whose ends the peer has sent hashes, and it
 //     always ends, because every response reduces the range.
-//   - Only downloads are persisted; a restarted node starts with NotSynced and no agreements.
+//   - A restarted node starts with NotSynced and no agreements.
 package catchup

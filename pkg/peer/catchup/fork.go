@@ -69,11 +69,6 @@ type Opinion struct {
 	Hash wire.Hash32 // zero if the peer has none
 }
 
-// Disputed reports whether any opinion differs from the local hash.
-func Disputed(local wire.Hash32, opinions []Opinion) bool {
-	return slices.ContainsFunc(opinions, func(o Opinion) bool { return !wire.IsZero(o.Hash) && o.Hash != local })
-}
-
 // Worth reports whether an opinion on a layer's hash requires a search. It records an
 // agreement. used has the peers from which data was already imported in this run.
 func (f *ForkFinder) Worth(

@@ -51,6 +51,14 @@ func NewState(params Params) *State { return &State{params: params} }
 // Resume makes a new state synced, for a node that was synced a moment ago.
 func (s *State) Resume() { s.sync, s.atxSynced = Synced, true }
 
+// Isolate updates the state of a node that has had no peers for so long that it has missed messages. Before the first
+// ballots there are none to miss.
+func (s *State) Isolate(current wire.LayerID) {
+	if current > s.params.EffectiveGenesis {
+		s.sync = NotSynced
+	}
+}
+
 // Sync returns the current sync state.
 func (s *State) Sync() Sync { return s.sync }
 

@@ -240,8 +240,6 @@ func TestWorth_OnlyNewDisputes(t *testing.T) {
 	f := NewForkFinder(5)
 	local, other := tagged("node", 9), tagged("peer", 9)
 	used := map[peer.ID]struct{}{"used": {}}
-	require.False(t, Disputed(local, []Opinion{{"a", local}, {"b", wire.Hash32{}}}))
-	require.True(t, Disputed(local, []Opinion{{"a", local}, {"b", other}}))
 	require.False(t, f.Worth(now, 9, local, Opinion{"a", wire.Hash32{}}, used))
 	require.False(t, f.Worth(now, 9, local, Opinion{"used", other}, used))
 	require.False(t, f.Worth(now, 9, local, Opinion{"a", local}, used))

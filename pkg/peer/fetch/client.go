@@ -119,35 +119,44 @@ func ReadResponse(stream io.Reader) ([]byte, error) {
 
 func malformed(err error) error { return fmt.Errorf("%w: %w", ErrMalformedResponse, err) }
 
-// ReadIDs reads a list of at most limit ids and returns the number of bytes read (spec
-// 08 §5.3). The error is a PeerError or wraps ErrMalformedResponse.
-func ReadIDs[T ~[32]byte](stream io.Reader, limit int) (ids []T, read int, err error) {
+// ReadIDs reads a list of at most limit ids, and returns the number of bytes read (spec 08 §5.3). It calls visit with
+// pieces of the list as they arrive, each valid only during the call. The error is a PeerError or wraps
+// ErrMalformedResponse; it can follow pieces, which then do not count.
+func ReadIDs(stream io.Reader, limit int, visit func([]wire.Hash32)) (read int, err error) {
 	r := &reader{r: stream}
 	size, err := r.bounded(wire.MaxResponseData)
+	if err == nil && size > 0 {
+		err = r.ids(size, limit, visit)
+	}
 	if err != nil {
-		return nil, r.read, malformed(err)
+		return r.read, malformed(err)
 	}
-	if size > 0 {
-		n, err := r.bounded(limit)
-		if err != nil {
-			return nil, r.read, malformed(err)
-		}
-		if size != compactSize(n)+32*n {
-			return nil, r.read, malformed(fmt.Errorf("%d bytes for %d ids", size, n))
-		}
-		raw, err := r.blob(32 * n)
-		if err != nil {
-			return nil, r.read, malformed(err)
-		}
-		ids = make([]T, n)
-		for i := range ids {
-			ids[i] = T(raw[32*i:])
-		}
+	err = r.end(size)
+	return r.read, err
+}
+
+// ids reads a list that has size bytes.
+func (r *reader) ids(size, limit int, visit func([]wire.Hash32)) error {
+	n, err := r.bounded(limit)
+	if err != nil {
+		return err
 	}
-	if err := r.end(size); err != nil {
-		return nil, r.read, err
+	if size != compactSize(n)+32*n {
+		return fmt.Errorf("%d bytes for %d ids", size, n)
 	}
-	return ids, r.read, nil
+	const atOnce = 2048
+	raw, piece := make([]byte, 32*min(n, atOnce)), make([]wire.Hash32, min(n, atOnce))
+	for ; n > 0; n -= len(piece) {
+		piece = piece[:min(n, atOnce)]
+		if err := r.full(raw[:32*len(piece)]); err != nil {
+			return err
+		}
+		for i := range piece {
+			piece[i] = wire.Hash32(raw[32*i:])
+		}
+		visit(piece)
+	}
+	return nil
 }
 
 // ReadBatch reads the response to a batch: the requested objects, each at most once. It

@@ -1,9 +1,8 @@
 // Package fetch implements server and client of the fetch protocols: responses to
-// requests, decoding of responses, and the assignment of requests to peers (spec 08
-// §5.3, §6).
+// requests, and the decoding of responses (spec 08 §5.3, §6).
 //
 // Server reads a Store and writes to an io.Writer; ReadIDs and ReadBatch read an
-// io.Reader; Queue returns the requests to send.
+// io.Reader.
 //
 // Invariants:
 //   - A response is either data or a non-empty error text of at most 1024 bytes; if a
@@ -13,5 +12,4 @@
 //   - A server needs little memory for a request: it reads objects and lists in pieces while it sends them.
 //   - Peers get no details of internal errors.
 //   - A client allocates memory only for received bytes and requested objects.
-//   - There is only one pending request for a hash, for all callers.
 package fetch

@@ -34,8 +34,6 @@ var (
 	ErrUnknownHint       = errors.New("unknown hint")
 	ErrNotFound          = errors.New("not found")
 	ErrStore             = errors.New("internal error")
-	ErrNoPeers           = errors.New("no peers")
-	ErrMaxRetries        = errors.New("max retries for request")
 )
 
 // PeerError is the error text of a server's response. The text has no defined form.

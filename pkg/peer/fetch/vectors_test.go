@@ -3,6 +3,7 @@ package fetch
 import (
 	"bytes"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -187,7 +187,7 @@ func TestFetchClient_Vectors(t *testing.T) {
 	) {
 		var peerError *PeerError
 		if c.Kind == "id_list" {
-			ids, read, err := ReadIDs[wire.Hash32](bytes.NewReader(c.Stream), c.Limit)
+			ids, read, err := readIDs(bytes.NewReader(c.Stream), c.Limit)
 			switch c.Outcome {
 			case "ok":
 				require.NoError(t, err)
@@ -208,50 +208,29 @@ func TestFetchClient_Vectors(t *testing.T) {
 		}
 		var request wire.RequestBatch
 		require.NoError(t, codec.Decode(c.Request, &request))
-		queue := NewQueue(DefaultQueueParams())
-		for _, r := range request.Requests {
-			queue.Add(r.Hash, r.Hint)
-		}
-		batches, failed := queue.Flush(func(wire.Hash32) (peer.ID, bool) { return "peer", true })
-		require.Empty(t, failed)
-		require.Len(t, batches, 1)
-		require.Equal(t, wire.Hash32(c.BatchID), batches[0].Request.ID)
-		require.Equal(t, []byte(c.Request), codec.MustEncode(&batches[0].Request))
+		require.Equal(t, wire.Hash32(c.BatchID), request.BatchID())
+		require.Equal(t, []byte(c.Request), codec.MustEncode(&request))
 
-		results := map[wire.Hash32]string{}
-		delivered := map[wire.Hash32][]byte{}
-		items, err := ReadBatch(bytes.NewReader(c.Stream), &batches[0].Request)
+		items, err := ReadBatch(bytes.NewReader(c.Stream), &request)
 		require.Equal(t, c.Outcome == "ok", err == nil, "%v", err)
 		require.Equal(t, c.PeerError != "", errors.As(err, &peerError))
-		if err != nil {
-			for _, hash := range queue.Fail(&batches[0]) {
-				results[hash] = "failed"
-			}
-		} else {
-			received := queue.Receive(&batches[0], items, func(wire.Hash32) bool { return false })
-			require.Empty(t, received.Failed)
-			for _, hash := range received.Requeued {
-				results[hash] = "requeued"
-			}
-			for _, d := range received.Deliver {
-				delivered[d.Hash] = d.Data
-				results[d.Hash] = "done"
-				if c.Name == "one item rejected" && d.Hash == request.Requests[1].Hash {
-					results[d.Hash] = "rejected_by_validator"
-				}
-				queue.Finish(d.Hash)
-			}
+		delivered := map[wire.Hash32][]byte{}
+		for _, item := range items {
+			delivered[item.Hash] = item.Data
 		}
-		require.Len(t, results, len(c.Results))
-		waiting := 0
+		require.Len(t, c.Results, len(request.Requests))
 		for _, r := range c.Results {
-			require.Equal(t, r.Result, results[wire.Hash32(r.Hash)])
-			require.Equal(t, []byte(r.Delivered), delivered[wire.Hash32(r.Hash)])
-			if r.Result == "requeued" {
-				waiting++
+			data, ok := delivered[wire.Hash32(r.Hash)]
+			require.Equal(t, []byte(r.Delivered), data)
+			switch {
+			case err != nil:
+				require.Equal(t, "failed", r.Result)
+			case ok:
+				require.Contains(t, []string{"done", "rejected_by_validator"}, r.Result)
+			default:
+				require.Equal(t, "requeued", r.Result)
 			}
 		}
-		require.Equal(t, waiting, queue.Len())
 	})
 }
 
@@ -508,38 +487,10 @@ func TestServer_TruncatesErrorText(t *testing.T) {
 	require.Len(t, response.Error, wire.MaxResponseError)
 }
 
-func TestQueue_BatchesByPeerAndRetries(t *testing.T) {
-	q := NewQueue(QueueParams{Size: 20, BatchSize: 10, MaxRetries: 2})
-	for i := range 25 {
-		flush := q.Add(wire.Hash32{byte(i)}, wire.HintATX)
-		require.Equal(t, i >= 19, flush)
-		q.Add(wire.Hash32{byte(i)}, wire.HintTX) // shares the request
-	}
-	q.Add(wire.Hash32{100}, wire.HintActiveSet)
-	q.Add(wire.Hash32{200}, wire.HintATX)
-	target := func(h wire.Hash32) (peer.ID, bool) {
-		return map[bool]peer.ID{true: "even", false: "odd"}[h[0]%2 == 0], h[0] != 200
-	}
-	batches, failed := q.Flush(target)
-	require.Equal(t, []wire.Hash32{{200}}, failed)
-	var sizes []int
-	for _, b := range batches {
-		sizes = append(sizes, len(b.Request.Requests))
-		require.Equal(t, b.Request.ID, b.Request.BatchID())
-	}
-	require.Equal(t, []int{10, 10, 3, 2, 1}, sizes)
-	require.Equal(t, []string{ActiveSet, ByHash}, batches[4].Protocols)
-	stored := func(h wire.Hash32) bool { return h == wire.Hash32{3} }
-	received := q.Receive(&batches[1], nil, stored)
-	require.Equal(t, []wire.Hash32{{3}}, received.Done)
-	require.Len(t, received.Requeued, 9)
-	for range 2 {
-		batches, _ = q.Flush(target)
-		require.Len(t, batches, 1)
-		received = q.Receive(&batches[0], nil, stored)
-	}
-	require.Len(t, received.Failed, 9)
-	require.Empty(t, received.Requeued)
+// readIDs returns a whole list.
+func readIDs(stream io.Reader, limit int) (ids []wire.Hash32, read int, err error) {
+	read, err = ReadIDs(stream, limit, func(piece []wire.Hash32) { ids = append(ids, piece...) })
+	return ids, read, err
 }
 
 func FuzzServe(f *testing.F) {
@@ -567,7 +518,7 @@ func FuzzReadIDs(f *testing.F) {
 	f.Add([]byte{4, 0, 0})
 	f.Add(append(append([]byte{0x84, 4}, make([]byte, 32)...), 0))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		ids, read, err := ReadIDs[wire.Hash32](bytes.NewReader(raw), 100)
+		ids, read, err := readIDs(bytes.NewReader(raw), 100)
 		require.LessOrEqual(t, read, len(raw))
 		if err != nil {
 			return

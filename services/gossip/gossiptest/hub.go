@@ -95,8 +95,8 @@ func (n *Node) Peers() []string {
 	return slices.DeleteFunc(slices.Collect(maps.Keys(n.hub.nodes)), func(id string) bool { return !n.connected(id) })
 }
 
-// Disconnect implements gossip.Network. The nodes stay disconnected.
-func (n *Node) Disconnect(peer, _ string) {
+// Ban implements gossip.Network. The nodes stay disconnected.
+func (n *Node) Ban(peer, _ string) {
 	n.hub.mu.Lock()
 	defer n.hub.mu.Unlock()
 	if n.hub.cut == nil {

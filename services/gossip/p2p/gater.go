@@ -20,6 +20,7 @@ type gater struct {
 	direct  map[libpeer.ID]bool
 	blocked *blocklist
 	floods  *floods
+	bans    bans
 	// networks are not dialled.
 	networks []netip.Prefix
 	// ready is closed when the host serves its peers. Connections are accepted then.
@@ -40,7 +41,7 @@ func (g *gater) peers() int {
 
 // admits reports whether connections to a peer are allowed.
 func (g *gater) admits(p libpeer.ID) bool {
-	return !g.blocked.contains(p) && !g.floods.excludes(p, g.floods.now())
+	return !g.blocked.contains(p) && !g.floods.excludes(p, g.floods.now()) && !g.bans.contains(p, g.floods.now())
 }
 
 func (g *gater) InterceptPeerDial(p libpeer.ID) bool {

@@ -218,13 +218,6 @@ func (h *Host) connected(p libpeer.ID) bool {
 	return h.libp2p.Network().Connectedness(p) == network.Connected
 }
 
-// Disconnect implements gossip.Network.
-func (h *Host) Disconnect(id, rule string) {
-	if p, err := libpeer.Decode(id); err == nil {
-		h.disconnect(p, rule)
-	}
-}
-
 // disconnect closes all connections to a peer that broke a rule.
 func (h *Host) disconnect(p libpeer.ID, reason string) {
 	h.log.Info("peer disconnected", "peer", p, "reason", reason)

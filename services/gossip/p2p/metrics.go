@@ -43,6 +43,7 @@ type hostMetrics struct {
 	messages *prometheus.CounterVec
 	validate *prometheus.HistogramVec
 	dropped  *prometheus.CounterVec
+	bans     prometheus.Counter
 	unsent   prometheus.Counter
 	dials    *prometheus.CounterVec
 	pings    *prometheus.CounterVec
@@ -68,6 +69,9 @@ func newMetrics(h *Host) *hostMetrics {
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 16),
 		}, []string{"topic"}),
 		dropped: counter("dropped_requests_total", "Requests of peers above their share, or abandoned.", "protocol"),
+		bans: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: metricPrefix + "banned_peers_total", Help: "Peers that were banned for false or withheld data.",
+		}),
 		unsent: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: metricPrefix + "unsent_messages_total",
 			Help: "Messages that were not sent to a peer, because its queue was full.",
@@ -101,7 +105,9 @@ func newMetrics(h *Host) *hostMetrics {
 }
 
 func (m *hostMetrics) vectors() []prometheus.Collector {
-	return []prometheus.Collector{m.messages, m.validate, m.dropped, m.unsent, m.dials, m.pings, m.scores, m.clock}
+	return []prometheus.Collector{
+		m.messages, m.validate, m.dropped, m.bans, m.unsent, m.dials, m.pings, m.scores, m.clock,
+	}
 }
 
 // Describe implements prometheus.Collector.

@@ -40,6 +40,8 @@ func (h *Host) Request(
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
 	defer stop()
 	timed := h.newTimedStream(s)
+	// A request that is abandoned in the queue of go-spacemesh still uses its turn, so that its repeat waits longer.
+	timed.deadline.Idle += peer.QueueTime
 	if _, err = timed.Write(frame); err == nil {
 		err = read(bufio.NewReaderSize(timed, piece))
 	}

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"io/fs"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -15,7 +18,7 @@ import (
 var migrations embed.FS
 
 var (
-	lastSyncedEpochSQL   = statement("last_synced_epoch")
+	syncedEpochsSQL      = statement("synced_epochs")
 	insertSyncedEpochSQL = statement("insert_synced_epoch")
 )
 
@@ -28,24 +31,27 @@ func Schema() store.Schema {
 	return store.Schema{Name: "gossip", Parts: []store.Part{{Name: "gossip", Files: files}, lease.Part()}}
 }
 
-// Epochs records the epochs whose ATXs are complete.
+// Epochs records of which peers the node has all ATXs of an epoch.
 type Epochs struct{ DB *store.DB }
 
-// Last returns the last recorded epoch; 0 if there is none.
-func (e Epochs) Last(ctx context.Context) (wire.EpochID, error) {
-	var last *int64
-	if err := e.DB.QueryRow(ctx, lastSyncedEpochSQL).Scan(&last); err != nil {
-		return 0, fmt.Errorf("read last synced epoch: %w", err)
+// Sources returns the recorded peers of each epoch.
+func (e Epochs) Sources(ctx context.Context) (map[wire.EpochID][]peer.ID, error) {
+	rows, _ := e.DB.Query(ctx, syncedEpochsSQL) // the rows have the error
+	sources := make(map[wire.EpochID][]peer.ID)
+	var epoch int64
+	var id []byte
+	if _, err := pgx.ForEachRow(rows, []any{&epoch, &id}, func() error {
+		sources[wire.EpochID(epoch)] = append(sources[wire.EpochID(epoch)], peer.ID(id))
+		return nil
+	}); err != nil {
+		return nil, fmt.Errorf("read synced epochs: %w", err)
 	}
-	if last == nil {
-		return 0, nil
-	}
-	return wire.EpochID(*last), nil
+	return sources, nil
 }
 
-// Record records an epoch.
-func (e Epochs) Record(ctx context.Context, epoch wire.EpochID) error {
-	if _, err := e.DB.Exec(ctx, insertSyncedEpochSQL, int64(epoch)); err != nil {
+// Record records a peer for an epoch.
+func (e Epochs) Record(ctx context.Context, epoch wire.EpochID, source peer.ID) error {
+	if _, err := e.DB.Exec(ctx, insertSyncedEpochSQL, int64(epoch), []byte(source)); err != nil {
 		return fmt.Errorf("store synced epoch: %w", err)
 	}
 	return nil

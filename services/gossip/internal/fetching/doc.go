@@ -1,22 +1,26 @@
-// Package fetching requests objects from peers by their hashes, and has the service that
-// owns them validate and store them (spec 08 §6.4 to §7.3).
+// Package fetching requests objects and lists from peers, and has the service that owns an object validate and
+// store it (spec 08 §5.4, §6.4 to §7.3; ADR 0038).
 //
-//	Fetch ─► fetch.Queue ─► batches ─► peers ─► objects ─► owner ─► outcomes
-//	             ▲                                           │
-//	             └──────────── missing dependencies ─────────┘
+//	Fetch ─► object ─► link of a peer ─► batches ─► copy ─► owner ─► outcome
+//	           ▲                                              │
+//	           └──────────── missing dependencies ────────────┘
 //
-// All callers that need a hash share one request for it. It goes to the peer that
-// announced the hash, or to one of the best peers. If the peer does not have the object,
-// or does not reply in time, the next peer is asked. A peer whose object is rejected is
-// disconnected, and the object is requested from others, because a peer can send anything
-// for a hash.
+// Everything that is bounded belongs to the link of one peer: the open requests of each protocol, the received
+// bytes, and the dependencies that its messages name. So a peer that is slow or lies uses up only its own share.
+//
+// A request is never abandoned because another peer is faster: a server of go-spacemesh would still spend its turn
+// on it. An object that takes longer than usual is requested from a second peer as well, and the first valid copy
+// counts.
+//
+// A peer is banned if it sends an invalid object, if it repeatedly withholds what it has claimed to have or breaks
+// the protocol, and if it fails to answer the same request three times while another peer answers.
 //
 // Invariants:
-//   - An object that no peer has is requested from each peer at most once.
-//   - Received bytes count against Config.Memory until their owner has validated them.
-//     A response above it is dropped and requested again later. Its objects fail only if it cannot
-//     fit beside those that wait for their dependencies.
-//   - Dependencies are fetched up to a maximum depth and number. No request waits for the place of
-//     another, so that objects which depend on each other cannot block.
-//   - Work for a hash ends when its last caller leaves.
+//   - All callers that need an object share the work for it, which ends when the last one leaves.
+//   - A peer that does not have an object is asked for it once.
+//   - A peer has at most one open request of a protocol that go-spacemesh serves once a second.
+//   - Received bytes count against Config.Memory until their owner has validated them. A response above it is dropped
+//     and requested again later. Its objects fail only if it cannot fit beside those that wait for dependencies.
+//   - No object waits for the place of another, so that objects which depend on each other cannot block.
+//   - A peer is blamed only for what it sent itself, and only one peer is blamed for the same object.
 package fetching

@@ -1,55 +1,60 @@
 package fetching
 
 import (
+	"cmp"
 	"context"
+	"hash/maphash"
 	"io"
 	"log/slog"
 	"sync"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-const (
-	// window is the number of hashes of one call that are fetched at a time.
-	window = 1024
-	// maxRequests is the number of concurrent requests to all peers.
-	maxRequests = 64
-)
+// window is the number of hashes of one call that are fetched at a time.
+const window = 1024
 
 // Network is the part of gossip.Network that sends requests.
 type Network interface {
 	Request(ctx context.Context, peer, protocol string, request []byte, read func(response io.Reader) error) error
 	Peers() []string
-	Disconnect(peer, rule string)
+	Ban(peer, rule string)
 }
 
 // Config has limits and times.
 type Config struct {
-	// Timeout is the time without any progress after which another peer is asked; 0 is 5 s.
+	// Timeout is how long a peer may take for a request, besides the time in its queue and the time for the bytes
+	// of the response; 0 is 25 s.
 	Timeout time.Duration
 	// RetryDelay is the pause before peers are asked again whose requests failed; 0 is 1 s.
 	RetryDelay time.Duration
-	// Memory limits the bytes of objects that are not validated yet; 0 is 256 MiB.
+	// Memory limits the bytes of objects that are not validated yet; 0 is 256 MiB. One peer may use a quarter.
 	Memory int64
-	// Queue has the size of requests and the number of retries, and Collect is the time for which
-	// hashes are collected into one request. Without a Queue, both are those of defaultBatching.
-	Queue   fetch.QueueParams
+	// Batching is that of defaultBatching if it is the zero value.
+	Batching Batching
+}
+
+// Batching has the parameters of spec 08 §6.4.
+type Batching struct {
+	// Size is the number of hashes in a request.
+	Size int
+	// Collect is the time for which hashes are collected into a request, unless Enough of them wait.
 	Collect time.Duration
+	Enough  int
+	// MaxRetries is the number of further peers that are asked for an object which the first did not deliver.
+	MaxRetries int
 }
 
 // defaultBatching has larger requests than spec 08 §6.4, since peers limit the rate of requests,
 // not of hashes. It collects for a shorter time: a new node fetches long chains of objects, each of
 // which waits for it.
-func defaultBatching() (fetch.QueueParams, time.Duration) {
-	return fetch.QueueParams{Size: 32, BatchSize: 32, MaxRetries: 15}, 3 * time.Millisecond
+func defaultBatching() Batching {
+	return Batching{Size: 32, Collect: 3 * time.Millisecond, Enough: 32, MaxRetries: 15}
 }
 
 // Deps has the dependencies of a Fetcher. All are required.
@@ -63,90 +68,55 @@ type Deps struct {
 
 // Fetcher fetches objects while Run runs.
 type Fetcher struct {
-	cfg      Config
-	deps     Deps
-	peers    *peers
-	memory   *memory
-	requests *semaphore.Weighted
-	queued   chan struct{} // some hashes wait
-	full     chan struct{} // they wait for no others
+	cfg    Config
+	deps   Deps
+	memory *memory
+	seed   maphash.Seed // of checksums
 
 	ctx     context.Context //nolint:containedctx // of work that callers share; ends with Run
 	stop    context.CancelFunc
 	working *actor.Group
 
+	// mu guards the fields below, and those of links and objects. It is never held while waiting.
 	mu      sync.Mutex
-	queue   *fetch.Queue
-	objects map[wire.Hash32]*object
+	links   map[peer.ID]*link
+	ranking *peer.Ranking
+	objects map[key]*object
+	blamed  map[offence]peer.ID
 }
 
 // New returns a Fetcher. It does no I/O.
 func New(cfg Config, deps Deps) *Fetcher {
-	if cfg.Timeout <= 0 {
-		cfg.Timeout = 5 * time.Second
-	}
-	if cfg.RetryDelay <= 0 {
-		cfg.RetryDelay = time.Second
-	}
-	if cfg.Memory <= 0 {
-		cfg.Memory = 256 << 20
-	}
-	if cfg.Queue == (fetch.QueueParams{}) {
-		cfg.Queue, cfg.Collect = defaultBatching()
-	}
+	cfg.Timeout = cmp.Or(cfg.Timeout, 25*time.Second)
+	cfg.RetryDelay = cmp.Or(cfg.RetryDelay, time.Second)
+	cfg.Memory = cmp.Or(cfg.Memory, 256<<20)
+	cfg.Batching = cmp.Or(cfg.Batching, defaultBatching())
 	f := &Fetcher{
-		cfg: cfg, deps: deps, peers: newPeers(deps.Network),
-		requests: semaphore.NewWeighted(maxRequests),
-		memory:   &memory{Weighted: semaphore.NewWeighted(cfg.Memory), limit: cfg.Memory},
-		queued:   make(chan struct{}, 1), full: make(chan struct{}, 1),
-		queue: fetch.NewQueue(cfg.Queue), objects: make(map[wire.Hash32]*object),
+		cfg: cfg, deps: deps, memory: &memory{limit: cfg.Memory}, seed: maphash.MakeSeed(),
+		links: make(map[peer.ID]*link), ranking: peer.NewRanking(),
+		objects: make(map[key]*object), blamed: make(map[offence]peer.ID),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	f.working, f.ctx = actor.NewGroup(f.ctx)
 	return f
 }
 
-// Run sends the queued requests until ctx ends. It returns after all its goroutines.
+// Run returns when ctx has ended, after all goroutines of the Fetcher.
 func (f *Fetcher) Run(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer context.AfterFunc(f.ctx, cancel)() // after a panic
-	for f.collect(ctx) {
-		f.flush()
+	select {
+	case <-ctx.Done():
+	case <-f.ctx.Done(): // after a panic
 	}
-	f.mu.Lock() // no object starts after this
+	f.mu.Lock() // no work starts after this
 	f.stop()
 	f.mu.Unlock()
 	f.working.Join()
 	return nil
 }
 
-// collect returns when hashes are to be requested. It returns false when ctx ends.
-func (f *Fetcher) collect(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-f.queued:
-	}
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(f.cfg.Collect):
-	case <-f.full:
-	}
-	return true
-}
-
-// signal sends to a channel that may have a signal already.
-func signal(c chan<- struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
 // Fetch returns when each hash has an outcome. Shortly before the deadline of ctx, hashes
-// without one have failed, so that the caller learns about the others.
+// without one have failed, so that the caller learns about the others. The peers of the request have claimed to have
+// the objects.
 func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchRequest) contract.FetchReply {
 	if at, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
@@ -159,39 +129,32 @@ func (f *Fetcher) Fetch(ctx context.Context, kind wire.Hint, r contract.FetchReq
 			holders = append(holders, id)
 		}
 	}
-	return contract.FetchReply{Outcomes: f.fetch(ctx, kind, r.Hashes, holders, 0)}
+	return contract.FetchReply{Outcomes: f.fetch(ctx, needs(kind, r.Hashes, need{holders: holders}))}
 }
 
-// fetch has the outcomes of objects that are needed by others at the given depth.
-func (f *Fetcher) fetch(
-	ctx context.Context, kind wire.Hint, hashes []wire.Hash32, holders []peer.ID, depth int,
-) []contract.FetchOutcome {
-	outcomes := make([]contract.FetchOutcome, len(hashes))
-	var group actor.Group
-	group.SetLimit(window)
+// needs returns a need like the given one for each hash.
+func needs(kind wire.Hint, hashes []wire.Hash32, like need) []need {
+	all := make([]need, len(hashes))
 	for i, hash := range hashes {
-		if ctx.Err() != nil {
-			break
-		}
-		group.Spawn(func() { outcomes[i] = f.fetchOne(ctx, kind, hash, holders, depth) })
+		all[i], all[i].key = like, key{kind, hash}
 	}
-	group.Join()
-	return outcomes
+	return all
 }
 
-func (f *Fetcher) fetchOne(
-	ctx context.Context, kind wire.Hint, hash wire.Hash32, holders []peer.ID, depth int,
-) contract.FetchOutcome {
-	f.peers.hold(hash, holders...)
-	o := f.join(kind, hash, depth)
-	if o == nil {
-		return contract.FetchFailed
+// fetch returns the outcomes of objects, which are requested in order.
+func (f *Fetcher) fetch(ctx context.Context, all []need) []contract.FetchOutcome {
+	f.refresh()
+	outcomes := make([]contract.FetchOutcome, len(all))
+	objects := make([]*object, 0, len(all))
+	for i := 0; i < len(all); i++ {
+		for len(objects) < min(i+window, len(all)) && ctx.Err() == nil {
+			objects = append(objects, f.join(&all[len(objects)]))
+		}
+		if i < len(objects) && objects[i] != nil {
+			outcomes[i] = objects[i].await(ctx)
+			f.leave(objects[i])
+			objects[i] = nil
+		}
 	}
-	defer f.leave(o)
-	select {
-	case <-o.done:
-		return o.outcome
-	case <-ctx.Done():
-		return contract.FetchFailed
-	}
+	return outcomes
 }

@@ -12,23 +12,18 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Best returns at most n of the best peers, in random order, so that nodes do not all ask
-// the same one first.
-func (f *Fetcher) Best(n int) []peer.ID { return f.peers.best(n) }
+// maxShortResponse limits responses that are neither lists of ids nor objects, in bytes. Certificates are the largest.
+const maxShortResponse = 1 << 20
 
-// EpochATXs returns the ids of all ATXs that a peer knows to be published in an epoch. There
-// may be hundreds of thousands, so the caller asks one peer at a time.
-func (f *Fetcher) EpochATXs(ctx context.Context, from peer.ID, publish wire.EpochID) ([]wire.ATXID, error) {
-	return list[wire.ATXID](ctx, f, from, fetch.EpochInfo, codec.MustEncode(&publish), fetch.MaxIDs)
+// EpochATXs calls visit with pieces of the ids of all ATXs that a peer knows to be published in an epoch. There may
+// be millions. A piece is valid only during the call, and after an error none of them counts.
+func (f *Fetcher) EpochATXs(ctx context.Context, from peer.ID, publish wire.EpochID, visit func([]wire.Hash32)) error {
+	return f.list(ctx, from, fetch.EpochInfo, codec.MustEncode(&publish), fetch.MaxIDs, visit)
 }
 
-// MaliciousIDs returns the identities for which a peer has malfeasance proofs.
-func (f *Fetcher) MaliciousIDs(ctx context.Context, from peer.ID) ([]wire.NodeID, error) {
-	ids, err := list[wire.NodeID](ctx, f, from, fetch.Malicious, nil, fetch.MaxIDs)
-	for _, id := range ids {
-		f.peers.hold(wire.Hash32(id), from)
-	}
-	return ids, err
+// MaliciousIDs is EpochATXs for the identities of which a peer has malfeasance proofs.
+func (f *Fetcher) MaliciousIDs(ctx context.Context, from peer.ID, visit func([]wire.Hash32)) error {
+	return f.list(ctx, from, fetch.Malicious, nil, fetch.MaxIDs, visit)
 }
 
 // MeshHashes returns a peer's aggregated hashes of the layers that the request selects.
@@ -37,7 +32,10 @@ func (f *Fetcher) MeshHashes(ctx context.Context, from peer.ID, r wire.MeshHashR
 	if err != nil {
 		return nil, err
 	}
-	hashes, err := list[wire.Hash32](ctx, f, from, fetch.MeshHashes, codec.MustEncode(&r), count)
+	var hashes []wire.Hash32
+	err = f.list(ctx, from, fetch.MeshHashes, codec.MustEncode(&r), count, func(piece []wire.Hash32) {
+		hashes = append(hashes, piece...)
+	})
 	if err == nil && len(hashes) != count {
 		return nil, fmt.Errorf("%w: %d of %d mesh hashes", fetch.ErrMalformedResponse, len(hashes), count)
 	}
@@ -76,29 +74,31 @@ func (f *Fetcher) Certificate(
 	return certificate, err
 }
 
-func list[T ~[32]byte](
-	ctx context.Context, f *Fetcher, from peer.ID, protocol string, request []byte, limit int,
-) (ids []T, err error) {
-	size, err := f.ask(ctx, from, protocol, request, func(response io.Reader) (err error) {
-		ids, _, err = fetch.ReadIDs[T](response, limit)
-		return err
+func (f *Fetcher) list(
+	ctx context.Context, from peer.ID, protocol string, request []byte, limit int, visit func([]wire.Hash32),
+) error {
+	return f.ask(ctx, from, call{
+		protocol: protocol, request: request, limit: wire.MaxResponseData,
+		read: func(response io.Reader) error {
+			_, err := fetch.ReadIDs(response, limit, visit)
+			return err
+		},
 	})
-	f.memory.Release(size)
-	return ids, err
 }
 
 // read decodes the data of a response that is not a list of 32-byte ids.
 func (f *Fetcher) read(ctx context.Context, from peer.ID, protocol string, request []byte, v codec.Serializer) error {
-	size, err := f.ask(ctx, from, protocol, request, func(response io.Reader) error {
-		data, err := fetch.ReadResponse(response)
-		if err != nil {
-			return err
-		}
-		if err := codec.Decode(data, v); err != nil {
-			return fmt.Errorf("%w: %w", fetch.ErrMalformedResponse, err)
-		}
-		return nil
+	return f.ask(ctx, from, call{
+		protocol: protocol, request: request, limit: maxShortResponse,
+		read: func(response io.Reader) error {
+			data, err := fetch.ReadResponse(response)
+			if err != nil {
+				return err
+			}
+			if err := codec.Decode(data, v); err != nil {
+				return fmt.Errorf("%w: %w", fetch.ErrMalformedResponse, err)
+			}
+			return nil
+		},
 	})
-	f.memory.Release(size)
-	return err
 }

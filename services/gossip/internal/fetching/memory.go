@@ -4,9 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
-
-	"golang.org/x/sync/semaphore"
 )
+
+// memoryShares is the number of peers that it takes to use up Config.Memory.
+const memoryShares = 4
 
 var (
 	errMemory = errors.New("too many received bytes are not validated yet")
@@ -14,21 +15,40 @@ var (
 	errCrowded = fmt.Errorf("%w; others are ahead", errMemory)
 )
 
-// memory is held by received objects until they are validated.
+// memory is held by received objects until they are validated. That of a peer is a part of that of all.
 type memory struct {
-	*semaphore.Weighted
 	limit int64
+	all   *memory
+	used  atomic.Int64
 	// pinned is held by objects that wait for their dependencies. Those must not wait for it in turn.
 	pinned atomic.Int64
 }
 
 // grow acquires n more bytes for a response that has size bytes.
-func (m *memory) grow(size, n int64) error {
-	switch {
-	case m.TryAcquire(n):
-		return nil
-	case size+n+m.pinned.Load() > m.limit:
-		return errMemory
+func (m *memory) grow(size, n int64) (err error) {
+	switch used := m.used.Add(n); {
+	case used > m.limit && size+n+m.pinned.Load() > m.limit:
+		err = errMemory
+	case used > m.limit:
+		err = errCrowded
+	case m.all != nil:
+		err = m.all.grow(size, n)
 	}
-	return errCrowded
+	if err != nil {
+		m.used.Add(-n)
+	}
+	return err
+}
+
+func (m *memory) release(n int64) {
+	for ; m != nil; m = m.all {
+		m.used.Add(-n)
+	}
+}
+
+// pin changes the pinned bytes by n.
+func (m *memory) pin(n int64) {
+	for ; m != nil; m = m.all {
+		m.pinned.Add(n)
+	}
 }

@@ -5,183 +5,111 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/validation"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
 	// maxDepth limits chains of dependencies. ATXs form the longest: one for each epoch.
 	maxDepth = 256
-	// maxObjects is the number of objects above which no dependencies are added: a peer can make up
-	// trees of ATXs of any size.
-	maxObjects = 1 << 14
-	// maxCopies is the number of peers whose copy of an object is validated.
-	maxCopies = 3
-	// maxRounds is how often peers are asked again after requests to all of them failed.
-	maxRounds = 5
+	// A peer can make up trees of ATXs of any size. So its messages add no dependencies above maxDependencies, nor
+	// above minDependencies while maxObjects are fetched in all.
+	minDependencies, maxDependencies, maxObjects = 64, 1 << 13, 1 << 15
 	// maxDuration limits the work for one object, in case that objects wait for each other.
 	maxDuration = 10 * time.Minute
 )
 
-// delivery is an object as a peer sent it, or no object if no peer has it.
-type delivery struct {
-	peer peer.ID
-	data []byte
-}
-
-// object is a requested hash, for all callers that wait for it.
-type object struct {
-	kind   wire.Hint
-	hash   wire.Hash32
+// need is what a caller knows about an object that it needs.
+type need struct {
+	key
+	holders []peer.ID
+	// sender sent what depends on the object, through depth objects; nil if nothing does.
+	sender *link
 	depth  int
-	cancel context.CancelFunc
-
-	deliveries chan delivery // one for each time that the hash is queued
-	done       chan struct{} // closed when outcome is set
-	outcome    contract.FetchOutcome
-
-	// The lock of the Fetcher is for all below.
-	callers int
-	absent  map[peer.ID]bool // peers that do not have it, or sent an invalid one
-	failed  map[peer.ID]bool // peers whose last request failed
-	crowded bool             // one of those requests failed with errCrowded
+	// copy was received before, and is validated first. It does not count against memory.
+	copy *delivery
 }
 
-// join returns the object for a hash, which the caller must leave. It is nil for a
-// dependency above a limit, and after the Fetcher has stopped.
-func (f *Fetcher) join(kind wire.Hint, hash wire.Hash32, depth int) *object {
+// object is the work for one key, for all callers that wait for it.
+type object struct {
+	*search
+	need    need
+	cancel  context.CancelFunc
+	done    chan struct{} // closed when outcome is set
+	outcome contract.FetchOutcome
+	callers int // under the lock of the Fetcher
+}
+
+// join returns the object for a need, which the caller must leave. It is nil for a dependency above a limit, and
+// after the Fetcher has stopped.
+func (f *Fetcher) join(n *need) *object {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	o := f.objects[hash]
+	o := f.objects[n.key]
 	if o == nil {
-		if depth > maxDepth || depth > 0 && len(f.objects) >= maxObjects || f.ctx.Err() != nil {
+		if f.ctx.Err() != nil || n.sender != nil && !f.admit(n) {
 			return nil
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, maxDuration)
-		o = &object{
-			kind: kind, hash: hash, depth: depth, cancel: cancel,
-			deliveries: make(chan delivery, 1), done: make(chan struct{}),
-			absent: make(map[peer.ID]bool), failed: make(map[peer.ID]bool),
-		}
-		f.objects[hash] = o
+		o = &object{search: newSearch(n.key), need: *n, cancel: cancel, done: make(chan struct{})}
+		f.objects[n.key] = o
 		f.working.Spawn(func() { f.obtain(ctx, o) })
 	}
+	o.hold(n.holders)
 	o.callers++
 	return o
+}
+
+// admit counts a dependency against the share of its sender, unless that is used up. The caller holds the lock.
+func (f *Fetcher) admit(n *need) bool {
+	used := n.sender.dependencies
+	if n.depth > maxDepth || used >= maxDependencies || used >= minDependencies && len(f.objects) >= maxObjects {
+		return false
+	}
+	n.sender.dependencies++
+	return true
+}
+
+// await returns the outcome of an object; FetchFailed if ctx ends before it has one.
+func (o *object) await(ctx context.Context) contract.FetchOutcome {
+	select {
+	case <-o.done:
+	case <-ctx.Done():
+	}
+	select {
+	case <-o.done:
+		return o.outcome
+	default:
+		return contract.FetchFailed
+	}
 }
 
 func (f *Fetcher) leave(o *object) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if o.callers--; o.callers == 0 {
-		o.cancel()
 		f.remove(o)
 	}
 }
 
-// remove forgets an object, unless a new one has its hash. The caller holds the lock.
+// remove ends the work for an object and forgets it, unless that was done before. The caller holds the lock.
 func (f *Fetcher) remove(o *object) {
-	if f.objects[o.hash] == o {
-		delete(f.objects, o.hash)
-		f.queue.Finish(o.hash)
+	o.cancel()
+	if f.objects[o.key] != o {
+		return
+	}
+	delete(f.objects, o.key)
+	if o.need.sender != nil {
+		o.need.sender.dependencies--
 	}
 }
 
 // obtain sets the outcome of an object.
 func (f *Fetcher) obtain(ctx context.Context, o *object) {
 	o.outcome = f.validCopy(ctx, o)
+	f.end(o.search)
 	f.mu.Lock()
 	f.remove(o)
-	select {
-	case d := <-o.deliveries: // it arrived after the last caller had left
-		f.memory.Release(int64(len(d.data)))
-	default:
-	}
 	f.mu.Unlock()
-	o.cancel()
 	f.deps.Finished(o.kind, o.outcome)
 	close(o.done)
-}
-
-// validCopy requests the object from peers until its owner has stored it.
-func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.FetchOutcome) {
-	for range maxCopies {
-		d, ok := f.download(ctx, o)
-		if !ok {
-			return outcome
-		}
-		result, err := f.submit(ctx, o, d)
-		f.memory.Release(int64(len(d.data)))
-		switch {
-		case err != nil, len(result.Missing) > 0:
-			return contract.FetchFailed
-		case result.Action == validation.Accept:
-			return contract.FetchStored
-		case result.Action == validation.Reject:
-			outcome = contract.FetchRejected
-			f.deps.Network.Disconnect(d.peer.String(), result.Rule)
-		}
-		f.mu.Lock()
-		o.absent[d.peer] = true
-		f.mu.Unlock()
-	}
-	return outcome
-}
-
-// download queues the hash until a peer has sent the object. ok is false if no peer has it.
-func (f *Fetcher) download(ctx context.Context, o *object) (d delivery, ok bool) {
-	for rounds := 0; rounds < maxRounds; {
-		f.enqueue(o)
-		select {
-		case d := <-o.deliveries:
-			if d.peer != "" {
-				return d, true
-			}
-		case <-ctx.Done():
-			return delivery{}, false
-		}
-		retry, crowded := f.mayRetry(o)
-		if !retry || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
-			return delivery{}, false
-		}
-		if !crowded { // a slow owner is no reason to abort
-			rounds++
-		}
-	}
-	return delivery{}, false
-}
-
-func (f *Fetcher) enqueue(o *object) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.objects[o.hash] != o {
-		return // its last caller has left
-	}
-	f.queue.Finish(o.hash)
-	if f.queue.Add(o.hash, o.kind) {
-		signal(f.full)
-	}
-	signal(f.queued)
-}
-
-// mayRetry reports whether some requests failed, and whether one had to wait for memory. It allows
-// to send them again.
-func (f *Fetcher) mayRetry(o *object) (retry, crowded bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	retry, crowded = len(o.failed) > 0, o.crowded
-	clear(o.failed)
-	o.crowded = false
-	return retry, crowded
-}
-
-// deliver passes an object on. If a late response has brought a second copy, it is dropped.
-func (f *Fetcher) deliver(o *object, d delivery) {
-	select {
-	case o.deliveries <- d:
-	default:
-		f.memory.Release(int64(len(d.data)))
-	}
 }

@@ -1,77 +1,140 @@
 package fetching
 
 import (
+	"cmp"
+	"context"
 	"math/rand/v2"
-	"sync"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// peers selects the peers for requests (spec 08 §7).
-type peers struct {
-	network Network
-
-	mu        sync.Mutex
-	connected map[peer.ID]bool
-	ranking   *peer.Ranking
-	holders   *peer.Holders
-}
-
-func newPeers(network Network) *peers {
-	return &peers{network: network, ranking: peer.NewRanking(), holders: peer.NewHolders("")}
-}
-
-// hold records that peers have an object.
-func (p *peers) hold(hash wire.Hash32, ids ...peer.ID) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, id := range ids {
-		p.holders.Add(hash, id)
-	}
-}
+const (
+	// firstGuess is taken for the duration of a request until one was measured.
+	firstGuess = 50 * time.Millisecond
+	// jitter is a difference between the durations of requests that says nothing about the peers.
+	jitter = 10 * time.Millisecond
+)
 
 // refresh reads which peers are connected.
-func (p *peers) refresh() {
-	now := make(map[peer.ID]bool)
-	for _, text := range p.network.Peers() {
-		if id, err := peer.ParseID(text); err == nil {
-			now[id] = true
+func (f *Fetcher) refresh() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	connected := make(map[string]bool, len(f.links))
+	for _, name := range f.deps.Network.Peers() {
+		connected[name] = true
+	}
+	for _, l := range f.links {
+		if !connected[l.name] {
+			f.drop(l)
+		}
+		delete(connected, l.name)
+	}
+	for name := range connected {
+		if id, err := peer.ParseID(name); err == nil {
+			l := &link{
+				id: id, name: name, memory: &memory{limit: f.cfg.Memory / memoryShares, all: f.memory},
+				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
+			}
+			l.ctx, l.cancel = context.WithCancel(f.ctx)
+			f.links[id] = l
+			f.ranking.Connect(id)
 		}
 	}
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for id := range p.connected {
-		if !now[id] {
-			p.ranking.Disconnect(id)
+}
+
+// drop ends the link to a peer, and its requests. The caller holds the lock.
+func (f *Fetcher) drop(l *link) {
+	l.cancel()
+	if f.links[l.id] == l {
+		delete(f.links, l.id)
+		f.ranking.Disconnect(l.id)
+	}
+}
+
+// linkTo returns the link to a peer; nil if it is not connected.
+func (f *Fetcher) linkTo(id peer.ID) *link {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.links[id]
+}
+
+// Ranked returns the connected peers, the best first. The n best are in random order, so that nodes do not all ask
+// the same one first. Peers that have just failed to answer are left out, unless there are no others.
+func (f *Fetcher) Ranked(n int) []peer.ID {
+	f.refresh()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	all := f.ranking.Order()
+	sound := slices.DeleteFunc(slices.Clone(all), func(id peer.ID) bool { return f.links[id].suspect })
+	if len(sound) > 0 {
+		all = sound
+	}
+	rand.Shuffle(min(n, len(all)), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return all
+}
+
+// While returns a context that also ends when a peer is banned or found to be disconnected.
+func (f *Fetcher) While(ctx context.Context, id peer.ID) (context.Context, context.CancelFunc) {
+	return f.linkTo(id).while(ctx)
+}
+
+func (l *link) while(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	if l == nil {
+		cancel(errGone)
+		return ctx, func() {}
+	}
+	stop := context.AfterFunc(l.ctx, func() { cancel(errGone) })
+	return ctx, func() { stop(); cancel(nil) }
+}
+
+// Delivering reports whether an object of a peer is being validated, or one was stored after the given time.
+func (f *Fetcher) Delivering(id peer.ID, since time.Time) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	l := f.links[id]
+	return l != nil && (l.validating > 0 || l.stored.After(since))
+}
+
+// usual returns how long a request takes at the fastest peer. The caller holds the lock.
+func (f *Fetcher) usual(protocol string) (took time.Duration) {
+	for _, l := range f.links {
+		if n := l.lanes[protocol]; n != nil && !n.sampled.IsZero() && (took == 0 || n.took+jitter < took) {
+			took = n.took + jitter
 		}
 	}
-	for id := range now {
-		p.ranking.Connect(id)
+	return cmp.Or(took, firstGuess)
+}
+
+// target returns the peer to ask next; nil if there is none. It prefers holders, but for the first request only
+// those that are about as fast as the fastest peer. The caller holds the lock.
+func (f *Fetcher) target(s *search) *link {
+	if s.settled || len(s.asked) > f.cfg.Batching.MaxRetries {
+		return nil
 	}
-	p.connected = now
+	if len(s.asked) == 0 {
+		limit, now := 2*f.usual(s.protocol), time.Now()
+		id, ok := f.ranking.Target(s.holders, func(id peer.ID) bool {
+			return !f.links[id].holdsUp(s.protocol, limit, now)
+		}, rand.Uint64())
+		if ok {
+			return f.links[id]
+		}
+	}
+	id, _ := f.ranking.Target(s.holders, func(id peer.ID) bool {
+		l := f.links[id]
+		if l == nil || slices.Contains(s.asked, id) {
+			return false
+		}
+		return !l.suspect || !s.answered || slices.Contains(s.holders, id)
+	}, rand.Uint64())
+	return f.links[id]
 }
 
-// target returns the peer to request a hash from, among those that may be asked.
-func (p *peers) target(hash wire.Hash32, ask func(peer.ID) bool) (peer.ID, bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.ranking.Target(p.holders.Of(hash), ask, rand.Uint64())
-}
-
-// best returns the n best peers in random order.
-func (p *peers) best(n int) []peer.ID {
-	p.refresh()
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	best := p.ranking.Best(n)
-	rand.Shuffle(len(best), func(i, j int) { best[i], best[j] = best[j], best[i] })
-	return best
-}
-
-func (p *peers) requested(id peer.ID, took time.Duration, size int, ok bool) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.ranking.Requested(id, took, size, ok)
+// holdsUp reports whether the peer is gone, or would take longer than limit for a request.
+func (l *link) holdsUp(protocol string, limit time.Duration, now time.Time) bool {
+	return l == nil || l.suspect || l.lane(protocol).slower(limit, now)
 }

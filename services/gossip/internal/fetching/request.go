@@ -6,135 +6,127 @@ import (
 	"io"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/telemetry"
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var errSlow = errors.New("peer is too slow")
+// minRate is the slowest transfer of a response, in bytes a second.
+const minRate = 32 << 10
 
-// flush sends the queued hashes to peers.
-func (f *Fetcher) flush() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.queue.Len() == 0 {
-		return
-	}
-	f.peers.refresh()
-	batches, failed := f.queue.Flush(func(hash wire.Hash32) (peer.ID, bool) {
-		o := f.objects[hash]
-		return f.peers.target(hash, func(id peer.ID) bool { return !o.absent[id] && !o.failed[id] })
-	})
-	for _, hash := range failed {
-		f.deliver(f.objects[hash], delivery{})
-	}
-	for i := range batches {
-		f.working.Spawn(func() { f.request(f.ctx, &batches[i]) })
-	}
+var (
+	errSlow     = errors.New("peer is too slow")
+	errGone     = errors.New("peer is banned or disconnected")
+	errTooLarge = errors.New("response is too large")
+)
+
+// call is a request, and how its response is read.
+type call struct {
+	protocol string
+	request  []byte
+	// limit is the size of the response in bytes.
+	limit int64
+	read  func(io.Reader) error
+	// memory, if set, is acquired for the bytes of the response. It stays acquired, also after an error.
+	memory *memory
 }
 
-// request sends one batch, and passes on what the peer sent.
-func (f *Fetcher) request(ctx context.Context, b *fetch.Batch) {
-	items, size, err := f.askBatch(ctx, b)
+// ask sends a request when the peer's lane has room for it.
+func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
+	l := f.linkTo(id)
+	ctx, cancel := l.while(ctx)
+	defer cancel()
+	if l == nil {
+		return errGone
+	}
 	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.exclude(b, err)
-	received := f.queue.Receive(b, items, noneStored)
-	signal(f.queued) // the response may lack some
-	for _, d := range received.Deliver {
-		size -= int64(len(d.Data))
-		f.deliver(f.objects[d.Hash], delivery{b.Peer, d.Data})
-	}
-	for _, hash := range received.Failed {
-		f.deliver(f.objects[hash], delivery{})
-	}
-	f.memory.Release(size)
-}
-
-func noneStored(wire.Hash32) bool { return false }
-
-// askBatch is ask for objects. After an error there are no items.
-func (f *Fetcher) askBatch(ctx context.Context, b *fetch.Batch) (items []wire.ResponseMessage, size int64, err error) {
-	if err := f.requests.Acquire(ctx, 1); err != nil {
-		return nil, 0, err
-	}
-	defer f.requests.Release(1)
-	size, err = f.ask(ctx, b.Peer, b.Protocols[0], codec.MustEncode(&b.Request), func(response io.Reader) (err error) {
-		items, err = fetch.ReadBatch(io.LimitReader(response, bus.MaxPayload), &b.Request)
+	n := l.lane(c.protocol)
+	f.mu.Unlock()
+	if err := n.acquire(ctx); err != nil {
 		return err
-	})
-	if err != nil {
-		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, b.Peer, "count", len(b.Request.Requests),
-			telemetry.KeyErr, err)
-		return nil, size, err
 	}
-	return items, size, nil
-}
-
-// exclude has the hashes of a batch requested from others, if the response lacks them.
-func (f *Fetcher) exclude(b *fetch.Batch, err error) {
-	for _, m := range b.Request.Requests {
-		switch o := f.objects[m.Hash]; {
-		case o == nil:
-		case err == nil:
-			o.absent[b.Peer] = true
-		default:
-			o.failed[b.Peer] = true
-			o.crowded = o.crowded || errors.Is(err, errCrowded)
+	defer n.release()
+	for round := 1; ; round++ {
+		start := time.Now()
+		size, err := f.send(ctx, l, c)
+		// A server whose queue is full closes the stream at once. The short queues are full much of the time.
+		dropped := err != nil && size == 0 && cap(n.slots) == 1 && time.Since(start) < f.cfg.Timeout
+		if !dropped || round == maxRounds || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
+			return err
 		}
 	}
 }
 
-// ask sends a request and has the response read. It fails if nothing arrives for some time.
-// The size of the response stays acquired from f.memory, also after an error.
-func (f *Fetcher) ask(
-	ctx context.Context, id peer.ID, protocol string, request []byte, read func(io.Reader) error,
-) (size int64, err error) {
-	timed, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	timeout := f.cfg.Timeout
-	if protocol == fetch.EpochInfo || protocol == fetch.ActiveSet {
-		timeout *= 3 // peers serve one a second, and let ten wait
+// send sends a request for which the lane has room, judges the peer by the result, and returns the size of the
+// response.
+func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err error) {
+	r, err := f.exchange(ctx, l, c)
+	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, errTooLarge) {
+		return r.size, err
 	}
-	r := &response{timeout: timeout, memory: f.memory}
-	r.timer = time.AfterFunc(timeout, func() { cancel(errSlow) })
-	defer r.timer.Stop()
-	start := time.Now()
-	err = f.deps.Network.Request(timed, id.String(), protocol, request, func(stream io.Reader) error {
-		r.stream = stream
-		return read(r)
-	})
-	if err != nil && timed.Err() != nil {
-		err = errors.Join(context.Cause(timed), err)
+	took := time.Since(r.sent)
+	f.mu.Lock()
+	f.ranking.Requested(l.id, took, int(r.size), err == nil)
+	l.answered = err == nil
+	if err != nil && took >= f.cfg.Timeout {
+		f.doubt(l, c)
 	}
-	if ctx.Err() == nil && !errors.Is(err, errMemory) {
-		f.peers.requested(id, time.Since(start), int(r.size), err == nil)
+	f.mu.Unlock()
+	if !r.ended && (errors.Is(err, fetch.ErrMalformedResponse) || errors.Is(err, fetch.ErrBatchID)) {
+		f.fault(l, ruleMalformed)
 	}
 	return r.size, err
 }
 
-// response is what a peer sends. Whatever arrives restarts its timer, and acquires memory.
+// exchange sends a request and has the response read.
+func (f *Fetcher) exchange(ctx context.Context, l *link, c call) (*response, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	f.mu.Lock()
+	r := &response{call: c, sent: time.Now(), timeout: f.cfg.Timeout + peer.QueueTime}
+	n := l.lane(c.protocol)
+	n.open = append(n.open, r.sent)
+	f.mu.Unlock()
+	r.timer = time.AfterFunc(r.timeout, func() { cancel(errSlow) })
+	defer r.timer.Stop()
+	err := f.deps.Network.Request(ctx, l.name, c.protocol, c.request, func(stream io.Reader) error {
+		r.stream = stream
+		return c.read(r)
+	})
+	if err != nil && ctx.Err() != nil {
+		err = errors.Join(context.Cause(ctx), err)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n.closed(r.sent)
+	return r, err
+}
+
+// response is what a peer sends. It must begin within timeout, and then arrive at minRate.
 type response struct {
+	call
 	stream  io.Reader
-	timer   *time.Timer
+	sent    time.Time
 	timeout time.Duration
-	memory  *memory
+	timer   *time.Timer
 	size    int64
+	ended   bool // the stream did, or failed
 }
 
 // Read implements io.Reader.
 func (r *response) Read(p []byte) (int, error) {
 	n, err := r.stream.Read(p)
-	if n == 0 {
-		return n, err
+	r.ended = r.ended || err != nil
+	if r.size+int64(n) > r.limit {
+		return 0, errTooLarge
 	}
-	r.timer.Reset(r.timeout)
-	if err := r.memory.grow(r.size, int64(n)); err != nil {
-		return 0, err
+	if r.memory != nil {
+		if err := r.memory.grow(r.size, int64(n)); err != nil {
+			return 0, err
+		}
 	}
 	r.size += int64(n)
+	ahead := time.Duration(r.size)*(time.Second/minRate) - time.Since(r.sent)
+	r.timer.Reset(r.timeout + min(ahead, 0))
 	return n, err
 }

@@ -4,8 +4,11 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"maps"
+	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -13,16 +16,14 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/gossip"
-	"github.com/smeshery/smeshery/services/gossip/gossiptest"
 	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
+	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
-
-const patience, tick = 20 * time.Second, time.Millisecond
 
 // store has the objects of a peer.
 type store struct {
@@ -31,6 +32,8 @@ type store struct {
 	malicious    []wire.NodeID
 	ballots      []wire.BallotID
 	certificates map[wire.BlockID][]byte
+	// hangs is an object whose requests are never answered.
+	hangs wire.Hash32
 }
 
 func (s *store) EpochATXs(wire.EpochID) (fetch.IDs, error)     { return fetch.IDsOf(s.atxs), nil }
@@ -56,10 +59,10 @@ func (s *store) Certificate(_ wire.LayerID, block wire.BlockID) ([]byte, error) 
 	return s.certificates[block], nil
 }
 
-func (s *store) Parts(_ wire.Hint, keys []wire.Hash32, offset, length int) (map[wire.Hash32]fetch.Part, error) {
+func (s *store) Parts(kind wire.Hint, keys []wire.Hash32, offset, length int) (map[wire.Hash32]fetch.Part, error) {
 	parts := make(map[wire.Hash32]fetch.Part)
 	for _, k := range keys {
-		if b := s.blobs[k]; offset < len(b) {
+		if b := s.blobs[k]; offset < len(b) && kind != wire.HintTX {
 			parts[k] = fetch.Part{Size: len(b), Data: b[offset:min(len(b), offset+length)]}
 		}
 	}
@@ -68,9 +71,7 @@ func (s *store) Parts(_ wire.Hint, keys []wire.Hash32, offset, length int) (map[
 
 // node is a peer, with the hashes that it was asked for.
 type node struct {
-	*gossiptest.Node
-	id   peer.ID
-	slow bool
+	id peer.ID
 
 	mu    sync.Mutex
 	asked []wire.Hash32
@@ -84,6 +85,7 @@ func (n *node) requests() []wire.Hash32 {
 
 // owner is the service that stores objects.
 type owner struct {
+	takes    time.Duration
 	mu       sync.Mutex
 	stored   map[wire.Hash32]string
 	validate func(contract.FetchedObject) validation.Result
@@ -92,6 +94,7 @@ type owner struct {
 // submit stores an object, unless it is invalid: its body must be "valid", or what validate
 // decides.
 func (o *owner) submit(_ context.Context, f contract.FetchedObject) (validation.Result, error) {
+	<-time.After(o.takes)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	r := validation.Result{Action: validation.Reject, Rule: "wrong_hash"}
@@ -112,66 +115,62 @@ func (o *owner) has(hash wire.Hash32) bool {
 	return o.stored[hash] != ""
 }
 
-// world has a Fetcher, the owner of ATXs and PoET proofs, and peers.
+// importBallots stores the valid ballots of a chain.
+func (w *world) importBallots(_ context.Context, c contract.BallotChain) (r contract.StoredBallots, _ error) {
+	for _, b := range c.Ballots {
+		if string(b.Body) == "valid" {
+			r.IDs = append(r.IDs, b.ID)
+		}
+	}
+	w.imported = append(w.imported, r.IDs...)
+	return r, nil
+}
+
+// world has a Fetcher, one owner of all objects, and peers.
 type world struct {
-	t       *testing.T
-	hub     *gossiptest.Hub
-	network *gossiptest.Node
-	owner   *owner
-	connect func(service string) *bus.Conn
 	*fetching.Fetcher
+	t        *testing.T
+	network  *peertest.Network
+	owner    *owner
+	imported []wire.BallotID
 
 	mu       sync.Mutex
 	outcomes map[contract.FetchOutcome]int
-	nodes    sync.Map // by the text of their id
 }
 
-func start(t *testing.T, cfg fetching.Config) *world {
-	server, err := bus.StartServer(bus.ServerConfig{Name: "test", StoreDir: t.TempDir()})
-	require.NoError(t, err)
-	t.Cleanup(server.Stop)
-	connect := func(service string) *bus.Conn {
-		c, err := bus.Connect(bus.Config{Service: service, Server: server}, bus.Deps{})
-		require.NoError(t, err)
-		t.Cleanup(c.Close)
-		return c
-	}
-	w := &world{
-		t: t, hub: new(gossiptest.Hub), owner: &owner{stored: make(map[wire.Hash32]string)},
-		outcomes: make(map[contract.FetchOutcome]int),
-	}
-	w.connect = connect
-	activation := connect(contract.ActivationService)
-	for _, kind := range []wire.Hint{wire.HintATX, wire.HintPoet} {
-		_, err = bus.Serve(t.Context(), activation, contract.SyncIn(kind), bus.Queue{Length: 64, Full: actor.Reject},
-			w.owner.submit)
-		require.NoError(t, err)
-	}
-	w.network = w.hub.Join(identity(0).String())
-	w.run(func(ctx context.Context) error { return w.network.Run(ctx, gossip.Handlers{}) })
-	w.Fetcher = fetching.New(cfg, fetching.Deps{
-		Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler),
-		Network: wires{w.network, &w.nodes}, Finished: w.finished,
-	})
-	w.run(w.Run)
-	return w
-}
-
-// wires is a network in which only slow peers time out, however slow the machine is.
-type wires struct {
-	*gossiptest.Node
-	nodes *sync.Map
-}
-
-func (w wires) Request(ctx context.Context, to, protocol string, request []byte, read func(io.Reader) error) error {
-	if n, ok := w.nodes.Load(to); ok {
-		p := n.(*node)
-		if p.record(protocol, request); p.slow {
-			<-ctx.Done()
-			return ctx.Err()
+// inWorld runs a test in virtual time.
+func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{
+			t: t, network: &peertest.Network{Latency: 10 * time.Millisecond},
+			owner: &owner{stored: make(map[wire.Hash32]string)}, outcomes: make(map[contract.FetchOutcome]int),
 		}
-	}
-	return w.Node.Request(context.WithoutCancel(ctx), to, protocol, request, read)
+		memory := bus.NewMemory(func(contract.Outgoing) {})
+		connect := func(service string) *bus.Conn {
+			c, err := memory.Connect(service, bus.Deps{})
+			require.NoError(t, err)
+			t.Cleanup(c.Close)
+			return c
+		}
+		queue := bus.Queue{Length: 64, Full: actor.Reject}
+		for _, kind := range contract.Hints() {
+			endpoint := contract.SyncIn(kind)
+			_, err := bus.Serve(t.Context(), connect(endpoint.Owner()), endpoint, queue, w.owner.submit)
+			require.NoError(t, err)
+		}
+		_, err := bus.Serve(t.Context(), connect(contract.ConsensusService), contract.ImportBallots(), queue,
+			w.importBallots)
+		require.NoError(t, err)
+		w.Fetcher = fetching.New(cfg, fetching.Deps{
+			Bus: connect(contract.GossipService), Log: slog.New(slog.DiscardHandler), Network: w.network,
+			Finished: w.finished,
+		})
+		running, ctx := actor.NewGroup(t.Context())
+		defer w.network.Wait()
+		defer running.Stop()
+		running.Go(func() error { return w.Run(ctx) })
+		test(t, w)
+	})
 }
 
 func (w *world) finished(_ wire.Hint, outcome contract.FetchOutcome) {
@@ -180,35 +179,35 @@ func (w *world) finished(_ wire.Hint, outcome contract.FetchOutcome) {
 	w.outcomes[outcome]++
 }
 
-// run runs f until the test ends.
-func (w *world) run(f func(context.Context) error) {
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- f(ctx) }()
-	w.t.Cleanup(func() {
-		cancel()
-		require.NoError(w.t, <-ended)
-	})
+// join connects a peer that tells the lie with a name, if that is not empty.
+func (w *world) join(n int, s *store, lie string) *node {
+	p := &node{id: peertest.ID(n)}
+	tell := func(ctx context.Context, e peertest.Exchange, response io.Writer) error {
+		if slices.Contains(p.record(e), s.hangs) && !wire.IsZero(s.hangs) {
+			return peertest.Named("silent").Tell(ctx, e, response)
+		}
+		if lie != "" {
+			return peertest.Named(lie).Tell(ctx, e, response)
+		}
+		_, err := response.Write(e.Truth)
+		return err
+	}
+	w.network.Connect(p.id, &peertest.Peer{Store: s, Lie: &peertest.Lie{Tell: tell}})
+	return p
 }
 
-func identity(n byte) peer.ID { return peer.IDFromKey([32]byte{n}) }
-
-// join connects a peer. If slow is set, it never replies.
-func (w *world) join(n byte, s *store, slow bool) *node {
-	p := &node{Node: w.hub.Join(identity(n).String()), id: identity(n), slow: slow}
-	w.nodes.Store(p.id.String(), p)
-	server := fetch.Server{Store: s, Streaming: true}
-	handlers := gossip.Handlers{Serve: make(map[string]gossip.ServeFunc)}
-	for _, protocol := range fetch.Protocols() {
-		handlers.Serve[protocol] = func(_ context.Context, _ string, request []byte, response io.Writer) error {
-			_, err := server.Serve(response, protocol, request)
-			return err
-		}
+func (n *node) record(e peertest.Exchange) (hashes []wire.Hash32) {
+	var b wire.RequestBatch
+	if e.Protocol != fetch.ByHash && e.Protocol != fetch.ActiveSet || codec.Decode(e.Request, &b) != nil {
+		return nil
 	}
-	connected := len(w.network.Peers())
-	w.run(func(ctx context.Context) error { return p.Run(ctx, handlers) })
-	require.Eventually(w.t, func() bool { return len(w.network.Peers()) == connected+1 }, patience, tick)
-	return p
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, m := range b.Requests {
+		hashes = append(hashes, m.Hash)
+	}
+	n.asked = append(n.asked, hashes...)
+	return hashes
 }
 
 func (w *world) fetchATXs(holders []*node, hashes ...wire.Hash32) []contract.FetchOutcome {
@@ -217,4 +216,14 @@ func (w *world) fetchATXs(holders []*node, hashes ...wire.Hash32) []contract.Fet
 		r.Peers = append(r.Peers, p.id.String())
 	}
 	return w.Fetch(w.t.Context(), wire.HintATX, r).Outcomes
+}
+
+// requireBanned requires that exactly these peers are banned.
+func (w *world) requireBanned(peers ...*node) {
+	w.t.Helper()
+	var expected []string
+	for _, p := range peers {
+		expected = append(expected, p.id.String())
+	}
+	require.ElementsMatch(w.t, expected, slices.Collect(maps.Keys(w.network.Banned())))
 }

@@ -2,37 +2,118 @@ package syncing
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// epoch has the ATXs that the node knew to be published in an epoch when a round began.
+type epoch struct {
+	publish wire.EpochID
+	known   known
+}
+
+func (s *Syncer) readEpoch(ctx context.Context, publish wire.EpochID) (epoch, error) {
+	k, err := knownOf(s.deps.Store(ctx).EpochATXs(publish))
+	return epoch{publish, k}, err
+}
+
+// atxRound returns the round that fetches the ATXs of some epochs. It asks one peer more than it needs.
+func (s *Syncer) atxRound(epochs []epoch) round {
+	return s.newRound(max(s.cfg.ATXPeers, catchup.Witnesses)+1, &s.atxTurns,
+		func(ctx context.Context, from peer.ID) (bool, error) { return s.takeATXs(ctx, from, epochs) })
+}
+
+// takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
+func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
+	c, current := &claim{from: from, kind: wire.HintATX}, s.cfg.Network.Epoch(s.current())
+	for epochs = slices.Clone(epochs); len(epochs) > 0 && !c.dubious(); {
+		lists, err := s.listATXs(ctx, c, epochs)
+		if err == nil {
+			err = s.obtain(ctx, c, interleave(lists))
+		}
+		if err != nil {
+			return listed, err
+		}
+		for _, l := range lists {
+			listed = listed || !l.empty()
+			if l.cut {
+				if epochs[0], err = s.readEpoch(ctx, epochs[0].publish); len(epochs[0].known) <= len(l.known) {
+					return listed, errors.Join(err, errUnavailable)
+				}
+				break
+			}
+			if c.err() == nil && epochs[0].publish < current {
+				s.recordSource(ctx, epochs[0].publish, from, l.whole())
+			}
+			epochs = epochs[1:]
+		}
+	}
+	return listed, c.err()
+}
+
+// listATXs reads a peer's lists of as many epochs as there is room for. Only the last can be cut.
+func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists []*listing, _ error) {
+	for room := maxUnknown; room > 0 && len(lists) < len(epochs); {
+		e := epochs[len(lists)]
+		l := &listing{known: e.known, room: room}
+		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, l.add); err != nil {
+			return nil, fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
+		}
+		c.good.Add(int64(min(l.matched, len(l.known))))
+		lists, room = append(lists, l), room-len(l.unknown)
+	}
+	return lists, nil
+}
+
+// interleave orders the unknown ATXs by epoch, with a sample of each one epoch early.
+func interleave(lists []*listing) []wire.Hash32 {
+	if len(lists) == 1 {
+		return lists[0].sorted()
+	}
+	var parts [][]wire.Hash32
+	for i, l := range lists {
+		unknown := l.sorted()
+		first := min(len(unknown), sample)
+		parts = slices.Insert(parts, max(len(parts)-1, min(i, 1)), unknown[:first])
+		parts = append(parts, unknown[first:])
+	}
+	return slices.Concat(parts...)
+}
+
 // followATXs completes the ATXs of the current epoch while they are published, and those of the
 // last one, until ctx ends (spec 08 §8.3 step 2).
 func (s *Syncer) followATXs(ctx context.Context) {
-	clock := s.cfg.Network.Clock()
-	for ctx.Err() == nil {
-		publish, next := s.published(clock.LayerAt(s.deps.Now()))
-		epoch, cancel := context.WithTimeout(ctx, clock.Until(s.deps.Now(), next))
-		err := error(nil)
-		if publish > 0 {
-			err = s.followEpoch(epoch, publish, clock.Start(s.cfg.Network.FirstLayer(publish+2)))
+	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
+		publish, next := s.published(s.current())
+		pause = s.cfg.ATXInterval
+		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {
+			s.deps.Log.Debug("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
+			pause = min(pause, max(s.cfg.Interval, pause/retryShare))
 		}
-		if err == nil {
-			<-epoch.Done()
-		} else if epoch.Err() == nil {
-			s.deps.Log.Warn("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
-			_ = actor.Sleep(epoch, s.cfg.Interval)
-		}
-		cancel()
+		pause = min(vary(pause), s.cfg.Network.Clock().Until(s.deps.Now(), next))
 	}
+}
+
+// retryShare is the inverse of the part of Config.ATXInterval after which a failed round is repeated. Lists are large.
+const retryShare = 16
+
+func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID) error {
+	if publish == 0 {
+		return nil
+	}
+	e, err := s.readEpoch(ctx, publish)
+	if err != nil {
+		return err
+	}
+	return s.gather(ctx, s.atxRound([]epoch{e}))
 }
 
 // published returns the epoch whose ATXs are followed in a layer, and the layer in which the next
@@ -45,117 +126,4 @@ func (s *Syncer) published(layer wire.LayerID) (publish wire.EpochID, next wire.
 		return max(publish, 1) - 1, begin
 	}
 	return publish, params.FirstLayer(publish+1) + offset
-}
-
-// download has the ATXs that were published in one epoch.
-type download struct {
-	*catchup.Download
-	publish wire.EpochID
-	stored  map[wire.ATXID]bool
-}
-
-// newDownload returns one that is complete with a list from after the given time.
-func (s *Syncer) newDownload(publish wire.EpochID, until time.Time) *download {
-	return &download{Download: catchup.NewDownload(s.cfg.ATXs, until, nil, nil), publish: publish}
-}
-
-func (d *download) missing() []wire.ATXID {
-	return d.Next(func(id wire.ATXID) bool { return d.stored[id] })
-}
-
-// record adds the outcomes of fetching some ATXs.
-func (d *download) record(ids []wire.ATXID, outcomes []contract.FetchOutcome) {
-	for i, id := range ids {
-		if outcomes[i] == contract.FetchStored {
-			d.stored[id] = true
-		} else {
-			d.Failed(id, outcomes[i] == contract.FetchRejected)
-		}
-	}
-}
-
-// followEpoch fetches the ATXs of an epoch, until a list from after the given time is complete.
-func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID, until time.Time) error {
-	d := s.newDownload(publish, until)
-	if err := s.listATXs(ctx, d); err != nil {
-		return err
-	}
-	return s.finish(ctx, d)
-}
-
-// finish fetches the listed ATXs, and further lists until the download is done (spec 08 §8.4).
-func (s *Syncer) finish(ctx context.Context, d *download) error {
-	for {
-		for missing := d.missing(); len(missing) > 0; missing = d.missing() {
-			for batch := range slices.Chunk(missing, max(s.cfg.ATXs.Batch, 1)) {
-				outcomes, err := s.fetchATXs(ctx, batch)
-				if err != nil {
-					return err
-				}
-				d.record(batch, outcomes)
-			}
-			d.Persist() // drops the ATXs that cannot be fetched
-		}
-		if d.Done() {
-			s.deps.Log.Info("ATXs complete", telemetry.KeyEpoch, d.publish, "count", len(d.stored))
-			return nil
-		}
-		if actor.Sleep(ctx, vary(d.Wait())) != nil {
-			return ctx.Err()
-		}
-		if err := s.listATXs(ctx, d); err != nil {
-			return err
-		}
-	}
-}
-
-// listATXs reads the lists of some peers, one after another because they are large, and the node's own.
-func (s *Syncer) listATXs(ctx context.Context, d *download) (err error) {
-	peers := s.deps.Peers.Best(s.cfg.ATXPeers)
-	if len(peers) == 0 {
-		return errNoPeers
-	}
-	for _, id := range peers {
-		ids, err := s.deps.Peers.EpochATXs(ctx, id, d.publish)
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		if err != nil {
-			s.deps.Log.Debug("listing ATXs failed", telemetry.KeyPeer, id, telemetry.KeyEpoch, d.publish,
-				telemetry.KeyErr, err)
-			continue
-		}
-		d.Listed(s.deps.Now(), ids)
-	}
-	d.stored, err = s.storedATXs(ctx, d.publish)
-	return err
-}
-
-func (s *Syncer) storedATXs(ctx context.Context, publish wire.EpochID) (map[wire.ATXID]bool, error) {
-	ids, err := s.deps.Store(ctx).EpochATXs(publish)
-	if err != nil {
-		return nil, err
-	}
-	stored := make(map[wire.ATXID]bool, ids.Count)
-	for piece, err := range ids.Pieces {
-		if err != nil {
-			return nil, err
-		}
-		for _, id := range piece {
-			stored[wire.ATXID(id)] = true
-		}
-	}
-	return stored, nil
-}
-
-func (s *Syncer) fetchATXs(ctx context.Context, ids []wire.ATXID) ([]contract.FetchOutcome, error) {
-	if len(ids) == 0 {
-		return nil, nil
-	}
-	hashes := store.Column(ids, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
-	reply := s.deps.Peers.Fetch(ctx, wire.HintATX, contract.FetchRequest{Hashes: hashes})
-	if ctx.Err() != nil {
-		return nil, fmt.Errorf("fetch ATXs: %w", ctx.Err())
-	}
-	return reply.Outcomes, nil
 }

@@ -1,4 +1,4 @@
-// Package syncing completes the node's data from peers after it has missed messages (spec 08 §8, §9).
+// Package syncing completes the node's data from peers after it has missed messages (spec 08 §8, §9; ADR 0038).
 //
 //	lists of ATXs ─► ATXs of each epoch ─► ballots of each layer ─► certificates ─► consensus
 //
@@ -7,13 +7,21 @@
 // meantime the lists of the current epoch and those of malicious identities are compared again and
 // again with what is stored.
 //
+// Each step is a round: several peers get the same task, which is to list something and to deliver what the node lacks
+// of it. The step is done when two peers have finished it, of which one is honest. The tasks of the others go on in
+// the background, one of each kind for a peer, until they succeed or show that the peer lies.
+//
 // The Syncer decides whether the node participates: it does after it has completed its data, and has
 // then received gossip for some time, or if it has missed no more than the last layer.
 //
-// The epochs whose ATXs are complete are recorded, so that no list is read again after a restart. For
+// The peers of which the node has all ATXs of an epoch are recorded, so that no list is read again after a restart. For
 // everything else, what is stored shows where to continue.
 //
 // Invariants:
-//   - An object that is listed but that no peer provides delays syncing, but does not stop it.
+//   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.
+//   - A node without peers stops to participate after one layer.
+//   - What one peer lists and does not deliver delays nothing. Ballots that two peers list must be stored before
+//     their layer is complete.
+//   - A past epoch is listed at further peers until two have delivered its ATXs. An empty list counts for nothing.
 //   - A node that participates processes its layers itself, unless consensus falls behind.
 package syncing

@@ -3,8 +3,11 @@ package syncing
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"time"
 
-	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
@@ -12,98 +15,109 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var errUnavailable = errors.New("peer lists ATXs that it does not provide")
+const (
+	ruleHashes = "false_layer_hashes"
+	// restFactor is how many times longer than a comparison took the next one with that peer waits. A peer can claim
+	// any fork for ever.
+	restFactor = 4
+)
 
-// compare compares the mesh of a node that participates with those of its peers (spec 08 §9). From
+// compare starts to compare the mesh of a node that participates with those of its peers (spec 08 §9). From
 // a peer that differs it fetches what it lacks since they agreed; consensus then counts all votes.
 func (s *Syncer) compare(ctx context.Context, p catchup.Progress) {
-	if !s.cfg.CompareMesh || !s.Status().Synced || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
+	if !s.cfg.CompareMesh || p.Processed <= s.cfg.Network.EffectiveGenesis()+1 {
 		return
 	}
 	layer := p.Processed - 1 // opinions on the layer after it name its hash
-	local := &localHashes{store: s.deps.Store(ctx), known: make(map[wire.LayerID]wire.Hash32)}
-	own, ok := local.Hash(layer)
+	own, ok := s.localHashes(ctx).Hash(layer)
 	if !ok {
 		return
 	}
-	var opinions []catchup.Opinion
-	for id, opinion := range s.opinions(ctx, layer+1) {
-		opinions = append(opinions, catchup.Opinion{Peer: id, Hash: opinion.PrevAggHash})
-	}
-	if !catchup.Disputed(own, opinions) {
-		return
-	}
-	used := make(map[peer.ID]struct{})
-	for _, o := range opinions {
-		if !s.forks.Worth(s.deps.Now(), layer, own, o, used) {
+	s.update(func() { s.forks.Purge(s.deps.Now().Add(-s.cfg.MaxStale), nil) })
+	peers := s.deps.Peers.Ranked(peer.RedundantPeers)
+	for _, id := range peers[:min(len(peers), peer.RedundantPeers)] {
+		if s.forkTurns.try(id) != nil {
 			continue
 		}
-		fork, err := s.importFork(ctx, layer, o, local)
-		if err != nil {
-			s.deps.Log.Debug("mesh of a peer differs, but was not imported", telemetry.KeyPeer, o.Peer,
-				telemetry.KeyLayer, layer, telemetry.KeyErr, err)
-			continue
-		}
-		s.deps.Log.Info("mesh of a peer differs; its ballots were imported", telemetry.KeyPeer, o.Peer,
-			telemetry.KeyLayer, layer, "fork", fork)
-		used[o.Peer] = struct{}{}
-		s.forks.Resynced(s.deps.Now(), layer, o.Hash)
+		s.tasks.Spawn(func() {
+			defer s.forkTurns.release(id)
+			s.perform(ctx, id, func(ctx context.Context, from peer.ID) (bool, error) {
+				return true, s.compareWith(ctx, from, layer, own)
+			})
+		})
 	}
-	s.forks.ClearAgreements()
-	s.forks.Purge(s.deps.Now().Add(-s.cfg.MaxStale), nil)
 }
 
-// importFork fetches the ballots of a peer from the layer on in which its mesh differs. The peer
-// must first provide the ATXs that it has counted.
-func (s *Syncer) importFork(
-	ctx context.Context, layer wire.LayerID, o catchup.Opinion, local *localHashes,
-) (fork wire.LayerID, err error) {
-	if err := s.importATXs(ctx, o.Peer, s.cfg.Network.Epoch(layer)-1); err != nil {
-		return 0, err
+// compareWith imports the data of a peer whose hash of a layer differs from the node's own.
+func (s *Syncer) compareWith(ctx context.Context, from peer.ID, layer wire.LayerID, own wire.Hash32) error {
+	opinion, err := s.deps.Peers.Opinion(ctx, from, layer+1)
+	if err != nil {
+		return err
 	}
-	search := s.forks.Search(o.Peer, layer, o.Hash, local)
-	for {
-		request, ok := search.Next()
-		if !ok {
-			break
-		}
+	o, worth := catchup.Opinion{Peer: from, Hash: opinion.PrevAggHash}, false
+	s.update(func() { worth = s.forks.Worth(s.deps.Now(), layer, own, o, nil) })
+	if !worth {
+		return nil
+	}
+	fork, err := s.findFork(ctx, layer, o)
+	if errors.Is(err, catchup.ErrPeerChanged) { // an honest peer would have had to revert just now
+		s.deps.Peers.Fault(from, ruleHashes)
+	}
+	if err != nil {
+		return fmt.Errorf("find fork before layer %s: %w", layer, err)
+	}
+	start := time.Now()
+	if err = s.importFork(ctx, from, span{fork, layer}); err == nil {
+		s.deps.Log.Info("mesh of a peer differs; its ballots were imported", telemetry.KeyPeer, from,
+			telemetry.KeyLayer, layer, "fork", fork)
+		s.update(func() { s.forks.Resynced(s.deps.Now(), layer, o.Hash) })
+	}
+	return errors.Join(err, actor.Sleep(ctx, restFactor*time.Since(start)))
+}
+
+// findFork returns the last layer on which a peer and the node agree.
+func (s *Syncer) findFork(ctx context.Context, layer wire.LayerID, o catchup.Opinion) (wire.LayerID, error) {
+	local := s.localHashes(ctx)
+	search := catchup.NewForkFinder(s.cfg.Network.EffectiveGenesis()).Search(o.Peer, layer, o.Hash, local)
+	for request, ok := search.Next(); ok; request, ok = search.Next() {
 		hashes, err := s.deps.Peers.MeshHashes(ctx, o.Peer, request)
 		if err == nil {
 			err = local.read(request)
 		}
 		if err != nil {
-			search.Fail(err)
-			continue
+			return 0, err
 		}
 		search.Receive(s.deps.Now(), hashes)
 	}
-	if fork, err = search.Fork(); err != nil {
-		return 0, err
-	}
-	return fork, s.completeAgain(ctx, fork, s.complete, func() []peer.ID { return []peer.ID{o.Peer} })
+	return search.Fork()
 }
 
-func (s *Syncer) importATXs(ctx context.Context, from peer.ID, publish wire.EpochID) error {
-	ids, err := s.deps.Peers.EpochATXs(ctx, from, publish)
+// importFork fetches the ballots of a peer from the layer on in which its mesh differs. The peer
+// must first provide the ATXs that it has counted.
+func (s *Syncer) importFork(ctx context.Context, from peer.ID, disputed span) error {
+	e, err := s.readEpoch(ctx, s.cfg.Network.Epoch(disputed.last)-1)
+	if err == nil {
+		_, err = s.takeATXs(ctx, from, []epoch{e})
+	}
 	if err != nil {
 		return err
 	}
-	stored, err := s.storedATXs(ctx, publish)
-	if err != nil {
-		return err
-	}
-	request := contract.FetchRequest{Peers: []string{from.String()}}
-	for _, id := range ids {
-		if !stored[id] {
-			request.Hashes = append(request.Hashes, wire.Hash32(id))
+	for after, end := disputed.after, s.current()-1; after < end; {
+		layers := spanOf(after, end)
+		lists, err := s.listBallots(ctx, from, layers)
+		if err == nil {
+			err = s.takeBallots(ctx, from, slices.Concat(lists...))
 		}
-	}
-	for _, outcome := range s.deps.Peers.Fetch(ctx, wire.HintATX, request).Outcomes {
-		if outcome != contract.FetchStored {
-			return errUnavailable
+		if err != nil && !errors.Is(err, errUnavailable) { // later ballots may build on others
+			return fmt.Errorf("fetch ballots of %s: %w", layers, err)
 		}
+		after = layers.last
 	}
 	return nil
+}
+
+func (s *Syncer) localHashes(ctx context.Context) *localHashes {
+	return &localHashes{store: s.deps.Store(ctx), known: make(map[wire.LayerID]wire.Hash32)}
 }
 
 // localHashes implements catchup.Hashes.

@@ -2,10 +2,11 @@ package syncing
 
 import (
 	"context"
+	"fmt"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -18,35 +19,25 @@ func (s *Syncer) followMalfeasance(ctx context.Context) {
 	}
 }
 
-// fetchProofs fetches the malfeasance proofs that the node lacks.
+// fetchProofs fetches the malfeasance proofs that the node lacks. What peers do not deliver is left to the next time.
 func (s *Syncer) fetchProofs(ctx context.Context) error {
-	stored, err := s.deps.Store(ctx).MaliciousIDs()
+	stored, err := knownOf(s.deps.Store(ctx).MaliciousIDs())
 	if err != nil {
 		return err
 	}
-	known := make(map[wire.NodeID]bool, stored.Count)
-	for piece, err := range stored.Pieces {
-		if err != nil {
-			return err
+	take := func(ctx context.Context, from peer.ID) (bool, error) {
+		l := &listing{known: stored, room: maxUnknown}
+		if err := s.deps.Peers.MaliciousIDs(ctx, from, l.add); err != nil {
+			return false, fmt.Errorf("list malicious identities: %w", err)
 		}
-		for _, id := range piece {
-			known[wire.NodeID(id)] = true
+		c := &claim{from: from, kind: wire.HintMalfeasance}
+		if err := s.obtain(ctx, c, l.sorted()); err != nil {
+			return false, err
 		}
+		return true, c.err() // most networks have none, so an empty list counts
 	}
-	for _, from := range s.deps.Peers.Best(s.cfg.MalfeasancePeers) {
-		ids, err := s.deps.Peers.MaliciousIDs(ctx, from)
-		if err != nil {
-			s.deps.Log.Debug("listing malicious identities failed", telemetry.KeyPeer, from, telemetry.KeyErr, err)
-			continue
-		}
-		request := contract.FetchRequest{Peers: []string{from.String()}}
-		for _, id := range ids {
-			if !known[id] {
-				known[id] = true
-				request.Hashes = append(request.Hashes, wire.Hash32(id))
-			}
-		}
-		s.deps.Peers.Fetch(ctx, wire.HintMalfeasance, request)
+	if err := s.gather(ctx, s.newRound(max(s.cfg.MalfeasancePeers, 1), &s.proofTurns, take)); err != nil {
+		s.deps.Log.Debug("malfeasance proofs are not complete", telemetry.KeyErr, err)
 	}
 	return ctx.Err()
 }

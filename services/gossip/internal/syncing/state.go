@@ -4,17 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
-	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
-	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -33,27 +29,22 @@ func (s *Syncer) process(ctx context.Context, p *catchup.Progress) error {
 	if err != nil {
 		return err
 	}
-	synced, params := s.Status().Synced, &s.cfg.Network
-	last := wire.LayerID(0) // to be processed
-	for layer := max(min(p.Processed, applied), params.EffectiveGenesis()) + 1; layer <= s.complete; layer++ {
-		age := uint32(p.Current - layer)
-		certified := false
-		if age < params.Tortoise.Hdist {
-			if certified, err = s.certify(ctx, layer); err != nil {
-				return err
-			}
-		}
-		if !certified && layer <= p.Processed {
-			continue
-		}
-		if !certified && synced && age <= params.Tortoise.Zdist {
-			break // hare may still decide it
-		}
-		last = max(p.Processed, layer)
+	params := &s.cfg.Network
+	recent := p.Current - min(p.Current, wire.LayerID(params.Tortoise.Hdist))
+	open := span{max(min(p.Processed, applied), params.EffectiveGenesis(), recent), p.LastSynced}
+	if err := s.certify(ctx, open); err != nil {
+		return err
 	}
-	if last == 0 {
+	last := p.LastSynced
+	if s.Status().Synced { // hare may still decide the others
+		last = min(last, p.Current-min(p.Current, wire.LayerID(params.Tortoise.Zdist)+1))
+	}
+	var certified wire.LayerID
+	s.update(func() { certified, s.certified = s.certified, 0 })
+	if last <= p.Processed && certified == 0 {
 		return nil
 	}
+	last = max(last, certified, p.Processed)
 	missing, err := s.processLayers(ctx, p.Processed+1, last)
 	if err != nil {
 		return err
@@ -89,63 +80,4 @@ func (s *Syncer) fetchBlocks(ctx context.Context, last wire.LayerID, missing []w
 	}
 	_, err := s.processLayers(ctx, last, last)
 	return err
-}
-
-// certify imports the certificate of a recent layer, for which the node has neither one nor an
-// output of hare, and fetches its block. It returns false if there is none: then the votes of later
-// layers decide.
-func (s *Syncer) certify(ctx context.Context, layer wire.LayerID) (bool, error) {
-	rows, err := s.deps.Store(ctx).Certificates(layer)
-	if err != nil || len(rows) > 0 {
-		return false, err
-	}
-	for block, holders := range s.certified(ctx, layer) {
-		for _, id := range holders {
-			certificate, err := s.deps.Peers.Certificate(ctx, id, layer, block)
-			if err != nil {
-				s.deps.Log.Debug("fetching a certificate failed", telemetry.KeyPeer, id, telemetry.KeyLayer, layer,
-					telemetry.KeyErr, err)
-				continue
-			}
-			data := contract.LayerData{Layer: layer, Certificate: codec.MustEncode(&certificate)}
-			result, err := bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data)
-			if err != nil {
-				return false, fmt.Errorf("import certificate: %w", err)
-			}
-			if result.Action != validation.Accept {
-				continue
-			}
-			if !wire.IsZero(block) {
-				s.deps.Peers.Fetch(ctx, wire.HintBlock, contract.FetchRequest{
-					Hashes: []wire.Hash32{wire.Pad32(block)}, Peers: []string{id.String()},
-				})
-			}
-			return true, nil
-		}
-	}
-	return false, nil
-}
-
-// certified returns the blocks for which peers have certificates, with these peers.
-func (s *Syncer) certified(ctx context.Context, layer wire.LayerID) map[wire.BlockID][]peer.ID {
-	blocks := make(map[wire.BlockID][]peer.ID)
-	for id, opinion := range s.opinions(ctx, layer) {
-		if opinion.Certified != nil {
-			blocks[*opinion.Certified] = append(blocks[*opinion.Certified], id)
-		}
-	}
-	return blocks
-}
-
-// opinions returns those of the best peers that reply.
-func (s *Syncer) opinions(ctx context.Context, layer wire.LayerID) map[peer.ID]wire.LayerOpinion {
-	opinions := make(map[peer.ID]wire.LayerOpinion)
-	each(s.bestPeers(), func(id peer.ID, lock *sync.Mutex) {
-		if opinion, err := s.deps.Peers.Opinion(ctx, id, layer); err == nil {
-			lock.Lock()
-			defer lock.Unlock()
-			opinions[id] = opinion
-		}
-	})
-	return opinions
 }

@@ -32,9 +32,12 @@ type Config struct {
 	// EpochEndFraction is the part of an epoch after which its own ATXs are listed, instead of
 	// those of the epoch before.
 	EpochEndFraction float64
-	ATXs             catchup.DownloadParams
-	// ATXPeers is the number of peers whose lists of ATXs are read.
-	ATXPeers int
+	// ATXInterval is the pause between two comparisons with the lists of ATXPeers.
+	ATXInterval time.Duration
+	ATXPeers    int
+	// ATXBatch is the number of ATXs that are fetched together, and ATXAttempts how often an epoch is tried before the
+	// node goes on without the ATXs that are not available.
+	ATXBatch, ATXAttempts int
 	// MalfeasanceInterval is the pause between two comparisons with the lists of MalfeasancePeers.
 	MalfeasanceInterval time.Duration
 	MalfeasancePeers    int
@@ -46,22 +49,25 @@ type Config struct {
 
 // Peers is what the syncer requests from peers; *fetching.Fetcher implements it.
 type Peers interface {
-	Best(n int) []peer.ID
-	EpochATXs(ctx context.Context, from peer.ID, publish wire.EpochID) ([]wire.ATXID, error)
-	MaliciousIDs(ctx context.Context, from peer.ID) ([]wire.NodeID, error)
+	Ranked(n int) []peer.ID
+	While(ctx context.Context, id peer.ID) (context.Context, context.CancelFunc)
+	Delivering(id peer.ID, since time.Time) bool
+	Fault(id peer.ID, rule string)
+	Ban(id peer.ID, rule string)
+	EpochATXs(ctx context.Context, from peer.ID, publish wire.EpochID, visit func([]wire.Hash32)) error
+	MaliciousIDs(ctx context.Context, from peer.ID, visit func([]wire.Hash32)) error
 	LayerBallots(ctx context.Context, from peer.ID, layer wire.LayerID) ([]wire.BallotID, error)
 	Opinion(ctx context.Context, from peer.ID, layer wire.LayerID) (wire.LayerOpinion, error)
 	Certificate(ctx context.Context, from peer.ID, layer wire.LayerID, block wire.BlockID) (wire.Certificate, error)
 	MeshHashes(ctx context.Context, from peer.ID, r wire.MeshHashRequest) ([]wire.Hash32, error)
 	Fetch(ctx context.Context, kind wire.Hint, r contract.FetchRequest) contract.FetchReply
-	FetchBallots(ctx context.Context, ids []wire.BallotID, holders map[wire.BallotID][]peer.ID) (failed int)
+	FetchBallots(ctx context.Context, hashes []wire.Hash32, holders func(wire.Hash32) []peer.ID) []contract.FetchOutcome
 }
 
-// Epochs records the epochs whose ATXs are complete; db.Epochs implements it.
+// Epochs records the peers of which the node has all ATXs of an epoch; db.Epochs implements it.
 type Epochs interface {
-	// Last returns the last recorded epoch; 0 if there is none.
-	Last(context.Context) (wire.EpochID, error)
-	Record(context.Context, wire.EpochID) error
+	Sources(context.Context) (map[wire.EpochID][]peer.ID, error)
+	Record(context.Context, wire.EpochID, peer.ID) error
 }
 
 // Deps has the dependencies of a Syncer. All are required.
@@ -84,26 +90,37 @@ type Syncer struct {
 	cfg  Config
 	deps Deps
 
-	// The next epoch whose ATXs are to be completed before any layer, and the last layer with all
-	// ballots; 0 until the first run.
+	// tasks has the goroutines of Run. A peer has one task at a time of each kind below.
+	tasks                                                                     *actor.Group
+	atxTurns, proofTurns, listTurns, ballotTurns, certificateTurns, forkTurns turns
+
+	// epoch is the next whose ATXs are to be completed before any layer, 0 until the first run, and attempts is how
+	// often it was tried.
 	epoch     wire.EpochID
-	complete  wire.LayerID
-	forks     *catchup.ForkFinder
+	attempts  int
 	undecided catchup.Review
-	started   bool // the state is known
 
 	mu    sync.Mutex
 	state *catchup.State
+	// complete is the last layer of which the node has the ballots that its peers list; 0 until the state is known.
+	complete wire.LayerID
+	// certified is the last layer with a certificate that consensus has not followed yet; 0 if there is none.
+	certified wire.LayerID
+	sources   map[wire.EpochID]sources
+	forks     *catchup.ForkFinder
 }
 
 // New returns a Syncer. It does no I/O.
 func New(cfg Config, deps Deps) *Syncer {
-	review := catchup.Review{Hdist: cfg.Network.Tortoise.Hdist, Zdist: cfg.Network.Tortoise.Zdist, Layers: ahead}
-	return &Syncer{cfg: cfg, deps: deps, undecided: review,
-		forks: catchup.NewForkFinder(cfg.Network.EffectiveGenesis()), state: catchup.NewState(catchup.Params{
-			EffectiveGenesis: cfg.Network.EffectiveGenesis(), LayersPerEpoch: cfg.Network.LayersPerEpoch,
+	params, genesis := &cfg.Network, cfg.Network.EffectiveGenesis()
+	return &Syncer{
+		cfg: cfg, deps: deps, sources: make(map[wire.EpochID]sources), forks: catchup.NewForkFinder(genesis),
+		undecided: catchup.Review{Hdist: params.Tortoise.Hdist, Zdist: params.Tortoise.Zdist, Layers: ahead},
+		state: catchup.NewState(catchup.Params{
+			EffectiveGenesis: genesis, LayersPerEpoch: params.LayersPerEpoch,
 			Threshold: cfg.Threshold, GossipDuration: cfg.GossipDuration,
-		})}
+		}),
+	}
 }
 
 // Status returns whether the node participates, without the number of peers.
@@ -123,10 +140,19 @@ var (
 // startInterval is the pause while consensus or peers are not available.
 const startInterval = 250 * time.Millisecond
 
+// Resume asks consensus where the node stands, which Run also does. After it, Status does not call a node that has
+// missed nothing not synced.
+func (s *Syncer) Resume(ctx context.Context) {
+	if p, err := s.progress(ctx); err == nil {
+		s.update(func() { s.state.BeforeRun(p) })
+	}
+}
+
 // Run syncs until ctx ends. It returns after all its goroutines.
 func (s *Syncer) Run(ctx context.Context) error {
-	group, ctx := actor.NewGroup(ctx)
-	defer group.Stop()
+	s.tasks, ctx = actor.NewGroup(ctx)
+	defer s.tasks.Stop()
+	s.tasks.Spawn(func() { s.watch(ctx) })
 	for following := false; ; {
 		pause, err := s.cfg.Interval, s.sync(ctx)
 		switch {
@@ -137,10 +163,14 @@ func (s *Syncer) Run(ctx context.Context) error {
 			pause = min(pause, startInterval)
 		case err != nil:
 			s.deps.Log.Warn("syncing failed; retrying", telemetry.KeyErr, err)
-		case !following:
+		case !s.Status().Listening:
+			pause = min(pause, startInterval) // layers have passed during the run
+		}
+		if err == nil && !following {
 			following = true
-			group.Spawn(func() { s.followATXs(ctx) })
-			group.Spawn(func() { s.followMalfeasance(ctx) })
+			s.tasks.Spawn(func() { s.followATXs(ctx) })
+			s.tasks.Spawn(func() { s.followMalfeasance(ctx) })
+			s.tasks.Spawn(func() { s.confirmEpochs(ctx) })
 		}
 		if actor.Sleep(ctx, pause) != nil {
 			return nil
@@ -148,15 +178,33 @@ func (s *Syncer) Run(ctx context.Context) error {
 	}
 }
 
+// watch ends the node's participation when it falls behind or has had no peers for a layer, also while a run waits.
+func (s *Syncer) watch(ctx context.Context) {
+	layer, accompanied := s.cfg.Network.LayerDuration, s.deps.Now()
+	for actor.Sleep(ctx, layer/4) == nil {
+		now, current := s.deps.Now(), s.current()
+		if len(s.deps.Peers.Ranked(0)) > 0 {
+			accompanied = now
+		}
+		s.update(func() {
+			if s.complete > 0 {
+				s.state.BeforeRun(catchup.Progress{Current: current, LastSynced: s.complete})
+			}
+			if now.Sub(accompanied) >= layer {
+				s.state.Isolate(current)
+			}
+		})
+	}
+}
+
+// current returns the layer by the clock.
+func (s *Syncer) current() wire.LayerID { return s.cfg.Network.Clock().LayerAt(s.deps.Now()) }
+
 // sync is one run, with the changes of the state before and after it (spec 08 §8.1).
 func (s *Syncer) sync(ctx context.Context) error {
 	before, err := s.progress(ctx)
 	if err != nil {
 		return err
-	}
-	if !s.started {
-		s.started = true
-		s.resume(before)
 	}
 	s.update(func() { s.state.BeforeRun(before) })
 	failure := s.run(ctx, before)
@@ -168,26 +216,29 @@ func (s *Syncer) sync(ctx context.Context) error {
 	return failure
 }
 
-// resume continues as synced if consensus has just processed a layer: either the node was down for a
-// short time only, or other replicas of this service were not.
-func (s *Syncer) resume(p catchup.Progress) {
-	if p.Processed > s.cfg.Network.EffectiveGenesis() && p.Processed+2 >= p.Current {
-		s.update(s.state.Resume)
-	}
-}
-
-func (s *Syncer) progress(ctx context.Context) (catchup.Progress, error) {
+// progress returns the last layers of consensus and of the syncer. The syncer begins where consensus stands, and as
+// synced if that has just processed a layer: either the node was down for a short time only, or other replicas of this
+// service were not.
+func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.ConsensusStatus(), contract.None{})
 	if err != nil {
-		return catchup.Progress{}, fmt.Errorf("%w: %w", errNoConsensus, err)
+		return p, fmt.Errorf("%w: %w", errNoConsensus, err)
 	}
-	s.complete = max(s.complete, reply.Processed, s.cfg.Network.EffectiveGenesis())
-	return catchup.Progress{
-		Current: reply.Current, LastSynced: s.complete,
-		Processed: reply.Processed, Verified: max(reply.Verified, s.cfg.Network.EffectiveGenesis()),
-	}, nil
+	genesis := s.cfg.Network.EffectiveGenesis()
+	p = catchup.Progress{Current: reply.Current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
+	s.update(func() {
+		if s.complete == 0 {
+			s.complete = max(p.Processed, genesis)
+			if p.Processed > genesis && p.Processed+2 >= p.Current {
+				s.state.Resume()
+			}
+		}
+		p.LastSynced = s.complete
+	})
+	return p, nil
 }
 
+// update changes what the lock guards, and reports a change of the state.
 func (s *Syncer) update(change func()) {
 	defer func(before contract.GossipReply) {
 		if s.Status() != before {
@@ -205,11 +256,16 @@ func (s *Syncer) update(change func()) {
 
 // run completes the data: ATXs, layers, state (spec 08 §8.2).
 func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
-	if len(s.deps.Peers.Best(1)) == 0 {
+	if len(s.deps.Peers.Ranked(0)) == 0 {
 		return errNoPeers
 	}
-	if err := s.completeEpochs(ctx, p); err != nil {
+	if err := s.loadSources(ctx); err != nil {
 		return err
+	}
+	if status := s.Status(); !status.Listening || !status.ATXSynced { // otherwise confirmEpochs lists them
+		if err := s.completeEpochs(ctx, s.cfg.Network.Epoch(p.Current)); err != nil {
+			return err
+		}
 	}
 	if !s.Status().ATXSynced {
 		// Layers are processed with what is known about malicious identities.
@@ -221,8 +277,11 @@ func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
 	if err := s.completeLayers(ctx, &p); err != nil {
 		return err
 	}
-	s.compare(ctx, p)
-	return s.review(ctx, p)
+	if s.Status().Synced {
+		s.compare(ctx, p)
+		s.review(ctx, p)
+	}
+	return nil
 }
 
 // vary returns a duration that differs from d by at most 10 %, so that nodes do not send their

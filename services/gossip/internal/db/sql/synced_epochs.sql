@@ -1,5 +1,5 @@
 -- name: insert_synced_epoch
-INSERT INTO synced_epochs (epoch) VALUES ($1) ON CONFLICT DO NOTHING
+INSERT INTO synced_epochs (epoch, peer) VALUES ($1, $2) ON CONFLICT DO NOTHING
 
--- name: last_synced_epoch
-SELECT max(epoch) FROM synced_epochs
+-- name: synced_epochs
+SELECT epoch, peer FROM synced_epochs

@@ -1,0 +1,30 @@
+package catchup
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func quorumOf(results ...Result) (q Quorum) {
+	for _, r := range results {
+		q.Add(r)
+	}
+	return q
+}
+
+func TestQuorum_OnePeerDecidesNothing(t *testing.T) {
+	for liar := Unanswered; liar <= Complete; liar++ {
+		for _, honest := range []Result{Empty, Complete} {
+			q := quorumOf(liar, honest)
+			require.True(t, q.Holds(), "%d beside %d", liar, honest)
+		}
+		q := quorumOf(liar, Unavailable, Unavailable)
+		require.False(t, q.Holds(), "%d beside two peers whose objects are lacking", liar)
+		q = quorumOf(liar, Empty, Empty)
+		require.False(t, q.Reached(), "%d beside two new nodes", liar)
+	}
+	q := quorumOf(Empty, Unanswered, Unanswered)
+	require.False(t, q.Holds())
+	require.False(t, new(Quorum).Holds())
+}

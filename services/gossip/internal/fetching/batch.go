@@ -1,0 +1,131 @@
+package fetching
+
+import (
+	"io"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// queue has the searches that wait for a request to one peer. All are of one kind, because a response names its
+// objects only by their hashes.
+type queue struct {
+	waiting []*search
+	enough  chan struct{} // they wait for no others
+}
+
+// enqueue has a peer asked for an object. The search gets one delivery for it. The caller holds the lock.
+func (f *Fetcher) enqueue(l *link, s *search) {
+	q, n := l.queues[s.kind], l.lane(s.protocol)
+	n.asked = time.Now()
+	if q == nil {
+		q = &queue{enough: make(chan struct{}, 1)}
+		l.queues[s.kind] = q
+		f.working.Spawn(func() { f.dispatch(l, n, s.kind, q) })
+	}
+	if q.waiting = append(q.waiting, s); len(q.waiting) >= f.cfg.Batching.Enough {
+		select {
+		case q.enough <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// dispatch sends the requests of a queue as its lane has room for them, and removes it when it is empty.
+func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
+	select {
+	case <-time.After(f.cfg.Batching.Collect):
+	case <-q.enough:
+	}
+	for more := true; more; {
+		err := n.acquire(l.ctx)
+		var batch []*search
+		batch, more = f.take(l, kind, q)
+		if err != nil {
+			f.distribute(l, batch, nil, errGone)
+			continue
+		}
+		f.working.Spawn(func() {
+			defer n.release()
+			if len(batch) > 0 {
+				f.request(l, batch)
+			}
+		})
+	}
+}
+
+// take removes the searches of one request from a queue, and the queue from its link if that was the last.
+func (f *Fetcher) take(l *link, kind wire.Hint, q *queue) (batch []*search, more bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	size := f.cfg.Batching.Size
+	if kind == wire.HintActiveSet {
+		size = 1
+	}
+	for ; len(q.waiting) > 0 && len(batch) < size; q.waiting = q.waiting[1:] {
+		s := q.waiting[0]
+		if slices.ContainsFunc(batch, func(other *search) bool { return other.hash == s.hash }) {
+			break // a response has each hash once
+		}
+		if !s.ended {
+			batch = append(batch, s)
+		}
+	}
+	if len(q.waiting) == 0 {
+		delete(l.queues, kind)
+	}
+	return batch, len(q.waiting) > 0
+}
+
+// request sends one batch, and passes on what the peer sent.
+func (f *Fetcher) request(l *link, batch []*search) {
+	var r wire.RequestBatch
+	for _, s := range batch {
+		r.Requests = append(r.Requests, wire.RequestMessage{Hint: s.kind, Hash: s.hash})
+	}
+	r.ID = r.BatchID()
+	var items []wire.ResponseMessage
+	protocol, start := batch[0].protocol, time.Now()
+	size, err := f.send(l.ctx, l, call{
+		protocol: protocol, request: codec.MustEncode(&r), limit: bus.MaxPayload, memory: l.memory,
+		read: func(response io.Reader) (err error) {
+			items, err = fetch.ReadBatch(response, &r)
+			return err
+		},
+	})
+	if err != nil {
+		items = nil
+		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, l.id, "count", len(batch), telemetry.KeyErr, err)
+	}
+	if len(items) > 0 { // to have nothing is quick
+		f.mu.Lock()
+		l.lane(protocol).sample(time.Since(start))
+		f.mu.Unlock()
+	}
+	for _, item := range items {
+		size -= int64(len(item.Data))
+	}
+	l.memory.release(size)
+	f.distribute(l, batch, items, err)
+}
+
+// distribute gives each search of a batch its delivery.
+func (f *Fetcher) distribute(l *link, batch []*search, items []wire.ResponseMessage, err error) {
+	for _, s := range batch {
+		d := delivery{from: l, err: err}
+		if i := slices.IndexFunc(items, func(m wire.ResponseMessage) bool { return m.Hash == s.hash }); i >= 0 {
+			d.data = items[i].Data
+		} else if err == nil {
+			d.err = errAbsent
+			if f.holds(l, s) {
+				f.withheld(l, s.key)
+			}
+		}
+		f.deliver(s, d)
+	}
+}

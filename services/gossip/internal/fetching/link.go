@@ -1,0 +1,93 @@
+package fetching
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// maxOpenRequests is the number of open requests of one protocol to one peer. It is far below the queues of
+// go-spacemesh, so that its rate limits delay requests but do not drop them.
+const maxOpenRequests = 16
+
+// link has what is known about a connected peer, and its share of each bounded resource.
+type link struct {
+	id     peer.ID
+	name   string          // the id as Network has it
+	ctx    context.Context //nolint:containedctx // ends when the peer is gone
+	cancel context.CancelFunc
+	memory *memory
+
+	lanes  map[string]*lane
+	queues map[wire.Hint]*queue
+	// dependencies is the number of objects that are fetched because its messages name them.
+	dependencies int
+	// validating is the number of its objects that are with their owners, and stored the time of the last valid one.
+	validating int
+	stored     time.Time
+	answered   bool // its last request succeeded
+	suspect    bool // a request took too long, and is being repeated
+	faults     int
+	faulted    time.Time
+}
+
+// lane has the requests of one protocol to one peer.
+type lane struct {
+	slots chan struct{}
+	// open has the times at which the open requests were sent, in order.
+	open []time.Time
+	// took is the moving average of the durations of requests, of which the last ended at sampled.
+	took    time.Duration
+	sampled time.Time
+	// asked is the time at which an object was last queued for it.
+	asked time.Time
+}
+
+// lane returns the lane of a protocol. The caller holds the lock.
+func (l *link) lane(protocol string) *lane {
+	if l.lanes[protocol] == nil {
+		// What a server does not serve within one interval would only wait in its queue, in the way of other nodes.
+		slots := min(peer.ServerRate(protocol).Requests, maxOpenRequests)
+		l.lanes[protocol] = &lane{slots: make(chan struct{}, slots)}
+	}
+	return l.lanes[protocol]
+}
+
+// acquire waits until the lane has room for a request.
+func (n *lane) acquire(ctx context.Context) error {
+	select {
+	case n.slots <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+func (n *lane) release() { <-n.slots }
+
+// closed removes an open request. The caller holds the lock.
+func (n *lane) closed(sent time.Time) {
+	i := slices.Index(n.open, sent)
+	n.open = slices.Delete(n.open, i, i+1)
+}
+
+// sample records the duration of a request. The caller holds the lock.
+func (n *lane) sample(took time.Duration) {
+	if n.sampled.IsZero() {
+		n.took = took
+	}
+	n.took += (took - n.took) / 4
+	n.sampled = time.Now()
+}
+
+// slower reports whether a request would take longer than limit. Past durations count only for some time, so that
+// a peer that was slow is tried again. The caller holds the lock.
+func (n *lane) slower(limit time.Duration, now time.Time) bool {
+	if cap(n.slots) == 1 && now.Sub(n.asked) < time.Second { // its one turn of this second is taken
+		return true
+	}
+	return len(n.open) > 0 && now.Sub(n.open[0]) > limit || n.took > limit && now.Sub(n.sampled) < 100*limit
+}

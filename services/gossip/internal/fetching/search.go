@@ -1,0 +1,189 @@
+package fetching
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// maxOpen is the number of peers for which a search waits at a time. One of two is honest.
+	maxOpen = 2
+	// overdue is the multiple of the usual duration of a request after which a second peer is asked.
+	overdue = 4
+	// maxRounds is how often peers are asked whose requests fail.
+	maxRounds = 5
+	// maxHolders is the number of holders that a search remembers.
+	maxHolders = 32
+)
+
+var errAbsent = errors.New("peer does not have the object")
+
+// key names an object. The same hash under another hint is another object: a peer that is asked for it sends
+// something that the owner of the first would reject.
+type key struct {
+	kind wire.Hint
+	hash wire.Hash32
+}
+
+// delivery is a peer's copy of an object, or why there is none. Its bytes count against the peer's memory.
+type delivery struct {
+	from *link
+	data []byte
+	err  error
+	// validations is how often the copy was validated and lacked dependencies, and lacking whether some of those
+	// could not be fetched.
+	validations int
+	lacking     bool
+}
+
+func (d *delivery) release() { d.from.memory.release(int64(len(d.data))) }
+
+// search asks peers for one object. Only its goroutine uses it, except for the last fields.
+type search struct {
+	key
+	protocol string
+	// open is the number of deliveries that will arrive, and delay the time after which one is overdue.
+	open       int
+	delay      time.Duration
+	deliveries chan delivery
+	asked      []peer.ID
+	failed     []*link // in this round
+	rounds     int
+	crowded    bool // a request of this round failed with errCrowded
+	settled    bool // no further peer is asked
+	answered   bool // a peer has said that it does not have the object
+
+	// The lock of the Fetcher is for these.
+	holders []peer.ID // have claimed to have the object
+	ended   bool
+}
+
+func newSearch(k key) *search {
+	s := &search{key: k, protocol: fetch.ByHash, deliveries: make(chan delivery, maxOpen)}
+	if k.kind == wire.HintActiveSet {
+		s.protocol = fetch.ActiveSet
+	}
+	return s
+}
+
+// hold adds holders. The caller holds the lock.
+func (s *search) hold(holders []peer.ID) {
+	for _, id := range holders {
+		if len(s.holders) < maxHolders && !slices.Contains(s.holders, id) {
+			s.holders = append(s.holders, id)
+		}
+	}
+}
+
+func (f *Fetcher) holds(l *link, s *search) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Contains(s.holders, l.id)
+}
+
+// askNext asks one more peer. It returns false if none is left.
+func (f *Fetcher) askNext(s *search) bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	l := f.target(s)
+	if l == nil || f.ctx.Err() != nil {
+		return false
+	}
+	s.open++
+	s.asked, s.delay = append(s.asked, l.id), overdue*f.usual(s.protocol)
+	f.enqueue(l, s)
+	return true
+}
+
+// next returns the next copy of the object. ok is false if no further peer has one.
+func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
+	for s.open > 0 || f.askNext(s) || f.nextRound(ctx, s) {
+		var late <-chan time.Time
+		if s.open < maxOpen {
+			late = time.After(s.delay)
+		}
+		select {
+		case <-ctx.Done():
+			return delivery{}, false
+		case <-late:
+			if !f.askNext(s) {
+				s.delay = f.cfg.RetryDelay // a peer may connect
+			}
+		case d := <-s.deliveries:
+			if s.open--; d.err == nil {
+				return d, true
+			}
+			s.record(d)
+			f.askNext(s) // in its place; a request that is still open is overdue
+		}
+	}
+	return delivery{}, false
+}
+
+// record notes why a peer sent no copy.
+func (s *search) record(d delivery) {
+	switch {
+	case errors.Is(d.err, errAbsent):
+		s.answered = true
+	case errors.Is(d.err, errCrowded):
+		s.failed, s.crowded = append(s.failed, d.from), true
+	case !errors.Is(d.err, errMemory) && !errors.Is(d.err, errTooLarge):
+		s.failed = append(s.failed, d.from)
+	}
+}
+
+// nextRound asks the peers again whose requests failed, after a pause. It returns false if none is left.
+func (f *Fetcher) nextRound(ctx context.Context, s *search) bool {
+	if s.settled {
+		return false
+	}
+	failed := slices.DeleteFunc(s.failed, func(l *link) bool { return l.ctx.Err() != nil && s.answered })
+	if !s.crowded { // a slow owner is no reason to abort
+		s.rounds++
+	}
+	s.failed, s.crowded = nil, false
+	if s.rounds == maxRounds {
+		for _, l := range failed {
+			if s.answered && f.holds(l, s) {
+				f.withheld(l, s.key)
+			}
+		}
+		return false
+	}
+	if len(failed) == 0 || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
+		return false
+	}
+	s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool {
+		return slices.ContainsFunc(failed, func(l *link) bool { return l.id == id })
+	})
+	f.refresh()
+	return f.askNext(s)
+}
+
+// deliver passes a delivery to a search, unless that has ended.
+func (f *Fetcher) deliver(s *search, d delivery) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if s.ended {
+		d.release()
+		return
+	}
+	s.deliveries <- d // it has room for all that are open
+}
+
+// end drops the deliveries that a search has not taken, and those to come.
+func (f *Fetcher) end(s *search) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for s.ended = true; len(s.deliveries) > 0; {
+		d := <-s.deliveries
+		d.release()
+	}
+}

@@ -1,0 +1,131 @@
+package syncing
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const ruleCertificate = "false_certificate"
+
+// certification is the search for the certificate of one layer.
+type certification struct {
+	layer wire.LayerID
+
+	mu sync.Mutex
+	// valid is the opinion of the first peer whose certificate was accepted.
+	valid *wire.LayerOpinion
+	// doubted has the peers whose certificates were not, with their hashes of the layer before.
+	doubted map[peer.ID]wire.Hash32
+}
+
+// contradicts reports whether another block than that of an opinion is certified.
+func (c *certification) contradicts(o wire.LayerOpinion) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.valid != nil && *c.valid.Certified != *o.Certified
+}
+
+// add records whether a peer's certificate is valid, and returns the peers that are now known to be at fault. An
+// honest peer with another history can have another committee, whose certificates this node cannot verify.
+func (c *certification) add(from peer.ID, o wire.LayerOpinion, valid bool) (liars []peer.ID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case !valid:
+		c.doubted[from] = o.PrevAggHash
+	case c.valid == nil:
+		c.valid = &o
+	}
+	for id, hash := range c.doubted {
+		if c.valid != nil && hash == c.valid.PrevAggHash && !wire.IsZero(hash) {
+			liars = append(liars, id)
+			delete(c.doubted, id)
+		}
+	}
+	return liars
+}
+
+// certify imports the certificates of those of some recent layers for which the node has neither one nor an output of
+// hare, with their blocks, and raises s.certified. Where peers have none, the votes of later layers decide.
+func (s *Syncer) certify(ctx context.Context, layers span) error {
+	var open []*certification
+	for layer := layers.after + 1; layer <= layers.last; layer++ {
+		rows, err := s.deps.Store(ctx).Certificates(layer)
+		if err != nil {
+			return err
+		}
+		if len(rows) == 0 {
+			open = append(open, &certification{layer: layer, doubted: make(map[peer.ID]wire.Hash32)})
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+	_ = s.gather(ctx, s.newRound(peer.RedundantPeers, &s.certificateTurns,
+		func(ctx context.Context, from peer.ID) (bool, error) {
+			for _, c := range open {
+				if err := s.takeCertificate(ctx, from, c); err != nil {
+					return false, fmt.Errorf("certificate of layer %s: %w", c.layer, err)
+				}
+			}
+			return true, nil // many layers have none, so that answer counts
+		}))
+	return ctx.Err()
+}
+
+// takeCertificate imports a peer's certificate, if it has one (spec 08 §8.6).
+func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certification) error {
+	opinion, err := s.deps.Peers.Opinion(ctx, from, c.layer)
+	if err != nil || opinion.Certified == nil {
+		return err
+	}
+	block := *opinion.Certified
+	certificate, err := s.deps.Peers.Certificate(ctx, from, c.layer, block)
+	if err != nil {
+		return err
+	}
+	result := validation.Result{Action: validation.Reject}
+	if !c.contradicts(opinion) {
+		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&certificate)}
+		if result, err = bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data); err != nil {
+			return fmt.Errorf("import: %w", err)
+		}
+	}
+	if result.Action != validation.Accept && !s.signed(&certificate, c.layer) {
+		s.deps.Peers.Ban(from, ruleCertificate)
+		return errUnavailable
+	}
+	if result.Action == validation.Accept || result.Action == validation.Reject {
+		for _, liar := range c.add(from, opinion, result.Action == validation.Accept) {
+			s.deps.Peers.Fault(liar, ruleCertificate)
+		}
+	}
+	if result.Action != validation.Accept {
+		return nil
+	}
+	if !wire.IsZero(block) {
+		err = s.obtain(ctx, &claim{from: from, kind: wire.HintBlock}, []wire.Hash32{wire.Pad32(block)})
+	}
+	s.update(func() { s.certified = max(s.certified, c.layer) })
+	return err
+}
+
+// signed reports whether anyone has signed a certificate's block for a layer. No honest node stores one without that.
+func (s *Syncer) signed(c *wire.Certificate, layer wire.LayerID) bool {
+	genesis := s.cfg.Network.Genesis.ID()
+	verifier := signing.NewVerifier(genesis[:])
+	return slices.ContainsFunc(c.Signatures, func(m wire.CertifyMessage) bool {
+		return m.LayerID == layer && m.BlockID == c.BlockID &&
+			verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
+	})
+}

@@ -1,0 +1,108 @@
+package syncing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// sample is the number of objects that are fetched before the others of a list. A false list fails with them. Those
+	// of a true list bring the PoET proofs that the others would lack too, and be validated twice for.
+	sample = 8
+	// A list is dropped when more than one in badShare of its objects, and more than a sample, were not stored.
+	badShare = 8
+)
+
+// errUnavailable is returned if the node lacks objects that peers list.
+var errUnavailable = errors.New("listed objects, or what they depend on, are not available")
+
+// claim is a list of one peer, whose objects are being fetched.
+type claim struct {
+	from peer.ID
+	kind wire.Hint
+	// good counts the listed objects that are stored, failed those that may be later, and refused the others.
+	good, failed, refused atomic.Int64
+}
+
+func (c *claim) count(outcomes []contract.FetchOutcome) {
+	for _, outcome := range outcomes {
+		switch outcome {
+		case contract.FetchStored:
+			c.good.Add(1)
+		case contract.FetchRejected:
+			c.refused.Add(1)
+		default:
+			c.failed.Add(1)
+		}
+	}
+}
+
+func (c *claim) dubious() bool {
+	return c.failed.Load()+c.refused.Load() > sample+c.good.Load()/badShare
+}
+
+func (c *claim) err() error {
+	if failed := c.failed.Load(); failed > 0 || c.dubious() {
+		return fmt.Errorf("%w: %d of kind %s", errUnavailable, failed+c.refused.Load(), c.kind)
+	}
+	return nil
+}
+
+// obtain fetches, in order, those of a peer's listed objects that the node lacks, until the claim is dubious. What is
+// not stored shows in the claim.
+func (s *Syncer) obtain(ctx context.Context, c *claim, hashes []wire.Hash32) error {
+	first := min(len(hashes), sample)
+	if err := s.obtainPart(ctx, c, hashes[:first]); err != nil {
+		return err
+	}
+	size, atOnce := max(s.cfg.ATXBatch, 1), 2 // one part is requested while the last of the other are validated
+	if c.kind == wire.HintBallot {
+		size, atOnce = contract.MaxChainBallots, 1
+	}
+	parts, running := actor.NewGroup(ctx)
+	parts.SetLimit(atOnce)
+	for part := range slices.Chunk(hashes[first:], size) {
+		if running.Err() != nil || c.dubious() {
+			break
+		}
+		parts.Go(func() error { return s.obtainPart(running, c, part) })
+	}
+	return errors.Join(parts.Wait(), context.Cause(ctx))
+}
+
+func (s *Syncer) obtainPart(ctx context.Context, c *claim, hashes []wire.Hash32) error {
+	if c.dubious() {
+		return nil
+	}
+	lacking, err := s.lacking(ctx, c.kind, hashes)
+	if err != nil {
+		return err
+	}
+	c.good.Add(int64(len(hashes) - len(lacking)))
+	switch {
+	case len(lacking) == 0:
+	case c.kind == wire.HintBallot:
+		c.count(s.deps.Peers.FetchBallots(ctx, lacking, func(wire.Hash32) []peer.ID { return []peer.ID{c.from} }))
+	default:
+		request := contract.FetchRequest{Hashes: lacking, Peers: []string{c.from.String()}}
+		c.count(s.deps.Peers.Fetch(ctx, c.kind, request).Outcomes)
+	}
+	return context.Cause(ctx)
+}
+
+// lacking returns the hashes whose objects are not stored. The tasks of other peers store them at any time.
+func (s *Syncer) lacking(ctx context.Context, kind wire.Hint, hashes []wire.Hash32) ([]wire.Hash32, error) {
+	if len(hashes) == 0 {
+		return nil, nil
+	}
+	stored, err := s.deps.Store(ctx).Parts(kind, hashes, 0, 1)
+	return slices.DeleteFunc(slices.Clone(hashes), func(hash wire.Hash32) bool { return stored[hash].Size > 0 }), err
+}

@@ -1,0 +1,215 @@
+package syncing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/catchup"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// graceShare is the inverse of the part of its time by which a round is prolonged for the peers after the first
+	// two. It bounds what a slow peer costs.
+	graceShare = 8
+	// maxGrace limits that for long rounds.
+	maxGrace = 5 * time.Second
+)
+
+// task has one peer list something, and fetches what the node lacks of it. listed is false for an empty list.
+type task func(ctx context.Context, from peer.ID) (listed bool, err error)
+
+// round is one task for several peers.
+type round struct {
+	// peers are asked in order: width of them at once, and one more for each that fails.
+	peers []peer.ID
+	width int
+	turns *turns
+	task  task
+}
+
+// newRound returns a round with the best peers.
+func (s *Syncer) newRound(width int, t *turns, do task) round {
+	peers := s.deps.Peers.Ranked(width)
+	return round{peers: peers[:min(len(peers), 3*width)], width: width, turns: t, task: do}
+}
+
+// turns lets each peer have one task of a kind at a time. The zero value has none.
+type turns struct {
+	mu    sync.Mutex
+	taken map[peer.ID]chan struct{} // closed when the task ends
+}
+
+// try takes a peer's turn and returns nil, or returns a channel that is closed when it may be free.
+func (t *turns) try(id peer.ID) <-chan struct{} {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if busy, ok := t.taken[id]; ok {
+		return busy
+	}
+	if t.taken == nil {
+		t.taken = make(map[peer.ID]chan struct{})
+	}
+	t.taken[id] = make(chan struct{})
+	return nil
+}
+
+func (t *turns) release(id peer.ID) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	close(t.taken[id])
+	delete(t.taken, id)
+}
+
+// report is the end of a task.
+type report struct {
+	from   peer.ID
+	listed bool
+	err    error
+}
+
+func (r report) result() catchup.Result {
+	switch {
+	case errors.Is(r.err, errUnavailable):
+		return catchup.Unavailable
+	case r.err != nil:
+		return catchup.Unanswered
+	case r.listed:
+		return catchup.Complete
+	}
+	return catchup.Empty
+}
+
+// gathering is a round in progress.
+type gathering struct {
+	round
+	reports chan report
+	over    chan struct{}
+	// pending has the peers that have not reported, with false for those that were busy with an earlier round.
+	pending  map[peer.ID]bool
+	quorum   catchup.Quorum
+	failures []error
+}
+
+// gather runs a round until enough peers have finished their tasks. The others go on until ctx ends, which therefore
+// is that of Run.
+func (s *Syncer) gather(ctx context.Context, r round) error {
+	if len(r.peers) == 0 {
+		return errNoPeers
+	}
+	g := &gathering{
+		round: r, reports: make(chan report, len(r.peers)), over: make(chan struct{}), pending: make(map[peer.ID]bool),
+	}
+	defer close(g.over)
+	for range r.width {
+		s.assign(ctx, g)
+	}
+	start := time.Now()
+	var limit <-chan time.Time
+	if s.nearClock() { // it must keep up with the layers, whatever its peers do
+		limit = time.After(s.cfg.Network.LayerDuration / 4)
+	}
+	for late := false; len(g.pending) > 0 && !g.quorum.Reached() && (!late || !g.quorum.Holds()); {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-limit:
+			late = true
+		case r := <-g.reports:
+			if g.add(r); r.err != nil {
+				s.assign(ctx, g)
+			}
+		}
+	}
+	if !g.quorum.Holds() {
+		return errors.Join(g.failures...)
+	}
+	s.awaitOthers(ctx, g, min(time.Since(start)/graceShare, maxGrace))
+	return ctx.Err()
+}
+
+// nearClock reports whether the node has only the last layers left to complete.
+func (s *Syncer) nearClock() bool {
+	current := s.current()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.state.ATXSynced() && s.complete+wire.LayerID(s.cfg.Threshold) >= current
+}
+
+func (g *gathering) add(r report) {
+	delete(g.pending, r.from)
+	g.quorum.Add(r.result())
+	if r.err != nil {
+		g.failures = append(g.failures, fmt.Errorf("peer %s: %w", r.from, r.err))
+	}
+}
+
+// assign starts the task of the next peer when it is its turn, unless the round is over by then.
+func (s *Syncer) assign(ctx context.Context, g *gathering) {
+	if len(g.peers) == 0 {
+		return
+	}
+	id := g.peers[0]
+	busy := g.turns.try(id)
+	g.peers, g.pending[id] = g.peers[1:], busy == nil
+	s.tasks.Spawn(func() {
+		for ; busy != nil; busy = g.turns.try(id) {
+			select {
+			case <-busy:
+			case <-g.over:
+				return
+			}
+		}
+		r := s.perform(ctx, id, g.task)
+		g.turns.release(id)
+		g.reports <- r
+	})
+}
+
+// perform runs a task until it ends or its peer is gone.
+func (s *Syncer) perform(ctx context.Context, from peer.ID, do task) report {
+	ctx, cancel := s.deps.Peers.While(ctx, from)
+	defer cancel()
+	listed, err := do(ctx, from)
+	if err != nil {
+		s.deps.Log.Debug("syncing from a peer failed", telemetry.KeyPeer, from, telemetry.KeyErr, err)
+	}
+	return report{from, listed, err}
+}
+
+// awaitOthers waits for the remaining peers for a grace period, and then for as long as one of them delivers valid
+// objects, which a liar cannot make up.
+func (s *Syncer) awaitOthers(ctx context.Context, g *gathering, grace time.Duration) {
+	for g.awaits() {
+		since, timer := time.Now(), time.After(grace)
+		for elapsed := false; !elapsed && g.awaits(); {
+			select {
+			case <-ctx.Done():
+				return
+			case r := <-g.reports:
+				g.add(r)
+			case <-timer:
+				elapsed = true
+			}
+		}
+		for id := range g.pending {
+			g.pending[id] = g.pending[id] && s.deps.Peers.Delivering(id, since)
+		}
+		grace = min(2*grace+time.Millisecond, maxGrace)
+	}
+}
+
+// awaits reports whether a pending peer is worth waiting for.
+func (g *gathering) awaits() bool {
+	for _, awaited := range g.pending {
+		if awaited {
+			return true
+		}
+	}
+	return false
+}
