@@ -1,13 +1,16 @@
 package p2p
 
 import (
+	"context"
 	"net"
 	"testing"
 
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
@@ -45,6 +48,26 @@ func TestPeers_ConfiguredOnesAreDialledAgain(t *testing.T) {
 			}
 		})
 	}
+}
+
+// What a private node publishes while its public node restarts is not lost: the caller retries.
+func TestPublish_WaitsForADirectPeer(t *testing.T) {
+	public := listen(t, localConfig(t))
+	c := localConfig(t)
+	c.Direct = public.Addrs()
+	private := listen(t, c)
+	run(t, private, gossip.Handlers{})
+	requirePeers(t, private, 0)
+	require.ErrorIs(t, private.Publish(contract.TopicATX, []byte("x")), errNoMesh)
+	received := make(chan []byte, 1)
+	run(t, public, gossip.Handlers{
+		Validate: func(_ context.Context, _ string, _ contract.GossipTopic, body []byte) validation.Result {
+			received <- body
+			return validation.Result{}
+		},
+	})
+	require.Eventually(t, func() bool { return private.Publish(contract.TopicATX, []byte("x")) == nil }, patience, tick)
+	require.Equal(t, []byte("x"), <-received)
 }
 
 // A private node may be unreachable, so that its public node must accept it.

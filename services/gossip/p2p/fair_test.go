@@ -69,9 +69,19 @@ func TestServer_DropsAbandonedRequests(t *testing.T) {
 	var started atomic.Int64
 	client, server := pair(t, func(c *Config) {
 		c.Requests.Servers = map[string]peer.Rate{"a/1": {Queue: 100, Requests: 1, Interval: time.Minute}}
-	}, hanging(&started))
+	}, nil)
+	a := server.newServer("a/1", hanging(&started)["a/1"])
+	a.start(t.Context())
 	_, err := ask(client, server, nil)
 	require.NoError(t, err)
+	queued := func(n int) func() bool {
+		return func() bool {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			return len(a.queue.held) == n
+		}
+	}
+	require.Eventually(t, queued(0), patience, tick)
 	s, err := open(t.Context(), client, server, "a/1")
 	require.NoError(t, err)
 	_, _ = s.Write(make([]byte, 2*peer.MaxRequest))
@@ -84,15 +94,7 @@ func TestServer_DropsAbandonedRequests(t *testing.T) {
 	require.NoError(t, err)
 	_, err = s.Write([]byte{0})
 	require.NoError(t, err)
-	require.Eventually(t, func() bool { // it has arrived
-		streams := server.libp2p.Network().ConnsToPeer(client.libp2p.ID())[0].GetStreams()
-		for _, s := range streams {
-			if s.Protocol() == "a/1" {
-				return true
-			}
-		}
-		return false
-	}, patience, tick)
+	require.Eventually(t, queued(1), patience, tick)
 	require.NoError(t, s.Reset())
 	require.Eventually(t, dropped(2), patience, tick)
 	require.EqualValues(t, 1, started.Load())

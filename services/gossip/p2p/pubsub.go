@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
+	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/smeshery/smeshery/internal/contract"
 )
@@ -75,13 +77,15 @@ func (h *Host) Publish(topic contract.GossipTopic, body []byte) error {
 		return fmt.Errorf("%w: %s", errNoTopic, topic)
 	case len(body) > h.cfg.Gossip.MaxMessageSize-envelope:
 		return fmt.Errorf("%w: %d bytes on %s", errTooLong, len(body), topic)
-	case h.needsMesh() && p.mesh.size(joined.String()) == 0:
+	case h.cfg.MinPeers > 0 && p.mesh.size(joined.String()) == 0 && !h.reachesWithoutMesh(joined):
 		return fmt.Errorf("%w: %s", errNoMesh, topic)
 	}
 	return joined.Publish(p.ctx, body)
 }
 
-// needsMesh reports whether messages reach peers through the mesh only.
-func (h *Host) needsMesh() bool {
-	return h.cfg.MinPeers > 0 && !h.cfg.Bootnode && !h.cfg.Gossip.Flood && len(h.direct) == 0
+// reachesWithoutMesh reports whether a peer outside of the mesh would receive a message of a topic.
+func (h *Host) reachesWithoutMesh(topic *pubsub.Topic) bool {
+	return slices.ContainsFunc(topic.ListPeers(), func(p libpeer.ID) bool {
+		return h.gate.direct[p] || h.cfg.Bootnode || h.cfg.Gossip.Flood
+	})
 }
