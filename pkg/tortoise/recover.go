@@ -66,7 +66,7 @@ func Restore(params Params, index ATXIndex, r Reader) (*Tortoise, error) {
 }
 
 // rebuild implements spec 06 §9.14. In addition, it restores objects after the last
-// ballot and in undecided layers, so that after a restart a node votes and applies as
+// ballot and hare's outputs of old layers, so that after a restart a node votes and applies as
 // without one.
 func (t *Tortoise) rebuild(r Reader) {
 	start := t.startOfRecovery(r)
@@ -135,7 +135,9 @@ func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) {
 func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
 	blocks := r.Blocks(id)
 	var hare *wire.BlockID
-	if within(t.params.Hdist, id, t.last) || slices.ContainsFunc(blocks, undecided) {
+	// Hare's output counts however old it is: an undecided block is applied by it, and a standalone
+	// network votes by it when new weight has made the margin of a decided block too small.
+	if within(t.params.Hdist, id, t.last) || len(blocks) > 0 {
 		if output, ok := r.HareOutput(id); ok {
 			hare = &output
 		}
@@ -151,9 +153,6 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
 		t.OnWeakCoin(id, coin)
 	}
 }
-
-// undecided blocks are applied if they are hare's output, however old it is.
-func undecided(b RecoveredBlock) bool { return !b.Valid && !b.Invalid }
 
 // refers returns the sort order: first ballots before those that refer to them.
 func refers(b *Ballot) int {
