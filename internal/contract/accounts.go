@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // SupervisorAccount is the account of the process that runs a node. It creates streams,
@@ -100,12 +101,11 @@ func contracts() map[string]contract {
 
 // AccountOf returns the account of a service; false if there is no such service.
 func AccountOf(service string) (Account, bool) {
-	accounts := Accounts()
-	at := slices.IndexFunc(accounts, func(a Account) bool { return a.Service == service })
+	at := slices.IndexFunc(accounts(), func(a Account) bool { return a.Service == service })
 	if at < 0 {
 		return Account{}, false
 	}
-	return accounts[at], true
+	return accounts()[at], true
 }
 
 // Publishes returns ErrNotInContract unless the account may publish to the subject. The
@@ -217,9 +217,12 @@ func distinct(subjects []string) []string {
 // to them.
 func InboxOf(service string) string { return "_INBOX." + service }
 
+// accounts are computed once: each subscription needs all of them.
+var accounts = sync.OnceValue(Accounts)
+
 // Senders returns the inbox prefixes of the services that may publish to a subject.
 func Senders(subject string) (inboxes []string) {
-	for _, a := range Accounts() {
+	for _, a := range accounts() {
 		if a.Publishes(subject) == nil {
 			inboxes = append(inboxes, InboxOf(a.Service)+".")
 		}

@@ -3,6 +3,7 @@ package wire
 import (
 	"bytes"
 	"encoding/hex"
+	"slices"
 
 	"github.com/zeebo/blake3"
 )
@@ -44,6 +45,13 @@ func Sum(chunks ...[]byte) Hash32 {
 	if len(chunks) == 1 {
 		return blake3.Sum256(chunks[0])
 	}
+	size := 0
+	for _, chunk := range chunks {
+		size += len(chunk)
+	}
+	if size <= smallInput {
+		return blake3.Sum256(slices.Concat(chunks...))
+	}
 	h := blake3.New()
 	for _, chunk := range chunks {
 		_, _ = h.Write(chunk)
@@ -52,6 +60,9 @@ func Sum(chunks ...[]byte) Hash32 {
 	h.Sum(out[:0])
 	return out
 }
+
+// smallInput is the size up to which a copy of the input costs less than a hasher, which has 10 kB.
+const smallInput = 1024
 
 // Truncate returns the first 20 bytes.
 func (h Hash32) Truncate() Hash20 { return Hash20(h[:20]) }

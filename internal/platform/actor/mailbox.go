@@ -79,15 +79,16 @@ type queued[T any] struct {
 type Mailbox[T any] struct {
 	cfg MailboxConfig[T]
 
-	mu       sync.Mutex
-	changed  *sync.Cond
-	ring     []queued[T]
-	head     int
-	count    int
-	bytes    int
-	closed   bool
-	dropped  uint64
-	rejected uint64
+	mu sync.Mutex
+	// Receivers wait for filled and senders for emptied, so that a message wakes one of many workers.
+	filled, emptied *sync.Cond
+	ring            []queued[T]
+	head            int
+	count           int
+	bytes           int
+	closed          bool
+	dropped         uint64
+	rejected        uint64
 }
 
 // NewMailbox returns an empty mailbox. An error means that cfg is invalid.
@@ -101,7 +102,7 @@ func NewMailbox[T any](cfg MailboxConfig[T]) (*Mailbox[T], error) {
 		return nil, errors.New("mailbox with a limit in bytes needs Size")
 	}
 	m := &Mailbox[T]{cfg: cfg}
-	m.changed = sync.NewCond(&m.mu)
+	m.filled, m.emptied = sync.NewCond(&m.mu), sync.NewCond(&m.mu)
 	return m, nil
 }
 
@@ -130,7 +131,7 @@ func (m *Mailbox[T]) send(ctx context.Context, v T, size int) (evicted []T, err 
 			return evicted, ErrClosed
 		case m.fits(size):
 			m.push(queued[T]{v, size, time.Now()})
-			m.changed.Broadcast()
+			m.filled.Signal()
 			return evicted, nil
 		case m.cfg.Overflow == Reject:
 			m.rejected++
@@ -139,7 +140,7 @@ func (m *Mailbox[T]) send(ctx context.Context, v T, size int) (evicted []T, err 
 			evicted = append(evicted, m.pop().v)
 			m.dropped++
 		default:
-			if err := m.wait(ctx); err != nil {
+			if err := m.wait(ctx, m.emptied); err != nil {
 				return evicted, err
 			}
 		}
@@ -163,7 +164,7 @@ func (m *Mailbox[T]) ReceiveBatch(ctx context.Context, buf []T) (int, error) {
 		if m.closed {
 			return 0, ErrClosed
 		}
-		if err := m.wait(ctx); err != nil {
+		if err := m.wait(ctx, m.filled); err != nil {
 			return 0, err
 		}
 	}
@@ -171,7 +172,7 @@ func (m *Mailbox[T]) ReceiveBatch(ctx context.Context, buf []T) (int, error) {
 	for i := range n {
 		buf[i] = m.pop().v
 	}
-	m.changed.Broadcast()
+	m.emptied.Broadcast()
 	return n, nil
 }
 
@@ -180,7 +181,8 @@ func (m *Mailbox[T]) Close() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.closed = true
-	m.changed.Broadcast()
+	m.filled.Broadcast()
+	m.emptied.Broadcast()
 }
 
 // Stats returns the present metrics.
@@ -202,16 +204,16 @@ func (m *Mailbox[T]) fits(size int) bool {
 }
 
 // wait releases the lock until the mailbox changes or ctx ends.
-func (m *Mailbox[T]) wait(ctx context.Context) error {
+func (m *Mailbox[T]) wait(ctx context.Context, changed *sync.Cond) error {
 	if err := context.Cause(ctx); err != nil {
 		return err
 	}
 	stop := context.AfterFunc(ctx, func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.changed.Broadcast()
+		changed.Broadcast()
 	})
-	m.changed.Wait()
+	changed.Wait()
 	stop()
 	return nil
 }
