@@ -15,7 +15,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/keys"
 )
 
 // Requests of FuzzRequests.
@@ -197,7 +196,7 @@ func (z *fuzzed) fuzzSign(t *testing.T, node wire.NodeID, body []byte) {
 	}
 	require.True(t, z.keys[node])
 	require.True(t, signing.NewVerifier(z.prefix).Verify(domain, node, body, result.Signature))
-	slot := signedSlot{node, keys.RequestOf(domain, body).Slot()}
+	slot := signedSlot{node, signing.RequestOf(domain, body).Slot()}
 	if before, ok := z.signed[slot]; ok {
 		require.Equal(t, before, string(body), "two signatures in %v", slot.slot)
 	}

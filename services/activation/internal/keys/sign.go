@@ -1,14 +1,12 @@
 package keys
 
 import (
-	"bytes"
 	"context"
 	"errors"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/parallel"
@@ -36,7 +34,7 @@ func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignReques
 		replies[i].Results = make([]contract.SignResult, len(call.Request.Items))
 		for j := range call.Request.Items {
 			it, result := &call.Request.Items[j], &replies[i].Results[j]
-			request := RequestOf(signing.Domain(it.Domain), it.Body)
+			request := signing.RequestOf(signing.Domain(it.Domain), it.Body)
 			if request == nil {
 				*result = contract.SignResult{Outcome: contract.SignRefused, Reason: guard.ReasonNoRule}
 				h.deps.Metrics.Signing.WithLabelValues("", guard.Refused.String()).Inc()
@@ -66,45 +64,6 @@ var outcomes = [...]contract.SignOutcome{
 	guard.Unknown: contract.SignUnknown, guard.Signed: contract.Signed,
 	guard.Refused: contract.SignRefused, guard.Closed: contract.SignRefused, guard.Inactive: contract.SignRefused,
 	guard.NotHeld: contract.SignNotHeld,
-}
-
-// RequestOf decodes what another service requests to sign; nil if its domain is not accepted. ATXs,
-// marriages and registrations at PoETs are signed only by this service itself.
-func RequestOf(domain signing.Domain, body []byte) signing.Request {
-	switch domain {
-	case signing.Proposal:
-		var r signing.SignProposal
-		return decoded(body, &r.Meta, func() signing.Request { return r })
-	case signing.Ballot:
-		var r signing.SignBallot
-		return decoded(body, &r.Meta, func() signing.Request { return r })
-	case signing.Hare:
-		// Two messages share the domain; they differ in length.
-		var certify signing.SignCertify
-		if r := decoded(body, &certify.Content, func() signing.Request { return certify }); r != nil {
-			return r
-		}
-		var r signing.SignHare
-		return decoded(body, &r.Meta, func() signing.Request { return r })
-	case signing.BeaconFirst:
-		var r signing.SignBeaconFirst
-		return decoded(body, &r.Body, func() signing.Request { return r })
-	case signing.BeaconFollowup:
-		var r signing.SignBeaconFollowup
-		return decoded(body, &r.Body, func() signing.Request { return r })
-	}
-	return nil
-}
-
-// decoded requires that the body is exactly what will be signed.
-func decoded[T any, P codec.Pointer[T]](body []byte, into P, request func() signing.Request) signing.Request {
-	if codec.Decode(body, into) != nil {
-		return nil
-	}
-	if again, err := codec.Encode(into); err != nil || !bytes.Equal(again, body) {
-		return nil
-	}
-	return request()
 }
 
 // prove handles requests for VRF proofs. A repeat returns the same bytes.

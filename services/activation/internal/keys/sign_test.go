@@ -24,7 +24,7 @@ func FuzzRequestOf(f *testing.F) {
 	key, prefix := signing.NewKey([32]byte{1}), []byte("net")
 	verifier := signing.NewVerifier(prefix)
 	f.Fuzz(func(t *testing.T, domain uint8, body []byte) {
-		r := RequestOf(signing.Domain(domain), body)
+		r := signing.RequestOf(signing.Domain(domain), body)
 		if r == nil {
 			return
 		}
@@ -40,9 +40,9 @@ func TestRequestOf_AcceptsSomeDomainsOnly(t *testing.T) {
 	for domain := range 256 {
 		d := signing.Domain(domain)
 		open := d == signing.Ballot || d == signing.Proposal
-		require.Equal(t, open, RequestOf(d, body) != nil, d.String())
+		require.Equal(t, open, signing.RequestOf(d, body) != nil, d.String())
 	}
-	require.Nil(t, RequestOf(signing.ATX, make([]byte, 32)))
-	require.Nil(t, RequestOf(signing.Marriage, make([]byte, 32)))
-	require.Nil(t, RequestOf(signing.Poet, make([]byte, 32)))
+	require.Nil(t, signing.RequestOf(signing.ATX, make([]byte, 32)))
+	require.Nil(t, signing.RequestOf(signing.Marriage, make([]byte, 32)))
+	require.Nil(t, signing.RequestOf(signing.Poet, make([]byte, 32)))
 }

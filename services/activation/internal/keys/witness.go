@@ -28,7 +28,7 @@ func (h *Holder) witness(ctx context.Context, r contract.WitnessRequest) (contra
 	var seen []guard.Sighting
 	for i := range r.Messages {
 		m := &r.Messages[i]
-		request := RequestOf(signing.Domain(m.Domain), m.Body)
+		request := signing.RequestOf(signing.Domain(m.Domain), m.Body)
 		if request == nil || !h.HasKey(m.NodeID) ||
 			!verifier.Verify(signing.Domain(m.Domain), m.NodeID, m.Body, m.Signature) {
 			continue
