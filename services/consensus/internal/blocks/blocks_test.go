@@ -342,22 +342,28 @@ func TestEngine_LocalOutputOverridesCertificate(t *testing.T) {
 // A node that has missed a layer fetches the block after its certificate. It must not count it as
 // late, and vote against it.
 func TestEngine_CertificateWaitsForItsBlock(t *testing.T) {
-	w := newWorld(t)
-	layer := w.genesis + 1
-	fetched := &wire.Block{InnerBlock: wire.InnerBlock{
-		LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{
-			{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}},
-		},
-	}}
-	w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, fetched.ID())})
-	_, err := w.engine.Process(t.Context(), layer)
-	require.NoError(t, err)
+	for _, restart := range []bool{false, true} {
+		w := newWorld(t)
+		layer := w.genesis + 1
+		fetched := &wire.Block{InnerBlock: wire.InnerBlock{
+			LayerIndex: layer, TickHeight: 5, Rewards: []wire.AnyReward{
+				{AtxID: w.smeshers[0].atx, Weight: wire.RatNum{Num: 1, Denom: 1}},
+			},
+		}}
+		w.importLayer(contract.LayerData{Layer: layer, Certificate: w.certificate(layer, fetched.ID())})
+		_, err := w.engine.Process(t.Context(), layer)
+		require.NoError(t, err)
+		if restart {
+			w.stop()
+			w.start()
+		}
 
-	require.NoError(t, w.storeBlock(t.Context(), fetched))
-	reply, err := w.engine.Process(t.Context(), layer)
-	require.NoError(t, err)
-	require.Equal(t, layer, reply.InState)
-	require.Equal(t, fetched.ID(), w.applied(layer))
+		require.NoError(t, w.storeBlock(t.Context(), fetched))
+		reply, err := w.engine.Process(t.Context(), layer)
+		require.NoError(t, err)
+		require.Equal(t, layer, reply.InState, "restart: %t", restart)
+		require.Equal(t, fetched.ID(), w.applied(layer), "restart: %t", restart)
+	}
 }
 
 // With two valid certificates the layer counts as empty, and its applied block is

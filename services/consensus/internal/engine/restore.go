@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -137,6 +139,9 @@ type storedHistory struct {
 	validity  map[wire.BlockID]bool
 	beacons   map[wire.EpochID]wire.Beacon
 	malicious []wire.NodeID
+	// blocks are those of the layer that was read last.
+	blocks   []state.Block
+	blocksOf wire.LayerID
 }
 
 func (e *Engine) readStored(ctx context.Context) (*storedHistory, error) {
@@ -263,8 +268,13 @@ func (r *storedHistory) Opinion(layer wire.LayerID) (wire.Hash32, bool) {
 
 // Blocks implements tortoise.Reader.
 func (r *storedHistory) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBlock) {
-	rows, err := r.engine.deps.DB.BlocksBetween(r.ctx, layer, layer)
-	r.fail(err)
+	if r.blocksOf != layer { // HareOutput needs them again
+		var err error
+		r.blocksOf = layer
+		r.blocks, err = r.engine.deps.DB.BlocksBetween(r.ctx, layer, layer)
+		r.fail(err)
+	}
+	rows := r.blocks
 	for i := range rows {
 		valid, decided := r.validity[rows[i].ID]
 		out = append(out, tortoise.RecoveredBlock{Header: rows[i].Vote(), Valid: valid, Invalid: decided && !valid})
@@ -272,11 +282,18 @@ func (r *storedHistory) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBloc
 	return out
 }
 
-// HareOutput implements tortoise.Reader.
+// HareOutput implements tortoise.Reader. A certified block that is not stored yet is awaited, as it was
+// before the restart.
 func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 	rows, err := r.engine.deps.DB.Certificates(r.ctx, layer)
 	r.fail(err)
-	return block.Output(rows)
+	id, ok := block.Output(rows)
+	stored := func(b tortoise.RecoveredBlock) bool { return b.Header.ID == id }
+	if ok && !wire.IsZero(id) && !slices.ContainsFunc(r.Blocks(layer), stored) {
+		r.engine.awaited[layer] = id
+		return wire.BlockID{}, false
+	}
+	return id, ok
 }
 
 // Ballots implements tortoise.Reader.
