@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -39,7 +40,9 @@ type Subscription struct {
 	abort    context.CancelFunc
 	interest interest
 	workers  actor.Group
-	drain    sync.Once
+	// started counts the workers, and idle those of them that wait for a message.
+	started, idle atomic.Int64
+	drain         sync.Once
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
 }
@@ -85,10 +88,7 @@ func (s *Subscription) start(group string) error {
 	s.conn.mu.Lock()
 	s.conn.subs[s] = struct{}{}
 	s.conn.mu.Unlock()
-	restarts := actor.NewSupervisor(actor.DefaultBackoff(), s.conn.log, nil)
-	for range s.queue.Workers {
-		s.workers.Spawn(func() { restarts.Supervise(s.ctx, s.subject, s.work) })
-	}
+	s.addWorker()
 	context.AfterFunc(s.ctx, func() {
 		s.interest.end()
 		s.box.Close()
@@ -127,12 +127,24 @@ func (s *Subscription) allowed(m *nats.Msg) bool {
 	return slices.ContainsFunc(s.senders, func(inbox string) bool { return strings.HasPrefix(m.Reply, inbox) })
 }
 
+// addWorker starts a worker, unless there are enough. Most queues never need all of theirs.
+func (s *Subscription) addWorker() {
+	if s.started.Add(1) <= int64(s.queue.Workers) {
+		restarts := actor.NewSupervisor(actor.DefaultBackoff(), s.conn.log, nil)
+		s.workers.Spawn(func() { restarts.Supervise(s.ctx, s.subject, s.work) })
+	}
+}
+
 func (s *Subscription) work(context.Context) error {
 	batch := make([]*inbound, s.queue.Batch)
 	for {
+		s.idle.Add(1)
 		n, err := s.box.ReceiveBatch(context.Background(), batch)
 		if err != nil {
 			return actor.ErrDone
+		}
+		if s.idle.Add(-1) == 0 {
+			s.addWorker()
 		}
 		s.handle(batch[:n])
 		clear(batch[:n])
