@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/internal/db"
 	"github.com/smeshery/smeshery/services/gossip/internal/fetchstore"
@@ -32,22 +33,49 @@ func (s *Service) newElection() (*lease.Election, error) {
 	return lease.NewElection(holder, leaseName), nil
 }
 
-// sync completes the node's data from peers while this replica is the leader, and reports whether
-// the node is synced: replicas must not contradict each other.
-func (s *Service) sync(ctx context.Context, term lease.Leadership) error {
-	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
-		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Epochs: db.Epochs{DB: s.deps.DB},
-		Store: fetchstore.New(s.deps.DB).With, Now: time.Now, Changed: s.notifyChange,
+// Tables are what the syncer reads and writes, as in syncing.Deps.
+type Tables struct {
+	Store   func(ctx context.Context) fetch.Store
+	Epochs  syncing.Epochs
+	Applied func(ctx context.Context) (wire.LayerID, error)
+}
+
+// Lead runs the service without Postgres, an election and JetStream, for the simulation, until ctx
+// ends. It publishes no local messages, and serves no objects to peers.
+func Lead(ctx context.Context, cfg Config, deps Deps, tables Tables) error {
+	s, err := New(cfg, deps)
+	if err != nil {
+		return err
+	}
+	if cfg.Standalone {
+		return s.run(ctx, nil, nil)
+	}
+	return s.run(ctx, func(ctx context.Context) error { return s.sync(ctx, tables, func() {}) }, nil)
+}
+
+// lead syncs for a term of this replica.
+func (s *Service) lead(ctx context.Context, term lease.Leadership) error {
+	return s.sync(ctx, Tables{
+		Store: fetchstore.New(s.deps.DB).With, Epochs: db.Epochs{DB: s.deps.DB},
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := state.LastApplied(ctx, s.deps.DB)
 			return layer, err
 		},
+	}, term.Serving)
+}
+
+// sync completes the node's data from peers, and reports whether the node is synced. Only the leader
+// does so: replicas must not contradict each other.
+func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error {
+	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
+		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Now: time.Now, Changed: s.notifyChange,
+		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied,
 	})
 	syncer.Resume(ctx)
 	if err := s.serveStatus(ctx, syncer.Status); err != nil {
 		return err
 	}
-	term.Serving()
+	serving()
 	return syncer.Run(ctx)
 }
 

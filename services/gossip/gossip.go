@@ -73,8 +73,6 @@ type Service struct {
 	fetcher *fetching.Fetcher
 	// election is nil if the node does not sync.
 	election *lease.Election
-	// progress is that of consensus.
-	progress *bus.Polled[contract.ConsensusReply]
 	life     telemetry.Lifecycle
 }
 
@@ -141,6 +139,18 @@ var fullLists = bus.Queue{Length: 256, Full: actor.Reject, Workers: 64}
 
 // Run serves until ctx ends. It returns after all its goroutines.
 func (s *Service) Run(ctx context.Context) error {
+	var sync task
+	if s.election != nil {
+		sync = func(ctx context.Context) error { return s.election.Run(ctx, s.lead) }
+	}
+	return s.run(ctx, sync, contract.GossipTopics())
+}
+
+// task runs until ctx ends.
+type task func(ctx context.Context) error
+
+// run is Run with what syncs, nil if nothing does, and the topics whose streams are published.
+func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipTopic) error {
 	defer s.life.Advance(telemetry.Stopped)
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
@@ -156,15 +166,14 @@ func (s *Service) Run(ctx context.Context) error {
 	if _, err := bus.Serve(ctx, s.deps.Bus, contract.RequestFullList(), fullLists, s.requestFullList); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	s.progress = bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), time.Second)
 	group.Go(func() error { return s.fetcher.Run(ctx) })
-	if s.election != nil {
-		group.Go(func() error { return s.election.Run(ctx, s.sync) })
-	} else if err := s.serveStatus(ctx, s.status); err != nil {
+	if sync != nil {
+		group.Go(func() error { return sync(ctx) })
+	} else if err := s.serveStatus(ctx, s.followConsensus(ctx)); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
 	group.Go(func() error { return s.deps.Network.Run(ctx, Handlers{Validate: s.validate, Serve: s.handlers()}) })
-	for _, topic := range contract.GossipTopics() {
+	for _, topic := range relayed {
 		group.Go(func() error { return s.relay(ctx, topic) })
 	}
 	s.life.Advance(telemetry.Serving)
@@ -188,9 +197,12 @@ func (s *Service) host(context.Context, contract.None) (contract.HostReply, erro
 	return s.deps.Network.Describe(), nil
 }
 
-// status is that of a node without a syncer: it is synced if consensus has processed all layers
-// except the last one, or the node is standalone.
-func (s *Service) status() contract.GossipReply {
-	progress, ok := s.progress.Latest()
-	return contract.GossipReply{Synced: s.cfg.Standalone || ok && progress.Processed+2 > progress.Current}
+// followConsensus returns the status of a node without a syncer: it is synced if consensus has processed
+// all layers except the last one, or the node is standalone.
+func (s *Service) followConsensus(ctx context.Context) func() contract.GossipReply {
+	polled := bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), time.Second)
+	return func() contract.GossipReply {
+		progress, ok := polled.Latest()
+		return contract.GossipReply{Synced: s.cfg.Standalone || ok && progress.Processed+2 > progress.Current}
+	}
 }
