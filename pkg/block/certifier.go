@@ -53,16 +53,6 @@ type Save struct {
 // tortoise is then the empty block.
 func (s *Save) Multiple() bool { return len(s.Valid) > 0 }
 
-// Rows returns the layer's rows after the save.
-func (s *Save) Rows(rows []Row) []Row {
-	out := slices.DeleteFunc(slices.Clone(rows), func(r Row) bool { return r.Block == s.Certificate.BlockID })
-	for i := range out {
-		out[i].Valid = slices.Contains(s.Valid, out[i].Block)
-	}
-	certificate := s.Certificate
-	return append(out, Row{Block: certificate.BlockID, Certificate: &certificate, Valid: true})
-}
-
 // collection has the messages for one block of a layer.
 type collection struct {
 	registered, done bool

@@ -272,7 +272,7 @@ func TestCertifier_Vectors(t *testing.T) {
 			require.Equal(t, s.Error, class(err), "step %d", i)
 			var calls []call
 			if save != nil {
-				rows = save.Rows(rows)
+				rows = saved(save, rows)
 				if save.Multiple() {
 					calls = append(calls, call{"on_hare_output", save.Layer, wire.BlockID{}.String()})
 				}
@@ -350,4 +350,14 @@ func TestLocalOutput_Vectors(t *testing.T) {
 		output, _ := block.Output(rows)
 		require.Equal(t, c.FromDB, output.String())
 	})
+}
+
+// saved returns the layer's rows after the save.
+func saved(s *block.Save, rows []block.Row) []block.Row {
+	out := slices.DeleteFunc(slices.Clone(rows), func(r block.Row) bool { return r.Block == s.Certificate.BlockID })
+	for i := range out {
+		out[i].Valid = slices.Contains(s.Valid, out[i].Block)
+	}
+	certificate := s.Certificate
+	return append(out, block.Row{Block: certificate.BlockID, Certificate: &certificate, Valid: true})
 }

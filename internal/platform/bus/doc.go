@@ -23,6 +23,8 @@
 // outbox publishes them with the row's id as message id, and consumers acknowledge them after
 // their commit.
 //
+// Memory carries the same messages without NATS, for the simulation.
+//
 // Failure: without a server, requests return Unavailable, and the connection reconnects
 // without a limit of attempts. A panic of a handler is counted and returned as Internal.
 package bus

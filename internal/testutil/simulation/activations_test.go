@@ -1,155 +1,235 @@
 package simulation
 
 import (
+	"context"
+	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/internal/contract"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/malfeasance"
-	"github.com/smeshery/smeshery/pkg/tortoise"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// publishATXs publishes the ATXs of the epoch in its middle, or as soon as the node runs.
-func (n *node) publishATXs(layer wire.LayerID) {
-	epoch := n.net.params.Epoch(layer)
-	if layer.Ordinal(n.net.params.LayersPerEpoch) < n.net.params.LayersPerEpoch/2 {
+// activations are the tables of a node's activation service (db.Activation of consensus). The
+// network's lock guards them.
+type activations struct {
+	node      *node
+	atxs      []received // in the order of their arrival
+	stored    map[wire.ATXID]*activation
+	malicious []proof
+}
+
+// received is an ATX with its arrival.
+type received struct {
+	*activation
+	at time.Time
+}
+
+// proof shows that an identity is malicious.
+type proof struct {
+	id  wire.NodeID
+	raw []byte
+	at  time.Time
+}
+
+// serveActivation serves the subjects of activation that consensus and gossip use.
+func (p *process) serveActivation() {
+	c := p.activation
+	serve(p, c, contract.Sign(replica), p.sign)
+	serve(p, c, contract.ProveVRF(replica), p.prove)
+	serve(p, c, contract.Witness(), func(contract.WitnessRequest) (none contract.None, _ error) { return none, nil })
+	serve(p, c, contract.ReportMalfeasance(), p.report)
+	serve(p, c, contract.GossipIn(contract.TopicATX), func(m contract.PeerMessage) (validation.Result, error) {
+		if status, _ := p.status.Latest(); !status.Synced && !status.ATXSynced {
+			return validation.Result{Action: validation.Ignore}, nil
+		}
+		return p.acceptATX(p.net.blobs[wire.Sum(m.Body)])
+	})
+	serve(p, c, contract.SyncIn(wire.HintATX), func(o contract.FetchedObject) (validation.Result, error) {
+		if a := p.net.blobs[wire.Sum(o.Body)]; a != nil && a.id == wire.ATXID(o.Hash) {
+			return p.acceptATX(a)
+		}
+		return p.acceptATX(nil)
+	})
+	proofs := &malfeasance.Validator{Verifier: p.net.verifier, Reader: &p.activations}
+	serve(p, c, contract.GossipIn(contract.TopicMalfeasance), func(m contract.PeerMessage) (validation.Result, error) {
+		return p.convict(proofs.ValidateGossip(m.Body, false))
+	})
+	serve(p, c, contract.SyncIn(wire.HintMalfeasance), func(o contract.FetchedObject) (validation.Result, error) {
+		return p.convict(proofs.ValidateSync(o.Body, wire.NodeID(o.Hash)))
+	})
+}
+
+// replica is the name of each node's only activation.
+const replica = "main"
+
+func (p *process) sign(r contract.SignRequest) (reply contract.SignReply, _ error) {
+	for _, item := range r.Items {
+		request := signing.RequestOf(signing.Domain(item.Domain), item.Body)
+		signature := p.net.identities[item.NodeID].sign(request)
+		p.net.valid.add(signed(signing.Domain(item.Domain), item.NodeID, item.Body, signature))
+		reply.Results = append(reply.Results, contract.SignResult{Outcome: contract.Signed, Signature: signature})
+	}
+	return reply, nil
+}
+
+func (p *process) prove(r contract.VRFRequest) (reply contract.VRFReply, _ error) {
+	for _, item := range r.Items {
+		proof := p.net.identities[item.NodeID].prove(item.Message)
+		reply.Results = append(reply.Results, contract.VRFResult{Outcome: contract.Signed, Proof: proof})
+	}
+	return reply, nil
+}
+
+// publishATXs publishes the ATXs of the epoch in its middle, or in the first layer after it in which
+// the node runs.
+func (p *process) publishATXs(layer wire.LayerID) {
+	epoch := p.net.params.Epoch(layer)
+	if layer.Ordinal(p.net.params.LayersPerEpoch) < p.net.params.LayersPerEpoch/2 {
 		return
 	}
-	for _, i := range n.identities {
-		if _, published := n.atxOf(epoch+1, i.id); !published {
+	for _, i := range p.identities {
+		if i.published < epoch {
 			a := i.activate(epoch)
-			n.storeATX(a)
-			n.net.publish(n, newMessage(topicATX, a.id[:]))
+			_, _ = p.acceptATX(a)
+			p.publish(contract.TopicATX, a.blob)
 		}
 	}
 }
 
-// storeATX stores a valid ATX, and adds it to the index, the tortoise and the beacon.
-func (n *node) storeATX(a *activation) {
-	if n.db.hasATX(a) {
-		return
+// acceptATX stores an ATX that an identity has made; all others are nil.
+func (p *process) acceptATX(a *activation) (validation.Result, error) {
+	if a == nil {
+		return validation.Result{Action: validation.Reject, Rule: "malformed"}, nil
 	}
-	row := received{a, n.now()}
-	n.db.atxs[a.target] = append(n.db.atxs[a.target], row)
-	if !n.index.Add(a.target, entryOf(a)) {
-		return
+	if p.activations.add(a, p.now()) {
+		p.notify(p.activation, contract.FeedATXs)
 	}
-	if err := n.tortoise.OnATX(a.target, countedATX(a)); err != nil {
-		n.net.fail(n, "weight of an ATX: %v", err)
-	}
-	if n.beacon.Follows(a.target) {
-		n.beacon.StoredATX(a.target, n.beaconATX(row))
-	}
+	return validation.Result{Action: validation.Accept}, nil
 }
 
-func entryOf(a *activation) atxcache.Entry {
-	e := atxcache.Entry{ID: a.id, NodeID: a.owner.id, Weight: a.weight, BaseHeight: a.base, Nonce: a.nonce}
-	e.SetHeight(a.height)
-	return e
-}
-
-func countedATX(a *activation) tortoise.ATX {
-	return tortoise.ATX{Node: a.owner.id, Weight: a.weight, Height: a.height}
-}
-
-// atxOf returns the identity's ATX for a target epoch.
-func (n *node) atxOf(target wire.EpochID, id wire.NodeID) (entry atxcache.Entry, ok bool) {
-	for entry = range n.index.Epoch(target).OfNode(id) {
-		return entry, true
+// add reports whether an ATX is new.
+func (t *activations) add(a *activation, at time.Time) bool {
+	if t.stored[a.id] != nil {
+		return false
 	}
-	return entry, false
-}
-
-// counted gives the tortoise access to the index (tortoise.ATXIndex).
-type counted struct{ index *atxcache.Cache }
-
-// ATX implements tortoise.ATXIndex.
-func (x counted) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bool) {
-	entry := x.index.Epoch(target).Get(&id)
-	if entry == nil {
-		return tortoise.ATX{}, false
-	}
-	return tortoise.ATX{Node: entry.NodeID, Weight: entry.Weight, Height: entry.Height()}, true
-}
-
-// Heights implements tortoise.ATXIndex.
-func (x counted) Heights(target wire.EpochID) (out []uint64) {
-	for entry := range x.index.Epoch(target).All {
-		if !entry.Malicious() {
-			out = append(out, entry.Height())
-		}
-	}
-	return out
-}
-
-// drop drops the ATXs of epochs that the tortoise has dropped.
-func (n *node) drop(effects tortoise.Effects) {
-	for _, epoch := range effects.DroppedEpochs {
-		n.index.Evict(epoch + 1)
-	}
+	t.stored[a.id], t.atxs = a, append(t.atxs, received{a, at})
+	return true
 }
 
 // report stores a proof of this node and publishes it, except that of hare's messages, which peers
 // have seen.
-func (n *node) report(p *wire.MalfeasanceProof) {
-	raw := codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: *p})
-	action := n.handleProof(raw)
-	n.net.check(action == validation.Accept, n, "the node's own malfeasance proof is %v", action)
-	if p.Type != wire.HareEquivocation {
-		n.net.publish(n, newMessage(topicMalfeasance, raw))
+func (p *process) report(proof wire.MalfeasanceProof) (validation.Result, error) {
+	raw := codec.MustEncode(&wire.MalfeasanceGossip{MalfeasanceProof: proof})
+	proofs := &malfeasance.Validator{Verifier: p.net.verifier, Reader: &p.activations}
+	result, err := p.convict(proofs.ValidateGossip(raw, false))
+	if result.Action == validation.Accept && proof.Type != wire.HareEquivocation {
+		p.publish(contract.TopicMalfeasance, raw)
 	}
+	return result, err
 }
 
-func (n *node) handleProof(raw []byte) validation.Action {
-	return n.convict(n.malfeasance().ValidateGossip(raw, false))
-}
-
-func (n *node) malfeasance() *malfeasance.Validator {
-	return &malfeasance.Validator{Verifier: n.net.verifier, Reader: convicts{n}}
-}
-
-// convict stores a new proof, and marks its identity as malicious.
-func (n *node) convict(out malfeasance.Outcome) validation.Action {
+// convict stores a new proof.
+func (p *process) convict(out malfeasance.Outcome) (validation.Result, error) {
 	if e := out.Effects; e != nil {
-		w := n.net
-		w.check(w.dishonest(e.NodeID), n, "proof against honest identity %v", e.NodeID)
-		n.db.malicious[e.NodeID] = proof{e.Store, n.now()}
-		n.index.SetMalicious(e.NodeID)
-		n.tortoise.OnMalfeasance(e.NodeID)
+		p.net.check(p.net.identities[e.NodeID].faults.to > 0, p.node, "proof against honest identity %v", e.NodeID)
+		p.activations.malicious = append(p.activations.malicious, proof{e.NodeID, e.Store, p.now()})
+		p.notify(p.activation, contract.FeedMalicious)
 	}
-	return out.Action
+	return validation.Of(out.Action, out.Err)
 }
 
-// convicts reads what proofs are validated with (malfeasance.Reader).
-type convicts struct{ *node }
+// proof returns the proof against an identity, or nil.
+func (t *activations) proof(id wire.NodeID) *proof {
+	if at := slices.IndexFunc(t.malicious, func(p proof) bool { return p.id == id }); at >= 0 {
+		return &t.malicious[at]
+	}
+	return nil
+}
 
 // HasATX implements malfeasance.Reader.
-func (c convicts) HasATX(id wire.NodeID) (bool, error) {
-	for _, rows := range c.db.atxs {
-		for _, r := range rows {
-			if r.owner.id == id {
-				return true, nil
-			}
-		}
-	}
-	return false, nil
+func (t *activations) HasATX(id wire.NodeID) (bool, error) {
+	return slices.ContainsFunc(t.atxs, func(r received) bool { return r.owner.id == id }), nil
 }
 
 // Commitment implements malfeasance.Reader.
-func (c convicts) Commitment(wire.NodeID) (wire.ATXID, bool, error) { return wire.ATXID{}, false, nil }
-
-// Malicious implements malfeasance.Reader.
-func (c convicts) Malicious(id wire.NodeID) (bool, error) {
-	_, known := c.db.malicious[id]
-	return known, nil
+func (t *activations) Commitment(wire.NodeID) (wire.ATXID, bool, error) {
+	return wire.ATXID{}, false, nil
 }
 
-// nanoseconds returns a time as the grades of ATXs need it; 0 is never.
-func nanoseconds(at time.Time) int64 {
-	if at.IsZero() {
-		return 0
+// Malicious implements malfeasance.Reader.
+func (t *activations) Malicious(id wire.NodeID) (bool, error) { return t.proof(id) != nil, nil }
+
+// feed returns rows after a position, which is their number.
+func feed[Row, Out any](rows []Row, after int64, limit int, convert func(seq int64, row Row) Out) (out []Out) {
+	for seq := after + 1; seq <= int64(len(rows)) && len(out) < limit; seq++ {
+		out = append(out, convert(seq, rows[seq-1]))
 	}
-	return at.UnixNano()
+	return out
+}
+
+func (t *activations) ATXsAfter(_ context.Context, after int64, limit int) ([]read.ATX, error) {
+	defer t.node.net.lock()()
+	return feed(t.atxs, after, limit, func(seq int64, r received) read.ATX {
+		return read.ATX{
+			Seq: seq, ID: r.id, PublishEpoch: r.publish, Node: r.owner.id, Coinbase: r.owner.coinbase,
+			Weight: r.weight, BaseHeight: r.base, Ticks: ticks, VRFNonce: r.nonce, Received: r.at.UnixNano(),
+		}
+	}), nil
+}
+
+func (t *activations) MaliciousAfter(_ context.Context, after int64, limit int) ([]read.Malicious, error) {
+	defer t.node.net.lock()()
+	return feed(t.malicious, after, limit, func(seq int64, p proof) read.Malicious {
+		return read.Malicious{Seq: seq, Node: p.id, Received: p.at.UnixNano()}
+	}), nil
+}
+
+func (t *activations) EpochATXs(_ context.Context, publish wire.EpochID) (out []read.EpochATX, _ error) {
+	defer t.node.net.lock()()
+	for _, r := range t.atxs {
+		if r.publish != publish {
+			continue
+		}
+		row := read.EpochATX{
+			ID: r.id, Node: r.owner.id, Weight: r.weight, Units: r.owner.units, VRFNonce: r.nonce,
+			Received: r.at.UnixNano(),
+		}
+		if p := t.proof(r.owner.id); p != nil {
+			row.Malicious, row.ProofReceived = true, p.at.UnixNano()
+		}
+		out = append(out, row)
+	}
+	return out, nil
+}
+
+func (t *activations) RecentATXs(_ context.Context, ids []wire.NodeID, from wire.EpochID) (out []wire.ATXID, _ error) {
+	defer t.node.net.lock()()
+	for _, r := range t.atxs {
+		if r.publish >= from && slices.Contains(ids, r.owner.id) {
+			out = append(out, r.id)
+		}
+	}
+	return out, nil
+}
+
+func (t *activations) HeldIdentities(context.Context) (out []read.HeldIdentity, _ error) {
+	defer t.node.net.lock()()
+	for _, i := range t.node.identities {
+		out = append(out, read.HeldIdentity{Node: i.id, Replica: replica})
+	}
+	return out, nil
+}
+
+func (t *activations) LocalIdentities(context.Context) (map[wire.NodeID]bool, error) {
+	defer t.node.net.lock()()
+	local := make(map[wire.NodeID]bool)
+	for _, i := range t.node.identities {
+		local[i.id] = true
+	}
+	return local, nil
 }

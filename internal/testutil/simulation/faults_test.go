@@ -1,7 +1,9 @@
 package simulation
 
 import (
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -38,49 +40,61 @@ func (f faults) in(layer wire.LayerID) bool      { return f.from <= layer && lay
 func (f faults) hare(layer wire.LayerID) bool    { return f.inHare && f.in(layer) }
 func (f faults) ballots(layer wire.LayerID) bool { return !f.inHare && f.in(layer) }
 
-// proposeTwice publishes two proposals: one refers to the first ballot of the epoch, the other
-// declares its slots again. It returns false before there is a first ballot.
-func (n *node) proposeTwice(d *draft) bool {
-	first := n.db.ballots[d.Reference]
-	if first == nil {
+// equivocate publishes a message of a dishonest identity together with a second one for its slot. It
+// returns false for all other messages.
+func (p *process) equivocate(topic contract.GossipTopic, raw []byte) bool {
+	var author *identity
+	var second []byte
+	switch topic {
+	case contract.TopicProposal:
+		author, second = p.secondProposal(raw)
+	case contract.TopicHare3, contract.TopicHare4:
+		author, second = p.secondVote(must(wire.DecodeHare(raw, topic == contract.TopicHare4)))
+	}
+	if second == nil {
 		return false
 	}
-	second := *d
-	second.Reference, second.Epoch = wire.BallotID{}, first.EpochData
-	n.publishBoth(d.author, topicProposal, codec.MustEncode(d.sign((*identity).forge)),
-		codec.MustEncode(second.sign((*identity).forge)))
+	both := [2]*message{p.newMessage(topic, raw), p.newMessage(topic, second)}
+	if !p.net.divided {
+		author.faults.evidence = append(author.faults.evidence, evidence{p.net.calendar.LayerAt(p.now()), both})
+	}
+	// One goes to half of the nodes, and the other to the rest.
+	for i, to := range p.net.nodes {
+		p.send(to, both[i%2])
+	}
 	return true
 }
 
-// equivocate publishes two different messages in a round of hare, if there is a second value.
-func (n *node) equivocate(author *identity, m *wire.HareMessage) bool {
-	second := *m
-	switch value := &second.Body.Value; {
+// secondProposal declares the slots again where a proposal refers to the first ballot of the epoch.
+func (p *process) secondProposal(raw []byte) (*identity, []byte) {
+	var one wire.Proposal
+	p.net.check(codec.Decode(raw, &one) == nil, p.node, "proposal is malformed")
+	author := p.net.identities[one.SmesherID]
+	if !author.faults.ballots(one.Layer) || one.EpochData != nil {
+		return nil, nil
+	}
+	b := proposal.NewBuild(proposal.Draft{
+		Layer: one.Layer, Atx: one.AtxID, Smesher: one.SmesherID, Epoch: p.ballot(one.RefBallot).EpochData,
+		Opinion: wire.Opinion{Hash: one.OpinionHash, Votes: one.Votes},
+		Slots:   one.EligibilityProofs, Txs: one.TxIDs, MeshHash: one.MeshHash,
+	})
+	body := b.SignBallot(author.forge(signing.RequestOf(signing.Ballot, b.BallotBytes())))
+	return author, codec.MustEncode(b.Sign(author.forge(signing.RequestOf(signing.Proposal, body))))
+}
+
+// secondVote changes the value of a message of hare. A compact one has none that peers could complete.
+func (p *process) secondVote(m *wire.HareMessage) (*identity, []byte) {
+	author := p.net.identities[m.Sender]
+	switch value := &m.Body.Value; {
+	case !author.faults.hare(m.Body.Layer):
+		return nil, nil
 	case value.Reference != nil:
 		value.Reference = new(wire.Sum(value.Reference[:]))
 	case len(value.Proposals) > 0:
 		value.Proposals = value.Proposals[1:]
 	default:
-		return false
+		return nil, nil
 	}
-	var raw [2][]byte
-	for i, variant := range []*wire.HareMessage{m, &second} {
-		variant.Signature = author.forge(signing.SignHare{Meta: variant.Body.Metadata()})
-		wired, err := n.hare.WireForm(variant)
-		n.net.check(err == nil, n, "hare message: %v", err)
-		raw[i] = codec.MustEncode(wired)
-	}
-	n.publishBoth(author, topicHare, raw[0], raw[1])
-	return true
-}
-
-// publishBoth sends one message to half of the nodes, and another to the rest.
-func (n *node) publishBoth(author *identity, topic string, a, b []byte) {
-	both := [2]*message{newMessage(topic, a), newMessage(topic, b)}
-	if !n.net.divided {
-		author.faults.evidence = append(author.faults.evidence, evidence{n.layer(), both})
-	}
-	for i, to := range n.net.nodes {
-		n.net.send(n, to, both[i%2])
-	}
+	m.Signature = author.forge(signing.SignHare{Meta: m.Body.Metadata()})
+	return author, codec.MustEncode(m)
 }

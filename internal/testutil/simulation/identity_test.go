@@ -2,7 +2,10 @@ package simulation
 
 import (
 	"encoding/binary"
+	"slices"
+	"sync"
 
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -16,19 +19,24 @@ type identity struct {
 	id       wire.NodeID
 	units    uint32
 	coinbase wire.Address
-	// signed has the hashes of what was signed in the slots of the last epochs.
+	host     *node
+	// published is the epoch of its last ATX.
+	published wire.EpochID
+	// signed has the hashes of what was signed in each slot.
 	signed map[signing.Slot]wire.Hash32
 	// faults are the slots in which it signs two messages; honest identities have none.
 	faults faults
 }
 
-func newIdentity(w *network, number int, units uint32) *identity {
-	i := &identity{net: w, units: units, signed: make(map[signing.Slot]wire.Hash32)}
+func (n *node) addIdentity(units uint32) *identity {
+	w := n.net
+	i := &identity{net: w, host: n, units: units, signed: make(map[signing.Slot]wire.Hash32)}
 	binary.LittleEndian.PutUint64(i.seed[:], w.seed)
-	i.seed[31] = byte(number)
+	i.seed[31] = byte(len(w.everyone))
 	i.key = signing.NewKey(i.seed)
 	i.id = i.key.NodeID()
 	copy(i.coinbase[4:], i.id[:])
+	n.identities, w.everyone, w.identities[i.id] = append(n.identities, i), append(w.everyone, i), i
 	return i
 }
 
@@ -38,7 +46,7 @@ func (i *identity) sign(r signing.Request) wire.EdSignature {
 	hash, err := signing.SigningHash(i.net.prefix, r)
 	i.net.check(err == nil, nil, "signing failed: %v", err)
 	before, again := i.signed[r.Slot()]
-	i.net.check(!again || before == hash, i.net.host(i.id), "identity %v is asked for a second signature in slot %v",
+	i.net.check(!again || before == hash, i.host, "identity %v is asked for a second signature in slot %v",
 		i.id, r.Slot())
 	i.signed[r.Slot()] = hash
 	return i.forge(r)
@@ -51,41 +59,55 @@ func (i *identity) forge(r signing.Request) wire.EdSignature {
 	return signature
 }
 
-// prove returns a VRF proof, which all nodes then know to be valid.
+// prove returns a VRF proof. Those of ballots are real, because consensus verifies long chains of them
+// with keys of its own. All others would take most of the time, and are hashes, which are as random.
 func (i *identity) prove(message []byte) wire.VrfSignature {
+	if codec.Decode(message, new(vrf.VotingMessage)) != nil {
+		return hashProof(i.id, message)
+	}
 	proof := vrf.Prove(i.seed, message)
-	i.net.proofs.add(wire.Sum(i.id[:], proof[:], message))
+	i.net.valid.add(wire.Sum(i.id[:], proof[:], message))
 	return proof
 }
 
-// verifyVRF reports whether a proof is valid. Those of prove are.
-func (w *network) verifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
-	return w.proofs.has(wire.Sum(id[:], proof[:], message)) || vrf.Verify(id, message, proof)
+func hashProof(id wire.NodeID, message []byte) (proof wire.VrfSignature) {
+	hash := wire.Sum(id[:], message)
+	copy(proof[:], slices.Repeat(hash[:], 3))
+	return proof
 }
 
-// verify reports whether a signature is valid. It verifies each only once for all nodes.
-func (w *network) verify(domain signing.Domain, id wire.NodeID, body []byte, signature wire.EdSignature) bool {
-	key := wire.Sum([]byte{byte(domain)}, id[:], signature[:], body)
-	if w.proofs.has(key) {
-		return true
-	}
-	valid := w.verifier.Verify(domain, id, body, signature)
-	if valid {
-		w.proofs.add(key)
-	}
-	return valid
+// VerifyVRF reports whether a proof is one of prove.
+func (w *network) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
+	return proof == hashProof(id, message) || w.valid.has(wire.Sum(id[:], proof[:], message)) ||
+		vrf.Verify(id, message, proof)
 }
 
-// recent is a set of hashes that drops the oldest.
-type recent struct{ young, old map[wire.Hash32]struct{} }
+// Verify reports whether a signature is valid. Those that a node has requested are.
+func (w *network) Verify(domain signing.Domain, id wire.NodeID, body []byte, signature wire.EdSignature) bool {
+	return w.valid.has(signed(domain, id, body, signature)) || w.verifier.Verify(domain, id, body, signature)
+}
+
+func signed(domain signing.Domain, id wire.NodeID, body []byte, signature wire.EdSignature) wire.Hash32 {
+	return wire.Sum([]byte{byte(domain)}, id[:], signature[:], body)
+}
+
+// recent is a set of hashes that drops the oldest. It is safe for concurrent use.
+type recent struct {
+	mu         sync.Mutex
+	young, old map[wire.Hash32]struct{}
+}
 
 func (r *recent) has(key wire.Hash32) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	_, young := r.young[key]
 	_, old := r.old[key]
 	return young || old
 }
 
 func (r *recent) add(key wire.Hash32) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if r.young == nil || len(r.young) == 1<<14 {
 		r.old, r.young = r.young, make(map[wire.Hash32]struct{})
 	}
@@ -94,13 +116,14 @@ func (r *recent) add(key wire.Hash32) {
 
 // activation is an ATX with the values that PoST and PoET would prove.
 type activation struct {
-	id     wire.ATXID
-	owner  *identity
-	target wire.EpochID
-	weight uint64
-	// base and height are the tick heights before and after its own ticks.
-	base, height uint64
-	nonce        uint64
+	id      wire.ATXID
+	owner   *identity
+	blob    []byte
+	publish wire.EpochID
+	weight  uint64
+	// base is the tick height before its own ticks.
+	base  uint64
+	nonce uint64
 }
 
 // ticks is the length of every PoET round.
@@ -109,14 +132,14 @@ const ticks = 10
 // activate returns the identity's ATX that is published in an epoch.
 func (i *identity) activate(publish wire.EpochID) *activation {
 	a := &activation{
-		owner: i, target: publish + 1, weight: uint64(i.units) * ticks,
-		base: uint64(publish) * ticks, height: uint64(publish+1) * ticks, nonce: uint64(i.seed[31]) + 1,
+		owner: i, publish: publish, weight: uint64(i.units) * ticks,
+		base: uint64(publish) * ticks, nonce: uint64(i.seed[31]) + 1,
 	}
 	message := wire.ActivationTxV1{SmesherID: i.id}
 	message.PublishEpoch, message.NumUnits, message.Coinbase, message.VRFNonce = publish, i.units, i.coinbase, &a.nonce
 	message.NodeID = &i.id
 	message.Signature = i.sign(signing.SignATXv1{ATX: &message})
-	a.id = message.ID()
-	i.net.atxs[a.id] = a
+	a.id, a.blob = message.ID(), codec.MustEncode(&message)
+	i.published, i.net.blobs[wire.Sum(a.blob)] = publish, a
 	return a
 }

@@ -42,11 +42,11 @@ func (w *network) dispute() *dispute {
 // stalls returns what is missing if a node does not follow the network.
 func (n *node) stalls(layer wire.LayerID) *dispute {
 	for _, i := range n.net.everyone {
-		if layer >= i.faults.proven() && !n.index.Malicious(i.id) {
+		if layer >= i.faults.proven() && !n.running.engine.Load().IsMalicious(i.id) {
 			return disputed(n, "identity %v signed two messages in a slot and is not malicious", i.id)
 		}
 	}
-	verified, applied, last := max(n.tortoise.Verified(), n.net.genesis), n.db.ledger.last, n.lastBlock()
+	verified, applied, last := n.verified(), n.state.ledger.last, max(n.state.lastBlock(), n.net.genesis)
 	switch {
 	case verified+maxLag < layer:
 		return disputed(n, "only layer %v is verified", verified)
@@ -62,32 +62,21 @@ func (n *node) stalls(layer wire.LayerID) *dispute {
 // verified. In later layers, a node's own output of hare is a part of its hashes. The aggregated hash
 // covers all layers before.
 func (w *network) compare(a, b *node) *dispute {
-	end := min(a.tortoise.Verified(), b.tortoise.Verified(), w.layer-wire.LayerID(w.params.Tortoise.Hdist)-1)
+	end := min(a.verified(), b.verified(), w.layer-wire.LayerID(w.params.Tortoise.Hdist)-1)
 	for layer := max(w.genesis, end-min(end, maxLag)); layer <= end; layer++ {
-		one, other := a.db.ledger.applied[layer], b.db.ledger.applied[layer]
+		one, other := a.state.ledger.applied[layer], b.state.ledger.applied[layer]
 		if one != other {
 			return disputed(b, "layer %v has block %v and root %v, that of %v %v and %v",
 				layer, other.block, other.root, a, one.block, one.root)
 		}
-		theirs, _ := a.db.aggregated(layer)
-		if mine, _ := b.db.aggregated(layer); mine != theirs {
+		if mine, theirs := b.aggregated(layer), a.aggregated(layer); mine != theirs {
 			return disputed(b, "layer %v has hash %v, that of %v %v", layer, mine, a, theirs)
 		}
 		// Both parts of a split network may certify a block.
-		if x, y := a.db.certified(layer), b.db.certified(layer); layer > w.faulty && x != nil && y != nil &&
+		if x, y := a.certified(layer), b.certified(layer); layer > w.faulty && x != nil && y != nil &&
 			x.Block != y.Block {
 			return disputed(b, "layer %v has a certificate for block %v, that of %v for %v", layer, y.Block, a, x.Block)
 		}
 	}
 	return nil
-}
-
-// lastBlock returns the highest layer that was applied with a block.
-func (n *node) lastBlock() wire.LayerID {
-	for layer := n.db.ledger.last; layer > n.net.genesis; layer-- {
-		if !wire.IsZero(n.db.ledger.applied[layer].block) {
-			return layer
-		}
-	}
-	return n.net.genesis
 }

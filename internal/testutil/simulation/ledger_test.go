@@ -31,15 +31,6 @@ func newLedger(w *network) ledger {
 	return l
 }
 
-// Block implements mesh.Applied.
-func (l *ledger) Block(layer wire.LayerID) (wire.BlockID, bool) {
-	a, ok := l.applied[layer]
-	return a.block, ok
-}
-
-// Last implements mesh.Applied.
-func (l *ledger) Last() wire.LayerID { return l.last }
-
 func (l *ledger) write(e *vm.Effects, block wire.BlockID) {
 	for _, a := range e.Accounts {
 		l.accounts[a.Address] = append(l.accounts[a.Address], a)
@@ -76,7 +67,7 @@ type statements struct{ *node }
 
 // Account implements vm.AccountReader.
 func (s statements) Account(a wire.Address) (wire.Account, error) {
-	if versions := s.db.ledger.accounts[a]; len(versions) > 0 {
+	if versions := s.state.ledger.accounts[a]; len(versions) > 0 {
 		return versions[len(versions)-1], nil
 	}
 	return wire.Account{Address: a}, nil
@@ -86,9 +77,9 @@ func (s statements) Account(a wire.Address) (wire.Account, error) {
 func (s statements) Transactions(ids []wire.TransactionID) ([]executor.StoredTx, error) {
 	out := make([]executor.StoredTx, len(ids))
 	for i, id := range ids {
-		if tx := s.db.txs[id]; tx != nil {
-			_, done := s.db.ledger.results[id]
-			out[i] = executor.StoredTx{Raw: tx.raw, Verified: true, Applied: done}
+		if tx := s.state.txs[id]; tx != nil {
+			_, done := s.state.ledger.results[id]
+			out[i] = executor.StoredTx{Raw: tx.Raw, Verified: true, Applied: done}
 		}
 	}
 	return out, nil
@@ -98,35 +89,9 @@ func (s statements) Transactions(ids []wire.TransactionID) ([]executor.StoredTx,
 func (s statements) Beneficiaries(epoch wire.EpochID, ids []wire.ATXID) ([]executor.Beneficiary, error) {
 	out := make([]executor.Beneficiary, len(ids))
 	for i, id := range ids {
-		if a := s.net.atxs[id]; a != nil && a.target == epoch && s.db.hasATX(a) {
+		if a := s.activations.stored[id]; a != nil && a.publish+1 == epoch {
 			out[i] = executor.Beneficiary{Known: true, Smesher: a.owner.id, Coinbase: a.owner.coinbase}
 		}
 	}
 	return out, nil
-}
-
-// execute applies a layer; the zero block is an empty layer. A repeat changes nothing.
-func (n *node) execute(layer wire.LayerID, id wire.BlockID) error {
-	if done, ok := n.db.ledger.applied[layer]; ok && done.block == id {
-		return nil
-	}
-	body := n.db.blocks[id]
-	n.net.check(body != nil || wire.IsZero(id), n, "block %v of layer %v is applied without its body", id, layer)
-	effects, err := n.net.executor.Execute(n.db.ledger.last, layer, body, statements{n})
-	if err == nil {
-		n.db.ledger.write(&effects, id)
-		n.unpack(layer)
-	}
-	return err
-}
-
-// executeAhead applies a plan and stores the block that results.
-func (n *node) executeAhead(plan wire.InnerBlock) (*wire.Block, error) {
-	body, effects, err := n.net.executor.ExecuteOptimistic(n.db.ledger.last, plan, statements{n})
-	if err != nil {
-		return nil, err
-	}
-	n.db.ledger.write(&effects, body.ID())
-	n.unpack(plan.LayerIndex)
-	return &body, nil
 }

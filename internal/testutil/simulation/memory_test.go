@@ -2,15 +2,23 @@ package simulation
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 )
 
-// size returns the number of elements of all maps and slices in the memory of a node, without those
+// size returns the number of elements of all maps and slices that a value refers to, without those
 // of the simulation itself.
-func size(m *memory) int {
+func size(root any) int {
 	c := counter{seen: make(map[visit]bool)}
-	c.add(reflect.ValueOf(m).Elem())
+	c.add(reflect.ValueOf(root))
 	return c.elements
+}
+
+// uncounted are the prefixes of types whose values are not counted: tables, what has a constant size and
+// would hide a growth, and two caches that have a fixed limit which no simulation reaches.
+var uncounted = []string{
+	"simulation.", "consensustest.", "context.", "bus.", "prometheus.Desc", "prometheus.MetricVec",
+	"io_prometheus_client.", "engine.proofCache", "engine.weights",
 }
 
 type counter struct {
@@ -25,6 +33,16 @@ type visit struct {
 }
 
 func (c *counter) add(v reflect.Value) {
+	if !v.IsValid() {
+		return
+	}
+	name := v.Type().String()
+	if slices.ContainsFunc(uncounted, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+		return
+	}
+	if strings.HasPrefix(name, "atomic.Pointer[") { // its first field has only the type
+		v = reflect.NewAt(v.Field(0).Type().Elem().Elem(), v.FieldByName("v").UnsafePointer())
+	}
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Map, reflect.Slice:
 		if v.IsNil() || c.seen[visit{v.Type(), v.Pointer()}] {
@@ -34,9 +52,7 @@ func (c *counter) add(v reflect.Value) {
 	}
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		if inner := v.Elem(); inner.IsValid() && !strings.HasPrefix(inner.Type().String(), "simulation.") {
-			c.add(inner)
-		}
+		c.add(v.Elem())
 	case reflect.Struct:
 		for i := range v.NumField() {
 			c.add(v.Field(i))

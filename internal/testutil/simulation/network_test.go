@@ -1,62 +1,71 @@
 package simulation
 
 import (
-	"fmt"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/block"
-	"github.com/smeshery/smeshery/pkg/eligibility"
-	"github.com/smeshery/smeshery/pkg/hare"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	params "github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// network is the simulated network.
+// network is the simulated network. It lives in a synctest bubble.
 type network struct {
-	clock
-	t        testing.TB
+	t        *testing.T
 	seed     uint64
-	rng      *rand.Rand
+	rng      *rand.Rand // draws the network and its faults, and nothing else
 	params   params.Params
 	prefix   []byte // the genesis id
 	genesis  wire.LayerID
 	calendar layerclock.Clock
-	layer    wire.LayerID // the last one that was simulated
-	faulty   wire.LayerID // the last one of the last fault
 	verifier signing.Verifier
 	machine  *vm.Machine
 	executor *executor.Executor
-	hare4    bool
+	links    links
+	// standalone: there is one node, which knows that.
+	standalone bool
 
-	links      links
-	divided    bool // some nodes are not connected
+	goroutines sync.WaitGroup
+	valid      recent
+	book       notebook
+
+	// mu guards what follows, the nodes, and their tables of activation and state. It is not held across
+	// a wait or a call of a service. The scenario reads without it while all other goroutines wait.
+	mu         sync.Mutex
+	layer      wire.LayerID // the last one that was simulated
+	faulty     wire.LayerID // the last one of the last fault
+	divided    bool         // some nodes are not connected
 	nodes      []*node
 	identities map[wire.NodeID]*identity
-	everyone   []*identity // in the order of their creation
-	atxs       map[wire.ATXID]*activation
+	everyone   []*identity                 // in the order of their creation
+	blobs      map[wire.Hash32]*activation // by the hash of their bytes
 	wallets    []*wallet
-	proofs     recent
-	trace      bool
-	notes      []note
-	// digest is the hash of all messages with their times and recipients.
-	digest wire.Hash32
-	// failed is the number of hare sessions without a result.
-	sessions, failed int
+	published  map[origin]int
+	liar       *liar // nil while no peer lies
+	bans       int   // of liars
+	// story has the faults that were drawn.
+	story []string
+}
+
+// lock returns what unlocks the network.
+func (w *network) lock() func() {
+	w.mu.Lock()
+	return w.mu.Unlock
 }
 
 // networkParams are those of a small network: an epoch has 8 layers of a minute, and a session of hare
 // ends in its layer or the next.
 func networkParams() params.Params {
 	p := params.Fastnet()
-	p.Name, p.Genesis = "simulation", params.Genesis{Time: time.Unix(1_700_000_000, 0).UTC(), ExtraData: "simulation"}
+	p.Name, p.Genesis = "simulation", params.Genesis{ExtraData: "simulation"}
 	p.LayerDuration, p.LayersPerEpoch, p.LayerAverageSize = time.Minute, 8, 10
 	p.ATXGradeDelay = 5 * time.Second
 	p.Tortoise.WindowSize = 40
@@ -69,121 +78,48 @@ func networkParams() params.Params {
 	return p
 }
 
-func newNetwork(t testing.TB, seed uint64) *network {
-	w := &network{
-		t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 0)), params: networkParams(),
-		identities: make(map[wire.NodeID]*identity), atxs: make(map[wire.ATXID]*activation),
-	}
-	id := w.params.Genesis.ID()
-	w.prefix, w.genesis, w.calendar = id[:], w.params.EffectiveGenesis(), w.params.Clock()
-	w.verifier = signing.NewVerifier(w.prefix)
-	w.machine = vm.New(vm.ParamsOf(&w.params), w.verifier)
-	w.executor = executor.New(w.machine, w.params.LayersPerEpoch)
-	w.layer, w.now = w.genesis, w.calendar.Start(w.genesis)
-	return w
-}
-
-// note is an event of a node, which is formatted only if it is printed.
-type note struct {
-	at     time.Time
-	node   *node
-	format string
-	args   []any
-}
-
-func (w *network) text(n *note) string {
-	layer := w.calendar.LayerAt(n.at)
-	return fmt.Sprintf("%v+%v %v: %s", layer, n.at.Sub(w.calendar.Start(layer)).Round(time.Millisecond), n.node,
-		fmt.Sprintf(n.format, n.args...))
-}
-
-// maxNotes is the number of events that are printed with a failure.
-const maxNotes = 300
-
-// log records an event of a node.
-func (w *network) log(n *node, format string, args ...any) {
-	entry := note{w.now, n, format, args}
-	if w.trace {
-		w.t.Log(w.text(&entry))
-		return
-	}
-	if len(w.notes) == 2*maxNotes {
-		w.notes = append(w.notes[:0], w.notes[maxNotes:]...)
-	}
-	w.notes = append(w.notes, entry)
-}
-
-// fail ends the test with all that is needed to repeat it.
-func (w *network) fail(n *node, format string, args ...any) {
-	w.t.Helper()
-	for i := range w.notes {
-		w.t.Log(w.text(&w.notes[i]))
-	}
-	w.explain()
-	w.t.Fatalf("seed %d, layer %v, %v: %s\nrepeat with: go test ./internal/testutil/simulation -run TestSimulation "+
-		"-first %d -seeds 1 -trace",
-		w.seed, w.calendar.LayerAt(w.now), n, fmt.Sprintf(format, args...), w.seed)
-}
-
-func (w *network) check(ok bool, n *node, format string, args ...any) {
-	if !ok {
-		w.t.Helper()
-		w.fail(n, format, args...)
-	}
-}
-
-// count counts the sessions of hare.
-func (w *network) count(err error) {
-	if w.sessions++; err != nil {
-		w.failed++
-	}
-}
-
-func (w *network) identity(id wire.NodeID) *identity { return w.identities[id] }
-
-// host returns the node of an identity.
-func (w *network) host(id wire.NodeID) *node {
-	for _, n := range w.nodes {
-		for _, i := range n.identities {
-			if i.id == id {
-				return n
-			}
+// inNetwork runs a test with an empty network whose last layer without ballots has just begun.
+func inNetwork(t *testing.T, seed uint64, p params.Params, test func(*network)) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &network{
+			t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 0)), params: p, genesis: p.EffectiveGenesis(),
+			identities: make(map[wire.NodeID]*identity), blobs: make(map[wire.Hash32]*activation),
+			published: make(map[origin]int),
 		}
-	}
-	return nil
+		w.params.Genesis.Time = time.Now().Add(-time.Duration(w.genesis) * p.LayerDuration).UTC()
+		id := w.params.Genesis.ID()
+		w.prefix, w.layer, w.calendar = id[:], w.genesis, w.params.Clock()
+		w.verifier = signing.NewVerifier(w.prefix)
+		w.machine = vm.New(vm.ParamsOf(&w.params), w.verifier)
+		w.executor = executor.New(w.machine, w.params.LayersPerEpoch)
+		t.Cleanup(w.goroutines.Wait)
+		test(w)
+	})
 }
 
-func (w *network) dishonest(id wire.NodeID) bool { return w.identities[id].faults.to > 0 }
-
-func (w *network) hareParams() hare.Params {
-	return hare.Params{
-		HareParams: w.params.Hare3, Hare4: w.hare4,
-		LayersPerEpoch: w.params.LayersPerEpoch, EffectiveGenesis: w.genesis,
-		LayerDuration: w.params.LayerDuration, Zdist: w.params.Tortoise.Zdist,
-	}
+// at runs a step at a moment, with the network's lock held.
+func (w *network) at(moment time.Time, step func()) {
+	time.AfterFunc(time.Until(moment), func() {
+		defer w.lock()()
+		if w.t.Context().Err() == nil {
+			step()
+		}
+	})
 }
 
-func (w *network) proposalParams() proposal.Params {
-	return proposal.Params{
-		LayersPerEpoch: w.params.LayersPerEpoch, LayerSize: w.params.LayerAverageSize,
-		Hdist: w.params.Tortoise.Hdist, MaxExceptions: w.params.Tortoise.MaxExceptions,
-		EffectiveGenesis: w.genesis, GoldenATX: w.params.Genesis.GoldenATX(), Verifier: w.verifier,
-	}
+// do runs a step at once, and returns when all goroutines wait.
+func (w *network) do(step func()) {
+	unlock := w.lock()
+	step()
+	unlock()
+	synctest.Wait()
 }
 
-func (w *network) certifierParams() block.CertifierParams {
-	zdist := w.params.Tortoise.Zdist
-	return block.CertifierParams{
-		EffectiveGenesis: w.genesis, Threshold: int(w.params.Certificate.CommitteeSize)/2 + 1,
-		LayerBuffer: zdist, LayersToKeep: 2 * zdist,
-	}
-}
-
-func (w *network) certifierSeat(m *wire.CertifyMessage) eligibility.Seat {
-	return eligibility.Seat{
-		Layer: m.LayerID, Round: block.Round, Committee: int(w.params.Certificate.CommitteeSize),
-		Node: m.SmesherID, Proof: m.Proof,
-	}
+// run runs the network up to a moment.
+func (w *network) run(until time.Time) {
+	time.Sleep(time.Until(until))
+	synctest.Wait()
+	w.report()
 }
 
 // wallet is an account that sends coins.
@@ -203,17 +139,17 @@ func newWallet(number byte) *wallet {
 }
 
 // spend publishes a transaction between two random wallets from a random node.
-func (w *network) spend() {
-	n, from, to := w.nodes[w.rng.IntN(len(w.nodes))], w.wallets[w.rng.IntN(len(w.wallets))],
-		w.wallets[w.rng.IntN(len(w.wallets))]
-	if !n.online() {
+func (w *network) spend(rng *rand.Rand) {
+	p := w.nodes[rng.IntN(len(w.nodes))].running
+	from, to := w.wallets[rng.IntN(len(w.wallets))], w.wallets[rng.IntN(len(w.wallets))]
+	if p == nil {
 		return
 	}
-	unsigned := vm.Spend(from.account.Address, vm.SpendArgs{To: to.account.Address, Amount: 1 + w.rng.Uint64N(1000)},
+	unsigned := vm.Spend(from.account.Address, vm.SpendArgs{To: to.account.Address, Amount: 1 + rng.Uint64N(1000)},
 		vm.Payload{Nonce: from.nonce, GasPrice: 1})
 	from.nonce++
 	signature := from.key.SignTransaction(w.prefix, unsigned)
 	raw := slices.Concat(unsigned, signature[:])
-	n.storeTx(raw)
-	w.publish(n, newMessage(topicTransaction, raw))
+	_, _ = p.acceptTx(raw, wire.NewRawTx(raw).ID)
+	p.publish(contract.TopicTransaction, raw)
 }

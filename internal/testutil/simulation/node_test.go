@@ -1,64 +1,62 @@
 package simulation
 
 import (
+	"context"
 	"fmt"
+	"log/slog"
+	"maps"
+	"sync/atomic"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/atx/atxcache"
-	"github.com/smeshery/smeshery/pkg/beacon"
-	"github.com/smeshery/smeshery/pkg/block"
-	"github.com/smeshery/smeshery/pkg/eligibility"
-	"github.com/smeshery/smeshery/pkg/hare"
-	"github.com/smeshery/smeshery/pkg/mesh"
-	"github.com/smeshery/smeshery/pkg/peer"
-	"github.com/smeshery/smeshery/pkg/peer/catchup"
-	"github.com/smeshery/smeshery/pkg/proposal"
-	"github.com/smeshery/smeshery/pkg/tortoise"
-	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus"
+	"github.com/smeshery/smeshery/services/consensus/consensustest"
+	"github.com/smeshery/smeshery/services/gossip"
+	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
-// node is a node of the network with the identities that smesh on it.
+// node is a node of the network with the identities that smesh on it. Its tables survive a crash.
 type node struct {
 	net        *network
 	number     int
+	name       string // as a peer
 	skew       time.Duration
 	identities []*identity
-	db         *tables
+
+	tables      *consensustest.Tables
+	activations activations
+	state       state
+	sources     sources
+	// server serves the tables to peers.
+	server peertest.Peer
+
 	// part is the part of a split network in which the node is.
 	part int
-	// life increases with each start and crash; steps of an earlier life are dropped.
-	life int
-	*memory
+	// running is nil before the start and after a crash.
+	running *process
 }
 
-// memory is what a crash deletes.
-type memory struct {
-	index     *atxcache.Cache
-	tortoise  *tortoise.Tortoise
-	mesh      *mesh.Mesh
-	beacon    *beacon.Protocol
-	hare      *hare.Hare
-	handled   hare.Layers
-	proposals *hare.Proposals
-	bodies    map[wire.LayerID]map[wire.ProposalID]accepted
-	oracle    *eligibility.Oracle
-	certifier *block.Certifier
-	plans     map[wire.LayerID]plan
-	validator proposal.Validator
-	sync      *catchup.State
-	forks     *catchup.ForkFinder
-	review    catchup.Review
-	complete  wire.LayerID // the last layer with all ballots
-	seen      map[wire.Hash32]wire.LayerID
-	schedules map[schedule]map[wire.LayerID][]wire.VotingEligibility
-
-	synced, listening bool
-	behind            bool // the state may lack processed layers
-	resumed           bool // the syncer has run
-	first             wire.LayerID
-
-	onLayer, onHare, onBeacon, onSync, onPlans timer
+func (w *network) addNode(skew time.Duration) *node {
+	n := &node{net: w, number: len(w.nodes), skew: skew, tables: consensustest.NewTables()}
+	n.name = peertest.ID(n.number).String()
+	n.server.Store = served{n}
+	n.activations = activations{node: n, stored: make(map[wire.ATXID]*activation)}
+	n.state = state{
+		node: n, ledger: newLedger(w),
+		blocks: make(map[wire.BlockID]*wire.Block), txs: make(map[wire.TransactionID]*transaction),
+	}
+	// Every node knows the first epoch's beacon from the bootstrap server.
+	first := w.params.Epoch(w.genesis + 1)
+	require.NoError(w.t, n.tables.InsertBeacon(w.t.Context(), first, wire.Beacon(w.prefix[:4]), false))
+	w.nodes = append(w.nodes, n)
+	return n
 }
 
 func (n *node) String() string {
@@ -68,136 +66,153 @@ func (n *node) String() string {
 	return fmt.Sprintf("node %d", n.number)
 }
 
-func (n *node) online() bool { return n.memory != nil }
+func (n *node) online() bool { return n.running != nil }
 
 // now is the node's clock.
-func (n *node) now() time.Time { return n.net.now.Add(n.skew) }
+func (n *node) now() time.Time { return time.Now().Add(n.skew) }
 
-func (n *node) layer() wire.LayerID { return n.net.calendar.LayerAt(n.now()) }
+// process is a node from its start to its crash: the services consensus and gossip, and what the
+// simulation does in the place of activation and state.
+type process struct {
+	*node
+	ctx  context.Context //nolint:containedctx // ends with the crash
+	kill context.CancelFunc
+	bus  *bus.Memory
+	log  *slog.Logger
+	// registry has the metrics of the services.
+	registry             *prometheus.Registry
+	activation, stateBus *bus.Conn
+	status               *bus.Polled[contract.GossipReply]
+	engine               atomic.Pointer[consensustest.Engine]
 
-func (n *node) name() peer.ID { return peer.ID([]byte{byte(n.number)}) }
+	requests peertest.Network
 
-func (n *node) ids() []wire.NodeID {
-	out := make([]wire.NodeID, len(n.identities))
-	for i, identity := range n.identities {
-		out[i] = identity.id
-	}
-	return out
+	// The network's lock guards what follows.
+	// banned is the last liar that the process has banned.
+	banned   *liar
+	handlers *gossip.Handlers
+	seen     map[wire.Hash32]wire.LayerID
+	// fuse is the number of the write before which the process crashes; 0 is never.
+	fuse int
 }
 
-// start rebuilds the memory from the tables, as services/consensus does, and takes part from the
-// next layer on.
+// start starts the services, which recover from the tables. The network's lock is held.
 func (n *node) start() {
-	w, current := n.net, n.layer()
-	n.life++
-	n.memory = &memory{
-		index: atxcache.New(w.seed), bodies: make(map[wire.LayerID]map[wire.ProposalID]accepted),
-		proposals: hare.NewProposals(w.params.Tortoise.Zdist, current), plans: make(map[wire.LayerID]plan),
-		validator: proposal.Validator{Params: w.proposalParams()},
-		forks:     catchup.NewForkFinder(w.genesis), complete: w.genesis,
-		sync: catchup.NewState(catchup.Params{
-			EffectiveGenesis: w.genesis, LayersPerEpoch: w.params.LayersPerEpoch,
-			Threshold: syncThreshold, GossipDuration: w.params.LayerDuration,
-		}),
-		seen:      make(map[wire.Hash32]wire.LayerID),
-		schedules: make(map[schedule]map[wire.LayerID][]wire.VotingEligibility),
-		first:     current + 1,
-	}
-	n.review = catchup.Review{
-		Hdist: n.net.params.Tortoise.Hdist, Zdist: n.net.params.Tortoise.Zdist, Layers: reviewLayers,
-	}
-	n.restore()
-	n.startBeacon()
-	n.startHare()
-	n.certifier = block.NewCertifier(w.certifierParams(), certifiers{n})
-	n.reportBallots()
-	n.onLayer.do, n.onHare.do, n.onBeacon.do, n.onSync.do, n.onPlans.do = n.tick, n.tickHare, n.tickBeacon, n.tickSync,
-		n.executePlans
-	n.tickSync()
-	n.adoptSync()
-	n.certifyAgain()
-	n.tickBeacon()
-	n.set(&n.onLayer, w.calendar.Start(current+1))
+	p := &process{node: n, registry: prometheus.NewRegistry(), seen: make(map[wire.Hash32]wire.LayerID)}
+	p.ctx, p.kill = context.WithCancel(n.net.t.Context())
+	p.bus, p.log = bus.NewMemory(p.outgoing), slog.New(journal{p})
+	p.activation, p.stateBus = p.connect(contract.ActivationService), p.connect(contract.StateService)
+	p.serveActivation()
+	p.serveState()
+	p.status = bus.Poll(p.ctx, p.activation, contract.GossipStatus(), 5*time.Second)
+	p.requests.Latency = 2 * (n.net.links.latency + n.net.links.jitter) // a stream repeats what is lost
+	n.running = p
+	p.run(p.runConsensus)
+	p.run(p.runGossip)
+	p.run(p.runLayers)
 }
 
-// crash deletes the memory.
-func (n *node) crash() {
-	n.life++
-	n.memory = nil
+func (p *process) connect(service string) *bus.Conn {
+	return must(p.bus.Connect(service, bus.Deps{Log: p.log}))
 }
 
-// tick does the duties of a layer in the order of services/consensus.
-func (n *node) tick() {
-	layer := n.layer()
-	n.set(&n.onLayer, n.net.calendar.Start(layer+1))
-	n.publishATXs(layer)
-	n.adoptSync()
-	n.certifier.OnLayer(layer)
-	n.startLayer(layer)
-	n.propose(layer)
-	n.processDue()
-	for id, at := range n.seen {
-		if at+3 < layer {
-			delete(n.seen, id)
+// run runs a service, which must not end before the process.
+func (p *process) run(service func() error) {
+	p.net.goroutines.Go(func() {
+		err := service()
+		p.net.check(p.ctx.Err() != nil, p.node, "service ended: %v", err)
+	})
+}
+
+func (p *process) runConsensus() error {
+	w := p.net
+	leader := consensustest.Leader{
+		Config: consensus.Config{Network: w.params, Live: true, Standalone: w.standalone, Workers: 8},
+		Deps:   consensus.Deps{Bus: p.connect(contract.ConsensusService), Log: p.log, Registry: p.registry, Now: p.now},
+		Tables: p.tables, Activation: &p.activations, State: &p.state, Verifier: w,
+		Relay: p.outgoing, Serving: p.engine.Store,
+		Fence: func() error {
+			defer w.lock()()
+			return p.write()
+		},
+	}
+	return leader.Run(p.ctx)
+}
+
+func (p *process) runGossip() error {
+	defer p.requests.Wait()
+	params := p.net.params
+	return gossip.Lead(p.ctx, gossip.Config{
+		Standalone: p.net.standalone, Hare4: params.Hare4.Enable,
+		Sync: &gossip.SyncConfig{
+			Network: params, Interval: params.LayerDuration / 2, EpochEndFraction: 0.5,
+			Threshold: 3, GossipDuration: params.LayerDuration,
+			CompareMesh: true, MaxStale: 8 * params.LayerDuration,
+			ATXInterval: params.LayerDuration, ATXAttempts: 10, ATXBatch: 1000,
+			ATXPeers: 2, MalfeasanceInterval: params.LayerDuration / 2, MalfeasancePeers: 3,
+		},
+	}, gossip.Deps{Bus: p.connect(contract.GossipService), Log: p.log, Network: host{p}}, gossip.Tables{
+		Store: func(context.Context) fetch.Store { return served{p.node} }, Epochs: &p.sources,
+		Applied: func(ctx context.Context) (wire.LayerID, error) {
+			layer, _, err := p.state.LastApplied(ctx)
+			return layer, err
+		},
+	})
+}
+
+// runLayers publishes ATXs, and forgets old messages.
+func (p *process) runLayers() error {
+	for {
+		layer := p.net.calendar.LayerAt(p.now()) + 1
+		if err := actor.Sleep(p.ctx, p.net.calendar.Start(layer).Sub(p.now())); err != nil {
+			return err
 		}
+		unlock := p.net.lock()
+		p.publishATXs(layer)
+		maps.DeleteFunc(p.seen, func(_ wire.Hash32, at wire.LayerID) bool { return at+3 < layer })
+		unlock()
 	}
 }
 
-// adoptSync adopts the syncer's decision whether the node takes part.
-func (n *node) adoptSync() {
-	n.synced, n.listening = n.sync.Sync() == catchup.Synced, n.sync.Listens()
-	n.beacon.SetSync(n.synced, n.listening)
+// crash ends the process: from now on it writes and sends nothing. The network's lock is held.
+func (p *process) crash() {
+	if p.running == p {
+		p.net.log(p.node, "crashed")
+		p.running = nil
+		p.kill()
+	}
 }
 
-// Topics of messages besides those of pkg/hare and pkg/beacon.
-const (
-	topicATX         = "atx"
-	topicMalfeasance = "malfeasance"
-	topicProposal    = "proposal"
-	topicHare        = "hare"
-	topicCertify     = "certify"
-	topicTransaction = "transaction"
-)
-
-// validate gives a message to the package that owns its topic.
-func (n *node) validate(from *node, m *message) validation.Action {
-	switch m.topic {
-	case topicHare:
-		return n.handleHare(from, m.body)
-	case topicATX:
-		if !n.sync.ATXSynced() {
-			return validation.Ignore
-		}
-		n.storeATX(n.net.atxs[wire.ATXID(m.body)])
-		return validation.Accept
-	case topicMalfeasance:
-		return n.handleProof(m.body)
-	case topicTransaction:
-		n.storeTx(m.body)
-		return validation.Accept
+// write is called before each transaction of consensus and state. The network's lock is held.
+func (p *process) write() error {
+	if p.fuse--; p.fuse == 0 {
+		p.crash()
 	}
-	if !n.listening {
-		return validation.Ignore
-	}
-	switch m.topic {
-	case topicProposal:
-		_, err := n.validator.Gossip(n.proposalCase(from), m.body)
-		if err != nil {
-			n.net.log(n, "proposal of %v not accepted: %v", from, err)
-		}
-		return actionOf(err)
-	case topicCertify:
-		return n.handleCertify(m.body)
-	}
-	return n.handleBeacon(m.topic, m.body)
+	return p.ctx.Err()
 }
 
-func actionOf(err error) validation.Action {
-	if err == nil {
-		return validation.Accept
+// serve serves a subject with the network's lock held.
+func serve[Req, Rep any](p *process, c *bus.Conn, e contract.Endpoint[Req, Rep], h func(Req) (Rep, error)) {
+	must(bus.Serve(p.ctx, c, e, bus.Queue{Length: 4096, Full: actor.Reject},
+		func(_ context.Context, request Req) (reply Rep, _ error) {
+			defer p.net.lock()()
+			if err := p.ctx.Err(); err != nil {
+				return reply, err
+			}
+			return h(request)
+		}))
+}
+
+// notify notifies consensus of new rows in a feed.
+func (p *process) notify(c *bus.Conn, feed string) {
+	err := bus.Notify(c, contract.NewRows(c.Service(), feed), contract.None{})
+	p.net.check(err == nil, p.node, "notifying of new rows: %v", err)
+}
+
+// verified returns the last layer that the tortoise has verified.
+func (n *node) verified() wire.LayerID {
+	if e := n.running.engine.Load(); e != nil {
+		return max(e.Status().Verified, n.net.genesis)
 	}
-	if rule, ok := proposal.RuleOf(err); ok {
-		return rule.Action
-	}
-	return validation.Unknown
+	return n.net.genesis
 }

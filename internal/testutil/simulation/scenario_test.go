@@ -1,6 +1,8 @@
 package simulation
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -11,7 +13,9 @@ func (w *network) draw(low, high int) int { return low + w.rng.IntN(high-low+1) 
 
 // populate creates the nodes and identities of a seed.
 func (w *network) populate() {
-	w.hare4 = w.rng.IntN(2) == 0
+	if w.rng.IntN(2) == 0 {
+		w.params.Hare4, w.params.Hare3.Enable = w.params.Hare3, false
+	}
 	w.links = links{
 		latency: time.Duration(w.draw(5, 150)) * time.Millisecond,
 		jitter:  time.Duration(w.draw(1, 150)) * time.Millisecond,
@@ -20,15 +24,11 @@ func (w *network) populate() {
 	for i := range w.draw(2, 4) {
 		w.wallets = append(w.wallets, newWallet(byte(i+1)))
 	}
-	for i := range w.draw(3, 7) {
-		n := &node{net: w, number: i, skew: time.Duration(w.draw(-300, 300)) * time.Millisecond, db: newTables(w)}
+	for range w.draw(3, 7) {
+		n := w.addNode(time.Duration(w.draw(-300, 300)) * time.Millisecond)
 		for range w.draw(1, 2) {
-			identity := newIdentity(w, len(w.identities), uint32(w.draw(3, 6)))
-			n.identities = append(n.identities, identity)
-			w.identities[identity.id] = identity
-			w.everyone = append(w.everyone, identity)
+			n.addIdentity(uint32(w.draw(3, 6)))
 		}
-		w.nodes = append(w.nodes, n)
 	}
 }
 
@@ -39,15 +39,15 @@ func (w *network) found(founders []*node) {
 		for _, i := range n.identities {
 			a := i.activate(publish)
 			for _, to := range founders {
-				to.db.atxs[a.target] = append(to.db.atxs[a.target], received{
-					a, w.calendar.Start(w.params.FirstLayer(publish)),
-				})
+				to.activations.add(a, w.calendar.Start(w.params.FirstLayer(publish)))
 			}
 		}
 	}
-	for _, n := range founders {
-		n.start()
-	}
+	w.do(func() {
+		for _, n := range founders {
+			n.start()
+		}
+	})
 }
 
 // simulate runs the network of a seed: faults happen one after the other, and between them all nodes
@@ -65,12 +65,15 @@ func (w *network) simulate() {
 			from: from, to: from + wire.LayerID(epoch/2), inHare: w.draw(0, 1) == 1,
 		}
 	}
+	w.replaceLiar()
 	w.found(founders)
 	w.agree(w.draw(epoch, 3*epoch))
 	if !late.online() {
+		w.replaceLiar()
 		w.join(late)
 	}
 	for range w.draw(0, 2) {
+		w.replaceLiar()
 		if length := w.draw(1, 2*epoch); w.draw(1, 2) == 1 {
 			w.split(length)
 		} else {
@@ -78,20 +81,38 @@ func (w *network) simulate() {
 		}
 		w.agree(epoch / 2)
 	}
-	w.t.Logf("%d nodes, %d identities, %d layers, %d sessions of hare, %d failed",
-		len(w.nodes), len(w.identities), w.layer-w.genesis, w.sessions, w.failed)
+	w.t.Logf("%d nodes, %d identities, %d layers, %d sessions of hare, %d failed, %d bans of liars",
+		len(w.nodes), len(w.identities), w.layer-w.genesis, w.book.agreed+w.book.failed, w.book.failed, w.bans)
 }
 
 // next runs the network to the end of the next layer.
 func (w *network) next() {
-	w.layer++
-	w.at(w.during(), w.spend)
-	w.run(w.calendar.Start(w.layer + 1).Add(-2 * time.Second))
+	w.do(func() { w.layer++ })
+	// The number of layers that a fault takes to heal must not change the next fault.
+	rng := rand.New(rand.NewPCG(w.seed, uint64(w.layer)))
+	w.at(w.during(w.layer, rng), func() { w.spend(rng) })
+	w.run(w.calendar.Start(w.layer + 1).Add(-w.params.LayerDuration / 30))
 }
 
-// during returns a random moment of the layer.
-func (w *network) during() time.Time {
-	return w.calendar.Start(w.layer).Add(time.Duration(w.rng.Int64N(int64(w.params.LayerDuration))))
+// pass runs the network for some layers in which nodes need not agree.
+func (w *network) pass(layers int) {
+	for range layers {
+		w.next()
+	}
+}
+
+// during returns a random moment of a layer.
+func (w *network) during(layer wire.LayerID, rng *rand.Rand) time.Time {
+	return w.calendar.Start(layer).Add(time.Duration(rng.Int64N(int64(w.params.LayerDuration))))
+}
+
+// soon runs a step at a random moment of the next layer.
+func (w *network) soon(step func()) { w.at(w.during(w.layer+1, w.rng), step) }
+
+// tell records a fault that was drawn.
+func (w *network) tell(format string, args ...any) {
+	w.story = append(w.story, fmt.Sprintf(format, args...))
+	w.t.Logf("after layer %v: %s", w.layer, w.story[len(w.story)-1])
 }
 
 // agree runs the network for some layers, after each of which the nodes must agree. If a beacon proposal
@@ -141,10 +162,10 @@ func (w *network) diverges() bool {
 			continue
 		}
 		if first == nil {
-			first = &n.db.ledger
+			first = &n.state.ledger
 		}
-		for layer := w.layer; layer > n.tortoise.Verified(); layer-- {
-			if id, ok := n.db.ledger.Block(layer); !ok || id != first.applied[layer].block {
+		for layer := w.layer; layer > n.verified(); layer-- {
+			if a, ok := n.state.ledger.applied[layer]; !ok || a.block != first.applied[layer].block {
 				return true
 			}
 		}
@@ -159,7 +180,7 @@ func (w *network) disputedBeacon() (last wire.LayerID) {
 	for _, epoch := range []wire.EpochID{current, current + 1} {
 		known := make(map[wire.Beacon]bool)
 		for _, n := range w.nodes {
-			if b, ok := n.db.beacons[epoch]; ok {
+			if b, ok := must(n.tables.Beacons(w.t.Context()))[epoch]; ok {
 				known[b] = true
 			}
 		}
@@ -175,7 +196,7 @@ func (w *network) verified() wire.LayerID {
 	last := w.layer
 	for _, n := range w.nodes {
 		if n.online() {
-			last = min(last, n.tortoise.Verified())
+			last = min(last, n.verified())
 		}
 	}
 	return last
@@ -183,42 +204,53 @@ func (w *network) verified() wire.LayerID {
 
 // join starts a new node.
 func (w *network) join(n *node) {
-	w.at(w.during().Add(w.params.LayerDuration), n.start)
+	w.tell("%v joins", n)
+	w.soon(n.start)
 	w.next()
 	w.heal(0)
 }
 
 // split divides the network into two parts for some layers.
 func (w *network) split(length int) {
-	w.at(w.during().Add(w.params.LayerDuration), func() {
+	parts := []int{0, 1} // no part is empty
+	for range w.nodes[2:] {
+		parts = append(parts, w.draw(0, 1))
+	}
+	w.tell("split into %v for %d layers", parts, length)
+	healed := false
+	w.soon(func() {
+		if healed {
+			return
+		}
 		w.divided = true
 		for i, n := range w.nodes {
-			n.part = w.draw(0, 1)
-			if i < 2 {
-				n.part = i // no part is empty
-			}
+			n.part = parts[i]
 		}
 		w.log(nil, "network split")
 	})
-	for range length {
-		w.next()
-	}
-	w.divided = false
-	for _, n := range w.nodes {
-		n.part = 0
-	}
-	w.log(nil, "network connected")
+	w.pass(length)
+	w.do(func() {
+		healed, w.divided = true, false
+		for _, n := range w.nodes {
+			n.part = 0
+		}
+		w.log(nil, "network connected")
+	})
 	w.heal(length)
 }
 
-// interrupt crashes a node and starts it again after some layers. The others have to agree
-// meanwhile, unless they lack a quarter of the weight.
+// interrupt crashes a node, at any moment or between two of its transactions, and starts it again after
+// some layers. The others have to agree meanwhile, unless they lack a quarter of the weight.
 func (w *network) interrupt(n *node, length int) {
-	w.at(w.during().Add(w.params.LayerDuration), func() {
-		w.log(n, "crashed")
-		n.crash()
+	p, writes := n.running, max(w.draw(-12, 12), 0)
+	w.tell("%v crashes for %d layers, before write %d", n, length, writes)
+	w.soon(func() {
+		if p.fuse = writes; writes == 0 {
+			p.crash()
+		}
 	})
 	w.next()
+	w.do(p.crash)
 	for range length {
 		w.next()
 		if d := w.dispute(); d != nil && 4*n.units() < w.units() {
@@ -226,7 +258,7 @@ func (w *network) interrupt(n *node, length int) {
 		}
 	}
 	w.log(n, "started again")
-	n.start()
+	w.do(n.start)
 	w.heal(length)
 }
 

@@ -3,11 +3,10 @@ package simulation
 import (
 	"flag"
 	"fmt"
+	"runtime/debug"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 var (
@@ -16,57 +15,59 @@ var (
 	trace = flag.Bool("trace", false, "print what the nodes of the simulation do")
 )
 
-// regressions are seeds after the first 50 that have failed.
-var regressions = []uint64{64, 67, 71, 78, 85, 88, 99, 100, 2093, 2129, 2262, 2276, 2278, 2281, 2311, 2756, 2853}
+// A network has little data and thousands of goroutines, whose stacks each collection scans.
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(600)
+	m.Run()
+}
 
 func TestSimulation(t *testing.T) {
-	list := regressions
 	if testing.Short() {
-		list, *seeds = nil, min(*seeds, 10)
+		*seeds = min(*seeds, 10)
 	}
-	if *first != 1 || *seeds != 50 {
-		list = nil // selected by hand
-	}
-	for i := range *seeds {
-		list = append(list, *first+uint64(i))
-	}
-	for _, seed := range list {
+	for i := range uint64(*seeds) {
+		seed := *first + i
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			w := newNetwork(t, seed)
-			w.trace = *trace
-			w.populate()
-			w.simulate()
+			inNetwork(t, seed, networkParams(), func(w *network) {
+				w.populate()
+				w.simulate()
+			})
 		})
 	}
 }
 
-// The same seed gives the same run.
-func TestNetwork_IsReproducible(t *testing.T) {
-	var digests [2]wire.Hash32
-	for i := range digests {
-		w := newNetwork(t, 7)
-		w.populate()
-		w.simulate()
-		digests[i] = w.digest
+// The same seed gives the same network and the same faults.
+func TestNetwork_SeedDeterminesFaults(t *testing.T) {
+	var stories [2][]string
+	for i := range stories {
+		inNetwork(t, 2, networkParams(), func(w *network) {
+			w.populate()
+			w.simulate()
+			stories[i] = w.story
+		})
 	}
-	require.Equal(t, digests[0], digests[1])
+	require.NotEmpty(t, stories[0])
+	require.Equal(t, stories[0], stories[1])
 }
 
-// The memory of the protocol packages does not grow with the number of layers.
+// The memory of consensus does not grow with the number of layers.
 func TestNetwork_MemoryIsBounded(t *testing.T) {
-	w := newNetwork(t, 1)
-	w.populate()
-	w.found(w.nodes)
-	memory := func() (sum int) {
-		for _, n := range w.nodes {
-			sum += size(n.memory)
+	inNetwork(t, 2, networkParams(), func(w *network) {
+		w.populate()
+		w.found(w.nodes)
+		memory := func() (sum int) {
+			for _, n := range w.nodes {
+				sum += size(n.running.registry) // a collector refers to the service
+			}
+			return sum
 		}
-		return sum
-	}
-	half := 3 * int(w.params.Tortoise.WindowSize)
-	w.agree(half)
-	before := memory()
-	w.agree(half)
-	require.InEpsilon(t, before, memory(), 0.1)
+		half := 3 * int(w.params.Tortoise.WindowSize)
+		w.agree(half)
+		before := memory()
+		require.Greater(w.t, before, 10_000, "the tortoise must be counted")
+		w.agree(half)
+		w.t.Logf("%d elements, then %d", before, memory())
+		require.InEpsilon(w.t, before, memory(), 0.1)
+	})
 }

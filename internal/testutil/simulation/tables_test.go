@@ -1,123 +1,170 @@
 package simulation
 
 import (
+	"cmp"
+	"context"
 	"slices"
-	"time"
+	"sync"
 
 	"github.com/smeshery/smeshery/pkg/block"
-	"github.com/smeshery/smeshery/pkg/mempool"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// tables are what a node stores; they survive a crash.
-type tables struct {
-	atxs      map[wire.EpochID][]received // by target epoch
-	malicious map[wire.NodeID]proof
-	ballots   map[wire.BallotID]*wire.Ballot
-	voted     map[wire.LayerID][]*wire.Ballot
-	sets      map[wire.Hash32]*wire.EpochActiveSet
-	prepared  map[wire.EpochID]wire.Hash32 // the sets that local identities name
-	beacons   map[wire.EpochID]wire.Beacon
-	blocks    map[wire.BlockID]*wire.Block
-	layers    map[wire.LayerID]*layerRow
-	txs       map[wire.TransactionID]*transaction
-	arrived   []wire.TransactionID // in the order of their arrival
-	ledger    ledger
-}
+// served is what a node serves to peers, and compares with their lists (fetch.Store).
+type served struct{ *node }
 
-// received is an ATX with its arrival.
-type received struct {
-	*activation
-	at time.Time
-}
-
-// proof shows that an identity is malicious.
-type proof struct {
-	raw []byte
-	at  time.Time
-}
-
-// layerRow is what consensus stores about a layer.
-type layerRow struct {
-	outputs   []block.Row
-	blocks    []wire.BlockID // in the order of their arrival
-	valid     map[wire.BlockID]bool
-	hash      *wire.Hash32
-	coin      *bool
-	processed bool
-}
-
-// transaction is a transaction with its header. Its Layer is that of the first proposal with it, or 0.
-type transaction struct {
-	mempool.Tx
-	raw []byte
-}
-
-func newTables(w *network) *tables {
-	t := &tables{
-		atxs: make(map[wire.EpochID][]received), malicious: make(map[wire.NodeID]proof),
-		ballots: make(map[wire.BallotID]*wire.Ballot), voted: make(map[wire.LayerID][]*wire.Ballot),
-		sets: make(map[wire.Hash32]*wire.EpochActiveSet), prepared: make(map[wire.EpochID]wire.Hash32),
-		beacons: make(map[wire.EpochID]wire.Beacon), blocks: make(map[wire.BlockID]*wire.Block),
-		layers: make(map[wire.LayerID]*layerRow), txs: make(map[wire.TransactionID]*transaction),
-		ledger: newLedger(w),
+// EpochATXs implements fetch.Store.
+func (s served) EpochATXs(publish wire.EpochID) (fetch.IDs, error) {
+	defer s.net.lock()()
+	var ids []wire.ATXID
+	for _, r := range s.activations.atxs {
+		if r.publish == publish {
+			ids = append(ids, r.id)
+		}
 	}
-	genesis := t.layer(w.genesis)
-	genesis.processed, genesis.hash = true, new(wire.HashATXList(nil))
-	return t
+	return fetch.IDsOf(ids), nil
 }
 
-// layer returns the row of a layer, which may be changed.
-func (t *tables) layer(id wire.LayerID) *layerRow {
-	row := t.layers[id]
-	if row == nil {
-		row = &layerRow{valid: make(map[wire.BlockID]bool)}
-		t.layers[id] = row
+// MaliciousIDs implements fetch.Store.
+func (s served) MaliciousIDs() (fetch.IDs, error) {
+	defer s.net.lock()()
+	var ids []wire.NodeID
+	for _, p := range s.activations.malicious {
+		ids = append(ids, p.id)
 	}
-	return row
+	return fetch.IDsOf(ids), nil
 }
 
-// aggregated returns the opinion with which the state applied a layer.
-func (t *tables) aggregated(id wire.LayerID) (wire.Hash32, bool) {
-	if row := t.layers[id]; row != nil && row.hash != nil {
-		return *row.hash, true
+// Ballots implements fetch.Store.
+func (s served) Ballots(layer wire.LayerID) ([]wire.BallotID, error) {
+	return s.tables.BallotIDs(layer), nil
+}
+
+// AggregatedHashes implements fetch.Store.
+func (s served) AggregatedHashes(layers []wire.LayerID) (map[wire.LayerID]wire.Hash32, error) {
+	hashes := make(map[wire.LayerID]wire.Hash32)
+	for _, layer := range layers {
+		if hash := s.aggregated(layer); !wire.IsZero(hash) {
+			hashes[layer] = hash
+		}
 	}
-	return wire.Hash32{}, false
+	return hashes, nil
+}
+
+// Certificates implements fetch.Store.
+func (s served) Certificates(layer wire.LayerID) (out []fetch.CertificateRow, _ error) {
+	for _, r := range s.outputs(layer) {
+		out = append(out, fetch.CertificateRow{Block: r.Block, Certified: r.Certificate != nil, Valid: r.Valid})
+	}
+	return out, nil
+}
+
+// Certificate implements fetch.Store.
+func (s served) Certificate(layer wire.LayerID, id wire.BlockID) ([]byte, error) {
+	for _, r := range s.outputs(layer) {
+		if r.Block == id && r.Certificate != nil {
+			return codec.Encode(r.Certificate)
+		}
+	}
+	return nil, nil
+}
+
+// Parts implements fetch.Store.
+func (s served) Parts(hint wire.Hint, keys []wire.Hash32, offset, length int) (map[wire.Hash32]fetch.Part, error) {
+	parts := make(map[wire.Hash32]fetch.Part)
+	for _, key := range keys {
+		if blob := s.blob(hint, key); len(blob) > 0 {
+			parts[key] = fetch.Part{Size: len(blob), Data: blob[min(offset, len(blob)):min(offset+length, len(blob))]}
+		}
+	}
+	return parts, nil
+}
+
+func (s served) blob(hint wire.Hint, key wire.Hash32) []byte {
+	defer s.net.lock()()
+	switch hint {
+	case wire.HintATX:
+		return cmp.Or(s.activations.stored[wire.ATXID(key)], new(activation)).blob
+	case wire.HintMalfeasance:
+		return cmp.Or(s.activations.proof(wire.NodeID(key)), new(proof)).raw
+	case wire.HintTX:
+		return cmp.Or(s.state.txs[wire.TransactionID(key)], new(transaction)).Raw
+	case wire.HintBlock:
+		if b := s.state.blocks[wire.BlockID(key.Truncate())]; b != nil {
+			return codec.MustEncode(b)
+		}
+	}
+	return s.tables.Blob(hint, key)
+}
+
+// sources is gossip's table of the peers of which the node has all ATXs of an epoch (syncing.Epochs).
+type sources struct {
+	mu   sync.Mutex
+	rows []source
+}
+
+type source struct {
+	epoch wire.EpochID
+	peer  peer.ID
+}
+
+func (s *sources) Sources(context.Context) (map[wire.EpochID][]peer.ID, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	out := make(map[wire.EpochID][]peer.ID)
+	for _, row := range s.rows {
+		out[row.epoch] = append(out[row.epoch], row.peer)
+	}
+	return out, nil
+}
+
+func (s *sources) Record(_ context.Context, epoch wire.EpochID, id peer.ID) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if row := (source{epoch, id}); !slices.Contains(s.rows, row) {
+		s.rows = append(s.rows, row)
+	}
+	return nil
+}
+
+// must returns the result of a query, which does not fail in memory.
+func must[T any](result T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return result
+}
+
+// aggregated returns the opinion with which the state applied a layer; zero if it has not.
+func (n *node) aggregated(layer wire.LayerID) wire.Hash32 {
+	return must(n.tables.AggregatedHash(context.Background(), layer))
+}
+
+func (n *node) outputs(layer wire.LayerID) []block.Row {
+	return must(n.tables.Certificates(context.Background(), layer))
+}
+
+func (n *node) ballots(layer wire.LayerID) []*wire.Ballot {
+	return must(n.tables.BallotsIn(context.Background(), layer))
+}
+
+// ballot returns a stored ballot, or nil.
+func (n *node) ballot(id wire.BallotID) *wire.Ballot {
+	b := new(wire.Ballot)
+	if codec.Decode(n.tables.Blob(wire.HintBallot, wire.Pad32(id)), b) != nil {
+		return nil
+	}
+	return b
 }
 
 // certified returns the only valid certificate of the layer, or nil.
-func (t *tables) certified(id wire.LayerID) (found *block.Row) {
-	if row := t.layers[id]; row != nil {
-		for i := range row.outputs {
-			if r := &row.outputs[i]; r.Valid && r.Certificate != nil {
-				if found != nil {
-					return nil
-				}
-				found = r
-			}
-		}
+func (n *node) certified(layer wire.LayerID) *block.Row {
+	rows := slices.DeleteFunc(n.outputs(layer), func(r block.Row) bool { return !r.Valid || r.Certificate == nil })
+	if len(rows) != 1 {
+		return nil
 	}
-	return found
-}
-
-func (t *tables) addBallot(id wire.BallotID, b *wire.Ballot) {
-	t.ballots[id] = b
-	t.voted[b.Layer] = append(t.voted[b.Layer], b)
-	slices.SortFunc(t.voted[b.Layer], func(a, b *wire.Ballot) int { return wire.Compare20(a.ID(), b.ID()) })
-}
-
-// hasATX reports whether an ATX is stored.
-func (t *tables) hasATX(a *activation) bool {
-	return slices.ContainsFunc(t.atxs[a.target], func(r received) bool { return r.id == a.id })
-}
-
-// last returns the highest layer of a table for which a condition holds, or genesis.
-func last[T any](table map[wire.LayerID]T, genesis wire.LayerID, holds func(T) bool) wire.LayerID {
-	found := genesis
-	for id, row := range table {
-		if id > found && holds(row) {
-			found = id
-		}
-	}
-	return found
+	return &rows[0]
 }

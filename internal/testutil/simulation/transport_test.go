@@ -2,9 +2,11 @@ package simulation
 
 import (
 	"encoding/binary"
+	"fmt"
+	"math/rand/v2"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -20,17 +22,41 @@ type links struct {
 // maxDelay is the longest delay of a message: hare's rounds are longer than two hops.
 const maxDelay = time.Second
 
-// message is a gossip message; nodes know it by its id.
+func (l links) delay(rng *rand.Rand) time.Duration {
+	return min(l.latency+time.Duration(rng.ExpFloat64()*float64(l.jitter)), maxDelay)
+}
+
+// message is a gossip message; nodes know it by its id. The network's lock guards it.
 type message struct {
-	topic string
+	topic contract.GossipTopic
 	body  []byte
 	id    wire.Hash32
+	// fate draws its losses and delays.
+	fate *rand.Rand
+	// due is when it first arrives at each node.
+	due map[*process]time.Time
 	// accepted: a node relayed it.
 	accepted bool
 }
 
-func newMessage(topic string, body []byte) *message {
-	return &message{topic: topic, body: body, id: wire.Sum([]byte(topic), body)}
+// origin is where and when messages are published.
+type origin struct {
+	node  int
+	topic contract.GossipTopic
+	layer wire.LayerID
+}
+
+// newMessage returns a message of this node. Its fate depends neither on its bytes nor on the messages
+// of other origins, both of which depend on the order of goroutines.
+func (p *process) newMessage(topic contract.GossipTopic, body []byte) *message {
+	w := p.net
+	from := origin{p.number, topic, w.calendar.LayerAt(p.now())}
+	w.published[from]++
+	key := wire.Sum(fmt.Append(nil, from, w.published[from]))
+	return &message{
+		topic: topic, body: body, id: wire.Sum([]byte(topic), body), due: make(map[*process]time.Time),
+		fate: rand.New(rand.NewPCG(w.seed, binary.BigEndian.Uint64(key[:]))),
+	}
 }
 
 // connected reports whether two nodes run in the same part of the network.
@@ -38,80 +64,85 @@ func (w *network) connected(a, b *node) bool {
 	return a != b && a.online() && b.online() && a.part == b.part
 }
 
-// publish sends a message of a node to all its peers.
-func (w *network) publish(from *node, m *message) {
-	from.seen[m.id] = from.layer()
-	for _, to := range w.nodes {
-		w.send(from, to, m)
+// outgoing publishes a message of consensus, if it is one for peers.
+func (p *process) outgoing(m contract.Outgoing) {
+	defer p.net.lock()()
+	for _, topic := range contract.GossipTopics() {
+		out := contract.GossipOut(topic)
+		if m.Subject != out.Subject() || p.running != p {
+			continue
+		}
+		var body []byte
+		p.net.check(out.Form.Decode(m.Body, &body) == nil, p.node, "message on %s is malformed", m.Subject)
+		if !p.equivocate(topic, body) {
+			p.publish(topic, body)
+		}
 	}
 }
 
-func (w *network) send(from, to *node, m *message) {
-	if !w.connected(from, to) {
+// publish sends a new message to all peers.
+func (p *process) publish(topic contract.GossipTopic, body []byte) {
+	m := p.newMessage(topic, body)
+	p.seen[m.id] = p.net.layer
+	p.relay(m)
+}
+
+func (p *process) relay(m *message) {
+	for _, to := range p.net.nodes {
+		p.send(to, m)
+	}
+}
+
+func (p *process) send(to *node, m *message) {
+	w := p.net
+	if p.running != p || !w.connected(p.node, to) {
 		return
 	}
 	copies := 1
-	if w.rng.Float64() < w.links.repeats {
+	if m.fate.Float64() < w.links.repeats {
 		copies++
 	}
 	for range copies {
-		if w.rng.Float64() >= w.links.loss {
-			w.deliver(from, to, m)
+		if m.fate.Float64() >= w.links.loss {
+			p.deliver(to.running, m, w.links.delay(m.fate))
 		}
 	}
 }
 
-func (w *network) deliver(from, to *node, m *message) {
-	delay := w.links.latency + time.Duration(w.rng.ExpFloat64()*float64(w.links.jitter))
-	life := to.life
-	w.at(w.now.Add(min(delay, maxDelay)), func() {
-		if to.life == life && w.connected(from, to) {
-			to.receive(from, m)
-		}
-	})
-}
-
-// receive validates a new message, and relays it if it is valid.
-func (n *node) receive(from *node, m *message) {
-	n.net.digest = wire.Sum(n.net.digest[:], m.id[:],
-		binary.BigEndian.AppendUint64([]byte{byte(n.number)}, uint64(n.net.now.UnixNano())))
-	if _, known := n.seen[m.id]; known {
+// deliver leaves out copies that would not be the first: gossip filters them.
+func (p *process) deliver(to *process, m *message, delay time.Duration) {
+	_, known := to.seen[m.id]
+	now, due := time.Now(), m.due[to]
+	if known || due.After(now) && due.Before(now.Add(delay)) {
 		return
 	}
-	n.seen[m.id] = n.layer()
-	if next := n.net.calendar.Start(n.layer() + 1); m.topic == topicProposal && m.layer() > n.layer() &&
-		next.Sub(n.now()) < maxEarly {
-		n.set(&timer{do: func() { n.relay(from, m) }}, next) // the peer's clock is ahead
+	m.due[to] = now.Add(delay)
+	time.AfterFunc(delay, func() { to.receive(p, m) })
+}
+
+// receive has a new message validated, and relays it if it is valid.
+func (p *process) receive(from *process, m *message) {
+	w := p.net
+	unlock := w.lock()
+	_, known := p.seen[m.id]
+	handlers := p.handlers
+	if known || handlers == nil || p.running != p || p.ctx.Err() != nil || !w.connected(from.node, p.node) {
+		unlock()
 		return
 	}
-	n.relay(from, m)
-}
-
-// maxEarly is for how long a proposal waits for its layer.
-const maxEarly = time.Second
-
-// layer returns the layer of a proposal, which is its first field.
-func (m *message) layer() (layer wire.LayerID) {
-	_, _ = codec.DecodePrefix(m.body, &layer)
-	return layer
-}
-
-func (n *node) relay(from *node, m *message) {
-	if n.validate(from, m) == validation.Accept {
+	p.seen[m.id] = w.layer
+	unlock()
+	result := handlers.Validate(p.ctx, from.name, m.topic, m.body)
+	defer w.lock()()
+	switch result.Action {
+	case validation.Accept:
 		m.accepted = true
-		n.net.publish(n, m)
-	}
-}
-
-// peers returns the connected nodes, the preferred one first. Each node has another order.
-func (n *node) peers(first *node) (out []*node) {
-	if first != nil && n.net.connected(n, first) {
-		out = append(out, first)
-	}
-	for i := range n.net.nodes {
-		if p := n.net.nodes[(n.number+i)%len(n.net.nodes)]; p != first && n.net.connected(n, p) {
-			out = append(out, p)
+		p.relay(m)
+	case validation.Reject:
+		p.ban(from.name, fmt.Sprintf("%s: %s %s", m.topic, result.Rule, result.Detail))
+	case validation.Ignore:
+		if m.topic == contract.TopicProposal {
+			w.log(p.node, "proposal of %v not accepted: %s %s", from.node, result.Rule, result.Detail)
 		}
 	}
-	return out
 }
