@@ -301,6 +301,38 @@ func TestBallot_ActiveSetsOfOldEpochsAreNotRequired(t *testing.T) {
 	require.Equal(t, validation.Accept, offer(0).Action)
 }
 
+// The hash of an active set does not cover its epoch, so that a peer can send the right set with a false one.
+func TestBallot_ActiveSetWithFalseEpoch(t *testing.T) {
+	r := readRecording(t, vectors.Recordings(t)[0])
+	sets := r.sets
+	r.sets = nil
+	w := newWorld(t, r.params)
+	first := w.genesis + 1
+	for len(r.ballots[first]) == 0 {
+		first++
+	}
+	w.at(first)
+	w.start()
+	defer w.stopService()
+	r.feedBase(w)
+	b := r.ballots[first][0]
+	hash := w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Missing[0].Hash
+	var truth []byte
+	for _, s := range sets {
+		if wire.Hash32(s.ID) == hash {
+			truth = s.Blob
+		}
+	}
+	var set wire.EpochActiveSet
+	require.NoError(t, codec.Decode(truth, &set))
+	set.Epoch += 100
+	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, hash, codec.MustEncode(&set)).Action)
+	require.Equal(t, validation.Accept, w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Action)
+	var served []byte
+	require.NoError(t, w.rows.QueryRow(t.Context(), "SELECT blob FROM consensus.activesets").Scan(&served))
+	require.Equal(t, truth, served)
+}
+
 // Without active sets a certificate cannot be validated, which does not count against the
 // peer.
 func TestCertificate_UnknownCommitteeIsIgnored(t *testing.T) {

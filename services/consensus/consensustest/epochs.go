@@ -42,6 +42,13 @@ func (t *Tables) InsertActiveSets(_ context.Context, rows []db.ActiveSet) error 
 	return nil
 }
 
+// CorrectActiveSet implements db.Queries.
+func (t *Tables) CorrectActiveSet(_ context.Context, row db.ActiveSet) error {
+	defer t.lock()()
+	t.sets[row.ID] = row
+	return nil
+}
+
 // ActiveSet implements db.Queries.
 func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
 	defer t.lock()()

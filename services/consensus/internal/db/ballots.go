@@ -146,6 +146,14 @@ func (q queries) InsertActiveSets(ctx context.Context, rows []ActiveSet) error {
 	return nil
 }
 
+// CorrectActiveSet replaces a stored set that has a false epoch.
+func (q queries) CorrectActiveSet(ctx context.Context, row ActiveSet) error {
+	if _, err := q.Exec(ctx, correctActiveSetSQL, row.ID[:], int64(row.Epoch), row.Blob); err != nil {
+		return fmt.Errorf("correct active set %s: %w", row.ID, err)
+	}
+	return nil
+}
+
 // ActiveSet reads a set by its hash; nil if it is not stored.
 func (q queries) ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
 	blob, err := one[[]byte](ctx, q, activeSetSQL, hash[:])

@@ -36,6 +36,7 @@ var (
 	referenceBallotSQL   = statement("reference_ballot")
 	maxBallotLayerSQL    = statement("max_ballot_layer")
 	maxOutputLayerSQL    = statement("max_output_layer")
+	correctActiveSetSQL  = statement("correct_activeset")
 	insertActiveSetsSQL  = statement("insert_activesets")
 	activeSetSQL         = statement("activeset")
 	certificatesSQL      = statement("certificates")

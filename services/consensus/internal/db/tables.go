@@ -84,6 +84,7 @@ type EpochQueries interface {
 	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
 	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)
 	InsertActiveSets(ctx context.Context, rows []ActiveSet) error
+	CorrectActiveSet(ctx context.Context, row ActiveSet) error
 	ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error)
 	InsertPreparedSet(ctx context.Context, p *PreparedSet) error
 	PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error)

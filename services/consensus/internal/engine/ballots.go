@@ -169,19 +169,26 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
 		}
 	}
-	weight, absent := e.weigh(set)
+	claimed := set.Epoch
+	weight, absent := c.weigh(set)
 	if len(absent) > 0 {
 		if err := e.Follow(c.ctx); err != nil {
 			c.failure = err
 			return 0, err
 		}
-		weight, absent = e.weigh(set)
+		weight, absent = c.weigh(set)
 	}
 	if len(absent) > 0 && c.fetchATXs(absent) {
-		weight, absent = e.weigh(set)
+		weight, absent = c.weigh(set)
 	}
 	if len(absent) > 0 {
 		return 0, fmt.Errorf("%d ATXs of active set %s are missing", len(absent), hash)
+	}
+	if set.Epoch != claimed { // peers would get the false one from this node
+		row := db.ActiveSet{ID: hash, Epoch: set.Epoch, Blob: codec.MustEncode(set)}
+		if c.failure = e.deps.DB.CorrectActiveSet(c.ctx, row); c.failure != nil {
+			return 0, c.failure
+		}
 	}
 	c.missing = nil
 	e.mu.Lock()
@@ -213,10 +220,18 @@ func (c *ballotCase) fetchATXs(absent []wire.ATXID) bool {
 	return c.fetches && c.fetch() == nil && c.engine.Follow(c.ctx) == nil
 }
 
-// weigh sums an active set and lists the ATXs that are not indexed.
-func (e *Engine) weigh(set *wire.EpochActiveSet) (uint64, []wire.ATXID) {
+// weigh sums an active set and lists the ATXs that are not indexed. The hash of a set does not cover its epoch, so
+// that any peer can change it: weigh corrects it by the first ATX.
+func (c *ballotCase) weigh(set *wire.EpochActiveSet) (uint64, []wire.ATXID) {
+	e := c.engine
+	_, layer := c.Layers()
 	e.mu.RLock()
 	defer e.mu.RUnlock()
+	for epoch := max(e.params.Epoch(layer), 1) - 1; epoch <= e.params.Epoch(layer)+1; epoch++ {
+		if e.index.Epoch(epoch).Get(&set.Set[0]) != nil {
+			set.Epoch = epoch
+		}
+	}
 	known := e.index.Epoch(set.Epoch)
 	sum := known.Weigh(set.Set)
 	if sum.Found == len(set.Set) {

@@ -14,6 +14,9 @@ INSERT INTO activesets (id, epoch, blob)
 SELECT * FROM unnest($1::bytea[], $2::bigint[], $3::bytea[])
 ON CONFLICT (id) DO NOTHING
 
+-- name: correct_activeset
+UPDATE activesets SET epoch = $2, blob = $3 WHERE id = $1
+
 -- name: prepared_set
 SELECT p.hash, p.weight, a.blob
 FROM prepared_sets AS p JOIN activesets AS a ON a.id = p.hash
