@@ -6,6 +6,9 @@ import "errors"
 // other error in reading a stream, only the stream is closed (spec 08, terms).
 var ErrDisconnect = errors.New("request above its limit")
 
+// ErrUnsupported is returned for a request to a peer that does not serve its protocol, such as a relay.
+var ErrUnsupported = errors.New("peer does not serve the protocol")
+
 // Errors of streams and files.
 var (
 	ErrRequestTooLong = errors.New("request above its limit, not sent")

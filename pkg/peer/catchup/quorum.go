@@ -12,7 +12,7 @@ const (
 	Unanswered Result = iota
 	// Unavailable: the node could not store something that the peer lists.
 	Unavailable
-	// Empty: the peer lists nothing, as a liar or a node that is not synced would.
+	// Empty: the peer lists nothing at the end of what was asked, as a liar or a node that is not synced would.
 	Empty
 	// Complete: the node has all that the peer lists, which is something.
 	Complete
@@ -31,8 +31,5 @@ func (q *Quorum) Reached() bool { return q[Complete] >= Witnesses }
 // neither hold against two others, nor fail against one.
 func (q *Quorum) Holds() bool {
 	done := q[Complete] + q[Empty]
-	if q[Complete] > 0 {
-		return q.Reached() || done >= q[Unavailable]
-	}
-	return done > 0 && done >= q[Unavailable]+q[Unanswered]
+	return q.Reached() || done > 0 && done >= q[Unavailable]+q[Unanswered]
 }

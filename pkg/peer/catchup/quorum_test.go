@@ -21,10 +21,10 @@ func TestQuorum_OnePeerDecidesNothing(t *testing.T) {
 		}
 		q := quorumOf(liar, Unavailable, Unavailable)
 		require.False(t, q.Holds(), "%d beside two peers whose objects are lacking", liar)
+		q = quorumOf(liar, Unanswered, Unanswered)
+		require.False(t, q.Holds(), "%d beside two peers that are busy", liar)
 		q = quorumOf(liar, Empty, Empty)
 		require.False(t, q.Reached(), "%d beside two new nodes", liar)
 	}
-	q := quorumOf(Empty, Unanswered, Unanswered)
-	require.False(t, q.Holds())
 	require.False(t, new(Quorum).Holds())
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
 )
 
@@ -64,10 +65,10 @@ func (n *Node) Publish(topic contract.GossipTopic, body []byte) error {
 }
 
 // Request implements gossip.Network.
-func (n *Node) Request(ctx context.Context, peer, protocol string, request []byte, read func(io.Reader) error) error {
+func (n *Node) Request(ctx context.Context, id, protocol string, request []byte, read func(io.Reader) error) error {
 	n.hub.mu.Lock()
-	p := n.hub.nodes[peer]
-	if !n.connected(peer) {
+	p := n.hub.nodes[id]
+	if !n.connected(id) {
 		n.hub.mu.Unlock()
 		return gossip.ErrNotConnected
 	}
@@ -76,7 +77,7 @@ func (n *Node) Request(ctx context.Context, peer, protocol string, request []byt
 	defer p.working.Done()
 	serve := p.handlers.Serve[protocol]
 	if serve == nil {
-		return fmt.Errorf("peer %s does not support %s", peer, protocol)
+		return fmt.Errorf("%s: %w", protocol, peer.ErrUnsupported)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -11,6 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/multiformats/go-multistream"
 
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -34,6 +35,9 @@ func (h *Host) Request(
 	defer cancel()
 	s, err := h.libp2p.NewStream(network.WithNoDial(ctx, "requests use existing connections"), p,
 		protocol.ID(protocolID))
+	if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
+		err = peer.ErrUnsupported
+	}
 	if err != nil {
 		return fmt.Errorf("request %s to %s: %w", protocolID, id, err)
 	}

@@ -125,3 +125,18 @@ func falseCertificates(_ context.Context, e Exchange, w io.Writer) error {
 	}
 	return change(e, w, func(o *wire.LayerOpinion) { o.Certified = &wire.BlockID{0xba, 0xd} })
 }
+
+// relabelled sends the true certificate of a layer as that of another block.
+func relabelled(ctx context.Context, e Exchange, w io.Writer) error {
+	var r wire.OpinionRequest
+	if codec.Decode(e.Request, &r) != nil || r.Block == nil {
+		return falseCertificates(ctx, e, w)
+	}
+	var c wire.Certificate
+	if rows, _ := e.Store.Certificates(r.Layer); len(rows) > 0 {
+		raw, _ := e.Store.Certificate(r.Layer, rows[0].Block)
+		_ = codec.Decode(raw, &c)
+	}
+	c.BlockID = *r.Block
+	return fetch.WriteResponse(w, codec.MustEncode(&c), nil)
+}

@@ -15,6 +15,7 @@ import (
 type Exchange struct {
 	Protocol       string
 	Request, Truth []byte
+	Store          fetch.Store
 }
 
 // Teller writes a false response.
@@ -47,6 +48,7 @@ func Lies() []Lie {
 		{"false ballot ids", true, on(fetch.LayerBallots, falseBallots)},
 		{"false layer hashes", true, on(fetch.Opinions, falseHashes)},
 		{"false certificates", true, on(fetch.Opinions, falseCertificates)},
+		{"relabelled certificates", true, on(fetch.Opinions, relabelled)},
 		{"withheld objects", true, on(fetch.ByHash, withhold)},
 		{"forged objects", true, on(fetch.ByHash, forge)},
 	}

@@ -60,7 +60,7 @@ func (p *Peer) Serve(ctx context.Context, protocol string, request []byte, respo
 	}
 	var truth bytes.Buffer
 	_, _ = server.Serve(&truth, protocol, request)
-	return p.Lie.Tell(ctx, Exchange{protocol, request, truth.Bytes()}, response)
+	return p.Lie.Tell(ctx, Exchange{protocol, request, truth.Bytes(), p.Store}, response)
 }
 
 func (p *Peer) admit(protocol string) (wait time.Duration, ok bool) {

@@ -102,11 +102,13 @@ func (f *Fetcher) request(l *link, batch []*search) {
 		items = nil
 		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, l.id, "count", len(batch), telemetry.KeyErr, err)
 	}
-	if len(items) > 0 { // to have nothing is quick
-		f.mu.Lock()
+	f.mu.Lock()
+	if err != nil {
+		l.lane(protocol).failed = time.Now()
+	} else if len(items) > 0 { // to have nothing is quick
 		l.lane(protocol).sample(time.Since(start))
-		f.mu.Unlock()
 	}
+	f.mu.Unlock()
 	for _, item := range items {
 		size -= int64(len(item.Data))
 	}

@@ -2,7 +2,6 @@ package fetching
 
 import (
 	"context"
-	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -70,16 +69,11 @@ func (f *Fetcher) download(ctx context.Context, all []need) {
 // importChain returns the ballots that consensus stored of the copies.
 func (f *Fetcher) importChain(ctx context.Context, all []need) map[wire.Hash32]bool {
 	var chain contract.BallotChain
-	var senders []*link
 	for _, n := range all {
 		if n.copy == nil || len(n.copy.data) == 0 {
 			continue
 		}
 		chain.Ballots = append(chain.Ballots, contract.FetchedBallot{ID: wire.BallotID(n.hash[:]), Body: n.copy.data})
-		if !slices.Contains(senders, n.copy.from) {
-			senders = append(senders, n.copy.from)
-			f.validating(n.copy.from)
-		}
 	}
 	if len(chain.Ballots) == 0 {
 		return nil
@@ -89,9 +83,6 @@ func (f *Fetcher) importChain(ctx context.Context, all []need) map[wire.Hash32]b
 	reply, err := bus.Request(ctx, f.deps.Bus, contract.ImportBallots(), chain)
 	if err != nil {
 		f.deps.Log.Debug("importing ballots failed; submitting them one by one", telemetry.KeyErr, err)
-	}
-	for _, l := range senders {
-		f.validated(l, len(reply.IDs) > 0)
 	}
 	stored := make(map[wire.Hash32]bool, len(reply.IDs))
 	for _, id := range reply.IDs {

@@ -24,6 +24,7 @@ const (
 func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.FetchOutcome) {
 	f.offer(o)
 	var seen []uint64
+	var spoilers []*link // their copies were not accepted
 	for {
 		d, ok := f.next(ctx, o.search)
 		if !ok {
@@ -42,7 +43,15 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 			seen = append(seen, checksum)
 		}
 		var final bool
-		if outcome, final = f.judge(ctx, o, d, checksum); final {
+		switch outcome, final = f.judge(ctx, o, d, checksum); {
+		case outcome == contract.FetchStored:
+			for _, l := range spoilers { // they have changed a part that the hash does not cover
+				f.fault(l, ruleSpoiled)
+			}
+		case outcome == contract.FetchRejected:
+			spoilers = append(spoilers, d.from)
+		}
+		if final {
 			return outcome
 		}
 	}
@@ -61,9 +70,9 @@ func (f *Fetcher) offer(o *object) {
 func (f *Fetcher) judge(
 	ctx context.Context, o *object, d delivery, checksum uint64,
 ) (outcome contract.FetchOutcome, final bool) {
-	if d.lacking {
+	if d.validations > 0 && d.dependencies != contract.FetchStored {
 		d.release()
-		return contract.FetchFailed, false
+		return d.dependencies, false
 	}
 	r, err := f.submit(ctx, o.key, d)
 	if d.validations++; err == nil && len(r.Missing) > 0 && d.validations < maxValidations {
@@ -71,7 +80,7 @@ func (f *Fetcher) judge(
 		o.delay *= dependencyTime
 		f.working.Spawn(func() {
 			d.from.memory.pin(int64(len(d.data)))
-			d.lacking = !f.dependencies(ctx, d.from, o.need.depth+1, r.Missing)
+			d.dependencies = f.dependencies(ctx, d.from, o.need.depth+1, r.Missing)
 			d.from.memory.pin(-int64(len(d.data)))
 			f.deliver(o.search, d)
 		})

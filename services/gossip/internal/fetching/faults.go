@@ -29,6 +29,7 @@ const (
 const (
 	ruleMalformed = "malformed_response"
 	ruleWithheld  = "withheld_object"
+	ruleSpoiled   = "spoiled_object"
 	ruleSlow      = "too_slow"
 )
 
@@ -72,17 +73,19 @@ type offence struct {
 
 // blame reports whether an offence counts against a peer, which it does only for the first. If several peers withhold
 // the same object or send the same invalid copy, they may have accepted what this node does not, and one object must
-// not cost the node all its peers.
+// not cost the node all its peers. It counts once for each connection, however often the node asks.
 func (f *Fetcher) blame(l *link, o offence) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if first, ok := f.blamed[o]; ok {
-		return first == l.id
+		if first == l || first.id != l.id {
+			return false
+		}
 	}
 	if len(f.blamed) == maxBlamed {
 		clear(f.blamed)
 	}
-	f.blamed[o] = l.id
+	f.blamed[o] = l
 	return true
 }
 

@@ -82,7 +82,7 @@ type Fetcher struct {
 	links   map[peer.ID]*link
 	ranking *peer.Ranking
 	objects map[key]*object
-	blamed  map[offence]peer.ID
+	blamed  map[offence]*link
 }
 
 // New returns a Fetcher. It does no I/O.
@@ -94,7 +94,7 @@ func New(cfg Config, deps Deps) *Fetcher {
 	f := &Fetcher{
 		cfg: cfg, deps: deps, memory: &memory{limit: cfg.Memory}, seed: maphash.MakeSeed(),
 		links: make(map[peer.ID]*link), ranking: peer.NewRanking(),
-		objects: make(map[key]*object), blamed: make(map[offence]peer.ID),
+		objects: make(map[key]*object), blamed: make(map[offence]*link),
 	}
 	f.ctx, f.stop = context.WithCancel(context.Background())
 	f.working, f.ctx = actor.NewGroup(f.ctx)

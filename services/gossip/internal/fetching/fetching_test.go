@@ -133,7 +133,7 @@ func TestFetch_DependenciesFirst(t *testing.T) {
 		require.Equal(t, []contract.FetchOutcome{stored, failed},
 			w.fetchATXs([]*node{sender}, wire.Hash32{1}, wire.Hash32{4}))
 		require.True(t, w.owner.has(wire.Hash32{3}))
-		require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs([]*node{sender}, wire.Hash32{6}))
+		require.Equal(t, []contract.FetchOutcome{rejected}, w.fetchATXs([]*node{sender}, wire.Hash32{6}))
 		w.requireBanned(sender)
 	})
 }

@@ -28,7 +28,7 @@ func TestFetch_BansPeerThatSendsAnotherObject(t *testing.T) {
 	})
 }
 
-// Nodes verify different parts of a PoST proof, so that all peers may have accepted what this node rejects.
+// All peers may have accepted what this node rejects.
 func TestFetch_SameInvalidCopyCostsOnePeer(t *testing.T) {
 	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}
@@ -67,7 +67,7 @@ func TestFetch_ForgedDependencyDoesNotCountAgainstSender(t *testing.T) {
 		w.owner.refersTo(wire.HintActiveSet)
 		honest := w.join(1, &store{blobs: map[wire.Hash32][]byte{{1}: {2}}}, "")
 		forger := w.join(2, having("x", wire.Hash32{2}), "")
-		require.Equal(t, []contract.FetchOutcome{failed}, w.fetchATXs([]*node{honest}, wire.Hash32{1}))
+		require.Equal(t, []contract.FetchOutcome{rejected}, w.fetchATXs([]*node{honest}, wire.Hash32{1}))
 		w.requireBanned(forger)
 	})
 }
@@ -81,6 +81,23 @@ func TestFetch_CopyWithFalseDependency(t *testing.T) {
 		start := time.Now()
 		require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs([]*node{liar}, wire.Hash32{1}))
 		require.Less(t, time.Since(start), 2*time.Second)
+	})
+}
+
+// Nor does the hash cover its votes, which the owner ignores if it cannot decode them.
+func TestFetch_BansPeerThatSpoilsCopies(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		w.owner.validate = func(o contract.FetchedObject) validation.Result {
+			if string(o.Body) != "valid" {
+				return validation.Result{Action: validation.Ignore}
+			}
+			return validation.Result{Action: validation.Accept}
+		}
+		hashes := []wire.Hash32{{1}, {2}, {3}}
+		liar := w.join(1, having("spoiled", hashes...), "")
+		w.join(2, valid(hashes...), "")
+		require.Equal(t, []contract.FetchOutcome{stored, stored, stored}, w.fetchATXs([]*node{liar}, hashes...))
+		w.requireBanned(liar)
 	})
 }
 

@@ -25,13 +25,10 @@ type link struct {
 	queues map[wire.Hint]*queue
 	// dependencies is the number of objects that are fetched because its messages name them.
 	dependencies int
-	// validating is the number of its objects that are with their owners, and stored the time of the last valid one.
-	validating int
-	stored     time.Time
-	answered   bool // its last request succeeded
-	suspect    bool // a request took too long, and is being repeated
-	faults     int
-	faulted    time.Time
+	answered     bool // its last request succeeded
+	suspect      bool // a request took too long, and is being repeated
+	faults       int
+	faulted      time.Time
 }
 
 // lane has the requests of one protocol to one peer.
@@ -44,6 +41,8 @@ type lane struct {
 	sampled time.Time
 	// asked is the time at which an object was last queued for it.
 	asked time.Time
+	// failed is the time at which a request last did.
+	failed time.Time
 }
 
 // lane returns the lane of a protocol. The caller holds the lock.
@@ -86,7 +85,8 @@ func (n *lane) sample(took time.Duration) {
 // slower reports whether a request would take longer than limit. Past durations count only for some time, so that
 // a peer that was slow is tried again. The caller holds the lock.
 func (n *lane) slower(limit time.Duration, now time.Time) bool {
-	if cap(n.slots) == 1 && now.Sub(n.asked) < time.Second { // its one turn of this second is taken
+	taken := cap(n.slots) == 1 && now.Sub(n.asked) < time.Second // its one turn of this second
+	if taken || now.Sub(n.failed) < 100*limit {
 		return true
 	}
 	return len(n.open) > 0 && now.Sub(n.open[0]) > limit || n.took > limit && now.Sub(n.sampled) < 100*limit

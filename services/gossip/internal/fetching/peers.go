@@ -91,14 +91,6 @@ func (l *link) while(ctx context.Context) (context.Context, context.CancelFunc) 
 	return ctx, func() { stop(); cancel(nil) }
 }
 
-// Delivering reports whether an object of a peer is being validated, or one was stored after the given time.
-func (f *Fetcher) Delivering(id peer.ID, since time.Time) bool {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	l := f.links[id]
-	return l != nil && (l.validating > 0 || l.stored.After(since))
-}
-
 // usual returns how long a request takes at the fastest peer. The caller holds the lock.
 func (f *Fetcher) usual(protocol string) (took time.Duration) {
 	for _, l := range f.links {

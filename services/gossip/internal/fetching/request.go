@@ -50,7 +50,8 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 		start := time.Now()
 		size, err := f.send(ctx, l, c)
 		// A server whose queue is full closes the stream at once. The short queues are full much of the time.
-		dropped := err != nil && size == 0 && cap(n.slots) == 1 && time.Since(start) < f.cfg.Timeout
+		dropped := err != nil && !errors.Is(err, peer.ErrUnsupported) && size == 0 && cap(n.slots) == 1 &&
+			time.Since(start) < f.cfg.Timeout
 		if !dropped || round == maxRounds || actor.Sleep(ctx, f.cfg.RetryDelay) != nil {
 			return err
 		}
@@ -61,8 +62,8 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 // response.
 func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err error) {
 	r, err := f.exchange(ctx, l, c)
-	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, errTooLarge) {
-		return r.size, err
+	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, errTooLarge) && c.memory != nil {
+		return r.size, err // the node had no room for what may be true objects
 	}
 	took := time.Since(r.sent)
 	f.mu.Lock()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -37,10 +38,9 @@ type delivery struct {
 	from *link
 	data []byte
 	err  error
-	// validations is how often the copy was validated and lacked dependencies, and lacking whether some of those
-	// could not be fetched.
-	validations int
-	lacking     bool
+	// validations is how often the copy was validated and lacked dependencies, and dependencies their worst outcome.
+	validations  int
+	dependencies contract.FetchOutcome
 }
 
 func (d *delivery) release() { d.from.memory.release(int64(len(d.data))) }

@@ -23,8 +23,6 @@ const (
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
 func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
-	f.validating(d.from)
-	defer func() { f.validated(d.from, err == nil && r.Action == validation.Accept) }()
 	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
 	for {
 		attempt, cancel := context.WithTimeout(ctx, validationTimeout)
@@ -42,20 +40,6 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 	return r, err
 }
 
-func (f *Fetcher) validating(l *link) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	l.validating++
-}
-
-func (f *Fetcher) validated(l *link, stored bool) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if l.validating--; stored {
-		l.stored = time.Now()
-	}
-}
-
 // Complete calls validate, and fetches what the message lacks, until nothing is missing or something is not
 // available. The message's sender has claimed to have that. Nothing is fetched for a sender that is gone.
 func (f *Fetcher) Complete(
@@ -69,7 +53,7 @@ func (f *Fetcher) Complete(
 		id, _ := peer.ParseID(sender)
 		l := f.linkTo(id)
 		connected, cancel := l.while(ctx)
-		stored := l != nil && f.dependencies(connected, l, 1, r.Missing)
+		stored := l != nil && f.dependencies(connected, l, 1, r.Missing) == contract.FetchStored
 		if cancel(); !stored {
 			break
 		}
@@ -77,9 +61,11 @@ func (f *Fetcher) Complete(
 	return r, nil
 }
 
-// dependencies fetches objects kind by kind, in the order in which they are listed, and reports whether all were
-// stored. An invalid one says nothing about the sender: another peer may have sent it.
-func (f *Fetcher) dependencies(ctx context.Context, sender *link, depth int, missing []validation.Missing) bool {
+// dependencies fetches objects kind by kind, in the order in which they are listed, and returns the worst
+// outcome. An invalid one says nothing about the sender: another peer may have sent it.
+func (f *Fetcher) dependencies(
+	ctx context.Context, sender *link, depth int, missing []validation.Missing,
+) contract.FetchOutcome {
 	holders := []peer.ID{sender.id}
 	for len(missing) > 0 {
 		var all []need
@@ -92,10 +78,12 @@ func (f *Fetcher) dependencies(ctx context.Context, sender *link, depth int, mis
 			}
 		}
 		outcomes := f.fetch(ctx, all)
-		if slices.ContainsFunc(outcomes, func(o contract.FetchOutcome) bool { return o != contract.FetchStored }) {
-			return false
+		for _, worst := range []contract.FetchOutcome{contract.FetchRejected, contract.FetchFailed} {
+			if slices.Contains(outcomes, worst) {
+				return worst
+			}
 		}
 		missing = others
 	}
-	return true
+	return contract.FetchStored
 }

@@ -43,7 +43,7 @@ func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (li
 			return listed, err
 		}
 		for _, l := range lists {
-			listed = listed || !l.empty()
+			listed = !l.empty()
 			if l.cut {
 				if epochs[0], err = s.readEpoch(ctx, epochs[0].publish); len(epochs[0].known) <= len(l.known) {
 					return listed, errors.Join(err, errUnavailable)

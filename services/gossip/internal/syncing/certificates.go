@@ -94,14 +94,15 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	if err != nil {
 		return err
 	}
+	certificate.Signatures = pertinent(&certificate, c.layer)
 	result := validation.Result{Action: validation.Reject}
-	if !c.contradicts(opinion) {
+	if len(certificate.Signatures) > 0 && !c.contradicts(opinion) {
 		data := contract.LayerData{Layer: c.layer, Certificate: codec.MustEncode(&certificate)}
 		if result, err = bus.Request(ctx, s.deps.Bus, contract.ImportLayer(), data); err != nil {
 			return fmt.Errorf("import: %w", err)
 		}
 	}
-	if result.Action != validation.Accept && !s.signed(&certificate, c.layer) {
+	if result.Action != validation.Accept && !s.signed(&certificate) {
 		s.deps.Peers.Ban(from, ruleCertificate)
 		return errUnavailable
 	}
@@ -120,12 +121,22 @@ func (s *Syncer) takeCertificate(ctx context.Context, from peer.ID, c *certifica
 	return err
 }
 
-// signed reports whether anyone has signed a certificate's block for a layer. No honest node stores one without that.
-func (s *Syncer) signed(c *wire.Certificate, layer wire.LayerID) bool {
+// pertinent returns the messages of a certificate that are for its block and a layer, one for each identity. The rule
+// of spec 06 §11.4 counts all, by which a peer could relabel a true certificate, or repeat one message.
+func pertinent(c *wire.Certificate, layer wire.LayerID) []wire.CertifyMessage {
+	seen := make(map[wire.NodeID]bool)
+	return slices.DeleteFunc(c.Signatures, func(m wire.CertifyMessage) bool {
+		other := m.LayerID != layer || m.BlockID != c.BlockID || seen[m.SmesherID]
+		seen[m.SmesherID] = seen[m.SmesherID] || !other
+		return other
+	})
+}
+
+// signed reports whether one message of a certificate has a valid signature. No honest node makes one without that.
+func (s *Syncer) signed(c *wire.Certificate) bool {
 	genesis := s.cfg.Network.Genesis.ID()
 	verifier := signing.NewVerifier(genesis[:])
 	return slices.ContainsFunc(c.Signatures, func(m wire.CertifyMessage) bool {
-		return m.LayerID == layer && m.BlockID == c.BlockID &&
-			verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
+		return verifier.Verify(signing.Hare, m.SmesherID, m.SignedBytes(), m.Signature)
 	})
 }

@@ -21,7 +21,7 @@
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.
 //   - A node without peers stops to participate after one layer.
 //   - What one peer lists and does not deliver delays nothing. Ballots that two peers list must be stored before
-//     their layer is complete.
+//     their layer is complete, unless it is older than the previous epoch and several attempts have failed.
 //   - A past epoch is listed at further peers until two have delivered its ATXs. An empty list counts for nothing.
 //   - A node that participates processes its layers itself, unless consensus falls behind.
 package syncing

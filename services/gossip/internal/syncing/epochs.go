@@ -45,7 +45,7 @@ func (s *Syncer) loadSources(ctx context.Context) error {
 	defer s.mu.Unlock()
 	s.epoch = s.firstEpoch()
 	for publish, ids := range recorded {
-		s.epoch, s.sources[publish] = max(s.epoch, publish+1), make(sources)
+		s.sources[publish] = make(sources)
 		for _, id := range ids {
 			s.sources[publish][id] = true
 		}
@@ -77,30 +77,60 @@ func (s *Syncer) recordSource(ctx context.Context, publish wire.EpochID, from pe
 	}
 }
 
-// completeEpochs fetches the ATXs of the past epochs that were not completed before (spec 08 §8.3 step 1).
+// completeEpochs fetches the ATXs of the past epochs before end that need further sources (spec 08 §8.3 step 1).
 func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 	for s.epoch < end {
-		if !s.wants(s.epoch, "") {
-			s.epoch++ // it was confirmed while the node participated
-			continue
-		}
-		epochs, err := s.readEpochs(ctx, s.epoch, end, func(wire.EpochID) bool { return true })
-		if err == nil {
-			err = s.gather(ctx, s.atxRound(epochs))
-		}
-		if errors.Is(err, errUnavailable) {
-			if s.attempts++; s.attempts >= s.cfg.ATXAttempts {
-				s.deps.Log.Warn("some ATXs are not available; going on without them", telemetry.KeyEpoch, s.epoch,
-					telemetry.KeyErr, err)
-				err = nil
-			}
-		}
-		if err != nil {
+		next, err := s.takeEpochs(ctx, s.epoch, end)
+		if err = s.persevere(err); err != nil {
 			return err
 		}
-		s.epoch, s.attempts = epochs[len(epochs)-1].publish+1, 0
+		s.epoch = next
 	}
 	return nil
+}
+
+// persevere returns the error of a step of a run, unless that has lacked objects too often.
+func (s *Syncer) persevere(err error) error {
+	if errors.Is(err, errUnavailable) {
+		if s.attempts++; s.attempts >= s.cfg.ATXAttempts {
+			s.deps.Log.Warn("some objects of past epochs are not available; going on without them", telemetry.KeyErr, err)
+			err = nil
+		}
+	}
+	if err == nil {
+		s.attempts = 0
+	}
+	return err
+}
+
+// takeEpochs runs one round for the first epochs before end that are to be listed at one of the best peers, and
+// returns the epoch after them.
+func (s *Syncer) takeEpochs(ctx context.Context, first, end wire.EpochID) (next wire.EpochID, _ error) {
+	r := s.atxRound(nil)
+	if len(r.peers) == 0 {
+		return end, errNoPeers
+	}
+	epochs, err := s.readEpochs(ctx, first, end, func(publish wire.EpochID) bool {
+		return slices.ContainsFunc(r.peers[:min(r.width, len(r.peers))], func(id peer.ID) bool {
+			wanted, _ := s.wants(publish, id)
+			return wanted
+		})
+	})
+	if err != nil || len(epochs) == 0 {
+		return end, err
+	}
+	last := epochs[len(epochs)-1].publish
+	r.task = func(ctx context.Context, from peer.ID) (bool, error) {
+		listed, err := s.takeATXs(ctx, from, slices.DeleteFunc(slices.Clone(epochs), func(e epoch) bool {
+			wanted, _ := s.wants(e.publish, from)
+			return !wanted
+		}))
+		if wanted, whole := s.wants(last, from); !wanted {
+			listed = whole
+		}
+		return listed, err
+	}
+	return last + 1, s.gather(ctx, r)
 }
 
 // readEpochs returns the first of the wanted epochs before end, as many as one round takes.
@@ -136,30 +166,20 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 }
 
 func (s *Syncer) confirm(ctx context.Context) (failure error) {
-	for first, end := s.firstEpoch(), s.cfg.Network.Epoch(s.current()); ; {
-		r := s.atxRound(nil)
-		epochs, err := s.readEpochs(ctx, first, end, func(publish wire.EpochID) bool {
-			return slices.ContainsFunc(r.peers, func(id peer.ID) bool { return s.wants(publish, id) })
-		})
-		if err != nil || len(epochs) == 0 {
-			return errors.Join(failure, err)
-		}
-		wanted := func(id peer.ID) []epoch {
-			return slices.DeleteFunc(slices.Clone(epochs), func(e epoch) bool { return !s.wants(e.publish, id) })
-		}
-		r.peers = slices.DeleteFunc(r.peers, func(id peer.ID) bool { return len(wanted(id)) == 0 })
-		r.task = func(ctx context.Context, id peer.ID) (bool, error) { return s.takeATXs(ctx, id, wanted(id)) }
-		if err := s.gather(ctx, r); err != nil {
+	for next, end := s.firstEpoch(), s.cfg.Network.Epoch(s.current()); next < end; {
+		var err error
+		if next, err = s.takeEpochs(ctx, next, end); err != nil {
 			failure = err
 		}
-		first = epochs[len(epochs)-1].publish + 1
 	}
+	return failure
 }
 
-// wants reports whether an epoch is to be listed at a peer.
-func (s *Syncer) wants(publish wire.EpochID, id peer.ID) bool {
+// wants reports whether an epoch is to be listed at a peer, and if not, whether the peer counts as one of its sources.
+func (s *Syncer) wants(publish wire.EpochID, id peer.ID) (wanted, whole bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	_, asked := s.sources[publish][id]
-	return !asked && !s.sources[publish].enough()
+	whole, asked := s.sources[publish][id]
+	enough := s.sources[publish].enough()
+	return !asked && !enough, whole || enough
 }

@@ -34,6 +34,9 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 			errProcess = s.process(ctx, p)
 		}
 		stages.Join()
+		if listed != nil && s.cfg.Network.Epoch(listed.last)+1 < s.cfg.Network.Epoch(p.Current) {
+			errFill = s.persevere(errFill) // recent ballots have votes that still count, and peers that have all for them
+		}
 		if due = listed != nil && errFill == nil; due {
 			p.LastSynced = listed.last
 			s.update(func() { s.complete = listed.last })

@@ -173,8 +173,12 @@ func (n *node) status(context.Context, contract.None) (contract.ConsensusReply, 
 }
 
 func (n *node) importLayer(_ context.Context, d contract.LayerData) (validation.Result, error) {
-	if !slices.Equal(d.Certificate, codec.MustEncode(n.certificates[d.Layer])) {
-		return validation.Result{Action: validation.Reject}, nil
+	var c wire.Certificate
+	err := codec.Decode(d.Certificate, &c)
+	if truth := n.certificates[d.Layer]; err != nil || !slices.Contains(c.Signatures, truth.Signatures[0]) {
+		return validation.Result{Action: validation.Reject}, err
+	} else if c.BlockID != truth.BlockID { // the rule does not compare it with that of the messages
+		n.t.Errorf("a false block is certified in layer %d", d.Layer)
 	}
 	n.holdings.mu.Lock()
 	defer n.holdings.mu.Unlock()

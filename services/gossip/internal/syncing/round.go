@@ -21,7 +21,8 @@ const (
 	maxGrace = 5 * time.Second
 )
 
-// task has one peer list something, and fetches what the node lacks of it. listed is false for an empty list.
+// task has one peer list something, and fetches what the node lacks of it. listed is false if the list, or its last
+// part, is empty.
 type task func(ctx context.Context, from peer.ID) (listed bool, err error)
 
 // round is one task for several peers.
@@ -129,8 +130,17 @@ func (s *Syncer) gather(ctx context.Context, r round) error {
 	if !g.quorum.Holds() {
 		return errors.Join(g.failures...)
 	}
-	s.awaitOthers(ctx, g, min(time.Since(start)/graceShare, maxGrace))
-	return ctx.Err()
+	for grace := time.After(min(time.Since(start)/graceShare, maxGrace)); g.awaits(); {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-grace:
+			return nil
+		case r := <-g.reports:
+			g.add(r)
+		}
+	}
+	return nil
 }
 
 // nearClock reports whether the node has only the last layers left to complete.
@@ -143,7 +153,9 @@ func (s *Syncer) nearClock() bool {
 
 func (g *gathering) add(r report) {
 	delete(g.pending, r.from)
-	g.quorum.Add(r.result())
+	if !errors.Is(r.err, peer.ErrUnsupported) { // a relay has no say
+		g.quorum.Add(r.result())
+	}
 	if r.err != nil {
 		g.failures = append(g.failures, fmt.Errorf("peer %s: %w", r.from, r.err))
 	}
@@ -180,28 +192,6 @@ func (s *Syncer) perform(ctx context.Context, from peer.ID, do task) report {
 		s.deps.Log.Debug("syncing from a peer failed", telemetry.KeyPeer, from, telemetry.KeyErr, err)
 	}
 	return report{from, listed, err}
-}
-
-// awaitOthers waits for the remaining peers for a grace period, and then for as long as one of them delivers valid
-// objects, which a liar cannot make up.
-func (s *Syncer) awaitOthers(ctx context.Context, g *gathering, grace time.Duration) {
-	for g.awaits() {
-		since, timer := time.Now(), time.After(grace)
-		for elapsed := false; !elapsed && g.awaits(); {
-			select {
-			case <-ctx.Done():
-				return
-			case r := <-g.reports:
-				g.add(r)
-			case <-timer:
-				elapsed = true
-			}
-		}
-		for id := range g.pending {
-			g.pending[id] = g.pending[id] && s.deps.Peers.Delivering(id, since)
-		}
-		grace = min(2*grace+time.Millisecond, maxGrace)
-	}
 }
 
 // awaits reports whether a pending peer is worth waiting for.

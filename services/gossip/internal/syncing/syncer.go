@@ -51,7 +51,6 @@ type Config struct {
 type Peers interface {
 	Ranked(n int) []peer.ID
 	While(ctx context.Context, id peer.ID) (context.Context, context.CancelFunc)
-	Delivering(id peer.ID, since time.Time) bool
 	Fault(id peer.ID, rule string)
 	Ban(id peer.ID, rule string)
 	EpochATXs(ctx context.Context, from peer.ID, publish wire.EpochID, visit func([]wire.Hash32)) error
@@ -95,7 +94,7 @@ type Syncer struct {
 	atxTurns, proofTurns, listTurns, ballotTurns, certificateTurns, forkTurns turns
 
 	// epoch is the next whose ATXs are to be completed before any layer, 0 until the first run, and attempts is how
-	// often it was tried.
+	// often it, or the next layer, lacked objects.
 	epoch     wire.EpochID
 	attempts  int
 	undecided catchup.Review

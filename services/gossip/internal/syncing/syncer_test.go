@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
@@ -190,7 +191,7 @@ func TestSync_ObjectThatNoPeerDeliversCostsOnePeer(t *testing.T) {
 		pass(5 * time.Minute)
 		require.True(t, n.synced())
 		require.Equal(t, 1, n.lacks(now))
-		require.Contains(t, n.warnings, "some ATXs are not available; going on without them")
+		require.Contains(t, n.warnings, "some objects of past epochs are not available; going on without them")
 		require.LessOrEqual(t, len(n.network.Banned()), 1)
 	})
 }
@@ -210,6 +211,35 @@ func TestSync_FirstPeerHasEmptyOrShortLists(t *testing.T) {
 			})
 		})
 	}
+}
+
+// The node is restarted while it syncs, after a liar has delivered one ATX of each epoch.
+func TestSync_RestartDoesNotTakeOnePeersWord(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNode(t, 0)
+		for publish := range wire.EpochID(10) {
+			n.recorded[publish] = []peer.ID{peertest.ID(0)}
+		}
+		n.connect(everything, peertest.Named("half lists")).Unlimited = true
+		n.connect(everything, nil)
+		n.start()
+		n.await("ATXs", time.Minute, func() bool { return n.Status().ATXSynced })
+		require.Len(t, n.list(wire.HintATX, 9), identities)
+	})
+}
+
+// Two peers are further than the node, but not synced either.
+func TestSync_AmongNodesThatSync(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newNode(t, 0)
+		for range 2 {
+			n.connect(n.before(50), nil).Unlimited = true
+		}
+		n.connect(everything, peertest.Named("a little slow"))
+		n.start()
+		n.await("listening", time.Minute, n.listening)
+		require.Zero(t, n.lacks(now)+n.lacked)
+	})
 }
 
 // New nodes answer at once, because they have nothing.
