@@ -24,8 +24,12 @@ type certification struct {
 	mu sync.Mutex
 	// valid is the opinion of the first peer whose certificate was accepted.
 	valid *wire.LayerOpinion
-	// doubted has the peers whose certificates were not, with their hashes of the layer before.
-	doubted map[peer.ID]wire.Hash32
+	// doubted has the peers whose certificates were not, with their opinions.
+	doubted map[peer.ID]wire.LayerOpinion
+}
+
+func newCertification(layer wire.LayerID) *certification {
+	return &certification{layer: layer, doubted: make(map[peer.ID]wire.LayerOpinion)}
 }
 
 // contradicts reports whether another block than that of an opinion is certified.
@@ -36,18 +40,20 @@ func (c *certification) contradicts(o wire.LayerOpinion) bool {
 }
 
 // add records whether a peer's certificate is valid, and returns the peers that are now known to be at fault. An
-// honest peer with another history can have another committee, whose certificates this node cannot verify.
+// honest peer with another history can have another committee, whose certificates this node cannot verify. If it is
+// this node that has another committee, some certificates of the true block are valid for it, and others are not.
 func (c *certification) add(from peer.ID, o wire.LayerOpinion, valid bool) (liars []peer.ID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case !valid:
-		c.doubted[from] = o.PrevAggHash
+		c.doubted[from] = o
 	case c.valid == nil:
 		c.valid = &o
 	}
-	for id, hash := range c.doubted {
-		if c.valid != nil && hash == c.valid.PrevAggHash && !wire.IsZero(hash) {
+	for id, claim := range c.doubted {
+		if c.valid != nil && *claim.Certified != *c.valid.Certified &&
+			claim.PrevAggHash == c.valid.PrevAggHash && !wire.IsZero(claim.PrevAggHash) {
 			liars = append(liars, id)
 			delete(c.doubted, id)
 		}
@@ -65,7 +71,7 @@ func (s *Syncer) certify(ctx context.Context, layers span) error {
 			return err
 		}
 		if len(rows) == 0 {
-			open = append(open, &certification{layer: layer, doubted: make(map[peer.ID]wire.Hash32)})
+			open = append(open, newCertification(layer))
 		}
 	}
 	if len(open) == 0 {
