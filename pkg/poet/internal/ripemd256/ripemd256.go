@@ -55,35 +55,29 @@ func (s *State) Block(block *[BlockSize]byte) {
 	for i := range x {
 		x[i] = binary.LittleEndian.Uint32(block[4*i:])
 	}
-	l, r := [4]uint32(s[:4]), [4]uint32(s[4:])
-	for round := range 4 {
-		for j := 16 * round; j < 16*round+16; j++ {
-			step(&l, mix(round, &l)+x[leftWord[j]]+leftAdd[round], leftTurn[j])
-			step(&r, mix(3-round, &r)+x[rightWord[j]]+rightAdd[round], rightTurn[j])
-		}
-		l[round], r[round] = r[round], l[round]
+	// The words of both lines are variables, and each round has its own loop, so that they stay in registers.
+	a, b, c, d, e, f, g, h := s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7]
+	for j := 0; j < 16; j++ {
+		a, d, c, b = d, c, b, bits.RotateLeft32(a+(b^c^d)+x[leftWord[j]&15]+leftAdd[0], int(leftTurn[j]))
+		e, h, g, f = h, g, f, bits.RotateLeft32(e+(f&h|g&^h)+x[rightWord[j]&15]+rightAdd[0], int(rightTurn[j]))
 	}
-	for i := range 4 {
-		s[i] += l[i]
-		s[4+i] += r[i]
+	a, e = e, a
+	for j := 16; j < 32; j++ {
+		a, d, c, b = d, c, b, bits.RotateLeft32(a+(b&c|^b&d)+x[leftWord[j]&15]+leftAdd[1], int(leftTurn[j]))
+		e, h, g, f = h, g, f, bits.RotateLeft32(e+((f|^g)^h)+x[rightWord[j]&15]+rightAdd[1], int(rightTurn[j]))
 	}
-}
-
-func step(v *[4]uint32, sum uint32, turn uint8) {
-	t := bits.RotateLeft32(v[0]+sum, int(turn))
-	v[0], v[3], v[2], v[1] = v[3], v[2], v[1], t
-}
-
-func mix(round int, v *[4]uint32) uint32 {
-	b, c, d := v[1], v[2], v[3]
-	switch round {
-	case 0:
-		return b ^ c ^ d
-	case 1:
-		return b&c | ^b&d
-	case 2:
-		return (b | ^c) ^ d
-	default:
-		return b&d | c&^d
+	b, f = f, b
+	for j := 32; j < 48; j++ {
+		a, d, c, b = d, c, b, bits.RotateLeft32(a+((b|^c)^d)+x[leftWord[j]&15]+leftAdd[2], int(leftTurn[j]))
+		e, h, g, f = h, g, f, bits.RotateLeft32(e+(f&g|^f&h)+x[rightWord[j]&15]+rightAdd[2], int(rightTurn[j]))
+	}
+	c, g = g, c
+	for j := 48; j < 64; j++ {
+		a, d, c, b = d, c, b, bits.RotateLeft32(a+(b&d|c&^d)+x[leftWord[j]&15]+leftAdd[3], int(leftTurn[j]))
+		e, h, g, f = h, g, f, bits.RotateLeft32(e+(f^g^h)+x[rightWord[j]&15]+rightAdd[3], int(rightTurn[j]))
+	}
+	d, h = h, d
+	for i, word := range [...]uint32{a, b, c, d, e, f, g, h} {
+		s[i] += word
 	}
 }
