@@ -83,16 +83,21 @@ func TestPoets_OneHonestAmongLiars(t *testing.T) {
 	}
 }
 
-// registerAmong does not move the clock within the window, so no identity can rely on a timeout.
-func (p *site) registerAmong(t *testing.T, liars []*liar) *process {
-	honest := p.poets[0].URL
-	var available atomic.Bool
+// unplug makes the honest PoET unreachable until the result is set.
+func (p *site) unplug() *atomic.Bool {
+	honest, available := p.poets[0].URL, new(atomic.Bool)
 	p.intercept = func(r *http.Request) error {
 		if "http://"+r.URL.Host == honest && !available.Load() {
 			return syscall.ECONNREFUSED
 		}
 		return nil
 	}
+	return available
+}
+
+// registerAmong does not move the clock within the window, so no identity can rely on a timeout.
+func (p *site) registerAmong(t *testing.T, liars []*liar) *process {
+	honest, available := p.poets[0].URL, p.unplug()
 	w := p.start(t, newDB(t), nil, nil)
 	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
 	p.clock.Set(w.calendar.WindowOpens(1))
@@ -198,9 +203,9 @@ func (anyPost) Posts(_ context.Context, _ verifying.Priority, checks []atx.PostC
 
 func (anyPost) Nonce(*post.NonceClaim) (bool, error) { return true, nil }
 
-// The time from the opening of the window until the honest PoET has all registrations, with challenges, backups,
-// signatures and proofs of work of 10 bits, and from the end of the round until all ATXs are published. The CPU time
-// includes the PoETs, and not Postgres. Run it with -benchtime 1x.
+// The honest PoET is unreachable until all identities have their challenges ("prepare"). "register" is the time from
+// then until it has all registrations, with proofs of work of 10 bits and mainnet's pauses. "publish" is the time from
+// the end of the round until all ATXs are stored. The CPU time includes the PoETs, and not Postgres.
 func BenchmarkPoets_OneHonestAmongLiars(b *testing.B) {
 	n := operatorNetwork(b)
 	n.LayerDuration = 15 * time.Minute
@@ -211,6 +216,7 @@ func BenchmarkPoets_OneHonestAmongLiars(b *testing.B) {
 	p.addLiars(b, slices.DeleteFunc(lies(), func(l lie) bool {
 		return !slices.Contains([]string{atPow + "difficulty 32", atCertify + "503", atSubmit + "hang"}, l.at+l.name)
 	}))
+	available := p.unplug()
 	w := p.startWith(b, newDB(b), anyPost{&n}, func(c *Config) { c.RetryInterval = 25 * time.Second }, nil)
 	measure := func(name string, from time.Time, sql string) {
 		began, cpu := time.Now(), cpuTime(b)
@@ -223,7 +229,9 @@ func BenchmarkPoets_OneHonestAmongLiars(b *testing.B) {
 		b.ReportMetric((cpuTime(b) - cpu).Seconds(), "cpu-s/"+name)
 	}
 	measure("start", n.Genesis.Time, "steps WHERE step = 'waiting_for_window'")
-	measure("register", w.calendar.WindowOpens(1), fmt.Sprintf("registrations WHERE poet = '%s'", p.poets[0].URL))
+	measure("prepare", w.calendar.WindowOpens(1), "audit WHERE event = 'signed'")
+	available.Store(true)
+	measure("register", p.clock.Now(), fmt.Sprintf("registrations WHERE poet = '%s'", p.poets[0].URL))
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
 	b.ReportMetric(float64(memory.Sys>>20), "MiB")
