@@ -47,7 +47,7 @@ func (t *leadership) join(ctx context.Context) {
 	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() || !t.term.Trusted() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, t.cfg.Network.LayerDuration)
+	ctx, cancel := context.WithTimeout(ctx, t.calendar.Start(layer+1).Sub(t.clock.Now())) // it has its own duties
 	defer cancel()
 	t.duty(ctx, layer, "identities", t.refresh)
 	t.duty(ctx, layer, "follow", t.engine.Follow)
