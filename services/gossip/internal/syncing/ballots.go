@@ -54,7 +54,8 @@ func (s *Syncer) listWindow(ctx context.Context, after, end wire.LayerID) (*wind
 // listed reports whether the peer has ballots in the last layers, which one that is still syncing them does not.
 func (l *ballotLists) listed() bool {
 	const last = 4
-	return slices.ContainsFunc(l.layers[max(len(l.layers)-last, 0):], func(ids []wire.Hash32) bool { return len(ids) > 0 })
+	end := l.layers[max(len(l.layers)-last, 0):]
+	return slices.ContainsFunc(end, func(ids []wire.Hash32) bool { return len(ids) > 0 })
 }
 
 // listBallots returns what a peer lists for each layer. After an error it requests no further layers.

@@ -93,7 +93,8 @@ func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 func (s *Syncer) persevere(err error) error {
 	if errors.Is(err, errUnavailable) {
 		if s.attempts++; s.attempts >= s.cfg.ATXAttempts {
-			s.deps.Log.Warn("some objects of past epochs are not available; going on without them", telemetry.KeyErr, err)
+			s.deps.Log.Warn("some objects of past epochs are not available; going on without them",
+				telemetry.KeyErr, err)
 			err = nil
 		}
 	}

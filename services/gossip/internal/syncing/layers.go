@@ -35,7 +35,8 @@ func (s *Syncer) completeLayers(ctx context.Context, p *catchup.Progress) error 
 		}
 		stages.Join()
 		if listed != nil && s.cfg.Network.Epoch(listed.last)+1 < s.cfg.Network.Epoch(p.Current) {
-			errFill = s.persevere(errFill) // recent ballots have votes that still count, and peers that have all for them
+			// The votes of more recent ballots still count, and peers have all that those depend on.
+			errFill = s.persevere(errFill)
 		}
 		if due = listed != nil && errFill == nil; due {
 			p.LastSynced = listed.last
