@@ -184,11 +184,21 @@ func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
 	require.ErrorIs(t, Reinitialize(t.Context(), q.db, id), ErrCommitment)
+	running, err := q.Submit(t.Context(), contract.PostInit, id,
+		protobuf.MustMarshal(&contract.PostInitInput{Units: 1}), 0, false)
+	require.NoError(t, err)
+	require.NotNil(t, q.takeOne(t, "w", "disk", contract.PostInit))
+	require.NoError(t, q.Reap(t.Context()))
+	var reason string
+	require.NoError(t, q.db.QueryRow(t.Context(), "SELECT error FROM tasks WHERE id = $1 AND state = 4",
+		running.ID).Scan(&reason))
+	require.Contains(t, reason, "contradicts")
 
 	r.Data = nil // its operator has removed it
 	_, err = q.Announce(t.Context(), r)
 	require.NoError(t, err)
 	require.NoError(t, Reinitialize(t.Context(), q.db, id))
+	require.NoError(t, q.Reap(t.Context()))
 	var in contract.PostInitInput
 	require.NoError(t, protobuf.Unmarshal(q.takeOne(t, "w", "disk", contract.PostInit).Input, &in))
 	require.Equal(t, bound, in.Commitment)

@@ -78,7 +78,8 @@ func (q *Queue) RequeueAll(ctx context.Context) error {
 	return nil
 }
 
-// Reap notifies workers of tasks whose worker is lost, ends late tasks, and deletes old ones.
+// Reap notifies workers of tasks whose worker is lost, ends late tasks and initializations with a wrong
+// commitment, and deletes old tasks.
 func (q *Queue) Reap(ctx context.Context) error {
 	rows, err := q.db.Query(ctx, reapSQL, q.cfg.WorkerTimeout.Milliseconds(), q.cfg.Retention.Milliseconds())
 	if err != nil {

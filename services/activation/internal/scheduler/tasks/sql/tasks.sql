@@ -60,6 +60,13 @@ WITH late AS (
 	UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = 'not done in time', ended_at = clock_timestamp()
 	WHERE state IN (1, 2) AND deadline <= clock_timestamp()
 	RETURNING kind
+), useless AS (
+	-- An identity's first ATX may arrive after its data was begun.
+	UPDATE tasks AS t SET state = 4, worker = NULL, heartbeat = NULL, ended_at = clock_timestamp(),
+		error = 'the commitment of the data contradicts the identity''s first ATX'
+	FROM post_data AS s
+	WHERE t.kind = 1 AND t.state IN (1, 2) AND s.node_id = t.node_id AND s.commitment <> (
+		SELECT commitment FROM atxs WHERE node_id = t.node_id AND commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1)
 ), old AS (
 	DELETE FROM tasks WHERE state IN (3, 4) AND kind <> 1 AND ended_at < clock_timestamp() - $2::bigint * interval '1 millisecond'
 		AND deadline < clock_timestamp()
