@@ -71,8 +71,8 @@ COMMENT ON TABLE niposts IS 'The proof of space on the chosen PoET proof: all th
 CREATE TABLE certificates (
 	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
 	certifier bytea NOT NULL,
-	-- The PoET that named the certifier; NULL after an import.
-	poet      text,
+	-- The PoETs that it is used for; NULL after an import.
+	poets     text[],
 	data      bytea NOT NULL,
 	signature bytea NOT NULL,
 	PRIMARY KEY (node_id, certifier)

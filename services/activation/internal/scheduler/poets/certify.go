@@ -11,9 +11,9 @@ import (
 
 // Certificates stores certificates by identity and certifier.
 type Certificates interface {
-	// Load returns false if there is none.
-	Load(ctx context.Context, id wire.NodeID, certifier []byte) (poet.SignedCertificate, bool, error)
-	// Save replaces the certificate that the identity got for the PoET before, also from another certifier.
+	// Load returns a certificate for use at a PoET; false if there is none.
+	Load(ctx context.Context, id wire.NodeID, address string, certifier []byte) (poet.SignedCertificate, bool, error)
+	// Save replaces the certificate that the identity had for the PoET, unless another PoET uses it.
 	Save(ctx context.Context, id wire.NodeID, address string, certifier []byte, c poet.SignedCertificate) error
 }
 
@@ -31,7 +31,7 @@ func (s *Server) Certify(ctx context.Context, id wire.NodeID, proof CertifyReque
 
 // stored returns nil if no valid certificate can be read.
 func (s *Server) stored(ctx context.Context, id wire.NodeID, at *rest.CertifierInfo) *poet.SignedCertificate {
-	c, ok, err := s.deps.Certificates.Load(ctx, id, at.Pubkey)
+	c, ok, err := s.deps.Certificates.Load(ctx, id, s.name, at.Pubkey)
 	if err != nil || !ok {
 		return nil
 	}

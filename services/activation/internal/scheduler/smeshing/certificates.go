@@ -17,9 +17,9 @@ type Certificates struct{ DB *store.DB }
 
 // Load implements poets.Certificates.
 func (c Certificates) Load(
-	ctx context.Context, id wire.NodeID, certifier []byte,
+	ctx context.Context, id wire.NodeID, address string, certifier []byte,
 ) (out poet.SignedCertificate, ok bool, err error) {
-	err = c.DB.QueryRow(ctx, statement("load_certificate"), id[:], certifier).Scan(&out.Data, &out.Signature)
+	err = c.DB.QueryRow(ctx, statement("load_certificate"), id[:], address, certifier).Scan(&out.Data, &out.Signature)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return out, false, nil
 	}

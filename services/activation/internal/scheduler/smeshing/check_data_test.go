@@ -101,3 +101,19 @@ func TestUnits_RaisedSettingIsReported(t *testing.T) {
 		w.stop()
 	}
 }
+
+// A node without peers registers and proves for a stored challenge, and signs the ATX only when it is synced.
+func TestAttempt_StoredChallengeNeedsNoSync(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	db := p.startUntil(t, "after challenge", 1)
+	p.behind.Store(true)
+	w := p.start(t, db, nil, nil)
+	w.drive(t, func() bool { return w.count(t, "niposts, steps WHERE step = 'waiting_for_sync'") > 0 })
+	require.Empty(t, w.atxs(t))
+	p.behind.Store(false)
+	await(t, "it publishes", func() bool {
+		p.clock.Set(earliest(p.clock.Now().Add(pollInterval), w.calendar.PublishEnds(1).Add(-pollInterval)))
+		return w.published(t) > 0
+	})
+	require.EqualValues(t, 1, w.atxs(t)[0].Publish)
+}

@@ -97,44 +97,35 @@ func (w *worker) fetchFrom(
 	}
 }
 
-// find looks for the challenge in the round that was named at the server's address. It also tries the rounds of other
-// addresses with the server's public key, because PoETs move. Any server can claim any key, so a key only selects
-// what is requested: the evidence is a valid proof that contains the challenge.
+// find looks for the challenge in the round that was named at the server's address. If none was, it tries the rounds
+// of other addresses with the server's public key, because PoETs move. Any server can claim any key, so a key only
+// selects what is requested: the evidence is a valid proof that contains the challenge.
 func (w *worker) find(
 	ctx context.Context, server *poets.Server, publish wire.EpochID, registered []registration,
 ) (found, error) {
-	var errs []error
-	own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() })
-	if own >= 0 {
-		f, err := findIn(ctx, server, publish, &registered[own])
-		if err == nil || len(registered) == 1 {
-			return f, err
-		}
-		errs = append(errs, err)
+	if own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() }); own >= 0 {
+		return findIn(ctx, server, publish, &registered[own])
 	}
 	info, failed := server.Info(ctx)
-	others := make([]error, len(registered))
+	errs := make([]error, len(registered))
 	var calls []func(context.Context) (found, error)
 	for i, r := range registered {
 		unknown := failed != nil || info.ServicePubkey == nil || r.Key == nil
-		if i != own && (unknown && w.isMoved(r) || !unknown && bytes.Equal(r.Key, info.ServicePubkey)) {
+		if unknown && w.isMoved(r) || !unknown && bytes.Equal(r.Key, info.ServicePubkey) {
 			calls = append(calls, func(ctx context.Context) (f found, _ error) {
-				f, others[i] = findIn(ctx, server, publish, &r)
-				return f, others[i]
+				f, errs[i] = findIn(ctx, server, publish, &r)
+				return f, errs[i]
 			})
 		}
 	}
 	if len(calls) == 0 {
-		return found{}, cmp.Or(errors.Join(errs...), failed, errOtherPoet)
+		return found{}, cmp.Or(failed, errOtherPoet)
 	}
 	// Side by side: a liar with this key may have named a round that never ends.
 	f, err := shared.First(ctx, calls...)
-	if err == nil {
-		return f, nil
-	}
 	// One round that may still arrive is a reason to ask again.
-	for _, open := range append(errs, others...) {
-		if open != nil && !errors.Is(open, poets.ErrNotMember) {
+	for _, open := range errs {
+		if err != nil && open != nil && !errors.Is(open, poets.ErrNotMember) {
 			return f, open
 		}
 	}

@@ -24,8 +24,10 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/verifying"
 )
@@ -242,4 +244,37 @@ func cpuTime(b *testing.B) time.Duration {
 	var usage syscall.Rusage
 	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+// One failure of the honest PoET does not let a shorter proof win, nor a liar with its key choose its requests.
+func TestFetch_HonestPoetFailsOnce(t *testing.T) {
+	p := newSite(t, operatorNetwork(t), 1, 1000)
+	p.others = []string{poetstest.Start(t, p.clock, &p.network, 600).URL}
+	p.addLiars(t, slices.DeleteFunc(lies(), func(l lie) bool { return l.name != "false round" }))
+	var available, misled atomic.Bool
+	p.poets[0].Tamper(func(r *http.Request, out *rest.Response) {
+		misled.CompareAndSwap(false, r.URL.Path == atProof+"/99")
+		if strings.HasPrefix(r.URL.Path, atProof) && !available.Load() {
+			out.Status = http.StatusForbidden
+		}
+	})
+	w := p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+	p.clock.Set(w.calendar.WindowOpens(1))
+	await(t, "it registers", func() bool {
+		return w.count(t, "registrations, steps WHERE step = 'waiting_for_poet'") == 3
+	})
+	p.clock.Set(w.calendar.RoundEnds(1).Add(time.Second))
+	w.awaitRows(t, "poet_proofs")
+	w.awaitFailing(t, &liar{url: p.poets[0].URL})
+	available.Store(true)
+	usual, _ := w.calendar.ProofPatience(1, time.Time{})
+	await(t, "it asks again", func() bool {
+		p.clock.Set(earliest(p.clock.Now().Add(100*time.Millisecond), usual.Add(-time.Second)))
+		identities, _ := w.deps.PoETs.Server(p.poets[0].URL).Failing()
+		return identities == 0
+	})
+	p.clock.Set(w.calendar.EpochStart(1))
+	w.awaitRows(t, "atxs WHERE tick_count = 5")
+	require.False(t, misled.Load())
 }

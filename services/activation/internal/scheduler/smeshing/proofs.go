@@ -47,7 +47,7 @@ func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outco
 		w.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))
 		p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 })
 	}
-	p.collect(ctx, c, usual, func() bool { return len(p.silent) == 0 })
+	p.collect(ctx, c, usual, func() bool { return len(p.awaited) == 0 })
 	if len(p.awaited) > 0 && len(p.fetched) > 0 {
 		var ticks int64
 		if err := w.deps.DB.QueryRow(ctx, statement("ticks"), c.Positioning[:]).Scan(&ticks); err != nil {

@@ -172,12 +172,13 @@ func TestCertificates_ReplaceProofsOfWork(t *testing.T) {
 // A PoET that changes its certifier adds no rows, and does not replace the certificates for others.
 func TestCertificates_OneForEachPoet(t *testing.T) {
 	c, signed := Certificates{DB: newDB(t)}, poet.SignedCertificate{Data: []byte{1}, Signature: []byte{2}}
-	require.NoError(t, c.Save(t.Context(), wire.NodeID{}, "honest", []byte{0}, signed))
-	for certifier := range byte(4) {
+	for certifier := range byte(4) { // the first one is that of the honest PoET
 		require.NoError(t, c.Save(t.Context(), wire.NodeID{}, "liar", []byte{certifier}, signed))
+		_, _, err := c.Load(t.Context(), wire.NodeID{}, "honest", []byte{0})
+		require.NoError(t, err)
 	}
 	for certifier, expected := range []bool{true, false, false, true} {
-		_, ok, err := c.Load(t.Context(), wire.NodeID{}, []byte{byte(certifier)})
+		_, ok, err := c.Load(t.Context(), wire.NodeID{}, "third", []byte{byte(certifier)})
 		require.NoError(t, err)
 		require.Equal(t, expected, ok, certifier)
 	}

@@ -138,17 +138,18 @@ func (w *worker) waitSynced(ctx context.Context) error {
 
 // attempt continues from the stored rows to a published ATX (spec 04 §5.5).
 func (w *worker) attempt(ctx context.Context) error {
-	if err := w.waitSynced(ctx); err != nil {
-		return err
-	}
-	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
-		return err
-	}
+	synced := w.deps.Synced()
 	rows, err := w.progress(ctx)
 	if err != nil {
 		return err
 	}
 	c := rows.challenge
+	if c == nil && !synced { // a stored challenge needs no peers until its ATX is signed
+		return w.waitSynced(ctx)
+	}
+	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
+		return err
+	}
 	if c != nil && c.Publish < w.calendar.EpochAt(w.now()) {
 		return atx.ErrChallengeExpired
 	}

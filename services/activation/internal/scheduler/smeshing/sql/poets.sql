@@ -1,13 +1,21 @@
 -- name: load_certificate
-SELECT data, signature FROM certificates WHERE node_id = $1 AND certifier = $2
+-- It notes that the PoET uses the certificate, so that no other PoET has it deleted.
+WITH used AS (
+	UPDATE certificates SET poets = poets || $2::text WHERE node_id = $1 AND certifier = $3 AND NOT $2 = ANY (poets)
+)
+SELECT data, signature FROM certificates WHERE node_id = $1 AND certifier = $3
 
 -- name: save_certificate
 -- A PoET that keeps changing its certifier does not add rows.
-WITH replaced AS (
-	DELETE FROM certificates WHERE node_id = $1 AND poet = $2 AND certifier <> $3
+WITH unused AS (
+	DELETE FROM certificates WHERE node_id = $1 AND certifier <> $3 AND poets = ARRAY[$2::text]
+), used_by_others AS (
+	UPDATE certificates SET poets = array_remove(poets, $2)
+	WHERE node_id = $1 AND certifier <> $3 AND $2 = ANY (poets) AND cardinality(poets) > 1
 )
-INSERT INTO certificates (node_id, poet, certifier, data, signature) VALUES ($1, $2, $3, $4, $5)
-ON CONFLICT (node_id, certifier) DO UPDATE SET data = excluded.data, signature = excluded.signature
+INSERT INTO certificates AS c (node_id, poets, certifier, data, signature) VALUES ($1, ARRAY[$2], $3, $4, $5)
+ON CONFLICT (node_id, certifier) DO UPDATE SET data = excluded.data, signature = excluded.signature,
+	poets = CASE WHEN NOT $2 = ANY (c.poets) THEN c.poets || $2 ELSE c.poets END
 
 -- name: lock_holders
 -- The positions of the identities whose leases still have these terms, and that have not stopped.
