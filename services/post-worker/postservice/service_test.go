@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -190,7 +191,7 @@ func TestService_ServesOthersUntilBadDirectoriesReturn(t *testing.T) {
 	require.NoError(t, os.Rename(dirs[1], dirs[1]+".unmounted"))
 	returned := diskwatch.Call(dirs[0])
 	require.Eventually(t, func() bool { return hangs(t, dirs[0]) }, time.Minute, 10*time.Millisecond)
-	w.cfg.Dirs, w.cfg.Reconnect = append(dirs, corrupt, dirs[2]), 10*time.Millisecond
+	w.cfg.Dirs, w.cfg.Reconnect = slices.Concat(dirs, []string{corrupt, dirs[2]}), 10*time.Millisecond
 	w.start(t)
 	require.Equal(t, wire.NodeID{2}, (<-w.streams).identity(t))
 	require.NoError(t, os.Rename(dirs[1]+".unmounted", dirs[1]))
