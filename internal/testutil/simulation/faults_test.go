@@ -1,6 +1,8 @@
 package simulation
 
 import (
+	"slices"
+
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -69,6 +71,7 @@ func (p *process) equivocate(topic contract.GossipTopic, raw []byte) bool {
 func (p *process) secondProposal(raw []byte) (*identity, []byte) {
 	var one wire.Proposal
 	p.net.check(codec.Decode(raw, &one) == nil, p.node, "proposal is malformed")
+	p.net.proposals[wire.CompactProposalID(one.EligibilityProofs[0].Sig[:4])] = one.ID()
 	author := p.net.identities[one.SmesherID]
 	if !author.faults.ballots(one.Layer) || one.EpochData != nil {
 		return nil, nil
@@ -82,7 +85,7 @@ func (p *process) secondProposal(raw []byte) (*identity, []byte) {
 	return author, codec.MustEncode(b.Sign(author.forge(signing.RequestOf(signing.Proposal, body))))
 }
 
-// secondVote changes the value of a message of hare. A compact one has none that peers could complete.
+// secondVote changes the value of a message of hare.
 func (p *process) secondVote(m *wire.HareMessage) (*identity, []byte) {
 	author := p.net.identities[m.Sender]
 	switch value := &m.Body.Value; {
@@ -92,9 +95,23 @@ func (p *process) secondVote(m *wire.HareMessage) (*identity, []byte) {
 		value.Reference = new(wire.Sum(value.Reference[:]))
 	case len(value.Proposals) > 0:
 		value.Proposals = value.Proposals[1:]
+	case len(value.CompactProposals) > 0:
+		return author, p.secondCompact(author, m)
 	default:
 		return nil, nil
 	}
 	m.Signature = author.forge(signing.SignHare{Meta: m.Body.Metadata()})
 	return author, codec.MustEncode(m)
+}
+
+// secondCompact leaves out a proposal of a compact preround message, whose signature is for the full list.
+func (p *process) secondCompact(author *identity, m *wire.HareMessage) []byte {
+	full, value := m.Body, &m.Body.Value
+	value.CompactProposals, full.Value.CompactProposals = value.CompactProposals[1:], nil
+	for _, id := range value.CompactProposals {
+		full.Value.Proposals = append(full.Value.Proposals, p.net.proposals[id])
+	}
+	slices.SortFunc(full.Value.Proposals, wire.Compare20)
+	m.Signature = author.forge(signing.SignHare{Meta: full.Metadata()})
+	return codec.MustEncode(m)
 }

@@ -40,9 +40,10 @@ type network struct {
 	// mu guards what follows, the nodes, and their tables of activation and state. It is not held across
 	// a wait or a call of a service. The scenario reads without it while all other goroutines wait.
 	mu         sync.Mutex
-	layer      wire.LayerID // the last one that was simulated
-	faulty     wire.LayerID // the last one of the last fault
-	divided    bool         // some nodes are not connected
+	layer      wire.LayerID                               // the last one that was simulated
+	proposals  map[wire.CompactProposalID]wire.ProposalID // that were published
+	faulty     wire.LayerID                               // the last one of the last fault
+	divided    bool                                       // some nodes are not connected
 	nodes      []*node
 	identities map[wire.NodeID]*identity
 	everyone   []*identity                 // in the order of their creation
@@ -84,7 +85,7 @@ func inNetwork(t *testing.T, seed uint64, p params.Params, test func(*network)) 
 		w := &network{
 			t: t, seed: seed, rng: rand.New(rand.NewPCG(seed, 0)), params: p, genesis: p.EffectiveGenesis(),
 			identities: make(map[wire.NodeID]*identity), blobs: make(map[wire.Hash32]*activation),
-			published: make(map[origin]int),
+			published: make(map[origin]int), proposals: make(map[wire.CompactProposalID]wire.ProposalID),
 		}
 		w.params.Genesis.Time = time.Now().Add(-time.Duration(w.genesis) * p.LayerDuration).UTC()
 		id := w.params.Genesis.ID()
