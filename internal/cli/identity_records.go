@@ -115,16 +115,20 @@ func (f *identityFlags) transfer(
 	})
 }
 
-// isNew returns an error if a file exists, or if that cannot be checked.
+// isNew returns an error if a file exists, or cannot be created.
 func isNew(path string) error {
 	_, err := os.Lstat(path)
 	switch {
 	case err == nil:
 		return fmt.Errorf("%s: file exists; use another name", path)
-	case errors.Is(err, fs.ErrNotExist):
-		return nil
+	case !errors.Is(err, fs.ErrNotExist):
+		return err
 	}
-	return err
+	trial, err := os.CreateTemp(filepath.Dir(path), ".export")
+	if err != nil {
+		return fmt.Errorf("%s cannot be written: %w", path, errors.Unwrap(err))
+	}
+	return errors.Join(trial.Close(), os.Remove(trial.Name()))
 }
 
 func identityImport(e *env) *cobra.Command {

@@ -85,3 +85,11 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 	command(exitOK, "migrate")
 	command(exitOK, "identity", "resume", "local", "--yes")
 }
+
+// The identity would be retired before its records are written.
+func TestIdentityExport_ChecksItsFileFirst(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "typo", "a.json")
+	out := commandsOf(t, "--data-dir", dir)(exitError, "identity", "export", "a", file)
+	require.Contains(t, out, "a.json cannot be written")
+}

@@ -41,7 +41,9 @@ func postMerge(e *env) *cobra.Command {
 				return exitError, err
 			}
 		}
-		_, err = f.printInfo(e, &params)
-		return exitOK, err
+		if _, err = f.printInfo(e, &params); err != nil {
+			return exitError, err
+		}
+		return f.checkSurplus()
 	})
 }

@@ -138,6 +138,27 @@ func TestPostNonce_IgnoresLostSectors(t *testing.T) {
 	require.Equal(t, before, after)
 }
 
+func TestPostNonce_InSomeFilesKeepsAValidOne(t *testing.T) {
+	dir := fourFiles(t)
+	before := contentOf(t, dir, post.MetadataFile)
+	for _, file := range []string{"0", "1", "2", "3"} {
+		code, _, stderr := postRun(t, "nonce", "--dir", dir, "--from-file", file, "--to-file", file)
+		require.Equal(t, exitOK, code, stderr)
+		require.Equal(t, before, contentOf(t, dir, post.MetadataFile))
+	}
+}
+
+func TestPost_OversizedFileIsNoSuccess(t *testing.T) {
+	dir, other := fourFiles(t), t.TempDir()
+	require.NoError(t, os.CopyFS(other, os.DirFS(dir)))
+	require.NoError(t, os.Truncate(filepath.Join(dir, postdata.FileName(1)), 2048))
+	for _, command := range [][]string{{"repair"}, {"merge", other}} {
+		code, _, stderr := postRun(t, append(command, "--dir", dir, "--preset", "fastnet")...)
+		require.Equal(t, exitError, code, command[0])
+		require.Contains(t, stderr, "size is 2048")
+	}
+}
+
 func TestPostVerify_ChecksAPart(t *testing.T) {
 	dir := fourFiles(t)
 	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(0))))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,8 @@ var errNoNonce = errors.New(post.MetadataFile + " has no VRF nonce; run post non
 
 func postNonce(e *env) *cobra.Command {
 	f := newPostFlags("nonce --dir DIR", "find a lost VRF nonce",
-		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.")
+		"Reads all labels to find the VRF nonce, and writes it to the metadata. It replaces a wrong one.\n"+
+			"A search in only some of the files keeps a valid one.")
 	part := newFileFlags(f.set, "read")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		params, err := f.parse(args)
@@ -49,6 +51,9 @@ func (f *postFlags) findNonce(ctx context.Context, params *post.Params, files [2
 	cost, err := f.cost(m, params)
 	if err != nil {
 		return nil, fmt.Errorf("%w; run post verify", err)
+	}
+	if files != [2]uint64{0, math.MaxUint64} && m.Nonce != nil && postdata.CheckNonce(m, cost) == nil {
+		return m, nil // it may be from another file, and better than all of these
 	}
 	_, err = postdata.SearchNonce(ctx, dir, &files[0], &files[1])
 	if err != nil && !errors.Is(err, postdata.ErrNonceNotFound) {

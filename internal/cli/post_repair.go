@@ -34,6 +34,9 @@ func postRepair(e *env) *cobra.Command {
 		if err := f.checkLabels(&params); err != nil {
 			return exitError, err
 		}
+		if code, err := f.checkSurplus(); err != nil {
+			return code, err
+		}
 		var lock sync.Mutex
 		repaired := uint64(0)
 		cfg := postdata.RepairConfig{
@@ -64,6 +67,18 @@ func postRepair(e *env) *cobra.Command {
 		}
 		return exitOK, nil
 	})
+}
+
+// checkSurplus fails for data with labels that its metadata does not describe, which no proof can use.
+func (f *postFlags) checkSurplus() (int, error) {
+	m, err := postdata.LoadMetadata(postdata.At(*f.dir))
+	if err == nil {
+		err = postdata.Surplus(postdata.At(*f.dir), m)
+	}
+	if err != nil {
+		return exitError, err
+	}
+	return exitOK, nil
 }
 
 func damageText(dir string, all []postdata.Damage) string {

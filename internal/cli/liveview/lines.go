@@ -79,7 +79,7 @@ func settledLayers(before, now *pb.Status) (out []string) {
 		}
 		out = append(out, fmt.Sprintf("%s, %s, state %.10s", line, appliedText(l), l.StateRoot))
 	}
-	if len(out) > 0 {
+	if len(out) > 0 && now.Coinbase != "" { // it is not known while activation starts
 		out[len(out)-1] += ", coinbase " + rewards.Coins(now.Balance)
 	}
 	return out

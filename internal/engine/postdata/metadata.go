@@ -13,7 +13,7 @@ import (
 func LoadMetadata(dir Dir) (*post.Metadata, error) {
 	f, err := dir.open()
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w in %s", ErrMetadataMissing, dir)
+		return nil, fmt.Errorf("%w in %s: there is no such directory", ErrMetadataMissing, dir)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read metadata: %w", err)
