@@ -14,6 +14,8 @@ const (
 	Unavailable
 	// Empty: the peer lists nothing at the end of what was asked, as a liar or a node that is not synced would.
 	Empty
+	// Ended: the same, but the peer has listed something earlier. The network has paused, or the peer is syncing.
+	Ended
 	// Complete: the node has all that the peer lists, which is something.
 	Complete
 )
@@ -25,11 +27,14 @@ type Quorum [Complete + 1]int
 func (q *Quorum) Add(r Result) { q[r]++ }
 
 // Reached reports whether the node has what an honest peer has, so that it need not wait for the other peers.
-func (q *Quorum) Reached() bool { return q[Complete] >= Witnesses }
+// That lists have ended takes one peer more to believe.
+func (q *Quorum) Reached() bool {
+	return q[Complete] >= Witnesses || q[Complete]+q[Ended] > Witnesses
+}
 
 // Holds reports whether the task is done by the results so far, if no further ones are to be had. One peer can make it
 // neither hold against two others, nor fail against one.
 func (q *Quorum) Holds() bool {
-	done := q[Complete] + q[Empty]
+	done := q[Complete] + q[Ended] + q[Empty]
 	return q.Reached() || done > 0 && done >= q[Unavailable]+q[Unanswered]
 }

@@ -44,6 +44,7 @@ func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (li
 		}
 		for _, l := range lists {
 			listed = !l.empty()
+			s.atxTurns.stock(from, listed)
 			if l.cut {
 				if epochs[0], err = s.readEpoch(ctx, epochs[0].publish); len(epochs[0].known) <= len(l.known) {
 					return listed, errors.Join(err, errUnavailable)

@@ -43,6 +43,7 @@ func (s *Syncer) listWindow(ctx context.Context, after, end wire.LayerID) (*wind
 		w.lists[from] = l
 		w.mu.Unlock()
 		l.layers, l.err = s.listBallots(ctx, from, w.span)
+		s.listTurns.stock(from, hasBallots(l.layers))
 		return l.listed(), l.err
 	}
 	if err := s.gather(ctx, s.newRound(peer.RedundantPeers, &s.listTurns, list)); err != nil {
@@ -54,8 +55,11 @@ func (s *Syncer) listWindow(ctx context.Context, after, end wire.LayerID) (*wind
 // listed reports whether the peer has ballots in the last layers, which one that is still syncing them does not.
 func (l *ballotLists) listed() bool {
 	const last = 4
-	end := l.layers[max(len(l.layers)-last, 0):]
-	return slices.ContainsFunc(end, func(ids []wire.Hash32) bool { return len(ids) > 0 })
+	return hasBallots(l.layers[max(len(l.layers)-last, 0):])
+}
+
+func hasBallots(layers [][]wire.Hash32) bool {
+	return slices.ContainsFunc(layers, func(ids []wire.Hash32) bool { return len(ids) > 0 })
 }
 
 // listBallots returns what a peer lists for each layer. After an error it requests no further layers.
@@ -94,6 +98,7 @@ func (s *Syncer) fill(ctx context.Context, w *window) error {
 		if <-l.done; l.err != nil {
 			return false, l.err
 		}
+		s.ballotTurns.stock(from, hasBallots(l.layers))
 		return l.listed(), s.takeBallots(ctx, from, slices.DeleteFunc(slices.Concat(l.layers...),
 			func(id wire.Hash32) bool { return len(holders[id]) >= catchup.Witnesses }))
 	}

@@ -65,6 +65,26 @@ func TestSync_BesideOneLiarInFour(t *testing.T) {
 	}
 }
 
+// All honest peers list nothing for the last epochs, because the network has paused.
+func TestSync_BesideSlowLiarAfterPause(t *testing.T) {
+	sync := func(lie *peertest.Lie) (took time.Duration) {
+		synctest.Test(t, func(t *testing.T) {
+			n := newNode(t, 0)
+			for _, l := range []*peertest.Lie{lie, nil, nil, nil} {
+				n.connect(n.before(100), l).Unlimited = true
+			}
+			n.start()
+			took = n.await("listening", 5*time.Minute, n.listening)
+			require.Zero(t, n.lacks(100))
+		})
+		return took
+	}
+	usual := sync(nil)
+	for _, lie := range []string{"silent", "sluggish", "silent on ax", "trickling on ld"} {
+		require.LessOrEqual(t, sync(peertest.Named(lie)), usual*3/2, lie)
+	}
+}
+
 func TestSync_EndlessListTakesBoundedMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		heap := func() int64 {

@@ -193,8 +193,9 @@ func (n *node) process(_ context.Context, r contract.ProcessRequest) (reply cont
 		return reply, errors.New("a layer was left out")
 	}
 	for layer := n.processed + 1; layer <= r.Layer; layer++ {
-		n.lacked += ballotsInLayer - len(n.list(wire.HintBallot, uint32(layer)))
-		if block := hashOf(wire.HintBlock, uint32(layer), 0); !n.holds(block) {
+		ballots := len(n.list(wire.HintBallot, uint32(layer))) // a layer without any has no block
+		n.lacked += ballotsInLayer - ballots
+		if block := hashOf(wire.HintBlock, uint32(layer), 0); ballots > 0 && !n.holds(block) {
 			reply.Missing = append(reply.Missing, wire.BlockID(block[:]))
 		}
 	}

@@ -44,6 +44,27 @@ func (s *Syncer) newRound(width int, t *turns, do task) round {
 type turns struct {
 	mu    sync.Mutex
 	taken map[peer.ID]chan struct{} // closed when the task ends
+	// stocked has the peers that have listed something of this kind.
+	stocked map[peer.ID]bool
+}
+
+// maxStocked limits the remembered peers.
+const maxStocked = 1024
+
+// stock records that a peer has listed something, if it has.
+func (t *turns) stock(id peer.ID, listed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.stocked == nil || len(t.stocked) == maxStocked {
+		t.stocked = make(map[peer.ID]bool)
+	}
+	t.stocked[id] = t.stocked[id] || listed
+}
+
+func (t *turns) isStocked(id peer.ID) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.stocked[id]
 }
 
 // try takes a peer's turn and returns nil, or returns a channel that is closed when it may be free.
@@ -74,7 +95,7 @@ type report struct {
 	err    error
 }
 
-func (r report) result() catchup.Result {
+func (r report) result(stocked bool) catchup.Result {
 	switch {
 	case errors.Is(r.err, errUnavailable):
 		return catchup.Unavailable
@@ -82,6 +103,8 @@ func (r report) result() catchup.Result {
 		return catchup.Unanswered
 	case r.listed:
 		return catchup.Complete
+	case stocked:
+		return catchup.Ended
 	}
 	return catchup.Empty
 }
@@ -154,7 +177,7 @@ func (s *Syncer) nearClock() bool {
 func (g *gathering) add(r report) {
 	delete(g.pending, r.from)
 	if !errors.Is(r.err, peer.ErrUnsupported) { // a relay has no say
-		g.quorum.Add(r.result())
+		g.quorum.Add(r.result(g.turns.isStocked(r.from)))
 	}
 	if r.err != nil {
 		g.failures = append(g.failures, fmt.Errorf("peer %s: %w", r.from, r.err))
