@@ -14,20 +14,20 @@ import (
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 )
 
-// stub is a service that is ready when a channel is closed, and reports its stop.
-type stub struct {
+// gated is a service that is ready when a channel is closed, and reports its stop.
+type gated struct {
 	name    string
 	ready   <-chan struct{}
 	stopped chan<- string
 }
 
-func (s stub) Run(ctx context.Context) error {
+func (s gated) Run(ctx context.Context) error {
 	<-ctx.Done()
 	s.stopped <- s.name
 	return nil
 }
 
-func (s stub) Ready() error {
+func (s gated) Ready() error {
 	select {
 	case <-s.ready:
 		return nil
@@ -50,7 +50,7 @@ func stubs(ready <-chan struct{}, stopped chan<- string, gateway chan<- *apigate
 				gateway <- s.(*apigateway.Service)
 				return s, err
 			}
-			return stub{m.name, ready, stopped}, nil
+			return gated{m.name, ready, stopped}, nil
 		}
 	}
 	return modules

@@ -43,7 +43,7 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 			seen = append(seen, checksum)
 		}
 		var final bool
-		switch outcome, final = f.judge(ctx, o, d, checksum); {
+		switch outcome, final = f.tryCopy(ctx, o, d, checksum); {
 		case outcome == contract.FetchStored:
 			for _, l := range spoilers { // they have changed a part that the hash does not cover
 				f.fault(l, ruleSpoiled)
@@ -65,9 +65,9 @@ func (f *Fetcher) offer(o *object) {
 	}
 }
 
-// judge has a copy validated. If it lacks dependencies, it is delivered again after they were fetched. final is false
+// tryCopy has a copy validated. If it lacks dependencies, it is delivered again when they are fetched. final is false
 // if another copy may have a better outcome.
-func (f *Fetcher) judge(
+func (f *Fetcher) tryCopy(
 	ctx context.Context, o *object, d delivery, checksum uint64,
 ) (outcome contract.FetchOutcome, final bool) {
 	if d.validations > 0 && d.dependencies != contract.FetchStored {

@@ -58,7 +58,7 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 	}
 }
 
-// send sends a request for which the lane has room, judges the peer by the result, and returns the size of the
+// send sends a request for which the lane has room, ranks the peer by the result, and returns the size of the
 // response.
 func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err error) {
 	r, err := f.exchange(ctx, l, c)

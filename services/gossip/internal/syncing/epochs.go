@@ -93,7 +93,7 @@ func (s *Syncer) completeEpochs(ctx context.Context, end wire.EpochID) error {
 func (s *Syncer) persevere(err error) error {
 	if errors.Is(err, errUnavailable) {
 		if s.attempts++; s.attempts >= s.cfg.ATXAttempts {
-			s.deps.Log.Warn("some objects of past epochs are not available; going on without them",
+			s.deps.Log.Warn("some objects of past epochs are not available; continuing without them",
 				telemetry.KeyErr, err)
 			err = nil
 		}

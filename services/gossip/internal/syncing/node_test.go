@@ -159,7 +159,7 @@ func (n *node) importBallots(_ context.Context, c contract.BallotChain) (r contr
 	return r, nil
 }
 
-// status is that of a consensus which processes each layer by itself while it is told that the node is synced.
+// status is that of a consensus which processes each layer by itself while the node is synced.
 func (n *node) status(context.Context, contract.None) (contract.ConsensusReply, error) {
 	synced := n.Status().Synced
 	n.lock.Lock()

@@ -36,7 +36,7 @@ type Config struct {
 	ATXInterval time.Duration
 	ATXPeers    int
 	// ATXBatch is the number of ATXs that are fetched together, and ATXAttempts how often an epoch is tried before the
-	// node goes on without the ATXs that are not available.
+	// node continues without the ATXs that are not available.
 	ATXBatch, ATXAttempts int
 	// MalfeasanceInterval is the pause between two comparisons with the lists of MalfeasancePeers.
 	MalfeasanceInterval time.Duration

@@ -137,7 +137,7 @@ func TestSync_NodeWithoutPeersStopsAndRejoins(t *testing.T) {
 	})
 }
 
-// Consensus goes on processing layers, but that is the node's own progress.
+// Consensus keeps processing layers, but that is the node's own progress.
 func TestSync_NodeWhosePeersDoNotAnswerStops(t *testing.T) {
 	for _, lie := range []string{"silent", "refusing"} {
 		synctest.Test(t, func(t *testing.T) {
@@ -191,7 +191,7 @@ func TestSync_ObjectThatNoPeerDeliversCostsOnePeer(t *testing.T) {
 		pass(5 * time.Minute)
 		require.True(t, n.synced())
 		require.Equal(t, 1, n.lacks(now))
-		require.Contains(t, n.warnings, "some objects of past epochs are not available; going on without them")
+		require.Contains(t, n.warnings, "some objects of past epochs are not available; continuing without them")
 		require.LessOrEqual(t, len(n.network.Banned()), 1)
 	})
 }
