@@ -41,7 +41,11 @@ func TestSync_BesideLiar(t *testing.T) {
 		if lie.Provable {
 			require.Eventually(t, func() bool { return n.metric(`smeshery_gossip_banned_peers_total`) > 0 },
 				2*time.Minute, 100*time.Millisecond, lie.Name)
-			require.Never(t, func() bool { return n.metric(`smeshery_gossip_peers`) > 3 }, 2*time.Second, time.Second)
+			// Not require.Never, whose last call of the condition can run after it has returned and the node has ended.
+			for second, i := time.Tick(time.Second), 0; i < 2; i++ {
+				<-second
+				require.LessOrEqual(t, n.metric(`smeshery_gossip_peers`), 3.0, "the liar has returned")
+			}
 		}
 		require.GreaterOrEqual(t, n.metric(`smeshery_gossip_peers`), 3.0)
 		n.end()
