@@ -65,6 +65,9 @@ func progressText(p *pb.Progress) string {
 func showStatus(w io.Writer, s *pb.Status) {
 	fmt.Fprintf(w, "network\t%s, epoch %d, layer %d, applied %d\nsynced\t%t, %d peers\n",
 		s.Network, s.Epoch, s.Layer, s.AppliedLayer, s.Synced, s.Peers)
+	if s.Sync != nil {
+		printRow(w, "", s.Sync.Text(s.Time.AsTime()))
+	}
 	fmt.Fprintf(w, "smeshing\t%t, for %s\nnext\t%s at %s\n", s.Smeshing, s.Coinbase, s.NextDeadline.GetName(),
 		localTime(s.NextDeadline.GetTime()))
 	for _, c := range s.Totals.GetStates() {

@@ -88,6 +88,10 @@ type GossipReply struct {
 	// ATXSynced: the node has the ATXs of past epochs, and validates new ones and malfeasance
 	// proofs.
 	ATXSynced bool `json:"atx_synced,omitzero"`
+	// ListedEpoch is the latest publish epoch whose ATXs peers have listed, and ListedATXs the median length of their
+	// lists. Both are only for display, and 0 once ATXSynced is set.
+	ListedEpoch wire.EpochID `json:"listed_epoch,omitzero"`
+	ListedATXs  uint32       `json:"listed_atxs,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -96,6 +100,8 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "synced"}, &m.Synced, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "listening"}, &m.Listening, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "atx_synced"}, &m.ATXSynced, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "listed_epoch"}, &m.ListedEpoch, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "listed_atxs"}, &m.ListedATXs, protobuf.Uint)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the

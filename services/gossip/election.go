@@ -72,7 +72,7 @@ func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error
 		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied,
 	})
 	syncer.Resume(ctx)
-	if err := s.serveStatus(ctx, syncer.Status); err != nil {
+	if err := s.serveStatus(ctx, syncer.Report); err != nil {
 		return err
 	}
 	serving()

@@ -187,7 +187,9 @@ type Status struct {
 	// All identities, if the node has at most 32. Otherwise there are only totals.
 	Identities []*IdentityStep `protobuf:"bytes,20,rep,name=identities,proto3" json:"identities,omitempty"`
 	// The size of a unit of PoST data.
-	UnitBytes     uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
+	UnitBytes uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
+	// Not set if the node is synced, or if that is unknown.
+	Sync          *Sync `protobuf:"bytes,23,opt,name=sync,proto3" json:"sync,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -369,6 +371,70 @@ func (x *Status) GetUnitBytes() uint64 {
 	return 0
 }
 
+func (x *Status) GetSync() *Sync {
+	if x != nil {
+		return x.Sync
+	}
+	return nil
+}
+
+// Sync is the step at which a node is that catches up with the network.
+type Sync struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In their order: "atxs" fetches the ATXs of past epochs, "layers" fetches and processes the missed layers, and
+	// "listening" receives gossip for a while, so that the node has missed nothing when it participates.
+	Step string `protobuf:"bytes,1,opt,name=step,proto3" json:"step,omitempty"`
+	// Of this step, in ATXs or layers. The total of ATXs is an estimate: epochs that peers have not listed yet count as
+	// large as the last one that they have. There is no ETA while the node does not gain on the network.
+	Progress      *Progress `protobuf:"bytes,2,opt,name=progress,proto3" json:"progress,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sync) Reset() {
+	*x = Sync{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sync) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sync) ProtoMessage() {}
+
+func (x *Sync) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sync.ProtoReflect.Descriptor instead.
+func (*Sync) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Sync) GetStep() string {
+	if x != nil {
+		return x.Step
+	}
+	return ""
+}
+
+func (x *Sync) GetProgress() *Progress {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
 type Clock struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	Genesis        *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=genesis,proto3" json:"genesis,omitempty"`
@@ -380,7 +446,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -392,7 +458,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -405,7 +471,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -447,7 +513,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -459,7 +525,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -472,7 +538,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -542,7 +608,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -554,7 +620,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -567,7 +633,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -629,7 +695,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -641,7 +707,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -654,7 +720,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Deadline) GetName() string {
@@ -691,7 +757,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -703,7 +769,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -716,7 +782,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Problem) GetAlert() string {
@@ -784,7 +850,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -796,7 +862,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -809,7 +875,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Service) GetName() string {
@@ -857,7 +923,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -869,7 +935,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -882,7 +948,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -942,7 +1008,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -954,7 +1020,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -967,7 +1033,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *StateCount) GetState() string {
@@ -1028,7 +1094,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1040,7 +1106,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1053,7 +1119,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1104,7 +1170,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1116,7 +1182,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1129,7 +1195,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Loss) GetReason() string {
@@ -1156,7 +1222,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1168,7 +1234,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1181,7 +1247,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1210,7 +1276,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1222,7 +1288,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1235,7 +1301,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1276,7 +1342,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1288,7 +1354,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1301,7 +1367,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -1352,7 +1418,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1364,7 +1430,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1377,7 +1443,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -1409,7 +1475,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1421,7 +1487,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1434,7 +1500,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -1453,7 +1519,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1465,7 +1531,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1478,7 +1544,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1536,7 +1602,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1614,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1627,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Identity) GetId() string {
@@ -1704,7 +1770,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1716,7 +1782,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1729,7 +1795,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1768,7 +1834,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1780,7 +1846,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1793,7 +1859,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -1835,7 +1901,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1847,7 +1913,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1860,7 +1926,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -1911,7 +1977,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1923,7 +1989,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1936,7 +2002,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -1970,7 +2036,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1982,7 +2048,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1995,7 +2061,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2023,7 +2089,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2035,7 +2101,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2048,7 +2114,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2065,7 +2131,7 @@ func (x *PublishedATX) GetWeight() uint64 {
 	return 0
 }
 
-// Progress is in labels, for proofs in bytes.
+// Progress is in labels, for proofs in bytes, unless its field says otherwise.
 type Progress struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Done  uint64                 `protobuf:"varint,1,opt,name=done,proto3" json:"done,omitempty"`
@@ -2079,7 +2145,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2091,7 +2157,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2104,7 +2170,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2147,7 +2213,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2159,7 +2225,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2172,7 +2238,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2209,7 +2275,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2221,7 +2287,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2234,7 +2300,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2317,7 +2383,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2329,7 +2395,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2342,7 +2408,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2399,7 +2465,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2411,7 +2477,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2424,7 +2490,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Step) GetName() string {
@@ -2467,7 +2533,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2479,7 +2545,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2492,7 +2558,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2547,7 +2613,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2559,7 +2625,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2572,7 +2638,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2600,7 +2666,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2612,7 +2678,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2625,7 +2691,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2708,7 +2774,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2720,7 +2786,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2733,7 +2799,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Task) GetId() int64 {
@@ -2832,7 +2898,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2844,7 +2910,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2857,7 +2923,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Worker) GetName() string {
@@ -2936,7 +3002,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2948,7 +3014,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2961,7 +3027,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3029,7 +3095,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3041,7 +3107,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3054,7 +3120,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3075,7 +3141,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3087,7 +3153,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3100,7 +3166,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3130,7 +3196,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3142,7 +3208,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3155,7 +3221,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3192,7 +3258,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\x9d\x06\n" +
+	"\x12WatchStatusRequest\"\xc4\x06\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -3219,7 +3285,11 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x14 \x03(\v2\x19.smeshery.v1.IdentityStepR\n" +
 	"identities\x12\x1d\n" +
 	"\n" +
-	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\"\xa9\x01\n" +
+	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\x12%\n" +
+	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\"M\n" +
+	"\x04Sync\x12\x12\n" +
+	"\x04step\x18\x01 \x01(\tR\x04step\x121\n" +
+	"\bprogress\x18\x02 \x01(\v2\x15.smeshery.v1.ProgressR\bprogress\"\xa9\x01\n" +
 	"\x05Clock\x124\n" +
 	"\agenesis\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\agenesis\x12@\n" +
 	"\x0elayer_duration\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rlayerDuration\x12(\n" +
@@ -3488,132 +3558,135 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 3: smeshery.v1.Status
-	(*Clock)(nil),                  // 4: smeshery.v1.Clock
-	(*Layer)(nil),                  // 5: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 6: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 7: smeshery.v1.Deadline
-	(*Problem)(nil),                // 8: smeshery.v1.Problem
-	(*Service)(nil),                // 9: smeshery.v1.Service
-	(*Totals)(nil),                 // 10: smeshery.v1.Totals
-	(*StateCount)(nil),             // 11: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 12: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 13: smeshery.v1.Loss
-	(*EpochRewards)(nil),           // 14: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 15: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 16: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 17: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 18: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 19: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 20: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 21: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 22: smeshery.v1.Signing
-	(*Storage)(nil),                // 23: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 24: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 25: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 26: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 27: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 28: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 29: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 30: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 31: smeshery.v1.Step
-	(*Signature)(nil),              // 32: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 33: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 34: smeshery.v1.Work
-	(*Task)(nil),                   // 35: smeshery.v1.Task
-	(*Worker)(nil),                 // 36: smeshery.v1.Worker
-	(*Disk)(nil),                   // 37: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 38: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 39: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 40: smeshery.v1.Coinbase
-	nil,                            // 41: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 42: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 43: google.protobuf.Duration
+	(*Sync)(nil),                   // 4: smeshery.v1.Sync
+	(*Clock)(nil),                  // 5: smeshery.v1.Clock
+	(*Layer)(nil),                  // 6: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 7: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 8: smeshery.v1.Deadline
+	(*Problem)(nil),                // 9: smeshery.v1.Problem
+	(*Service)(nil),                // 10: smeshery.v1.Service
+	(*Totals)(nil),                 // 11: smeshery.v1.Totals
+	(*StateCount)(nil),             // 12: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 13: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 14: smeshery.v1.Loss
+	(*EpochRewards)(nil),           // 15: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 16: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 17: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 18: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 19: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 20: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 21: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 22: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 23: smeshery.v1.Signing
+	(*Storage)(nil),                // 24: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 25: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 26: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 27: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 28: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 29: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 30: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 31: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 32: smeshery.v1.Step
+	(*Signature)(nil),              // 33: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 34: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 35: smeshery.v1.Work
+	(*Task)(nil),                   // 36: smeshery.v1.Task
+	(*Worker)(nil),                 // 37: smeshery.v1.Worker
+	(*Disk)(nil),                   // 38: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 39: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 40: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 41: smeshery.v1.Coinbase
+	nil,                            // 42: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 43: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 44: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	42, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	7,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	8,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	9,  // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	10, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	14, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	4,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	5,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	6,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	42, // 9: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	43, // 10: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	42, // 11: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	42, // 12: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	42, // 13: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	11, // 14: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	12, // 15: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	42, // 16: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	13, // 17: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	42, // 18: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	20, // 19: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	20, // 20: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	42, // 21: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	27, // 22: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	12, // 23: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	15, // 24: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	7,  // 25: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	21, // 26: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	22, // 27: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	23, // 28: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	25, // 29: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	26, // 30: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 31: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	24, // 32: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	43, // 33: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	42, // 34: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	42, // 35: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	42, // 36: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	20, // 37: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	31, // 38: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	30, // 39: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	35, // 40: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	32, // 41: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	15, // 42: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	31, // 43: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	12, // 44: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	42, // 45: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	42, // 46: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	35, // 47: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	35, // 48: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	36, // 49: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	37, // 50: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	43, // 51: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	27, // 52: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	42, // 53: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	42, // 54: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	42, // 55: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	41, // 56: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	43, // 57: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	40, // 58: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 59: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 60: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	16, // 61: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	18, // 62: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	28, // 63: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	33, // 64: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	38, // 65: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 66: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 67: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	17, // 68: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	19, // 69: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	29, // 70: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	34, // 71: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	39, // 72: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	66, // [66:73] is the sub-list for method output_type
-	59, // [59:66] is the sub-list for method input_type
-	59, // [59:59] is the sub-list for extension type_name
-	59, // [59:59] is the sub-list for extension extendee
-	0,  // [0:59] is the sub-list for field type_name
+	43, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	8,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	9,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	10, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	11, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	15, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	5,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	6,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	7,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	4,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	28, // 10: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	43, // 11: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	44, // 12: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	43, // 13: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	43, // 14: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	43, // 15: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	12, // 16: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	13, // 17: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	43, // 18: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	14, // 19: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	43, // 20: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	21, // 21: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	21, // 22: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	43, // 23: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	28, // 24: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	13, // 25: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	16, // 26: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	8,  // 27: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	22, // 28: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	23, // 29: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	24, // 30: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	26, // 31: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	27, // 32: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 33: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	25, // 34: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	44, // 35: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	43, // 36: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	43, // 37: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	43, // 38: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	21, // 39: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	32, // 40: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	31, // 41: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	36, // 42: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	33, // 43: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	16, // 44: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	32, // 45: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	13, // 46: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	43, // 47: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	43, // 48: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	36, // 49: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	36, // 50: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	37, // 51: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	38, // 52: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	44, // 53: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	28, // 54: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	43, // 55: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	43, // 56: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	43, // 57: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	42, // 58: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	44, // 59: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	41, // 60: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 61: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 62: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	17, // 63: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	19, // 64: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	29, // 65: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	34, // 66: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	39, // 67: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 68: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 69: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	18, // 70: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	20, // 71: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	30, // 72: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	35, // 73: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	40, // 74: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	68, // [68:75] is the sub-list for method output_type
+	61, // [61:68] is the sub-list for method input_type
+	61, // [61:61] is the sub-list for extension type_name
+	61, // [61:61] is the sub-list for extension extendee
+	0,  // [0:61] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3621,15 +3694,15 @@ func file_api_smeshery_v1_node_proto_init() {
 	if File_api_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_api_smeshery_v1_node_proto_msgTypes[5].OneofWrappers = []any{}
-	file_api_smeshery_v1_node_proto_msgTypes[10].OneofWrappers = []any{}
+	file_api_smeshery_v1_node_proto_msgTypes[6].OneofWrappers = []any{}
+	file_api_smeshery_v1_node_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   41,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

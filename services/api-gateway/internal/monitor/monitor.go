@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -52,6 +53,7 @@ type Monitor struct {
 	// reading guards the fields below.
 	reading                 sync.Mutex
 	vitals                  vitals
+	pace                    pace
 	earnings                *earnings
 	inventory               *Inventory
 	earningsAt, inventoryAt time.Time
@@ -125,7 +127,7 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
-		m.vitals.database = m.readParts(ctx, factor)
+		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, factor))
 	}
 	s := &Snapshot{
 		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),

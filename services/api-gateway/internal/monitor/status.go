@@ -45,6 +45,7 @@ type vitals struct {
 	tip       tip
 	replicas  []string
 	peers     contract.GossipReply
+	atxs      storedATXs
 	settings  *contract.SmeshingReply
 	// starting has the services of this process that were not ready yet, with the reasons.
 	starting map[string]string
@@ -113,6 +114,7 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
 		Identities: m.inventory.steps,
 	}
+	s.Sync = m.pace.estimate(v.syncStep(m.calendar.EpochAt(now)), now, m.node.Network.LayerDuration)
 	s.UnitBytes = m.node.Network.Post.LabelsPerUnit * post.LabelSize
 	if v.settings != nil {
 		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)

@@ -68,6 +68,7 @@ func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists 
 		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, l.add); err != nil {
 			return nil, fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}
+		s.recordLength(e.publish, c.from, l.length)
 		c.good.Add(int64(min(l.matched, len(l.known))))
 		lists, room = append(lists, l), room-len(l.unknown)
 	}

@@ -45,9 +45,12 @@ type listing struct {
 	unknown []wire.Hash32
 	matched int
 	cut     bool
+	// length counts all ids.
+	length int
 }
 
 func (l *listing) add(ids []wire.Hash32) {
+	l.length += len(ids)
 	for i := range ids {
 		switch _, ok := slices.BinarySearch(l.known, prefix(&ids[i])); {
 		case ok:

@@ -106,6 +106,7 @@ type Syncer struct {
 	// certified is the last layer with a certificate that consensus has not followed yet; 0 if there is none.
 	certified wire.LayerID
 	sources   map[wire.EpochID]sources
+	listed    lengths
 	forks     *catchup.ForkFinder
 }
 

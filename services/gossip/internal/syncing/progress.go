@@ -1,0 +1,41 @@
+package syncing
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// lengths has the lengths of peers' lists of one epoch, from which the status estimates how many ATXs remain.
+type lengths struct {
+	publish wire.EpochID
+	ofPeer  map[peer.ID]int
+}
+
+// recordLength records the length of a peer's list, unless a later epoch has been listed.
+func (s *Syncer) recordLength(publish wire.EpochID, from peer.ID, length int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if length == 0 || publish < s.listed.publish || s.state.ATXSynced() {
+		return
+	}
+	if publish > s.listed.publish {
+		s.listed = lengths{publish, make(map[peer.ID]int)}
+	}
+	s.listed.ofPeer[from] = length
+}
+
+// Report returns Status, with the size of the epoch whose ATXs are being fetched. That is the median of the lists,
+// because a peer may lie.
+func (s *Syncer) Report() contract.GossipReply {
+	reply := s.Status()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if all := slices.Sorted(maps.Values(s.listed.ofPeer)); len(all) > 0 && !reply.ATXSynced {
+		reply.ListedEpoch, reply.ListedATXs = s.listed.publish, uint32(all[(len(all)-1)/2])
+	}
+	return reply
+}
