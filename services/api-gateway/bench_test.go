@@ -44,7 +44,7 @@ func fill(b *testing.B, g *gateway) {
 	exec(`INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward)
 		SELECT sha256(int4send(i % 5000)), 100 + i / 50, '\x00000000'::bytea || substr(sha256(int4send(i % 1000)), 1,
 		20), 9, 8
-		FROM generate_series(1, $1) i ON CONFLICT DO NOTHING`, many)
+		FROM generate_series(1, $1) i`, many)
 	exec(`INSERT INTO results (id, layer, block, header, result, addresses)
 		SELECT sha256(int8send(i)), 100 + i / 50, t.block,
 			'\x00000000'::bytea || substr(sha256(int4send(i % 10000)), 1, 20) || substr(t.header, 25), t.result,

@@ -244,8 +244,8 @@ func TestConsole_SearchAndExport(t *testing.T) {
 
 	// Pages of the export end within a layer.
 	coinbase := wire.Address{23: 7}
-	_, err := db.Exec(t.Context(), "INSERT INTO rewards SELECT sha256(int4send(n)), n / 700, $1, 1500000001, "+
-		"1 FROM generate_series(1, 4001) AS n", coinbase[:])
+	_, err := db.Exec(t.Context(), "INSERT INTO rewards (node_id, layer, coinbase, total_reward, layer_reward) "+
+		"SELECT sha256(int4send(n)), n / 700, $1, 1500000001, 1 FROM generate_series(1, 4001) AS n", coinbase[:])
 	require.NoError(t, err)
 	paid := rows("/rewards.csv?account=" + address.Text(v.Seed.Network().HRP, coinbase))
 	require.Len(t, paid, 4001)

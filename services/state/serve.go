@@ -83,14 +83,14 @@ func (s *Service) reloadMempool(ctx context.Context) {
 	}
 }
 
-// updateLists adds applied layers to the tables for lists, after each change and at least
-// every Repair. Readers query the layers that are not in them yet.
+// updateLists adds applied layers to the tables for lists, after each change, and Repair
+// after a failure. Readers query the layers that are not in them yet.
 func (s *Service) updateLists(ctx context.Context) {
-	tick := time.NewTicker(s.cfg.Repair)
-	defer tick.Stop()
 	for {
+		var retry <-chan time.Time
 		more, err := db.UpdateLists(ctx, s.deps.DB)
 		if err != nil && ctx.Err() == nil {
+			retry = time.After(s.cfg.Repair)
 			s.log.Warn("updating the tables for lists failed", "err", err)
 		}
 		if more && ctx.Err() == nil {
@@ -100,7 +100,7 @@ func (s *Service) updateLists(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-s.applications:
-		case <-tick.C:
+		case <-retry:
 		}
 	}
 }

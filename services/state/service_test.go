@@ -152,7 +152,8 @@ func TestTransactions_FromGossipToResult(t *testing.T) {
 	require.Len(t, results, 1)
 	require.Equal(t, txID(early), results[0].ID)
 	require.Equal(t, made.ID(), results[0].Result.Block)
-	paid, err := read.RewardsPageOfCoinbase(t.Context(), s.db, wire.Address{23: 9}, 0, 2)
+	paid, err := read.ListRewards(t.Context(), s.db,
+		read.RewardFilter{Layers: read.Everything(), Coinbase: new(wire.Address{23: 9})[:]}, read.Page{Limit: 2})
 	require.NoError(t, err)
 	require.Len(t, paid, 1)
 
@@ -257,7 +258,7 @@ func TestExecute_RequiresOrder(t *testing.T) {
 	replaced, err := w.execute(genesis+1, other.ID())
 	require.NoError(t, err)
 	require.Equal(t, one.StateRoot, replaced.StateRoot, "the height of a block does not affect accounts")
-	accounts, err := read.AllAccountsAt(t.Context(), s.db, genesis)
+	accounts, err := read.AllAccountsAt(t.Context(), s.db, genesis, 1000)
 	require.NoError(t, err)
 	require.Len(t, accounts, 1)
 	require.Equal(t, wallets[0].address, accounts[0].Address)
@@ -342,7 +343,7 @@ func TestRestore_StartsFromACheckpoint(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorContains(t, s.Run(t.Context()), "started from layer 999", "a process without the new configuration")
 	w.start(func(c *state.Config) { c.Network = net })
-	accounts, err := read.AllAccountsAt(t.Context(), db, read.Latest)
+	accounts, err := read.AllAccountsAt(t.Context(), db, read.Latest, 1000)
 	require.NoError(t, err)
 	require.Equal(t, []wire.Account{restored}, accounts)
 	_, err = w.execute(restore, wire.BlockID{})

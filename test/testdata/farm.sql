@@ -59,15 +59,17 @@ SELECT substr(sha256(id || int4send(at)), 1, 20), id, 30 * 4032 + at, atx, id, i
 INSERT INTO consensus.beacons VALUES (30, 'beac');
 INSERT INTO consensus.layers (layer, processed) SELECT l, true FROM generate_series({layer} - 100, {layer}) AS l;
 INSERT INTO state.layers (layer, applied_block, state_root) SELECT l, substr(sha256(int4send(l)), 1, 20), sha256(int8send(l)) FROM generate_series({layer} - 100, {layer}) AS l;
-INSERT INTO state.rewards
+INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
 SELECT id, {layer} - k * 960 - n * 37 % 960, coinbase, units::bigint * (21000000 - k * 90000 + k * k * 7919 % 3000000), units * 12000000
 FROM active, generate_series(0, {rewards} - 1) AS k ORDER BY 2;
-INSERT INTO state.rewards
-SELECT id, 30 * 4032 + at, coinbase, 21000000, 12000000 FROM slots JOIN active USING (id) WHERE 30 * 4032 + at <= {layer} ON CONFLICT DO NOTHING;
+INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
+SELECT id, 30 * 4032 + at, coinbase, 21000000, 12000000 FROM slots JOIN active USING (id) WHERE 30 * 4032 + at <= {layer}
+	AND (id, 30 * 4032 + at) NOT IN (SELECT node_id, layer FROM state.rewards);
 INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL, '' FROM state.rewards WHERE layer > 1000 GROUP BY coinbase;
 
 -- The only transaction of an account of the seed is pending again.
 CREATE TEMP TABLE single AS SELECT principal FROM state.transactions WHERE principal IS NOT NULL GROUP BY 1 HAVING count(*) = 1;
+INSERT INTO state.waiting SELECT id FROM state.transactions JOIN single USING (principal) ON CONFLICT DO NOTHING;
 DELETE FROM state.results WHERE id IN (SELECT id FROM state.transactions JOIN single USING (principal));
 UPDATE state.accounts SET next_nonce = 0 WHERE address IN (TABLE single);
 UPDATE state.transactions SET received = extract(epoch FROM now() - ({layer} - 9) * interval '5 min') * 1e9;

@@ -50,7 +50,7 @@ func newWorld(t *testing.T) *world {
 	layer := wire.LayerID(w.seed.LatestLayer)
 	w.file = w.snapshot(layer)
 	var err error
-	w.accounts, err = state.AllAccountsAt(t.Context(), w.admin, layer)
+	w.accounts, err = state.AllAccountsAt(t.Context(), w.admin, layer, 1000)
 	require.NoError(t, err)
 	require.NotEmpty(t, w.accounts)
 	for i := range w.accounts {
@@ -111,7 +111,7 @@ func (w *world) checkOld() {
 // checkNew requires the checkpoint's state, and the rows of the signing guard.
 func (w *world) checkNew() {
 	w.Helper()
-	accounts, err := state.AllAccountsAt(w.Context(), w.admin, state.Latest)
+	accounts, err := state.AllAccountsAt(w.Context(), w.admin, state.Latest, 1000)
 	require.NoError(w, err)
 	require.Equal(w, w.accounts, accounts)
 	for _, gone := range []string{

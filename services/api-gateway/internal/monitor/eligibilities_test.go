@@ -66,7 +66,8 @@ func TestEligibilities_FromRows(t *testing.T) {
 		INSERT INTO consensus.certificates VALUES (29, decode(repeat('00', 20), 'hex'), NULL, true);
 		INSERT INTO state.layers (layer, applied_block)
 			SELECT l, decode(repeat('00', 20), 'hex') FROM generate_series(22, 29) AS l;
-		INSERT INTO state.rewards SELECT atx, 21, substr(atx, 1, 24), 5, 5 FROM consensus.schedules`)
+		INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
+		SELECT atx, 21, substr(atx, 1, 24), 5, 5 FROM consensus.schedules`)
 	require.NoError(t, err)
 	at := func(db *store.DB, layer wire.LayerID) *earnings {
 		now := func() time.Time { return params.Clock().Start(layer) }

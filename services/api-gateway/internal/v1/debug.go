@@ -24,6 +24,9 @@ type debugService struct {
 	*api
 }
 
+// minAccountSize is the smallest size of an account in a response, in bytes.
+const minAccountSize = 50
+
 // Accounts lists all accounts as of a layer; 0 is the latest.
 func (s *debugService) Accounts(ctx context.Context, in *pb.AccountsRequest) (*pb.AccountsResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
@@ -32,9 +35,13 @@ func (s *debugService) Accounts(ctx context.Context, in *pb.AccountsRequest) (*p
 	if in.GetLayer() != 0 {
 		at = wire.LayerID(in.GetLayer())
 	}
-	accounts, err := state.AllAccountsAt(ctx, s.Node.DB, at)
+	most := s.SendSize / minAccountSize
+	accounts, err := state.AllAccountsAt(ctx, s.Node.DB, at, most+1)
 	if err != nil || len(accounts) == 0 {
 		return nil, internal("error fetching accounts state")
+	}
+	if len(accounts) > most {
+		return nil, s.tooLarge()
 	}
 	out := &pb.AccountsResponse{AccountWrapper: make([]*pb.Account, len(accounts))}
 	for i := range accounts {

@@ -115,7 +115,7 @@ func (s *globalService) AccountDataQuery(
 	}
 	rewards := int64(0)
 	if flags&flagReward != 0 {
-		if rewards, err = state.CountRewardsOfCoinbase(ctx, s.Node.DB, address); err != nil {
+		if rewards, err = state.CountRewards(ctx, s.Node.DB, address[:], state.Latest); err != nil {
 			return nil, node.Failed(err)
 		}
 	}
@@ -155,7 +155,8 @@ func (s *globalService) rewardItems(
 	if to-from > int64(s.SendSize/minRewardSize) {
 		return nil, s.tooLarge()
 	}
-	rewards, err := state.RewardsPageOfCoinbase(ctx, s.Node.DB, address, from, to-from)
+	rewards, err := state.ListRewards(ctx, s.Node.DB,
+		state.RewardFilter{Layers: state.Everything(), Coinbase: address[:]}, state.Page{Limit: to - from, Offset: from})
 	if err != nil {
 		return nil, node.Failed(err)
 	}

@@ -25,10 +25,7 @@ func (s *rewardService) List(ctx context.Context, r *pb.RewardRequest) (*pb.Rewa
 	}
 	ctx, cancel := s.n.Bound(ctx)
 	defer cancel()
-	page := state.Page{
-		Limit: int64(r.Limit), Offset: offset(r.Offset),
-		Descending: r.SortOrder == pb.SortOrder_DESC, Cursors: s.n.Cursors,
-	}
+	page := state.Page{Limit: int64(r.Limit), Offset: offset(r.Offset), Descending: r.SortOrder == pb.SortOrder_DESC}
 	var found []wire.Reward
 	if err := s.n.Snapshot(ctx, func(q store.Querier) (err error) {
 		found, err = state.ListRewards(ctx, q, f, page)

@@ -32,6 +32,11 @@ func (r *rowBuffer) bytes(v []byte) {
 	r.b = append(r.b, v...)
 }
 
+func (r *rowBuffer) integer(v uint32) {
+	r.size(4)
+	r.b = binary.BigEndian.AppendUint32(r.b, v)
+}
+
 func (r *rowBuffer) bigint(v uint64) {
 	r.size(8)
 	r.b = binary.BigEndian.AppendUint64(r.b, v)

@@ -41,7 +41,7 @@ func WriteAccountsTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) er
 			a := &accounts[i]
 			r.row(6)
 			r.bytes(a.Address[:])
-			r.bigint(uint64(a.Layer))
+			r.integer(uint32(a.Layer))
 			r.bigint(a.Balance)
 			r.bigint(a.NextNonce)
 			if a.TemplateAddress == nil {
@@ -68,7 +68,7 @@ func WriteEffectsTx(ctx context.Context, tx pgx.Tx, e *vm.Effects) error {
 	return copyTx(ctx, tx, copyRewardsSQL, slices.Values(e.Rewards), func(r *rowBuffer, w wire.Reward) error {
 		r.row(5)
 		r.bytes(w.SmesherID[:])
-		r.bigint(uint64(w.Layer))
+		r.integer(uint32(w.Layer))
 		r.bytes(w.Coinbase[:])
 		r.bigint(w.TotalReward)
 		r.bigint(w.LayerReward)

@@ -15,7 +15,7 @@ import (
 //go:embed lists/*.up.sql
 var lists embed.FS
 
-// ListsPart returns the tables and indexes that only the API's lists need.
+// ListsPart returns the tables that only the API's lists need.
 func ListsPart() store.Part {
 	sub, err := fs.Sub(lists, "lists")
 	if err != nil {
@@ -24,23 +24,26 @@ func ListsPart() store.Part {
 	return store.Part{Name: "lists", Files: sub}
 }
 
-// SQL of the tables for lists by account.
+// SQL of the tables for lists.
 var (
 	behindSQL        = statement("behind")
 	lockListedSQL    = statement("lock_listed")
 	nextListedSQL    = statement("next_listed")
 	listAccountsSQL  = statement("list_accounts")
 	listTouchesSQL   = statement("list_touches")
+	listRewardsSQL   = statement("list_rewards")
+	listExecutedSQL  = statement("list_executed")
+	revertCountsSQL  = statement("revert_reward_counts")
 	setListedSQL     = statement("set_listed")
 	revertListedSQL  = statement("revert_listed")
 	revertNewestSQL  = statement("revert_newest")
 	revertTouchesSQL = statement("revert_touches")
 )
 
-// maxListed is how many layers one transaction adds.
-const maxListed = 100
+// maxListed is how many layers one transaction adds. Readers may have to skip the rewards of as many layers.
+const maxListed = 16
 
-// UpdateLists adds the next applied layers to the tables for lists by account, and
+// UpdateLists adds the next applied layers to the tables for lists, and
 // reports whether there were any. The lock on the marker excludes reverts and other
 // processes.
 func UpdateLists(ctx context.Context, d *store.DB) (more bool, err error) {
@@ -58,7 +61,7 @@ func UpdateLists(ctx context.Context, d *store.DB) (more bool, err error) {
 		if more = next > done; !more {
 			return nil
 		}
-		for _, sql := range []string{listAccountsSQL, listTouchesSQL} {
+		for _, sql := range []string{listAccountsSQL, listTouchesSQL, listRewardsSQL, listExecutedSQL} {
 			if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeCacheDescribe, done, next); err != nil {
 				return fmt.Errorf("list layers up to %d: %w", next, err)
 			}
@@ -74,7 +77,7 @@ func UpdateLists(ctx context.Context, d *store.DB) (more bool, err error) {
 // revertListsTx removes layers above to from the tables for lists. It needs their rows,
 // and so runs before these are deleted.
 func revertListsTx(ctx context.Context, tx pgx.Tx, to wire.LayerID) error {
-	for _, sql := range []string{revertListedSQL, revertNewestSQL, revertTouchesSQL} {
+	for _, sql := range []string{revertListedSQL, revertNewestSQL, revertTouchesSQL, revertCountsSQL} {
 		if _, err := tx.Exec(ctx, sql, int64(to)); err != nil {
 			return fmt.Errorf("remove layers from lists: %w", err)
 		}

@@ -37,8 +37,8 @@ func TestLists_PagesArePartsOfTheList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		_, err := d.Exec(context.Background(),
 			`DELETE FROM accounts; DELETE FROM rewards; DELETE FROM results; DELETE FROM transactions;
-			DELETE FROM waiting; DELETE FROM layers; DELETE FROM newest; DELETE FROM touches; UPDATE listed
-			SET layer = -1`)
+			DELETE FROM waiting; DELETE FROM layers; DELETE FROM newest; DELETE FROM touches;
+			DELETE FROM reward_counts; UPDATE listed SET layer = -1`)
 		require.NoError(t, err)
 		h := &history{t: t, db: d, cursors: state.NewCursors()}
 		t.Repeat(map[string]func(*rapid.T){

@@ -31,9 +31,9 @@ func AccountsAt(
 	return accounts(ctx, q, len(addresses), accountsAtSQL, keys, int64(layer))
 }
 
-// AllAccountsAt reads the versions of all accounts at a layer, ascending by address.
-func AllAccountsAt(ctx context.Context, q store.Querier, layer wire.LayerID) ([]wire.Account, error) {
-	return accounts(ctx, q, 0, allAccountsAtSQL, int64(layer))
+// AllAccountsAt reads the versions of all accounts at a layer, ascending by address, up to a limit.
+func AllAccountsAt(ctx context.Context, q store.Querier, layer wire.LayerID, limit int) ([]wire.Account, error) {
+	return accounts(ctx, q, 0, allAccountsAtSQL, int64(layer), limit)
 }
 
 // AccountVersions reads the versions of accounts that the layers from to to, both included, have

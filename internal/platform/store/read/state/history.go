@@ -15,11 +15,9 @@ import (
 
 // SQL of the history for users.
 var (
-	principalTransactionsSQL  = statement("principal_transactions")
-	blockMembersSQL           = statement("block_members")
-	appliedBetweenSQL         = statement("applied_between")
-	countRewardsOfCoinbaseSQL = statement("count_rewards_of_coinbase")
-	rewardsPageOfCoinbaseSQL  = statement("rewards_page_of_coinbase")
+	principalTransactionsSQL = statement("principal_transactions")
+	blockMembersSQL          = statement("block_members")
+	appliedBetweenSQL        = statement("applied_between")
 )
 
 // PrincipalTransaction is a transaction of a principal.
@@ -120,19 +118,4 @@ func BlockMembers(ctx context.Context, q store.Querier, layer wire.LayerID) (map
 // AppliedBetween reads the applied layers from from to to, both included.
 func AppliedBetween(ctx context.Context, q store.Querier, from, to wire.LayerID) ([]Applied, error) {
 	return applied(ctx, q, appliedBetweenSQL, int64(from), int64(to))
-}
-
-// CountRewardsOfCoinbase returns the number of rows for RewardsPageOfCoinbase.
-func CountRewardsOfCoinbase(ctx context.Context, q store.Querier, coinbase wire.Address) (n int64, err error) {
-	if err = q.QueryRow(ctx, countRewardsOfCoinbaseSQL, coinbase[:]).Scan(&n); err != nil {
-		return 0, fmt.Errorf("count rewards: %w", err)
-	}
-	return n, nil
-}
-
-// RewardsPageOfCoinbase reads a page of the rewards of an account, ascending by layer and identity.
-func RewardsPageOfCoinbase(
-	ctx context.Context, q store.Querier, coinbase wire.Address, offset, limit int64,
-) ([]wire.Reward, error) {
-	return rewards(ctx, q, rewardsPageOfCoinbaseSQL, coinbase[:], offset, limit)
 }

@@ -12,12 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SQL of lists. They are planned for each call, so that unused filters cost nothing.
-var (
-	listRewardsAscSQL  = statement("list_rewards_asc")
-	listRewardsDescSQL = statement("list_rewards_desc")
-	listMomentSQL      = statement("list_moment")
-)
+var listMomentSQL = statement("list_moment")
 
 // Page selects a part of a list.
 type Page struct {
@@ -29,19 +24,16 @@ type Page struct {
 	Cursors Cursors
 }
 
-// Cursors caches the cursors of all lists. Their version is that of the applied layers.
+// Cursors caches the cursors of the lists of accounts and transactions.
+// Their version is that of the applied layers.
 type Cursors struct {
 	accounts *pagecache.Cursors[struct{}, place]
-	rewards  *pagecache.Cursors[rewardList, wire.Reward]
 	executed *pagecache.Cursors[executedList, place]
 }
 
 // NewCursors returns an empty cache.
 func NewCursors() Cursors {
-	return Cursors{
-		pagecache.New[struct{}, place](),
-		pagecache.New[rewardList, wire.Reward](), pagecache.New[executedList, place](),
-	}
+	return Cursors{pagecache.New[struct{}, place](), pagecache.New[executedList, place]()}
 }
 
 // place is the cursor of a list of accounts or transactions.
@@ -121,63 +113,3 @@ type Range struct{ From, To wire.LayerID }
 
 // Everything returns the range of all layers.
 func Everything() Range { return Range{0, math.MaxUint32} }
-
-// RewardFilter filters rewards. Nil fields match all.
-type RewardFilter struct {
-	Layers Range
-	// Coinbase and Node may have any length; those of a wrong length match nothing.
-	Coinbase, Node []byte
-	// After is the last reward of the previous page; nil for the first page.
-	After *wire.Reward
-}
-
-// rewardList identifies a list of rewards.
-type rewardList struct {
-	layers         Range
-	coinbase, node string
-	by             int // which filters there are
-	descending     bool
-}
-
-func (f *RewardFilter) list(descending bool) rewardList {
-	l := rewardList{layers: f.Layers, coinbase: string(f.Coinbase), node: string(f.Node), descending: descending}
-	if f.Coinbase != nil {
-		l.by |= 1
-	}
-	if f.Node != nil {
-		l.by |= 2
-	}
-	return l
-}
-
-// ListRewards lists rewards by layer, coinbase and identity.
-func ListRewards(ctx context.Context, q store.Querier, f RewardFilter, p Page) ([]wire.Reward, error) {
-	if p.Cursors.rewards == nil || f.After != nil {
-		return rewardsAfter(ctx, q, f, p)
-	}
-	now, err := readMoment(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	key := func(r *wire.Reward) wire.Reward { return *r }
-	return pagecache.Read(p.Cursors.rewards, f.list(p.Descending), now.version, p.Offset, key,
-		func(after *wire.Reward, skip int64) ([]wire.Reward, error) {
-			f.After, p.Offset = after, skip
-			return rewardsAfter(ctx, q, f, p)
-		})
-}
-
-func rewardsAfter(ctx context.Context, q store.Querier, f RewardFilter, p Page) ([]wire.Reward, error) {
-	sql := listRewardsAscSQL
-	if p.Descending {
-		sql = listRewardsDescSQL
-	}
-	var layer *int64
-	var coinbase, node []byte
-	if f.After != nil {
-		l := int64(f.After.Layer)
-		layer, coinbase, node = &l, f.After.Coinbase[:], f.After.SmesherID[:]
-	}
-	return rewards(ctx, q, sql, pgx.QueryExecModeCacheDescribe, int64(f.Layers.From), int64(f.Layers.To),
-		f.Coinbase, f.Node, layer, coinbase, node, p.Limit, p.Offset)
-}

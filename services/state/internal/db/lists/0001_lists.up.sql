@@ -1,45 +1,29 @@
--- Orders in which the API lists what this schema holds. Each takes the place of an
--- index that began with the same column.
-DROP INDEX accounts_layer;
-CREATE INDEX accounts_layer ON accounts (layer DESC, address);
-DROP INDEX rewards_layer;
-CREATE INDEX rewards_layer ON rewards (layer, coinbase, node_id);
-DROP INDEX rewards_coinbase;
-CREATE INDEX rewards_coinbase ON rewards (coinbase, layer, node_id);
-DROP INDEX results_layer;
-CREATE INDEX results_layer ON results (layer, id);
+-- What the API's lists need. A block may change 100,000 accounts, and these tables cost
+-- as much as all others together: they follow the layers, after each is committed.
+CREATE TABLE listed (
+	single boolean PRIMARY KEY DEFAULT true CHECK (single),
+	layer  bigint  NOT NULL
+);
+COMMENT ON TABLE listed IS 'The last layer that the tables for lists include; readers look up later ones themselves.';
+INSERT INTO listed (layer) VALUES (-1);
 
-CREATE TABLE waiting (id bytea PRIMARY KEY);
-COMMENT ON TABLE waiting IS 'Transactions without a result, which lists show first; kept by triggers on transactions and results.';
-INSERT INTO waiting SELECT id FROM transactions t WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = t.id);
+CREATE TABLE newest (address bytea PRIMARY KEY, layer integer NOT NULL);
+COMMENT ON TABLE newest IS 'The layer of each account''s newest version.';
+CREATE INDEX newest_layer ON newest (layer DESC, address);
 
-CREATE FUNCTION waiting_stored() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
-BEGIN
-	INSERT INTO waiting
-	SELECT id FROM changed c WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = c.id)
-	ON CONFLICT DO NOTHING;
-	RETURN NULL;
-END
-$$;
-CREATE TRIGGER waiting_stored AFTER INSERT ON transactions
-	REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION waiting_stored();
+CREATE TABLE touches (
+	address bytea  NOT NULL,
+	layer   bigint NOT NULL,
+	id      bytea  NOT NULL,
+	PRIMARY KEY (address, layer, id)
+);
+COMMENT ON TABLE touches IS 'Which accounts an executed transaction touched, in the order of lists.';
 
-CREATE FUNCTION waiting_executed() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
-BEGIN
-	DELETE FROM waiting w USING changed c WHERE w.id = c.id;
-	RETURN NULL;
-END
-$$;
-CREATE TRIGGER waiting_executed AFTER INSERT ON results
-	REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION waiting_executed();
-
-CREATE FUNCTION waiting_reverted() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
-BEGIN
-	INSERT INTO waiting
-	SELECT id FROM changed c WHERE EXISTS (SELECT FROM transactions t WHERE t.id = c.id)
-	ON CONFLICT DO NOTHING;
-	RETURN NULL;
-END
-$$;
-CREATE TRIGGER waiting_reverted AFTER DELETE ON results
-	REFERENCING OLD TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION waiting_reverted();
+CREATE TABLE reward_counts (
+	rewards  bigint  NOT NULL,
+	layer    integer NOT NULL,
+	step     integer NOT NULL GENERATED ALWAYS AS (rewards / 4096) STORED,
+	coinbase bytea   NOT NULL,
+	PRIMARY KEY (coinbase, step)
+);
+COMMENT ON TABLE reward_counts IS 'How many rewards a coinbase has up to and including a layer; the empty coinbase counts all. A count replaces an earlier one of the same step. Readers start at the nearest row, and count or skip the rest.';

@@ -2,9 +2,11 @@ CREATE TABLE genesis (
 	single          boolean PRIMARY KEY DEFAULT true CHECK (single),
 	genesis_id      bytea   NOT NULL CHECK (octet_length(genesis_id) = 20),
 	accounts_sum    bytea   NOT NULL CHECK (octet_length(accounts_sum) = 32),
-	effective_layer bigint  NOT NULL
+	effective_layer bigint  NOT NULL,
+	restored        bigint  NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE genesis IS 'What the rows of this schema started from; one row, written once.';
+COMMENT ON COLUMN genesis.restored IS 'The layer that a checkpoint was restored at; 0 where the state has its whole history.';
 
 CREATE TABLE locks (name text PRIMARY KEY);
 COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
@@ -57,27 +59,31 @@ CREATE TABLE block_transactions (
 COMMENT ON TABLE block_transactions IS 'Which stored blocks include a transaction.';
 
 CREATE TABLE accounts (
-	address   bytea  NOT NULL CHECK (octet_length(address) = 24),
-	layer     bigint NOT NULL,
-	balance   bigint NOT NULL,
-	next_nonce bigint NOT NULL,
-	template  bytea  CHECK (octet_length(template) = 24),
-	state     bytea  NOT NULL,
+	address    bytea   NOT NULL CHECK (octet_length(address) = 24),
+	layer      integer NOT NULL,
+	balance    bigint  NOT NULL,
+	next_nonce bigint  NOT NULL,
+	template   bytea   CHECK (octet_length(template) = 24),
+	state      bytea   NOT NULL,
 	PRIMARY KEY (address, layer)
 );
 COMMENT ON TABLE accounts IS 'A row for each version: the account as it was after the layer.';
 CREATE INDEX accounts_layer ON accounts (layer);
 
+-- Each identity has a row in each epoch, so every byte counts (ADR 0050). The order of the columns needs no padding.
+-- Postgres stores a repeated key once, so the indexes end with the layer, and queries sort within it.
 CREATE TABLE rewards (
-	node_id      bytea  NOT NULL CHECK (octet_length(node_id) = 32),
-	layer        bigint NOT NULL,
-	coinbase     bytea  NOT NULL CHECK (octet_length(coinbase) = 24),
-	total_reward bigint NOT NULL,
-	layer_reward bigint NOT NULL,
-	PRIMARY KEY (node_id, layer)
+	total_reward bigint  NOT NULL,
+	layer_reward bigint  NOT NULL,
+	layer        integer NOT NULL,
+	node_id      bytea   NOT NULL CHECK (octet_length(node_id) = 32),
+	coinbase     bytea   NOT NULL CHECK (octet_length(coinbase) = 24)
 );
+COMMENT ON TABLE rewards IS 'At most one row for an identity and layer.';
 CREATE INDEX rewards_layer ON rewards (layer);
 CREATE INDEX rewards_coinbase ON rewards (coinbase, layer);
+-- Three bytes of a key tell 16 million identities apart. Queries compare this expression, and then the whole id.
+CREATE INDEX rewards_node ON rewards (substr(node_id, 1, 3), layer);
 
 CREATE TABLE results (
 	id        bytea   PRIMARY KEY,
@@ -88,6 +94,18 @@ CREATE TABLE results (
 	addresses bytea[] NOT NULL
 );
 COMMENT ON TABLE results IS 'Executed transactions: header and result in SCALE, and the accounts they touched.';
-CREATE INDEX results_layer ON results (layer);
--- New entries wait in a list, so that a big block does not pay for a search tree.
-CREATE INDEX results_addresses ON results USING gin (addresses) WITH (fastupdate = on, gin_pending_list_limit = 65536);
+CREATE INDEX results_layer ON results (layer, id);
+
+CREATE TABLE waiting (id bytea PRIMARY KEY);
+COMMENT ON TABLE waiting IS 'All transactions without a result, and those of layers that are not listed yet.';
+
+CREATE FUNCTION waiting_stored() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	INSERT INTO waiting
+	SELECT id FROM changed c WHERE NOT EXISTS (SELECT FROM results r WHERE r.id = c.id)
+	ON CONFLICT DO NOTHING;
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER waiting_stored AFTER INSERT ON transactions
+	REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION waiting_stored();

@@ -1,8 +1,10 @@
 -- name: revert_accounts
-DELETE FROM accounts WHERE layer > $1
+DELETE FROM accounts WHERE layer > $1::bigint
 
 -- name: revert_results
-DELETE FROM results WHERE layer > $1
+WITH reverted AS (DELETE FROM results WHERE layer > $1 RETURNING id)
+INSERT INTO waiting SELECT id FROM reverted JOIN transactions USING (id)
+ON CONFLICT DO NOTHING
 
 -- name: revert_rewards
-DELETE FROM rewards WHERE layer > $1
+DELETE FROM rewards WHERE layer > $1::bigint

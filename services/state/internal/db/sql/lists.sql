@@ -5,10 +5,32 @@ SELECT EXISTS (SELECT FROM layers WHERE layer > (SELECT layer FROM listed))
 INSERT INTO newest AS n (address, layer)
 SELECT address, max(layer)
 FROM accounts
-WHERE layer > $1 AND layer <= $2
+WHERE layer > $1::bigint AND layer <= $2::bigint
 GROUP BY address
 ORDER BY address
 ON CONFLICT (address) DO UPDATE SET layer = excluded.layer
+
+-- name: list_rewards
+-- It counts from each coinbase's last count, which is an older one after a revert.
+INSERT INTO reward_counts (coinbase, layer, rewards)
+SELECT paid.coinbase, paid.layer, coalesce(last.rewards, 0) + CASE paid.coinbase
+	WHEN '' THEN (SELECT count(*) FROM rewards WHERE layer > coalesce(last.layer, -1) AND layer <= paid.layer)
+	ELSE (SELECT count(*) FROM rewards WHERE coinbase = paid.coinbase AND layer > coalesce(last.layer, -1) AND layer <= paid.layer)
+END
+FROM (
+	SELECT coalesce(coinbase, '') AS coinbase, max(layer) AS layer
+	FROM rewards
+	WHERE layer > $1::bigint AND layer <= $2::bigint
+	GROUP BY ROLLUP (coinbase)
+	HAVING count(*) > 0
+) AS paid
+LEFT JOIN LATERAL (
+	SELECT layer, rewards FROM reward_counts WHERE coinbase = paid.coinbase ORDER BY step DESC LIMIT 1
+) AS last ON true
+ON CONFLICT (coinbase, step) DO UPDATE SET layer = excluded.layer, rewards = excluded.rewards
+
+-- name: list_executed
+DELETE FROM waiting w USING results r WHERE r.id = w.id AND r.layer > $1 AND r.layer <= $2
 
 -- name: list_touches
 INSERT INTO touches (address, layer, id)
@@ -27,13 +49,17 @@ SELECT coalesce(max(layer), -1) FROM (SELECT layer FROM layers WHERE layer > $1 
 UPDATE listed SET layer = least(layer, $1)
 
 -- name: revert_newest
-WITH gone AS (DELETE FROM newest WHERE layer > $1 RETURNING address)
+WITH gone AS (DELETE FROM newest WHERE layer > $1::bigint RETURNING address)
 INSERT INTO newest (address, layer)
 SELECT address, layer
 FROM gone
 CROSS JOIN LATERAL (
 	SELECT a.layer FROM accounts a WHERE a.address = gone.address AND a.layer <= $1 ORDER BY a.layer DESC LIMIT 1
 ) AS left_over
+
+-- name: revert_reward_counts
+DELETE FROM reward_counts
+WHERE layer > $1::bigint AND coinbase IN (SELECT coinbase FROM rewards WHERE layer > $1 UNION SELECT '')
 
 -- name: revert_touches
 DELETE FROM touches t

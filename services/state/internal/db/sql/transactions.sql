@@ -1,6 +1,7 @@
 -- name: all_pending
 SELECT t.id, t.header, t.received, coalesce(n.layer, 0), coalesce(n.block, '')
-FROM transactions t
+FROM waiting
+JOIN transactions t USING (id)
 LEFT JOIN LATERAL (
 	SELECT layer, block FROM block_transactions b
 	WHERE b.id = t.id AND b.layer > $1

@@ -11,7 +11,10 @@ LIMIT $2
 
 -- name: schedules
 SELECT s.node_id, s.proofs, ARRAY(SELECT layer FROM consensus.ballots WHERE atx = s.atx),
-	ARRAY(SELECT layer FROM state.rewards WHERE node_id = s.node_id AND layer BETWEEN $3 AND $4),
+	ARRAY(
+		SELECT layer::bigint FROM state.rewards
+		WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $3::bigint AND $4::bigint
+	),
 	(SELECT received FROM activation.malicious WHERE node_id = s.node_id)
 FROM consensus.schedules AS s
 WHERE s.epoch = $1 AND s.node_id BETWEEN coalesce($2::bytea, '') AND coalesce($2, decode(repeat('ff', 32), 'hex'))

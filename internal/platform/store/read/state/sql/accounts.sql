@@ -1,7 +1,7 @@
 -- name: account_versions
 SELECT address, layer, balance, next_nonce, template, state
 FROM state.accounts
-WHERE layer BETWEEN $1 AND $2
+WHERE layer BETWEEN $1::bigint AND $2::bigint
 ORDER BY layer, address
 
 -- name: accounts_at
@@ -10,32 +10,42 @@ FROM unnest($1::bytea[]) AS k (address)
 CROSS JOIN LATERAL (
 	SELECT address, layer, balance, next_nonce, template, state
 	FROM state.accounts
-	WHERE address = k.address AND layer <= $2
+	WHERE address = k.address AND layer <= $2::bigint
 	ORDER BY layer DESC
 	LIMIT 1
 ) AS a
 
 -- name: all_accounts_at
-SELECT DISTINCT ON (address) address, layer, balance, next_nonce, template, state
-FROM state.accounts
-WHERE layer <= $1
-ORDER BY address, layer DESC
+-- It steps from address to address, so that the number of versions does not matter.
+WITH RECURSIVE k (address) AS (
+	(SELECT address FROM state.accounts ORDER BY address LIMIT 1)
+	UNION ALL
+	SELECT (SELECT address FROM state.accounts WHERE address > k.address ORDER BY address LIMIT 1)
+	FROM k
+	WHERE k.address IS NOT NULL
+)
+SELECT a.address, a.layer, a.balance, a.next_nonce, a.template, a.state
+FROM k
+CROSS JOIN LATERAL (
+	SELECT * FROM state.accounts WHERE address = k.address AND layer <= $1::bigint ORDER BY layer DESC LIMIT 1
+) AS a
+LIMIT $2
 
 -- name: checkpoint_versions
 SELECT address, layer, balance, next_nonce, template, state
 FROM state.accounts
-WHERE layer <= $1
+WHERE layer <= $1::bigint
 ORDER BY address, layer
 
 -- name: count_late_accounts
-SELECT count(DISTINCT address) FROM state.accounts WHERE layer > $1
+SELECT count(DISTINCT address) FROM state.accounts WHERE layer > $1::bigint
 
 -- name: list_late_accounts
 SELECT a.address, a.layer, a.balance, a.next_nonce, a.template, a.state
 FROM (
 	SELECT address, max(layer) AS layer
 	FROM state.accounts
-	WHERE layer > $1
+	WHERE layer > $1::bigint
 	GROUP BY address
 	ORDER BY max(layer) DESC, address
 	LIMIT $2 OFFSET $3

@@ -1,67 +1,79 @@
--- name: count_rewards_of_coinbase
-SELECT count(*)
-FROM state.rewards
-WHERE coinbase = $1
+-- name: count_rewards
+SELECT coalesce(known.rewards, 0) + (
+	SELECT count(*) FROM state.rewards
+	WHERE ($1::bytea IS NULL OR coinbase = $1) AND layer > coalesce(known.layer, -1) AND layer <= $2::bigint
+)
+FROM (SELECT) AS one
+LEFT JOIN (
+	SELECT layer, rewards FROM state.reward_counts
+	WHERE coinbase = coalesce($1::bytea, '') AND layer <= $2::bigint
+	ORDER BY step DESC
+	LIMIT 1
+) AS known ON true
+
+-- name: reward_count_below
+SELECT layer, rewards FROM state.reward_counts
+WHERE coinbase = coalesce($1::bytea, '') AND rewards <= $2::bigint
+ORDER BY step DESC
+LIMIT 1
+
+-- name: reward_count_above
+SELECT layer, rewards FROM state.reward_counts
+WHERE coinbase = coalesce($1::bytea, '') AND rewards >= $2
+ORDER BY step
+LIMIT 1
 
 -- name: earned
-SELECT coalesce(sum(total_reward), 0)::bigint FROM state.rewards WHERE node_id = $1 AND layer BETWEEN $2 AND $3
+SELECT coalesce(sum(total_reward), 0)::bigint
+FROM state.rewards
+WHERE substr(node_id, 1, 3) = substr($1::bytea, 1, 3) AND node_id = $1 AND layer BETWEEN $2::bigint AND $3::bigint
 
 -- name: list_rewards_asc
-SELECT r.layer, r.total_reward, r.layer_reward, r.coinbase, r.node_id
-FROM (
-	SELECT layer, coinbase, node_id
-	FROM state.rewards
-	WHERE layer BETWEEN $1 AND $2
-		AND ($3::bytea IS NULL OR coinbase = $3)
-		AND ($4::bytea IS NULL OR node_id = $4)
-		AND ($5::bigint IS NULL OR (layer, coinbase, node_id) > ($5, $6::bytea, $7::bytea))
-	ORDER BY layer, coinbase, node_id
-	LIMIT $8 OFFSET $9
-) AS k
-JOIN state.rewards r USING (node_id, layer)
-ORDER BY r.layer, r.coinbase, r.node_id
+-- The filters are arrays, and lead the order, so that only their own index returns the rows in order. With an
+-- equality the planner may read all rewards by layer until it has found enough of a coinbase.
+SELECT layer, total_reward, layer_reward, coinbase, node_id
+FROM state.rewards
+WHERE layer BETWEEN $1::bigint AND $2::bigint
+	AND ($3::bytea IS NULL OR coinbase = ANY (ARRAY[$3]))
+	AND ($4::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr($4, 1, 3)]) AND node_id = $4)
+	AND ($5::bigint IS NULL OR layer >= $5 AND (layer, coinbase, node_id) > ($5, $6::bytea, $7::bytea))
+ORDER BY CASE WHEN $3 IS NOT NULL THEN coinbase WHEN $4 IS NOT NULL THEN substr(node_id, 1, 3) END,
+	layer, coinbase, node_id
+LIMIT $8 OFFSET $9
 
 -- name: list_rewards_desc
-SELECT r.layer, r.total_reward, r.layer_reward, r.coinbase, r.node_id
-FROM (
-	SELECT layer, coinbase, node_id
-	FROM state.rewards
-	WHERE layer BETWEEN $1 AND $2
-		AND ($3::bytea IS NULL OR coinbase = $3)
-		AND ($4::bytea IS NULL OR node_id = $4)
-		AND ($5::bigint IS NULL OR (layer, coinbase, node_id) < ($5, $6::bytea, $7::bytea))
-	ORDER BY layer DESC, coinbase DESC, node_id DESC
-	LIMIT $8 OFFSET $9
-) AS k
-JOIN state.rewards r USING (node_id, layer)
-ORDER BY r.layer DESC, r.coinbase DESC, r.node_id DESC
+SELECT layer, total_reward, layer_reward, coinbase, node_id
+FROM state.rewards
+WHERE layer BETWEEN $1::bigint AND $2::bigint
+	AND ($3::bytea IS NULL OR coinbase = ANY (ARRAY[$3]))
+	AND ($4::bytea IS NULL OR substr(node_id, 1, 3) = ANY (ARRAY[substr($4, 1, 3)]) AND node_id = $4)
+	AND ($5::bigint IS NULL OR layer <= $5 AND (layer, coinbase, node_id) < ($5, $6::bytea, $7::bytea))
+ORDER BY CASE WHEN $3 IS NOT NULL THEN coinbase WHEN $4 IS NOT NULL THEN substr(node_id, 1, 3) END DESC,
+	layer DESC, coinbase DESC, node_id DESC
+LIMIT $8 OFFSET $9
 
 -- name: local_earnings
-SELECT r.coinbase, sum(r.total_reward)::bigint
-FROM state.rewards AS r JOIN activation.steps USING (node_id)
-WHERE r.layer BETWEEN $1 AND $2
+SELECT r.coinbase, sum(r.amount)::bigint
+FROM activation.steps AS s, LATERAL (
+	SELECT coinbase, sum(total_reward) AS amount
+	FROM state.rewards
+	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $1::bigint AND $2::bigint
+	GROUP BY coinbase
+) AS r
 GROUP BY r.coinbase
 
 -- name: rewards_between
 SELECT layer, total_reward, layer_reward, coinbase, node_id
 FROM state.rewards
-WHERE layer BETWEEN $1 AND $2
+WHERE layer BETWEEN $1::bigint AND $2::bigint
 ORDER BY layer, node_id
-
--- name: rewards_page_of_coinbase
-SELECT r.layer, r.total_reward, r.layer_reward, r.coinbase, r.node_id
-FROM (
-	SELECT layer, node_id
-	FROM state.rewards
-	WHERE coinbase = $1
-	ORDER BY layer, node_id
-	OFFSET $2
-	LIMIT $3
-) AS k
-JOIN state.rewards r USING (node_id, layer)
-ORDER BY r.layer, r.node_id
 
 -- name: last_rewards
 SELECT s.node_id, r.layer, r.total_reward
-FROM activation.steps AS s,
-	LATERAL (SELECT layer, total_reward FROM state.rewards WHERE node_id = s.node_id ORDER BY layer DESC LIMIT 1) AS r
+FROM activation.steps AS s, LATERAL (
+	SELECT layer, total_reward
+	FROM state.rewards
+	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id
+	ORDER BY layer DESC
+	LIMIT 1
+) AS r

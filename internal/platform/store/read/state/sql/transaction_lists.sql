@@ -7,7 +7,7 @@ WHERE layer BETWEEN $1 AND $2 AND ($3::bytea IS NULL OR addresses @> ARRAY[$3::b
 SELECT count(*) FROM state.touches WHERE address = $3 AND layer BETWEEN $1 AND $2
 
 -- name: count_waiting
-SELECT count(*) FROM state.waiting
+SELECT count(*) FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
 
 -- name: list_chosen_asc
 SELECT t.id, t.raw, t.received, coalesce(r.header, t.header), r.result
@@ -93,6 +93,10 @@ ORDER BY k.layer DESC, k.id
 
 -- name: list_waiting
 SELECT t.id, t.raw, t.received, t.header, NULL::bytea
-FROM (SELECT id FROM state.waiting ORDER BY id LIMIT $1 OFFSET $2) AS w
+FROM (
+	SELECT id FROM state.waiting w WHERE NOT EXISTS (SELECT FROM state.results r WHERE r.id = w.id)
+	ORDER BY id
+	LIMIT $1 OFFSET $2
+) AS w
 JOIN state.transactions t USING (id)
 ORDER BY t.id

@@ -15,6 +15,7 @@ LIMIT $3
 SELECT t.id, t.header, 0::bigint, t.received
 FROM state.transactions t
 WHERE t.principal = $1 AND t.header IS NOT NULL AND t.id IN (SELECT id FROM state.waiting)
+	AND NOT EXISTS (SELECT FROM state.results r WHERE r.id = t.id)
 UNION ALL
 SELECT r.id, r.header, r.layer, 0::bigint
 FROM state.touches x
