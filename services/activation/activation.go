@@ -122,7 +122,7 @@ type Service struct {
 // Schema returns the service's tables in Postgres.
 func Schema() store.Schema {
 	return store.Schema{
-		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part(), db.ListsPart()},
+		Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()},
 		AppendOnly: []string{"audit"},
 	}
 }

@@ -15,7 +15,8 @@ import (
 // node's identities, above all what they signed, and are retained.
 func replacedByCheckpoint(table string) bool {
 	switch table {
-	case "atxs", "posts", "marriages", "malicious", "malfeasance_v2", "poet_proofs", "awaited_atxs":
+	case "atxs", "atx_blobs", "atx_epochs", "merged_posts", "marriages", "malicious", "malfeasance_v2", "poet_proofs",
+		"awaited_atxs":
 		return true
 	}
 	return false

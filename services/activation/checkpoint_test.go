@@ -94,7 +94,8 @@ func restoreRecording(t *testing.T, name string) {
 		require.Empty(t, rows)
 		w.stop()
 		_, err = w.db.Exec(t.Context(),
-			`INSERT INTO preserved (id, received, blob) SELECT id, received, blob FROM atxs WHERE blob IS NOT NULL`)
+			`INSERT INTO preserved (id, received, blob)
+			SELECT id, received, blob FROM atxs JOIN atx_blobs USING (seq)`)
 		require.NoError(t, err)
 	}
 }

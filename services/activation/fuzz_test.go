@@ -70,7 +70,9 @@ func newFuzzed(f *testing.F, name string, atxs []recordedATX, poets []recordedPo
 		}
 	}
 	_, err := w.db.Exec(f.Context(),
-		`INSERT INTO atxs VALUES (1000000, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce, effective_units, received, validity, version)
+		VALUES (1000000, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 0)`,
 		make([]byte, 32), z.culprit[:], make([]byte, 24))
 	require.NoError(f, err)
 	require.Eventually(f, func() bool {
@@ -174,7 +176,8 @@ func (z *fuzzed) requireRecorded(t *testing.T, body []byte) wire.Hash32 {
 	m, err := atx.Decode(body, atx.Versions(z.cfg.Network.ATXVersions))
 	require.NoError(t, err)
 	var stored []byte
-	require.NoError(t, z.db.QueryRow(t.Context(), "SELECT blob FROM atxs WHERE id = $1", m.ID[:]).Scan(&stored))
+	require.NoError(t, z.db.QueryRow(t.Context(),
+		"SELECT blob FROM atxs JOIN atx_blobs USING (seq) WHERE id = $1", m.ID[:]).Scan(&stored))
 	require.True(t, z.atxs[string(stored)], "%x was not recorded", body)
 	return wire.Hash32(m.ID)
 }

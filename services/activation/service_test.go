@@ -299,7 +299,9 @@ func TestMalfeasance_GossipedAndFetched(t *testing.T) {
 func (w *world) addATX(t testing.TB, id wire.ATXID, node wire.NodeID) {
 	t.Helper()
 	_, err := w.db.Exec(t.Context(),
-		`INSERT INTO atxs VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 0, NULL)`,
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce, effective_units, received, validity, version)
+		VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 0)`,
 		id[:], node[:], make([]byte, 24))
 	require.NoError(t, err)
 }

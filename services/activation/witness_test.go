@@ -82,7 +82,7 @@ func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 			f.reach(read.StepWaitPoet)
 			f.reach(read.StepWaitWindow)
 			var own []byte
-			require.NoError(t, f.db.QueryRow(t.Context(), "SELECT blob FROM atxs").Scan(&own))
+			require.NoError(t, f.db.QueryRow(t.Context(), "SELECT blob FROM atx_blobs").Scan(&own))
 			f.offer(t, contract.TopicATX, "peer", own)
 			require.Equal(t, 1, len(f.keyring.Terms()))
 

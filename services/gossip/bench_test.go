@@ -100,9 +100,10 @@ func BenchmarkFetch(b *testing.B) {
 	const size, call = 2000, 5000 // bytes of an ATX, ATXs of a request to the service
 	url := storetest.URL(b, seedtest.Schemas()...)
 	_, err := storetest.Open(b, url, "activation").Exec(b.Context(),
-		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight,
-		base_height, tick_count, sequence, vrf_nonce, effective_units, received, validity, version, blob)
-		SELECT i, sha256(i::text::bytea), 1, sha256(i::text::bytea), $2, 0, 0, 0, 0, 0, 0, 0, 0, 1, $3
+		`WITH blobs AS (INSERT INTO atx_blobs SELECT i, $3 FROM generate_series(0, $1 - 1) i)
+		INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight,
+		base_height, tick_count, sequence, vrf_nonce, effective_units, received, validity, version)
+		SELECT i, sha256(i::text::bytea), 1, sha256(i::text::bytea), $2, 0, 0, 0, 0, 0, 0, 0, 0, 1
 		FROM generate_series(0, $1 - 1) i`,
 		b.N, make([]byte, 24), make([]byte, size))
 	require.NoError(b, err)

@@ -100,12 +100,12 @@ func (s *served) storeActivation() {
 	atxs := append(s.lines("atxs"), line{ID: bytes.Repeat([]byte{9}, 32), Published: 1}) // the last is of a checkpoint
 	for i, a := range atxs {
 		insert(`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
-			vrf_nonce,
-			effective_units, received, validity, version, blob) VALUES ($1, $2, $3, $2, $4, 0, 0, 0, 0, 0, 0, 0, 0, 1,
-			$5)`,
-			i, []byte(a.ID), int64(a.Published), make([]byte, 24), []byte(a.Blob))
+			vrf_nonce, effective_units, received, validity, version)
+			VALUES ($1, $2, $3, $2, $4, 0, 0, 0, 0, 0, 0, 0, 0, 1)`,
+			i, []byte(a.ID), int64(a.Published), make([]byte, 24))
 		s.epochs[a.Published] = append(s.epochs[a.Published], wire.ATXID(a.ID))
 		if a.Blob != nil {
+			insert("INSERT INTO atx_blobs VALUES ($1, $2)", i, []byte(a.Blob))
 			s.objects[wire.HintATX][wire.Hash32(a.ID)] = a.Blob
 		}
 	}

@@ -122,7 +122,8 @@ func (w *world) checkNew() {
 	}
 	require.Positive(w, w.count("activation.atxs"))
 	require.Zero(w,
-		w.count("activation.atxs WHERE received <> 0 OR blob IS NOT NULL OR weight <> effective_units * tick_count"))
+		w.count("activation.atxs WHERE received <> 0 OR weight <> effective_units * tick_count"))
+	require.Zero(w, w.count("activation.atx_blobs"))
 	require.Equal(w, 1, w.count("activation.signing_records"))
 	require.Equal(w, 1, w.count("consensus.built"))
 	last, found, err := state.LastApplied(w.Context(), w.admin)

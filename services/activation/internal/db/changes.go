@@ -11,15 +11,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ATX is an activation to store, at Seq in the feed.
-type ATX struct {
-	Seq     int64
-	Row     *atx.Row
-	Version uint8
-	Blob    []byte // nil for one of a checkpoint
-	Posts   []atx.Post
-}
-
 // Malicious is an identity with its malfeasance proof.
 type Malicious struct {
 	Node     wire.NodeID
@@ -63,9 +54,10 @@ func LockTx(ctx context.Context, tx pgx.Tx) (Heads, error) {
 // WriteTx stores the changes and returns the malicious identities that are new. The caller holds
 // the lock of the feeds and has checked that the ATXs are not stored.
 func WriteTx(ctx context.Context, tx pgx.Tx, c *Changes) (fresh []wire.NodeID, err error) {
+	if err := CopyATXsTx(ctx, tx, c.ATXs); err != nil {
+		return nil, err
+	}
 	b := new(pgx.Batch)
-	queueATXs(b, c.ATXs)
-	queuePosts(b, c.ATXs)
 	if c.Marriage != nil {
 		queueMarriage(b, c.Marriage)
 	}
@@ -81,63 +73,13 @@ func WriteTx(ctx context.Context, tx pgx.Tx, c *Changes) (fresh []wire.NodeID, e
 	if len(c.Malicious) > 0 {
 		queueMalicious(b, c.Malicious, &fresh)
 	}
+	if b.Len() == 0 {
+		return nil, nil
+	}
 	if err := tx.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("store batch: %w", err)
 	}
 	return fresh, nil
-}
-
-func queueATXs(b *pgx.Batch, rows []ATX) {
-	if len(rows) == 0 {
-		return
-	}
-	b.Queue(statement("insert_atxs"),
-		store.Column(rows, func(a *ATX) int64 { return a.Seq }),
-		store.Column(rows, func(a *ATX) []byte { return a.Row.ID[:] }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.PublishEpoch) }),
-		store.Column(rows, func(a *ATX) []byte { return a.Row.NodeID[:] }),
-		store.Column(rows, func(a *ATX) []byte { return a.Row.Coinbase[:] }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.Weight) }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.BaseHeight) }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.Ticks) }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.Sequence) }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.VRFNonce) }),
-		store.Column(rows, func(a *ATX) int64 { return int64(a.Row.EffectiveUnits) }),
-		store.Column(rows, func(a *ATX) []byte { return optional(a.Row.Commitment) }),
-		store.Column(rows, func(a *ATX) []byte { return optional(a.Row.MarriageATX) }),
-		store.Column(rows, func(a *ATX) int64 { return a.Row.Received }),
-		store.Column(rows, func(a *ATX) int16 { return int16(a.Row.Validity) }),
-		store.Column(rows, func(a *ATX) int16 { return int16(a.Version) }),
-		store.Column(rows, func(a *ATX) []byte { return a.Blob }),
-	)
-}
-
-type postRow struct {
-	of    *ATX
-	post  *atx.Post
-	place int
-}
-
-func queuePosts(b *pgx.Batch, atxs []ATX) {
-	rows := make([]postRow, 0, len(atxs))
-	for i := range atxs {
-		for place := range atxs[i].Posts {
-			rows = append(rows, postRow{&atxs[i], &atxs[i].Posts[place], place})
-		}
-	}
-	if len(rows) == 0 {
-		return
-	}
-	b.Queue(statement("insert_posts"),
-		store.Column(rows, func(p *postRow) []byte { return p.of.Row.ID[:] }),
-		store.Column(rows, func(p *postRow) []byte { return p.post.NodeID[:] }),
-		store.Column(rows, func(p *postRow) []byte { return orNull(&p.post.Previous) }),
-		store.Column(rows, func(p *postRow) int64 { return int64(p.post.PrevIndex) }),
-		store.Column(rows, func(p *postRow) int64 { return int64(p.post.Units) }),
-		store.Column(rows, func(p *postRow) int64 { return int64(p.of.Row.PublishEpoch) }),
-		store.Column(rows, func(p *postRow) int64 { return p.of.Seq }),
-		store.Column(rows, func(p *postRow) int16 { return int16(p.place) }),
-	)
 }
 
 func queueMarriage(b *pgx.Batch, m *atx.MarriageChange) {

@@ -46,7 +46,7 @@ func LinksTx(
 	ctx context.Context, tx pgx.Tx, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
 ) (checkpoint.Links, error) {
 	var blob []byte
-	err := tx.QueryRow(ctx, "SELECT blob FROM atxs WHERE id = $1", id[:]).Scan(&blob)
+	err := tx.QueryRow(ctx, "SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1", id[:]).Scan(&blob)
 	if store.NotFound(err) {
 		return checkpoint.Links{}, ErrNoATX
 	}
@@ -69,8 +69,8 @@ func LinksTx(
 func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Preserved) error {
 	from := pgx.Identifier{aside}.Sanitize()
 	if _, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
-		SELECT a.id, a.received, a.blob FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n) JOIN `+from+
-		`.atxs a ON a.id = w.id ORDER BY w.n`,
+		SELECT a.id, a.received, b.blob FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n) JOIN `+from+
+		`.atxs a ON a.id = w.id JOIN `+from+`.atx_blobs b USING (seq) ORDER BY w.n`,
 		keys(p.ATXs)); err != nil {
 		return fmt.Errorf("preserve ATXs: %w", err)
 	}

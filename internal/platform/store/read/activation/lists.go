@@ -14,12 +14,14 @@ import (
 
 // SQL of lists. They are planned for each call, so that unused filters cost nothing.
 var (
-	listATXsSQL   = statement("list_atxs")
-	lastATXSQL    = statement("last_atx")
-	countATXsSQL  = statement("count_atxs")
-	highestATXSQL = statement("highest_atx")
-	listProofsSQL = statement("list_proofs")
-	lastProofSQL  = statement("last_proof")
+	listATXsSQL     = statement("list_atxs")
+	listCoinbaseSQL = statement("list_coinbase_atxs")
+	listNamedSQL    = statement("list_named_atxs")
+	lastATXSQL      = statement("last_atx")
+	countATXsSQL    = statement("count_atxs")
+	highestATXSQL   = statement("highest_atx")
+	listProofsSQL   = statement("list_proofs")
+	lastProofSQL    = statement("last_proof")
 )
 
 // Listed is an ATX in a list.
@@ -67,9 +69,9 @@ func ListATXs(
 	if cursors == nil || f.After != nil || f.IDs != nil || f.Nodes != nil {
 		return atxsAfter(ctx, q, f, limit, offset)
 	}
-	// Rows are never changed, and only deleted all together, so the last one is the version.
+	// Rows are never changed, and only deleted all together, so the last one of the epochs is the version.
 	var last int64
-	if err := q.QueryRow(ctx, lastATXSQL).Scan(&last); err != nil {
+	if err := q.QueryRow(ctx, lastATXSQL, int64(f.From), f.last()).Scan(&last); err != nil {
 		return nil, fmt.Errorf("read last atx: %w", err)
 	}
 	list := atxList{from: f.From, to: f.To}
@@ -83,22 +85,37 @@ func ListATXs(
 	})
 }
 
-func atxsAfter(ctx context.Context, q store.Querier, f ATXFilter, limit, offset int64) ([]Listed, error) {
-	to := int64(f.To)
-	if to == 0 {
-		to = math.MaxUint32
+// last returns the last publish epoch.
+func (f *ATXFilter) last() int64 {
+	if f.To == 0 {
+		return math.MaxUint32
 	}
-	var coinbase, afterID []byte
-	var afterEpoch *int64
+	return int64(f.To)
+}
+
+// query returns the statement for the index that fits the filter, and its arguments.
+func (f *ATXFilter) query(limit, offset int64) (sql string, args []any) {
+	epoch, id := f.From, []byte{}
+	if f.After != nil && f.After.PublishEpoch >= f.From {
+		epoch, id = f.After.PublishEpoch, f.After.ID[:]
+	}
+	args = []any{pgx.QueryExecModeCacheDescribe, int64(epoch), id, f.last(), limit, offset}
+	var coinbase []byte
 	if f.Coinbase != nil {
 		coinbase = f.Coinbase[:]
 	}
-	if f.After != nil {
-		epoch := int64(f.After.PublishEpoch)
-		afterEpoch, afterID = &epoch, f.After.ID[:]
+	switch {
+	case f.IDs != nil || f.Nodes != nil:
+		return listNamedSQL, append(args, coinbase, f.IDs, f.Nodes)
+	case coinbase != nil:
+		return listCoinbaseSQL, append(args, coinbase)
 	}
-	rows, err := q.Query(ctx, listATXsSQL, pgx.QueryExecModeCacheDescribe,
-		int64(f.From), to, f.IDs, f.Nodes, coinbase, afterEpoch, afterID, limit, offset)
+	return listATXsSQL, args
+}
+
+func atxsAfter(ctx context.Context, q store.Querier, f ATXFilter, limit, offset int64) ([]Listed, error) {
+	sql, args := f.query(limit, offset)
+	rows, err := q.Query(ctx, sql, args...)
 	if err != nil {
 		return nil, fmt.Errorf("list atxs: %w", err)
 	}
@@ -124,7 +141,7 @@ func scanListed(row pgx.CollectableRow) (a Listed, err error) {
 
 // CountATXs returns the number of ATXs published in an epoch, or of all if it is nil.
 func CountATXs(ctx context.Context, q store.Querier, publish *wire.EpochID) (n int64, err error) {
-	if err = q.QueryRow(ctx, countATXsSQL, pgx.QueryExecModeCacheDescribe, publish).Scan(&n); err != nil {
+	if err = q.QueryRow(ctx, countATXsSQL, publish).Scan(&n); err != nil {
 		return 0, fmt.Errorf("count atxs: %w", err)
 	}
 	return n, nil

@@ -37,7 +37,7 @@ COMMENT ON TABLE missed_epochs IS 'Identities that work on an ATX without having
 
 CREATE FUNCTION record_missed_epoch() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
-	published bigint := (SELECT max(publish_epoch) FROM posts WHERE node_id = NEW.node_id);
+	published bigint := (SELECT max(publish_epoch) FROM last_posts_of(NEW.node_id, 4294967296));
 BEGIN
 	IF coalesce(published < NEW.publish_epoch - 1, EXISTS (
 		SELECT FROM step_history WHERE node_id = NEW.node_id AND publish_epoch BETWEEN 1 AND NEW.publish_epoch - 1

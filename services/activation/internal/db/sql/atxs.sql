@@ -1,9 +1,13 @@
--- name: insert_atxs
-INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce,
-	effective_units, commitment, marriage_atx, received, validity, version, blob)
-SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bigint[], $7::bigint[],
-	$8::bigint[], $9::bigint[], $10::bigint[], $11::bigint[], $12::bytea[], $13::bytea[], $14::bigint[],
-	$15::smallint[], $16::smallint[], $17::bytea[])
+-- name: candidates
+-- Equal heights are in no particular order, because an epoch has millions of them.
+SELECT id, base_height, tick_count, validity = 1 OR received = 0
+FROM atxs AS a
+WHERE publish_epoch = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1::bigint)
+	AND (validity = 1 OR received = 0 OR validity = 0 AND NOT $3)
+	AND NOT EXISTS (SELECT FROM malicious AS m WHERE m.node_id = a.node_id)
+	AND NOT EXISTS (SELECT FROM malfeasance_v2 AS m WHERE m.node_id = a.node_id)
+ORDER BY height_key(base_height, tick_count) DESC
+LIMIT $2
 
 -- name: load_atxs
 SELECT id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce,
@@ -13,16 +17,16 @@ WHERE id = ANY ($1::bytea[])
 
 -- name: load_blobs
 SELECT id, blob
-FROM atxs
-WHERE id = ANY ($1::bytea[]) AND blob IS NOT NULL
+FROM atxs JOIN atx_blobs USING (seq)
+WHERE id = ANY ($1::bytea[])
 
 -- name: load_commitments
 SELECT n.node_id, a.publish_epoch, a.commitment
 FROM unnest($1::bytea[]) AS n (node_id)
 CROSS JOIN LATERAL (
 	SELECT publish_epoch, commitment
-	FROM atxs
-	WHERE atxs.node_id = n.node_id AND commitment IS NOT NULL
+	FROM atxs_of(n.node_id)
+	WHERE commitment IS NOT NULL
 	ORDER BY publish_epoch DESC, seq DESC
 	LIMIT 1
 ) AS a
@@ -30,23 +34,15 @@ CROSS JOIN LATERAL (
 -- name: load_known
 SELECT n.node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE EXISTS (SELECT FROM atxs WHERE atxs.node_id = n.node_id)
+WHERE EXISTS (SELECT FROM atxs_of(n.node_id))
 
 -- name: load_last
--- The inner query has the order of the index. With one ORDER BY and statistics from the first epochs
--- of a sync, Postgres would read and sort all epochs of each identity.
 SELECT q.node_id, q.epoch, p.publish_epoch, p.atx
 FROM unnest($1::bytea[], $2::bigint[]) AS q (node_id, epoch)
 CROSS JOIN LATERAL (
 	SELECT publish_epoch, atx
-	FROM (
-		SELECT publish_epoch, atx, seq, place
-		FROM posts
-		WHERE posts.node_id = q.node_id AND publish_epoch < q.epoch
-		ORDER BY publish_epoch DESC
-		FETCH FIRST ROW WITH TIES
-	) AS latest
-	ORDER BY seq, place
+	FROM last_posts_of(q.node_id, q.epoch)
+	ORDER BY publish_epoch DESC, seq, place
 	LIMIT 1
 ) AS p
 
@@ -55,8 +51,8 @@ SELECT q.node_id, q.epoch, a.id
 FROM unnest($1::bytea[], $2::bigint[]) AS q (node_id, epoch)
 CROSS JOIN LATERAL (
 	SELECT id
-	FROM atxs
-	WHERE atxs.node_id = q.node_id AND publish_epoch = q.epoch
+	FROM atxs_of(q.node_id)
+	WHERE publish_epoch = q.epoch
 	ORDER BY seq
 	LIMIT 1
 ) AS a
@@ -73,8 +69,7 @@ LEFT JOIN challenges c USING (node_id)
 LEFT JOIN initializations i USING (node_id)
 LEFT JOIN LATERAL (
 	SELECT atx
-	FROM posts
-	WHERE posts.node_id = o.node_id
+	FROM last_posts_of(o.node_id, 4294967296)
 	ORDER BY publish_epoch DESC, seq DESC
 	LIMIT 1
 ) AS p ON true

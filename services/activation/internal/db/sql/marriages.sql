@@ -28,7 +28,7 @@ FROM unnest($1::bytea[], $2::bigint[]) AS q (marriage_atx, epoch)
 CROSS JOIN LATERAL (
 	SELECT id
 	FROM atxs
-	WHERE atxs.marriage_atx = q.marriage_atx AND publish_epoch = q.epoch
-	ORDER BY seq
+	WHERE atxs.marriage_atx = q.marriage_atx AND publish_epoch + 0 = q.epoch
+	ORDER BY seq + 0
 	LIMIT 1
 ) AS a

@@ -106,8 +106,11 @@ func TestListening_EndsTwoLayersAfterSync(t *testing.T) {
 }
 
 func (n *node) storeATX(publish wire.EpochID) {
-	_, err := n.db.Exec(n.t.Context(), `INSERT INTO atxs VALUES ($2, sha256(int8send($2)), $2, $1::bytea,
-		substr($1, 1, 24), 1, 0, 0, 0, 0, 1, NULL, NULL, 0, 0, 1)`, a[:], int64(publish))
+	_, err := n.db.Exec(n.t.Context(),
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce, effective_units, received, validity, version)
+		VALUES ($2::bigint, sha256(int8send($2)), $2, $1::bytea, substr($1, 1, 24), 1, 0, 0, 0, 0, 1, 0, 0, 1)`,
+		a[:], int64(publish))
 	require.NoError(n.t, err)
 }
 

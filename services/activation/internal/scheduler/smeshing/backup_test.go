@@ -22,7 +22,8 @@ func TestBackup_RestoredDatabaseCostsNoATX(t *testing.T) {
 			p.clock.Set(p.network.Genesis.Time)
 			db := p.startUntil(t, place, 2)
 			_, err := db.Exec(t.Context(), `DELETE FROM registrations; DELETE FROM niposts; DELETE FROM challenges;
-				DELETE FROM posts WHERE publish_epoch > 1; DELETE FROM atxs WHERE publish_epoch > 1;
+				DELETE FROM atx_blobs WHERE seq IN (SELECT seq FROM atxs WHERE publish_epoch > 1);
+				DELETE FROM atxs WHERE publish_epoch > 1;
 				DELETE FROM signing_records`)
 			require.NoError(t, err)
 			w := p.start(t, db, nil, nil)

@@ -72,7 +72,7 @@ func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
 // another node with its key. Two ATXs on the same previous one are malfeasance.
 func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
 	var outdated bool
-	err := w.deps.DB.QueryRow(ctx, `SELECT EXISTS (SELECT FROM atxs WHERE node_id = $1 AND publish_epoch < $2
+	err := w.deps.DB.QueryRow(ctx, `SELECT EXISTS (SELECT FROM atxs_of($1) WHERE publish_epoch < $2::bigint
 		AND ($3::bytea IS NULL OR publish_epoch > (SELECT publish_epoch FROM atxs WHERE id = $3)))`,
 		w.id[:], int64(c.Publish), bytesOf(c.Previous)).Scan(&outdated)
 	if err == nil && outdated {
@@ -85,7 +85,7 @@ func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
 	var id []byte
 	var publish, base, ticks, sequence, nonce int64
 	err := w.deps.DB.QueryRow(ctx, `SELECT id, publish_epoch, base_height, tick_count, sequence, vrf_nonce
-		FROM atxs WHERE node_id = $1 ORDER BY publish_epoch DESC, received DESC LIMIT 1`, w.id[:]).
+		FROM atxs_of($1) ORDER BY publish_epoch DESC, received DESC LIMIT 1`, w.id[:]).
 		Scan(&id, &publish, &base, &ticks, &sequence, &nonce)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil

@@ -185,7 +185,7 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 // commitment returns that of the identity's ATXs.
 func (w *worker) commitment(ctx context.Context) (wire.ATXID, error) {
 	var id []byte
-	err := w.deps.DB.QueryRow(ctx, `SELECT commitment FROM atxs WHERE node_id = $1 AND commitment IS NOT NULL
+	err := w.deps.DB.QueryRow(ctx, `SELECT commitment FROM atxs_of($1) WHERE commitment IS NOT NULL
 		ORDER BY publish_epoch DESC, seq DESC LIMIT 1`, w.id[:]).Scan(&id)
 	if err != nil {
 		return wire.ATXID{}, fmt.Errorf("commitment of the identity's first ATX: %w", err)
@@ -257,7 +257,7 @@ func (w *worker) lastPost(ctx context.Context) (*initialPost, error) {
 		return nil, errNothingToCertify
 	}
 	var blob []byte
-	if err := w.deps.DB.QueryRow(ctx, `SELECT blob FROM atxs WHERE id = $1`, last.ID[:]).Scan(&blob); err != nil {
+	if err := w.deps.DB.QueryRow(ctx, selectBlob, last.ID[:]).Scan(&blob); err != nil {
 		return nil, fmt.Errorf("read last ATX: %w", err)
 	}
 	commitment, err := w.commitment(ctx)

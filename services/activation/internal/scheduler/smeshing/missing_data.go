@@ -15,8 +15,8 @@ const hadData = `SELECT coalesce(s.trouble, ''),
 	NOT coalesce(s.reinitialize, false) AND (coalesce(s.finished OR s.trouble <> '', false)
 		OR EXISTS (SELECT FROM initializations WHERE node_id = $1 AND complete)
 		OR EXISTS (SELECT FROM initial_posts WHERE node_id = $1)
-		OR EXISTS (SELECT FROM atxs WHERE node_id = $1) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
-	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs WHERE node_id = $1)
+		OR EXISTS (SELECT FROM atxs_of($1)) OR EXISTS (SELECT FROM awaited_atxs WHERE node_id = $1)),
+	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1))
 FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1`
 
 const noDataHere = "it had PoST data, but no disk of this node has it: bring the data here, " +

@@ -146,7 +146,7 @@ func (w *process) sync(t *testing.T, from *store.DB) {
 	require.NoError(t, poets.Err())
 	_, err = w.deps.Intake.(*intake.Intake).Poets(t.Context(), refs)
 	require.NoError(t, err)
-	rows, err := from.Query(t.Context(), "SELECT id, blob FROM atxs ORDER BY publish_epoch")
+	rows, err := from.Query(t.Context(), "SELECT id, blob FROM atxs JOIN atx_blobs USING (seq) ORDER BY publish_epoch")
 	require.NoError(t, err)
 	defer rows.Close()
 	for rows.Next() {

@@ -7,10 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
@@ -72,14 +71,13 @@ func (s *search) result(key searchKey) *shared.Value[*atx.Candidate] {
 	return s.results[key]
 }
 
+// candidatesAtOnce is how many candidates are read at a time. Among honest identities the first one is valid.
+const candidatesAtOnce = 64
+
 // candidate returns the highest ATX of an honest identity whose chain is valid (spec 04 §5.7).
 func (s *Smesher) candidate(
 	ctx context.Context, key searchKey, trusted wire.NodeID, ends time.Time,
 ) (*atx.Candidate, error) {
-	ranked, marked, err := s.candidates(ctx, key.limit)
-	if err != nil || len(ranked) == 0 {
-		return nil, err
-	}
 	timed := ctx
 	if !ends.IsZero() {
 		var cancel context.CancelFunc
@@ -87,31 +85,30 @@ func (s *Smesher) candidate(
 		defer cancel()
 	}
 	trust := intake.Trust{Identity: trusted, Before: s.assumed()}
-	var failed error
-	found := atx.FindCandidate(ranked, func(id wire.ATXID) (bool, error) {
-		if v := marked[id]; v != atx.ValidityUnknown {
-			return v == atx.ValidityValid, nil
+	onlyValid := false
+	for { // a candidate that fails is marked as invalid, so that it is not read again
+		ranked, valid, err := s.candidates(ctx, key.limit, onlyValid)
+		if err != nil || len(ranked) == 0 {
+			return nil, err
 		}
-		valid, err := s.deps.Intake.VerifyChains(timed, []wire.ATXID{id}, trust, true)
-		if err != nil {
-			failed = err
-			return false, err
+		found := atx.FindCandidate(ranked, func(id wire.ATXID) (bool, error) {
+			if valid[id] {
+				return true, nil
+			}
+			var results []bool
+			results, err = s.deps.Intake.VerifyChains(timed, []wire.ATXID{id}, trust, true)
+			return err == nil && results[0], err
+		})
+		switch {
+		case found != nil:
+			return found, nil
+		case err != nil && timed.Err() != nil && ctx.Err() == nil:
+			s.deps.Log.Warn("search for positioning ATX timed out", "limit", key.limit)
+			onlyValid = true
+		case err != nil:
+			return nil, err
 		}
-		return valid[0], nil
-	})
-	switch {
-	case failed == nil:
-		return found, nil
-	case timed.Err() != nil && ctx.Err() == nil:
-		s.deps.Log.Warn("search for positioning ATX timed out", "limit", key.limit)
-		return verified(ranked, marked), nil
 	}
-	return nil, failed
-}
-
-// verified returns the best candidate that was verified before.
-func verified(ranked []atx.Candidate, marked map[wire.ATXID]atx.Validity) *atx.Candidate {
-	return atx.FindCandidate(ranked, func(id wire.ATXID) (bool, error) { return marked[id] == atx.ValidityValid, nil })
 }
 
 // assumed returns the time before which received ATXs are assumed valid.
@@ -122,37 +119,19 @@ func (s *Smesher) assumed() time.Time {
 	return s.deps.Clock.Now().Add(-s.cfg.Network.Post.ValidDelay)
 }
 
-// candidates returns the ATXs of the newest epoch up to a limit that has any, in the order in which
-// they are tried.
+// candidates returns the highest ATXs of the newest epoch up to a limit that has any, in the order in which
+// they are tried, and which of them are known to be valid.
 func (s *Smesher) candidates(
-	ctx context.Context, limit wire.EpochID,
-) ([]atx.Candidate, map[wire.ATXID]atx.Validity, error) {
-	rows, err := s.deps.DB.Query(ctx, `SELECT id, base_height, tick_count, validity, received,
-			EXISTS (SELECT FROM malicious m WHERE m.node_id = a.node_id) OR EXISTS (SELECT FROM malfeasance_v2 m
-		WHERE m.node_id = a.node_id)
-		FROM atxs a
-		WHERE publish_epoch = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1)`, int64(limit))
-	if err != nil {
-		return nil, nil, fmt.Errorf("read candidates: %w", err)
-	}
+	ctx context.Context, limit wire.EpochID, onlyValid bool,
+) ([]atx.Candidate, map[wire.ATXID]bool, error) {
 	var list []atx.Candidate
-	marked := make(map[wire.ATXID]atx.Validity)
-	var id []byte
-	var base, ticks, received int64
-	var validity int16
-	var malicious bool
-	_, err = pgx.ForEachRow(rows, []any{&id, &base, &ticks, &validity, &received, &malicious}, func() error {
-		c := atx.Candidate{ID: wire.ATXID(id), Height: uint64(base) + uint64(ticks), Malicious: malicious}
-		if v := atx.Validity(validity); received == 0 {
-			marked[c.ID] = atx.ValidityValid // from a checkpoint
-		} else if v != atx.ValidityUnknown {
-			marked[c.ID] = v
-		}
-		list = append(list, c)
-		return nil
+	valid := make(map[wire.ATXID]bool)
+	l := db.NewLoader()
+	l.Candidates(limit, candidatesAtOnce, onlyValid, func(c atx.Candidate, known bool) {
+		list, valid[c.ID] = append(list, c), known
 	})
-	if err != nil {
+	if _, err := l.Run(ctx, s.deps.DB); err != nil {
 		return nil, nil, fmt.Errorf("read candidates: %w", err)
 	}
-	return atx.RankCandidates(list), marked, nil
+	return atx.RankCandidates(list), valid, nil
 }

@@ -282,7 +282,7 @@ type storedATX struct {
 
 func (w *process) atxs(t testing.TB) (out []storedATX) {
 	rows, err := w.db.Query(t.Context(),
-		"SELECT node_id, publish_epoch, blob FROM atxs ORDER BY publish_epoch, node_id")
+		"SELECT node_id, publish_epoch, blob FROM atxs JOIN atx_blobs USING (seq) ORDER BY publish_epoch, node_id")
 	require.NoError(t, err)
 	defer rows.Close()
 	for rows.Next() {

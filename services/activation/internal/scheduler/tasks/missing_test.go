@@ -176,7 +176,10 @@ func TestAnnounce_PendingDataIsNotMissing(t *testing.T) {
 // Data with another commitment than the identity's ATXs is neither completed nor made again.
 func TestReinitialize_UsesCommitmentOfATXs(t *testing.T) {
 	q, id, bound := queue(t, Config{}), node(1), wire.ATXID{0xaa}
-	_, err := q.db.Exec(t.Context(), "INSERT INTO atxs VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, $1, NULL, 0, 0, 1)",
+	_, err := q.db.Exec(t.Context(),
+		`INSERT INTO atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence,
+			vrf_nonce, effective_units, received, validity, version, commitment)
+		VALUES (1, $1, 1, $2, $3, 0, 0, 0, 0, 0, 1, 0, 0, 1, $1)`,
 		bound[:], id[:], make([]byte, 24))
 	require.NoError(t, err)
 	r := contract.AnnounceRequest{Disk: "disk", Place: "host:/post", Data: []contract.PostData{data(1)}}

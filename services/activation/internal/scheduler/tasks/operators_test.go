@@ -86,7 +86,7 @@ func TestMissedEpoch_IsRecordedUntilTheNextATX(t *testing.T) {
 	}
 	require.Empty(t, workOn(3), "a new identity")
 	require.Equal(t, []int{4}, workOn(4))
-	_, err = q.db.Exec(t.Context(), "INSERT INTO posts VALUES ($1, $1, NULL, 0, 1, 4, 1, 0)", id[:])
+	_, err = q.db.Exec(t.Context(), "INSERT INTO merged_posts VALUES (1, 0, 1, 4, 0, $1, $1)", id[:])
 	require.NoError(t, err)
 	require.Empty(t, workOn(5))
 	require.Empty(t, workOn(0), "a restart")

@@ -179,7 +179,7 @@ func results(out []atx.Outcome) (rs []result) {
 }
 
 const contents = `SELECT (SELECT coalesce(string_agg(a::text, ',' ORDER BY seq), '')
-	FROM atxs a) || (SELECT coalesce(string_agg(p::text, ',' ORDER BY seq, place), '')
+	FROM (atxs JOIN atx_blobs USING (seq)) a) || (SELECT coalesce(string_agg(p::text, ',' ORDER BY seq, place), '')
 	FROM posts p) || (SELECT coalesce(string_agg(m::text, ',' ORDER BY seq), '') FROM malicious m)`
 
 // However ATXs are split into batches, results and rows are those of single ATXs.

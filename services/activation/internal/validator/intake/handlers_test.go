@@ -69,7 +69,8 @@ type world struct {
 }
 
 const (
-	emptyATXs   = `DELETE FROM atxs; DELETE FROM posts; DELETE FROM malicious; DELETE FROM outbox; `
+	emptyATXs = `DELETE FROM atxs; DELETE FROM atx_blobs; DELETE FROM atx_epochs; DELETE FROM merged_posts;
+		DELETE FROM malicious; DELETE FROM outbox; `
 	emptyTables = emptyATXs + `DELETE FROM poet_proofs; DELETE FROM marriages; DELETE FROM malfeasance_v2`
 )
 

@@ -1,7 +1,7 @@
 -- name: atx_blobs
 SELECT id, octet_length(blob), substring(blob FROM $2 FOR $3)
-FROM activation.atxs
-WHERE id = ANY ($1::bytea[]) AND blob IS NOT NULL
+FROM activation.atxs JOIN activation.atx_blobs USING (seq)
+WHERE id = ANY ($1::bytea[])
 
 -- name: atxs_after
 SELECT seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received
@@ -16,57 +16,96 @@ FROM activation.atxs
 WHERE id = ANY ($1::bytea[])
 
 -- name: count_atxs
-SELECT count(*) FROM activation.atxs WHERE $1::bigint IS NULL OR publish_epoch = $1
+SELECT coalesce(sum(atxs), 0)::bigint FROM activation.atx_epochs WHERE $1::bigint IS NULL OR publish_epoch = $1
 
 -- name: epoch_atxs
 SELECT a.id, a.node_id, a.weight, a.effective_units, a.vrf_nonce, a.received, coalesce(m.received, 0), m.node_id IS NOT NULL
 FROM activation.atxs AS a LEFT JOIN activation.malicious AS m USING (node_id)
-WHERE a.publish_epoch = $1
-ORDER BY a.seq
+WHERE a.publish_epoch BETWEEN $1::bigint AND $1::bigint -- with =, the planner could scan the whole feed
+ORDER BY a.publish_epoch, a.seq
 
 -- name: epoch_ids
+-- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
 SELECT id
 FROM activation.atxs
-WHERE publish_epoch = $4 AND id > $1 AND seq + 0 <= $3 -- with + 0, the planner cannot choose the feed's index
+WHERE publish_epoch = (SELECT $4::bigint) AND id > $1 AND seq + 0 <= $3 -- with + 0, the planner cannot choose the feed's index
 ORDER BY id
 LIMIT $2
 
 -- name: epoch_size
-SELECT count(*), coalesce(max(seq), 0) FROM activation.atxs WHERE publish_epoch = $1
+SELECT coalesce(max(atxs), 0), coalesce(max(last_seq), 0) FROM activation.atx_epochs WHERE publish_epoch = $1::bigint
 
 -- name: highest_atx
-SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
-FROM activation.atxs a
-WHERE NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
-ORDER BY (base_height::numeric + tick_count) DESC, id
+SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
+FROM activation.atx_epochs AS e
+CROSS JOIN LATERAL (
+	SELECT *
+	FROM activation.atxs AS a
+	WHERE a.publish_epoch = e.publish_epoch
+		AND NOT EXISTS (SELECT FROM activation.malicious AS m WHERE m.node_id = a.node_id)
+	ORDER BY activation.height_key(base_height, tick_count) DESC
+	LIMIT 1
+) AS a
+ORDER BY activation.height_key(a.base_height, a.tick_count) DESC, a.id
 LIMIT 1
 
 -- name: honest_ids
+-- The epoch is hidden as in epoch_ids.
 SELECT a.id
 FROM activation.atxs a
-WHERE a.publish_epoch = $1 AND a.id > $2
+WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id > $2
 	AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
 ORDER BY a.id
 LIMIT $3
 
 -- name: last_atx
-SELECT coalesce((SELECT hashtextextended(id::text, seq) FROM activation.atxs ORDER BY seq DESC LIMIT 1), 0)
+-- The last ATX of some epochs.
+SELECT coalesce((
+	SELECT hashtextextended(id::text, seq)
+	FROM activation.atxs
+	WHERE seq = (SELECT max(last_seq) FROM activation.atx_epochs WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint)
+), 0)
 
 -- name: list_atxs
+-- The offset is skipped in the index alone.
 SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
 FROM (
-	SELECT id, publish_epoch
+	SELECT seq
 	FROM activation.atxs
-	WHERE publish_epoch BETWEEN $1 AND $2
-		AND ($3::bytea[] IS NULL OR id = ANY ($3))
-		AND ($4::bytea[] IS NULL OR node_id = ANY ($4))
-		AND ($5::bytea IS NULL OR coinbase = $5)
-		AND ($6::bigint IS NULL OR (publish_epoch, id) > ($6, $7::bytea))
+	WHERE publish_epoch <= $3::bigint AND (publish_epoch, id) > ($1::bigint, $2::bytea)
 	ORDER BY publish_epoch, id
-	LIMIT $8 OFFSET $9
+	LIMIT $4 OFFSET $5
 ) AS k
-JOIN activation.atxs a USING (id)
+JOIN activation.atxs AS a USING (seq)
 ORDER BY a.publish_epoch, a.id
+
+-- name: list_coinbase_atxs
+-- The inner query has the order of the index, so that the ATXs of a large pool are never all sorted.
+SELECT *
+FROM (
+	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
+	FROM activation.atxs
+	WHERE activation.coinbase_key(coinbase) = activation.coinbase_key($6) AND coinbase = $6
+		AND (publish_epoch + 0, substr(id, 1, 3)) >= ($1::bigint, substr($2::bytea, 1, 3))
+		AND publish_epoch + 0 <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
+	ORDER BY publish_epoch + 0, substr(id, 1, 3)
+	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
+) AS a
+ORDER BY publish_epoch, id
+LIMIT $4 OFFSET $5
+
+-- name: list_named_atxs
+WITH named AS MATERIALIZED (
+	SELECT * FROM activation.atxs WHERE id = ANY ($7::bytea[]) AND ($8::bytea[] IS NULL OR node_id = ANY ($8))
+	UNION ALL
+	SELECT a.* FROM (SELECT DISTINCT unnest($8) AS node) AS n, activation.atxs_of(n.node) AS a
+	WHERE $7 IS NULL AND a.publish_epoch BETWEEN $1::bigint AND $3::bigint
+)
+SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
+FROM named
+WHERE publish_epoch <= $3 AND (publish_epoch, id) > ($1, $2::bytea) AND ($6::bytea IS NULL OR coinbase = $6)
+ORDER BY publish_epoch, id
+LIMIT $4 OFFSET $5
 
 -- name: details_by_id
 SELECT a.seq, a.id, a.publish_epoch, a.node_id, a.coinbase, a.weight, a.base_height, a.tick_count, a.vrf_nonce, a.received,

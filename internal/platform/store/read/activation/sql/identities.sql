@@ -23,7 +23,7 @@ LEFT JOIN activation.signing_records AS r USING (node_id)
 LEFT JOIN activation.post_data AS d USING (node_id)
 LEFT JOIN proofs AS p USING (node_id)
 LEFT JOIN LATERAL (
-	SELECT publish_epoch, weight FROM activation.atxs WHERE node_id = n.node_id ORDER BY publish_epoch DESC LIMIT 1
+	SELECT publish_epoch, weight FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1
 ) AS a ON true
 
 -- name: holders
@@ -38,7 +38,7 @@ FROM activation.members
 WHERE expires_at > clock_timestamp()
 
 -- name: recent_atxs
-SELECT id FROM activation.atxs WHERE node_id = ANY ($1::bytea[]) AND publish_epoch >= $2
+SELECT a.id FROM unnest($1::bytea[]) AS n (node), activation.atxs_of(n.node) AS a WHERE a.publish_epoch >= $2::bigint
 
 -- name: signing_record
 SELECT marks FROM activation.signing_records WHERE node_id = $1
@@ -96,7 +96,7 @@ SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
 	coalesce((p.node_id IS NOT NULL OR d.trouble = '') AND coalesce(p.commitment, d.commitment) <> a.commitment, false)
 FROM s
 LEFT JOIN LATERAL (
-	SELECT commitment FROM activation.atxs WHERE node_id = s.node_id AND commitment IS NOT NULL
+	SELECT commitment FROM activation.atxs_of(s.node_id) WHERE commitment IS NOT NULL
 	ORDER BY publish_epoch DESC, seq DESC LIMIT 1
 ) AS a ON true
 LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'
@@ -104,4 +104,4 @@ LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id
 
 -- name: weights
-SELECT node_id, a.weight FROM activation.steps JOIN activation.atxs AS a USING (node_id) WHERE a.publish_epoch = $1
+SELECT s.node_id, a.weight FROM activation.steps AS s, activation.atxs_of(s.node_id) AS a WHERE a.publish_epoch = $1::bigint

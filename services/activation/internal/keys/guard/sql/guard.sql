@@ -24,7 +24,7 @@ INSERT INTO signing_records (node_id) SELECT unnest($1::bytea[]) ON CONFLICT DO 
 -- An identity that is married has its part in the ATXs of others, which it has not signed.
 SELECT node_id, $2::smallint, a.publish_epoch
 FROM unnest($1::bytea[]) AS n (node_id),
-	LATERAL (SELECT publish_epoch FROM atxs WHERE node_id = n.node_id ORDER BY publish_epoch DESC LIMIT 1) AS a
+	LATERAL (SELECT publish_epoch FROM atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1) AS a
 
 -- name: lock_leases
 SELECT n.at, l.term

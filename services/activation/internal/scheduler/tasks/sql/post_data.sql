@@ -101,7 +101,7 @@ SELECT node_id FROM announced WHERE node_id NOT IN (SELECT node_id FROM put)
 WITH wrong AS (
 	SELECT s.node_id, a.commitment, starts_with(s.trouble, $2) OR starts_with(s.trouble, $3) AS gone
 	FROM post_data AS s, LATERAL (
-		SELECT commitment FROM atxs WHERE node_id = $1 AND commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1
+		SELECT commitment FROM atxs_of($1) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1
 	) AS a
 	WHERE s.node_id = $1 AND s.commitment <> a.commitment
 ), rebound AS (

@@ -66,7 +66,7 @@ WITH late AS (
 		error = 'the commitment of the data contradicts the identity''s first ATX'
 	FROM post_data AS s
 	WHERE t.kind = 1 AND t.state IN (1, 2) AND s.node_id = t.node_id AND s.commitment <> (
-		SELECT commitment FROM atxs WHERE node_id = t.node_id AND commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1)
+		SELECT commitment FROM atxs_of(t.node_id) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1)
 ), old AS (
 	DELETE FROM tasks WHERE state IN (3, 4) AND kind <> 1 AND ended_at < clock_timestamp() - $2::bigint * interval '1 millisecond'
 		AND deadline < clock_timestamp()
