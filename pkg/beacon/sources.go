@@ -134,16 +134,17 @@ func (t *ballotTally) choose(enough int) (beacon wire.Beacon, ok bool) {
 // ReportBallot adds the beacon in a valid ballot of the epoch. Errors are internal, or a
 // *ConflictError.
 func (p *Protocol) ReportBallot(epoch wire.EpochID, r BallotReport) (Effects, error) {
+	if _, known, err := p.Beacon(epoch); err != nil || known {
+		delete(p.ballots, epoch) // it would grow by each of the epoch's millions of ballots
+		return p.flush(), err
+	}
 	t := p.ballots[epoch]
 	if t == nil {
 		t = &ballotTally{}
 		p.ballots[epoch] = t
 	}
 	t.add(r)
-	_, known, err := p.Beacon(epoch)
-	if err != nil || known {
-		return p.flush(), err
-	}
+	var err error
 	if beacon, ok := t.choose(p.params.WeightUnits); ok {
 		err = p.setBeacon(epoch, beacon)
 	}

@@ -7,7 +7,8 @@ import (
 
 // EpochData has the values that the first ballot of an identity in an epoch declares.
 type EpochData struct {
-	Beacon wire.Beacon
+	ActiveSet wire.Hash32
+	Beacon    wire.Beacon
 	// Slots is the eligibility count.
 	Slots uint32
 }
@@ -31,13 +32,16 @@ type Ballot struct {
 }
 
 // BallotOf returns the values of a message.
-func BallotOf(b *wire.Ballot) Ballot {
+func BallotOf(b *wire.Ballot) Ballot { return BallotWithID(b, b.ID()) }
+
+// BallotWithID is BallotOf for a message whose ID is known.
+func BallotWithID(b *wire.Ballot, id wire.BallotID) Ballot {
 	out := Ballot{
-		ID: b.ID(), Smesher: b.SmesherID, Layer: b.Layer, ATX: b.AtxID, Opinion: b.OpinionHash,
+		ID: id, Smesher: b.SmesherID, Layer: b.Layer, ATX: b.AtxID, Opinion: b.OpinionHash,
 		Proofs: len(b.EligibilityProofs), Ref: b.RefBallot, Votes: b.Votes,
 	}
-	if b.EpochData != nil {
-		out.EpochData = &EpochData{Beacon: b.EpochData.Beacon, Slots: b.EpochData.EligibilityCount}
+	if d := b.EpochData; d != nil {
+		out.EpochData = &EpochData{ActiveSet: d.ActiveSetHash, Beacon: d.Beacon, Slots: d.EligibilityCount}
 	}
 	return out
 }

@@ -2,7 +2,6 @@ package tortoise
 
 import (
 	"iter"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -40,6 +39,8 @@ type Reader interface {
 	Blocks(layer wire.LayerID) []RecoveredBlock
 	// HareOutput returns the output of spec 06 §11.6.
 	HareOutput(layer wire.LayerID) (wire.BlockID, bool)
+	// Ballots returns those of the layer's digests, the oldest first. Restore asks for one layer after
+	// the other, changes the result, and does not retain it.
 	Ballots(layer wire.LayerID) []Ballot
 	Coin(layer wire.LayerID) (coin, known bool)
 	// Err returns the first read error. After an error, all other results are invalid.
@@ -99,18 +100,18 @@ func (t *Tortoise) rebuild(r Reader) {
 	}
 }
 
-// startOfRecovery returns the first layer whose objects are read: the one after
-// genesis, or the first of the epoch in which the window starts, because all reference
+// RecoveryStart returns the first layer whose objects Restore reads, given the last applied one: the
+// one after genesis, or the first of the epoch in which the window starts, because all reference
 // ballots of later ballots are after it.
+func (p *Params) RecoveryStart(applied wire.LayerID) wire.LayerID {
+	first := applied - min(applied, wire.LayerID(p.WindowAt(applied)))
+	return max(p.EffectiveGenesis+1, first.Epoch(p.LayersPerEpoch).FirstLayer(p.LayersPerEpoch))
+}
+
+// startOfRecovery returns RecoveryStart, or the layer after genesis if the opinions there are unknown.
 func (t *Tortoise) startOfRecovery(r Reader) wire.LayerID {
-	start := t.params.EffectiveGenesis + 1
-	applied := r.LastApplied()
-	window := wire.LayerID(t.params.WindowAt(applied))
-	if applied <= window {
-		return start
-	}
-	x := t.epochOf(applied - window).FirstLayer(t.params.LayersPerEpoch)
-	if x <= start {
+	start, x := t.params.EffectiveGenesis+1, t.params.RecoveryStart(r.LastApplied())
+	if x == start {
 		return start
 	}
 	prev, ok := r.Opinion(x - 1)
@@ -143,23 +144,31 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
 		}
 	}
 	t.recoverBlocks(id, blocks, hare)
-	ballots := slices.Clone(r.Ballots(id))
-	slices.SortStableFunc(ballots, func(a, b Ballot) int { return refers(&a) - refers(&b) })
-	for i := range ballots {
-		ballots[i].Malicious = false
-		t.recoverBallot(&ballots[i])
-	}
+	t.recoverBallots(r.Ballots(id))
 	if coin, known := r.Coin(id); known {
 		t.OnWeakCoin(id, coin)
 	}
 }
 
-// refers returns the sort order: first ballots before those that refer to them.
-func refers(b *Ballot) int {
-	if b.EpochData != nil {
-		return 0
+// recoverBallots adds the ballots of a layer in their order, except that a ballot waits for a
+// reference that comes after it.
+func (t *Tortoise) recoverBallots(ballots []Ballot) {
+	var waiting []*Ballot
+	for i := range ballots {
+		// In a loop of their own, the look-ups wait for memory in parallel.
+		atx, _ := t.index.ATX(t.epochOf(ballots[i].Layer), ballots[i].ATX)
+		ballots[i].Smesher = atx.Node
 	}
-	return 1
+	for i := range ballots {
+		if b := &ballots[i]; b.EpochData == nil && !t.Knows(b.Ref) {
+			waiting = append(waiting, b)
+		} else {
+			t.recoverBallot(b)
+		}
+	}
+	for _, b := range waiting {
+		t.recoverBallot(b)
+	}
 }
 
 // recoverFrom makes a layer the first one that is retained, with two stored opinions

@@ -97,7 +97,12 @@ func (d *disk) HareOutput(l wire.LayerID) (wire.BlockID, bool) {
 	return id, ok
 }
 
-func (d *disk) Ballots(l wire.LayerID) []Ballot { return d.ballots[l] }
+func (d *disk) Ballots(l wire.LayerID) []Ballot {
+	raw, err := EncodeDigest(d.ballots[l])
+	ballots, also := DecodeDigest(nil, l, raw)
+	d.err = errors.Join(d.err, err, also)
+	return ballots
+}
 
 func (d *disk) Coin(l wire.LayerID) (bool, bool) {
 	coin, ok := d.coins[l]

@@ -64,7 +64,7 @@ func TestConsensus_OlderBackupRevertsNothing(t *testing.T) {
 	const backup, reached = 20, 40
 	w, r := follow(t, reached)
 	w.stopService()
-	for _, table := range []string{"ballots", "certificates", "layers", "block_validity"} {
+	for _, table := range []string{"ballots", "digests", "certificates", "layers", "block_validity"} {
 		w.exec("DELETE FROM consensus."+table+" WHERE layer > $1", backup)
 	}
 	w.start()

@@ -44,12 +44,13 @@ func TestWitness_ShowsMessagesOfLocalIdentities(t *testing.T) {
 	leader := n.run("leader")
 	n.await("leadership", func() bool { return leader.Ready() == nil })
 
-	stored := sign(signing.SignBallot{Meta: wire.BallotMetadata{Layer: 8}})
+	ballot := wire.Ballot{InnerBallot: wire.InnerBallot{Layer: 8, AtxID: wire.ATXID{1}}, SmesherID: id}
+	ballot.Signature = sign(signing.SignBallot{Meta: wire.BallotMetadata{Layer: 8, MsgHash: ballot.Hash()}})
 	n.addATX(activation.ATX{ID: wire.ATXID{1}, Node: id, PublishEpoch: 1})
-	n.exec("INSERT INTO consensus.ballots VALUES ($1, $2, 8, $3, $4, $5, NULL, '')", make([]byte, 20), make([]byte, 32),
-		(&wire.ATXID{1})[:], id[:], stored[:])
+	n.exec("INSERT INTO consensus.ballots VALUES (8, $1, $2, false, $3)", make([]byte, 20), ballot.AtxID[:],
+		codec.MustEncode(&ballot))
 	n.exec("INSERT INTO activation.members VALUES ($1, now() + interval '1 hour')", id[:])
-	require.Equal(t, stored, next())
+	require.Equal(t, ballot.Signature, next())
 
 	gossip := func(topic contract.GossipTopic, body []byte) {
 		_, err := bus.Request(t.Context(), n.gossip, contract.GossipIn(topic), contract.PeerMessage{Body: body})

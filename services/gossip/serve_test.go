@@ -124,9 +124,8 @@ func (s *served) storeActivation() {
 func (s *served) storeConsensus() {
 	insert := s.insert("consensus")
 	for _, b := range s.lines("ballots") {
-		insert(
-			"INSERT INTO ballots (id, hash, layer, atx, node_id, signature, blob) VALUES ($1, $2, $3, $2, $2, $4, $5)",
-			[]byte(b.ID[:20]), make([]byte, 32), int64(*b.Layer), make([]byte, 64), []byte(b.Blob))
+		insert("INSERT INTO ballots (id, atx, layer, first, blob) VALUES ($1, $2, $3, false, $4)",
+			[]byte(b.ID[:20]), make([]byte, 32), int64(*b.Layer), []byte(b.Blob))
 		s.ballots[*b.Layer] = append(s.ballots[*b.Layer], wire.BallotID(b.ID[:20]))
 		s.objects[wire.HintBallot][wire.Hash32(b.ID)] = b.Blob
 	}

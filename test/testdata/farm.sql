@@ -55,7 +55,7 @@ CREATE TEMP TABLE slots AS SELECT id, sha256(id || int4send(29)) AS atx, (n * 37
 INSERT INTO consensus.schedules
 SELECT 30, id, atx, 'beac', string_agg(set_byte(set_byte(decode(repeat('00', 80), 'hex'), 0, at % 256), 1, at / 256), '') FROM slots GROUP BY id, atx;
 INSERT INTO consensus.ballots
-SELECT substr(sha256(id || int4send(at)), 1, 20), id, 30 * 4032 + at, atx, id, id || id, NULL, '' FROM slots WHERE 30 * 4032 + at <= {layer} + 3;
+SELECT 30 * 4032 + at, substr(sha256(id || int4send(at)), 1, 20), atx, false, '' FROM slots WHERE 30 * 4032 + at <= {layer} + 3;
 INSERT INTO consensus.beacons VALUES (30, 'beac');
 INSERT INTO consensus.layers (layer, processed) SELECT l, true FROM generate_series({layer} - 100, {layer}) AS l;
 INSERT INTO state.layers (layer, applied_block, state_root) SELECT l, substr(sha256(int4send(l)), 1, 20), sha256(int8send(l)) FROM generate_series({layer} - 100, {layer}) AS l;

@@ -203,8 +203,8 @@ func (l *loader) consensus() {
 		}
 	}
 	// A ballot of the latest layer. Its content is not used.
-	l.exec("INSERT INTO ballots (id, hash, layer, atx, node_id, signature, blob) VALUES ($1, $2, $3, $2, $2, $4, '')",
-		make([]byte, 20), make([]byte, 32), int64(l.seed.LatestLayer), make([]byte, 64))
+	l.exec("INSERT INTO ballots (id, atx, layer, first, blob) VALUES ($1, $2, $3, false, '')",
+		make([]byte, 20), make([]byte, 32), int64(l.seed.LatestLayer))
 }
 
 func (l *loader) activation() {

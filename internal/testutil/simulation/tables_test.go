@@ -148,7 +148,7 @@ func (n *node) outputs(layer wire.LayerID) []block.Row {
 }
 
 func (n *node) ballots(layer wire.LayerID) []*wire.Ballot {
-	return must(n.tables.BallotsIn(context.Background(), layer))
+	return n.tables.BallotsIn(layer)
 }
 
 // ballot returns a stored ballot, or nil.

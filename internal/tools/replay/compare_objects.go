@@ -3,10 +3,12 @@ package replay
 import (
 	"context"
 	"encoding/hex"
+	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -98,11 +100,11 @@ func (v *atxRow) compare(c *comparison, a *source.ATX) {
 func (r *run) compareBallots(ctx context.Context, batch []source.Ballot) error {
 	type row struct {
 		layer     int64
-		atx, node []byte
+		atx, blob []byte
 	}
 	keys := store.Column(batch, func(b *source.Ballot) []byte { return b.ID[:] })
 	here, err := byID[wire.BallotID](ctx, r, "ballots", compareBallotsSQL,
-		func(v *row) []any { return []any{&v.layer, &v.atx, &v.node} }, keys)
+		func(v *row) []any { return []any{&v.layer, &v.atx, &v.blob} }, keys)
 	if err != nil {
 		return err
 	}
@@ -113,7 +115,11 @@ func (r *run) compareBallots(ctx context.Context, batch []source.Ballot) error {
 		if r.stored(c, wire.HintBallot, wire.Pad32(b.ID), ok) {
 			same(c, "layer", v.layer, int64(b.Layer))
 			same(c, "atx", *optional[wire.ATXID](v.atx), b.ATX)
-			same(c, "node_id", *optional[wire.NodeID](v.node), b.NodeID)
+			var stored wire.Ballot
+			if err := codec.Decode(v.blob, &stored); err != nil {
+				return fmt.Errorf("stored ballot %s: %w", b.ID, err)
+			}
+			same(c, "node_id", stored.SmesherID, b.NodeID)
 		}
 		r.tally(source.Ballots).Compared++
 	}

@@ -3,26 +3,17 @@ package consensustest
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// ballot is a row with its decoded blob, which readers must not change.
-type ballot struct {
-	db.Ballot
-	decoded *wire.Ballot
-}
-
-// signed returns the columns that show an equivocation.
-func (b *ballot) signed() db.Ballot {
-	return db.Ballot{ID: b.ID, Hash: b.Hash, Layer: b.Layer, Node: b.Node, Signature: b.Signature}
-}
+// ballot is a row. Readers must not change its decoded blob.
+type ballot = db.Ballot
 
 type storedProposal struct {
 	layer wire.LayerID
@@ -32,19 +23,37 @@ type storedProposal struct {
 // InsertBallots implements db.Queries.
 func (t *Tables) InsertBallots(_ context.Context, rows []db.Ballot) error {
 	defer t.lock()()
+	var fresh []ballot
 	for _, row := range rows {
 		if t.ballots[row.ID] != nil {
 			continue
 		}
-		b := &ballot{row, new(wire.Ballot)}
-		if err := codec.Decode(row.Blob, b.decoded); err != nil {
-			return fmt.Errorf("ballot %s: %w", row.ID, err)
+		b, err := db.DecodeBallot(row.Blob)
+		if err != nil {
+			return err
 		}
-		t.ballots[b.ID], t.voted[b.Layer] = b, append(t.voted[b.Layer], b)
-		slices.SortFunc(t.voted[b.Layer], func(x, y *ballot) int { return wire.Compare20(x.ID, y.ID) })
+		layer := b.Decoded.Layer
+		t.ballots[b.ID], t.voted[layer], fresh = &b, append(t.voted[layer], &b), append(fresh, b)
+		slices.SortFunc(t.voted[layer], func(x, y *ballot) int { return wire.Compare20(x.ID, y.ID) })
 	}
-	return nil
+	digests, err := db.DigestsOf(fresh)
+	for _, d := range digests {
+		t.digests[d.Layer] = append(t.digests[d.Layer], d)
+	}
+	return err
 }
+
+// Digests implements db.Queries.
+func (t *Tables) Digests(_ context.Context, from, to wire.LayerID) (out []db.Digest, _ error) {
+	defer t.lock()()
+	for layer := from; layer <= to; layer++ {
+		out = append(out, t.digests[layer]...)
+	}
+	return out, nil
+}
+
+// MergeDigests implements db.Queries. It does nothing, because merging changes only the speed of a start.
+func (t *Tables) MergeDigests(context.Context, wire.LayerID, wire.LayerID) error { return nil }
 
 // between returns the ballots of some layers, ascending by layer and id.
 func (t *Tables) between(from, to wire.LayerID) (out []*ballot) {
@@ -55,37 +64,37 @@ func (t *Tables) between(from, to wire.LayerID) (out []*ballot) {
 }
 
 // BallotsOfSlots implements db.Queries.
-func (t *Tables) BallotsOfSlots(_ context.Context, rows []db.Ballot) (out []db.Ballot, _ error) {
+func (t *Tables) BallotsOfSlots(_ context.Context, rows []db.Ballot) (out []*wire.Ballot, _ error) {
 	defer t.lock()()
-	found := make(map[*ballot]bool)
-	for i := range rows {
-		for _, b := range t.voted[rows[i].Layer] {
-			if b.Node == rows[i].Node && !found[b] {
-				found[b], out = true, append(out, b.signed())
-			}
+	for _, row := range rows {
+		stored := t.voted[row.Decoded.Layer]
+		at := slices.IndexFunc(stored, func(b *ballot) bool { return b.Decoded.AtxID == row.Decoded.AtxID })
+		if at >= 0 && !slices.Contains(out, stored[at].Decoded) {
+			out = append(out, stored[at].Decoded)
 		}
 	}
 	return out, nil
+}
+
+// InsertEquivocation implements db.Queries.
+func (t *Tables) InsertEquivocation(_ context.Context, proof *wire.MalfeasanceProof) error {
+	defer t.lock()()
+	insert(t.equivocations, proof.Data.MaliciousID(), proof)
+	return nil
 }
 
 // Equivocations implements db.Queries.
-func (t *Tables) Equivocations(_ context.Context, from wire.LayerID) (out []db.Ballot, _ error) {
+func (t *Tables) Equivocations(context.Context) ([]*wire.MalfeasanceProof, error) {
 	defer t.lock()()
-	for _, b := range t.between(from, highest(t.voted)) {
-		if slices.ContainsFunc(t.voted[b.Layer], func(x *ballot) bool { return x != b && x.Node == b.Node }) {
-			out = append(out, b.signed())
-		}
-	}
-	slices.SortStableFunc(out, func(a, b db.Ballot) int {
-		return cmp.Or(cmp.Compare(a.Layer, b.Layer), wire.Compare(a.Node, b.Node))
-	})
-	return out, nil
+	return slices.SortedFunc(maps.Values(t.equivocations), func(a, b *wire.MalfeasanceProof) int {
+		return wire.Compare(a.Data.MaliciousID(), b.Data.MaliciousID())
+	}), nil
 }
 
-// BallotsIn implements db.Queries.
-func (t *Tables) BallotsIn(_ context.Context, layer wire.LayerID) ([]*wire.Ballot, error) {
+// BallotsIn returns the ballots of a layer, ascending by id.
+func (t *Tables) BallotsIn(layer wire.LayerID) []*wire.Ballot {
 	defer t.lock()()
-	return decoded(t.voted[layer]), nil
+	return decoded(t.voted[layer])
 }
 
 // BallotIDs returns the ids of a layer's ballots.
@@ -95,34 +104,44 @@ func (t *Tables) BallotIDs(layer wire.LayerID) []wire.BallotID {
 }
 
 func decoded(ballots []*ballot) []*wire.Ballot {
-	return store.Column(ballots, func(b **ballot) *wire.Ballot { return (*b).decoded })
+	return store.Column(ballots, func(b **ballot) *wire.Ballot { return (*b).Decoded })
 }
 
-// distinct returns the first ballot of each key, ascending by key.
-func distinct(ballots []*ballot, key func(*ballot) wire.Hash32) []*wire.Ballot {
-	slices.SortStableFunc(ballots, func(a, b *ballot) int { return wire.Compare(key(a), key(b)) })
-	return decoded(slices.CompactFunc(ballots, func(a, b *ballot) bool { return key(a) == key(b) }))
+// earliest returns the earliest ballot of each ATX in some layers, ascending by ATX.
+func (t *Tables) earliest(from, to wire.LayerID) []*wire.Ballot {
+	all := decoded(t.between(from, to))
+	slices.SortStableFunc(all, func(a, b *wire.Ballot) int { return wire.Compare(a.AtxID, b.AtxID) })
+	return slices.CompactFunc(all, func(a, b *wire.Ballot) bool { return a.AtxID == b.AtxID })
 }
 
-// FirstBallots implements db.Queries.
-func (t *Tables) FirstBallots(_ context.Context, from, to wire.LayerID) ([]*wire.Ballot, error) {
+// Declarations implements db.Queries.
+func (t *Tables) Declarations(_ context.Context, from, to wire.LayerID) (out []eligibility.Declaration, _ error) {
 	defer t.lock()()
-	return distinct(t.between(from, to), func(b *ballot) wire.Hash32 { return wire.Hash32(b.Node) }), nil
+	all := slices.DeleteFunc(t.earliest(from, to), func(b *wire.Ballot) bool { return b.EpochData == nil })
+	slices.SortStableFunc(all, func(a, b *wire.Ballot) int { return cmp.Compare(a.Layer, b.Layer) })
+	for _, b := range all {
+		d := eligibility.Declaration{ActiveSet: b.EpochData.ActiveSetHash, Beacon: b.EpochData.Beacon}
+		if !slices.Contains(out, d) {
+			out = append(out, d)
+		}
+	}
+	return out, nil
 }
 
 // References implements db.Queries.
 func (t *Tables) References(_ context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error) {
 	defer t.lock()()
-	found := slices.DeleteFunc(t.between(from, to), func(b *ballot) bool { return !slices.Contains(atxs, b.Atx) })
-	return distinct(found, func(b *ballot) wire.Hash32 { return wire.Hash32(b.Atx) }), nil
+	return slices.DeleteFunc(t.earliest(from, to), func(b *wire.Ballot) bool {
+		return !slices.Contains(atxs, b.AtxID)
+	}), nil
 }
 
 // ReferenceBallot implements db.Queries.
 func (t *Tables) ReferenceBallot(_ context.Context, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error) {
 	defer t.lock()()
-	for _, b := range t.between(from, to) {
-		if b.Atx == atx && b.Slots != nil {
-			return b.decoded, nil
+	for _, b := range decoded(t.between(from, to)) {
+		if b.AtxID == atx && b.EpochData != nil {
+			return b, nil
 		}
 	}
 	return nil, nil
@@ -140,9 +159,9 @@ func (t *Tables) LastBallots(
 ) (map[wire.NodeID]wire.LayerID, error) {
 	defer t.lock()()
 	out := make(map[wire.NodeID]wire.LayerID)
-	for _, b := range t.between(from, to) {
-		if slices.ContainsFunc(owners, func(o db.Owner) bool { return o.Atx == b.Atx }) {
-			out[b.Node] = b.Layer
+	for _, b := range decoded(t.between(from, to)) {
+		if slices.ContainsFunc(owners, func(o db.Owner) bool { return o.Atx == b.AtxID }) {
+			out[b.SmesherID] = b.Layer
 		}
 	}
 	for _, o := range owners {
@@ -154,17 +173,15 @@ func (t *Tables) LastBallots(
 }
 
 // SignedBallots implements db.Queries.
-func (t *Tables) SignedBallots(_ context.Context, atxs []wire.ATXID) (out []db.SignedBallot, _ error) {
+func (t *Tables) SignedBallots(_ context.Context, atxs []wire.ATXID) (out []*wire.Ballot, _ error) {
 	defer t.lock()()
 	last := make(map[wire.ATXID]*ballot)
 	for _, b := range t.between(0, highest(t.voted)) {
-		last[b.Atx] = b
+		last[b.Decoded.AtxID] = b
 	}
 	for _, id := range atxs {
 		if b := last[id]; b != nil {
-			out = append(out, db.SignedBallot{
-				Node: b.Node, Meta: wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash}, Signature: b.Signature,
-			})
+			out = append(out, b.Decoded)
 		}
 	}
 	return out, nil

@@ -47,6 +47,17 @@ func (t *Tables) SetProcessed(_ context.Context, first, last wire.LayerID) error
 	return nil
 }
 
+// LastProcessed implements db.Queries.
+func (t *Tables) LastProcessed(context.Context) (last wire.LayerID, _ error) {
+	defer t.lock()()
+	for layer, row := range t.layers {
+		if row.Processed {
+			last = max(last, layer)
+		}
+	}
+	return last, nil
+}
+
 // SetHashes implements db.Queries.
 func (t *Tables) SetHashes(_ context.Context, steps ...mesh.Step) error {
 	defer t.lock()()
@@ -164,10 +175,16 @@ func (t *Tables) InsertOutput(_ context.Context, layer wire.LayerID, row *block.
 	return nil
 }
 
-// LastOutputLayer implements db.Queries.
-func (t *Tables) LastOutputLayer(context.Context) (wire.LayerID, error) {
+// OutputsFrom implements db.Queries.
+func (t *Tables) OutputsFrom(_ context.Context, from wire.LayerID) (map[wire.LayerID][]block.Row, error) {
 	defer t.lock()()
-	return highest(t.outputs), nil
+	out := make(map[wire.LayerID][]block.Row)
+	for layer, rows := range t.outputs {
+		for i := 0; i < len(rows) && layer >= from; i++ {
+			out[layer] = append(out[layer], block.Row{Block: rows[i].Block, Valid: rows[i].Valid})
+		}
+	}
+	return out, nil
 }
 
 // ValidOutputs implements db.Queries.

@@ -21,8 +21,11 @@ type Tables struct {
 
 	ballots   map[wire.BallotID]*ballot
 	voted     map[wire.LayerID][]*ballot // ascending by id
+	digests   map[wire.LayerID][]db.Digest
 	built     map[wire.NodeID]wire.LayerID
 	proposals map[wire.ProposalID]storedProposal
+
+	equivocations map[wire.NodeID]*wire.MalfeasanceProof
 
 	layers    map[wire.LayerID]db.Layer
 	validity  map[wire.BlockID]db.Validity
@@ -40,6 +43,7 @@ type Tables struct {
 func NewTables() *Tables {
 	return &Tables{
 		ballots: make(map[wire.BallotID]*ballot), voted: make(map[wire.LayerID][]*ballot),
+		digests: make(map[wire.LayerID][]db.Digest), equivocations: make(map[wire.NodeID]*wire.MalfeasanceProof),
 		built: make(map[wire.NodeID]wire.LayerID), proposals: make(map[wire.ProposalID]storedProposal),
 		layers: make(map[wire.LayerID]db.Layer), validity: make(map[wire.BlockID]db.Validity),
 		executing: make(map[wire.LayerID]bool), outputs: make(map[wire.LayerID][]block.Row),

@@ -30,16 +30,22 @@ func (d dice) block() wire.BlockID { return wire.BlockID{d.small()} }
 
 func (d dice) ballot() db.Ballot {
 	b := &wire.Ballot{SmesherID: wire.NodeID{d.small()}}
-	b.Layer, b.AtxID, b.OpinionHash = d.layer(), wire.ATXID(b.SmesherID), wire.Hash32{d.small()}
-	var slots *int64
+	b.Layer, b.AtxID, b.OpinionHash = d.layer(), atxOf(b.SmesherID[0]), wire.Hash32{d.small()}
 	if d.flip() {
-		b.EpochData, slots = &wire.EpochData{EligibilityCount: 1}, new(int64(1))
+		b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{d.small()}, EligibilityCount: 1}
 	}
-	return db.Ballot{
-		ID: b.ID(), Hash: b.Hash(), Layer: b.Layer, Atx: b.AtxID, Node: b.SmesherID, Slots: slots,
-		Blob: codec.MustEncode(b),
+	return db.Ballot{ID: b.ID(), Decoded: b, Blob: codec.MustEncode(b)}
+}
+
+func (d dice) proof() *wire.MalfeasanceProof {
+	m := wire.BallotProofMsg{SmesherID: wire.NodeID{d.small()}}
+	return &wire.MalfeasanceProof{
+		Layer: d.layer(), Type: wire.MultipleBallots, Data: &wire.BallotProof{Messages: [2]wire.BallotProofMsg{m, m}},
 	}
 }
+
+// atxOf returns ids of which some agree in the bytes that the index has.
+func atxOf(n byte) wire.ATXID { return wire.ATXID{0: n / 2, 31: n} }
 
 // write makes one random change.
 func (d dice) write(ctx context.Context, q db.Queries) error {
@@ -49,7 +55,9 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		{ID: d.block(), Valid: d.flip()},
 	}}}
 	writes := []func() error{
-		func() error { return q.InsertBallots(ctx, []db.Ballot{d.ballot()}) },
+		func() error { return q.InsertBallots(ctx, []db.Ballot{d.ballot(), d.ballot(), d.ballot()}) },
+		func() error { return q.MergeDigests(ctx, layer, d.layer()) },
+		func() error { return q.InsertEquivocation(ctx, d.proof()) },
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
 		func() error { return q.SetHashes(ctx, steps...) },
@@ -106,28 +114,28 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	ctx, r := t.Context(), &reading{t: t}
 	from, to, epoch, n := d.layer(), d.layer(), d.epoch(), d.small()
 	r.add(q.Claim(ctx, db.History{Genesis: wire.Hash20{n}}))
-	slots, err := q.BallotsOfSlots(ctx, []db.Ballot{d.ballot(), d.ballot()})
-	slices.SortFunc(slots, func(a, b db.Ballot) int { return wire.Compare20(a.ID, b.ID) })
-	r.add(slots, err)
-	r.add(q.Equivocations(ctx, from))
-	r.add(q.BallotsIn(ctx, from))
-	r.add(q.FirstBallots(ctx, from, to))
-	r.add(q.ReferenceBallot(ctx, wire.ATXID{n}, from, to))
-	r.add(q.References(ctx, []wire.ATXID{{n}, {d.small()}}, from, to))
+	slots, err := q.BallotsOfSlots(ctx, []db.Ballot{d.ballot()})
+	r.add(store.Column(slots, func(b **wire.Ballot) wire.ATXID { return (*b).AtxID }), err)
+	r.add(q.Equivocations(ctx))
+	r.add(db.NewDigestReader(q).Layer(ctx, from))
+	r.add(q.Declarations(ctx, from, to))
+	r.add(q.ReferenceBallot(ctx, atxOf(n), from, to))
+	r.add(q.References(ctx, []wire.ATXID{atxOf(n), atxOf(d.small())}, from, to))
 	r.add(q.LastBallotLayer(ctx))
-	r.add(q.LastBallots(ctx, []db.Owner{{Node: wire.NodeID{n}, Atx: wire.ATXID{n}}}, from, to))
-	signed, err := q.SignedBallots(ctx, []wire.ATXID{{n}})
-	r.add(store.Column(signed, func(b *db.SignedBallot) wire.LayerID { return b.Meta.Layer }), err)
+	r.add(q.LastBallots(ctx, []db.Owner{{Node: wire.NodeID{n}, Atx: atxOf(n)}}, from, to))
+	signed, err := q.SignedBallots(ctx, []wire.ATXID{atxOf(n)})
+	r.add(store.Column(signed, func(b **wire.Ballot) wire.LayerID { return (*b).Layer }), err)
 	r.add(q.MarkBuilt(ctx, from, []wire.NodeID{{d.small()}}))
 	r.add(q.LayersFrom(ctx, from))
 	r.add(q.AggregatedHash(ctx, from))
 	r.add(q.LastFollowed(ctx))
+	r.add(q.LastProcessed(ctx))
 	validity, err := q.ValidityFrom(ctx, from)
 	slices.SortFunc(validity, func(a, b db.Validity) int { return wire.Compare20(a.Block, b.Block) })
 	r.add(validity, err)
 	r.add(q.Executing(ctx))
 	r.add(q.Certificates(ctx, from))
-	r.add(q.LastOutputLayer(ctx))
+	r.add(q.OutputsFrom(ctx, from))
 	r.add(q.ValidOutputs(ctx, from, to))
 	r.add(q.Beacons(ctx))
 	r.add(q.ActiveSet(ctx, (&wire.EpochActiveSet{Set: []wire.ATXID{{n}}}).Hash()))

@@ -5,7 +5,7 @@ FROM activation.atxs
 WHERE id = ANY($1::bytea[])
 
 -- name: compare_ballots
-SELECT id, layer, atx, node_id FROM consensus.ballots WHERE id = ANY($1::bytea[])
+SELECT id, layer, atx, blob FROM consensus.ballots WHERE id = ANY($1::bytea[])
 
 -- name: compare_beacons
 SELECT epoch, beacon FROM consensus.beacons

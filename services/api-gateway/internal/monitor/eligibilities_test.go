@@ -60,7 +60,7 @@ func TestEligibilities_FromRows(t *testing.T) {
 		make([]byte, 32), proofs)
 	require.NoError(t, err)
 	_, err = root.Exec(t.Context(), `
-		INSERT INTO consensus.ballots SELECT substr(sha256(int4send(l)), 1, 20), atx, l, atx, atx, atx || atx, NULL, ''
+		INSERT INTO consensus.ballots SELECT l, substr(sha256(int4send(l)), 1, 20), atx, false, ''
 			FROM consensus.schedules, unnest(ARRAY[21, 25, 29]) AS l;
 		INSERT INTO consensus.attempts VALUES (21, 'in_time'), (23, 'not_synced'), (25, 'in_time'), (29, 'in_time');
 		INSERT INTO consensus.certificates VALUES (29, decode(repeat('00', 20), 'hex'), NULL, true);

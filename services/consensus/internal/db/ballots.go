@@ -12,76 +12,92 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+var (
+	signedBallotsSQL      = statement("signed_ballots")
+	insertEquivocationSQL = statement("insert_equivocation")
+)
+
 // Ballot is a row of ballots.
 type Ballot struct {
-	ID        wire.BallotID
-	Hash      wire.Hash32
-	Layer     wire.LayerID
-	Atx       wire.ATXID
-	Node      wire.NodeID
-	Signature wire.EdSignature
-	// Slots is nil in ballots that refer to a first one.
-	Slots *int64
-	Blob  []byte
+	ID      wire.BallotID
+	Decoded *wire.Ballot
+	Blob    []byte
 }
 
-// InsertBallots stores ballots; known ones do not change.
+// DecodeBallot returns the row of an encoded ballot.
+func DecodeBallot(blob []byte) (Ballot, error) {
+	b := new(wire.Ballot)
+	if err := codec.Decode(blob, b); err != nil {
+		return Ballot{}, fmt.Errorf("decode ballot: %w", err)
+	}
+	return Ballot{ID: b.ID(), Decoded: b, Blob: blob}, nil
+}
+
+// InsertBallots stores ballots and their digests; known ones do not change. It requires a transaction.
 func (q queries) InsertBallots(ctx context.Context, rows []Ballot) error {
-	return exec(ctx, q, "store ballots", insertBallotsSQL,
+	ids, err := store.Collect(ctx, q, "ids of stored ballots",
+		func(id *wire.BallotID) []any { return []any{store.Fixed(id[:])} }, insertBallotsSQL,
+		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
 		store.Column(rows, func(r *Ballot) []byte { return r.ID[:] }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Hash[:] }),
-		store.Column(rows, func(r *Ballot) int64 { return int64(r.Layer) }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Atx[:] }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Node[:] }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Signature[:] }),
-		store.Column(rows, func(r *Ballot) *int64 { return r.Slots }),
+		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }),
+		store.Column(rows, func(r *Ballot) bool { return r.Decoded.EpochData != nil }),
 		store.Column(rows, func(r *Ballot) []byte { return r.Blob }))
-}
-
-// BallotsOfSlots reads the stored ballots with a layer and an identity of the given ones,
-// to find equivocations. Blobs are left out.
-func (q queries) BallotsOfSlots(ctx context.Context, rows []Ballot) ([]Ballot, error) {
-	return signedBallots(ctx, q, ballotsOfSlotsSQL,
-		store.Column(rows, func(r *Ballot) int64 { return int64(r.Layer) }),
-		store.Column(rows, func(r *Ballot) []byte { return r.Node[:] }))
-}
-
-// Equivocations reads the ballots of identities that have several in a layer, from a
-// layer on, ordered by layer and identity.
-func (q queries) Equivocations(ctx context.Context, from wire.LayerID) ([]Ballot, error) {
-	return signedBallots(ctx, q, equivocationsSQL, int64(from))
-}
-
-func signedBallots(ctx context.Context, q store.Querier, sql string, args ...any) ([]Ballot, error) {
-	rows, err := q.Query(ctx, sql, args...)
 	if err != nil {
-		return nil, fmt.Errorf("read ballots: %w", err)
+		return err
 	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (b Ballot, err error) {
-		var id, hash, node, sig []byte
-		var layer int64
-		if err = row.Scan(&id, &hash, &layer, &node, &sig); err != nil {
-			return b, err
+	inserted := make(map[wire.BallotID]bool, len(ids))
+	for _, id := range ids {
+		inserted[id] = true
+	}
+	fresh := make([]Ballot, 0, len(ids))
+	for _, r := range rows {
+		if inserted[r.ID] {
+			fresh, inserted[r.ID] = append(fresh, r), false
 		}
-		return Ballot{
-			ID: wire.BallotID(id), Hash: wire.Hash32(hash), Layer: wire.LayerID(layer),
-			Node: wire.NodeID(node), Signature: wire.EdSignature(sig),
-		}, nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read ballots: %w", err)
 	}
-	return out, nil
+	return q.insertDigests(ctx, fresh)
 }
 
-// BallotsIn reads the ballots of a layer, ascending by id.
-func (q queries) BallotsIn(ctx context.Context, layer wire.LayerID) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, ballotsInLayerSQL, int64(layer))
+// CopyBallotsTx is InsertBallots for many ballots that are all new.
+func CopyBallotsTx(ctx context.Context, tx pgx.Tx, rows []Ballot) error {
+	digests, err := DigestsOf(rows)
+	if err != nil {
+		return err
+	}
+	_, err = tx.CopyFrom(ctx, pgx.Identifier{"consensus", "ballots"}, []string{"layer", "id", "atx", "first", "blob"},
+		pgx.CopyFromSlice(len(rows), func(i int) ([]any, error) {
+			b := rows[i].Decoded
+			return []any{int64(b.Layer), rows[i].ID[:], b.AtxID[:], b.EpochData != nil, rows[i].Blob}, nil
+		}))
+	if err != nil {
+		return fmt.Errorf("copy ballots: %w", err)
+	}
+	_, err = tx.CopyFrom(ctx, pgx.Identifier{"consensus", "digests"}, []string{"layer", "digest"},
+		pgx.CopyFromSlice(len(digests), func(i int) ([]any, error) {
+			return []any{int64(digests[i].Layer), digests[i].Raw}, nil
+		}))
+	if err != nil {
+		return fmt.Errorf("copy digests: %w", err)
+	}
+	return nil
 }
 
-// FirstBallots reads every identity's lowest-layer ballot of a range of layers.
-func (q queries) FirstBallots(ctx context.Context, from, to wire.LayerID) ([]*wire.Ballot, error) {
-	return ballots(ctx, q, firstBallotsSQL, int64(from), int64(to))
+// BallotsOfSlots reads a stored ballot for each layer and ATX of the given ones, to find equivocations.
+func (q queries) BallotsOfSlots(ctx context.Context, rows []Ballot) ([]*wire.Ballot, error) {
+	return ballots(ctx, q, ballotsOfSlotsSQL,
+		store.Column(rows, func(r *Ballot) int64 { return int64(r.Decoded.Layer) }),
+		store.Column(rows, func(r *Ballot) []byte { return r.Decoded.AtxID[:] }))
+}
+
+// InsertEquivocation stores a proof, unless there is one against its identity.
+func (q queries) InsertEquivocation(ctx context.Context, proof *wire.MalfeasanceProof) error {
+	node := proof.Data.MaliciousID()
+	return exec(ctx, q, "store equivocation", insertEquivocationSQL, node[:], codec.MustEncode(proof))
+}
+
+// Equivocations reads the stored proofs, ascending by identity.
+func (q queries) Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, error) {
+	return decodeAll[wire.MalfeasanceProof](ctx, q, "equivocations", equivocationsSQL)
 }
 
 // ReferenceBallot reads an ATX's earliest ballot with epoch data in a range of
@@ -89,7 +105,7 @@ func (q queries) FirstBallots(ctx context.Context, from, to wire.LayerID) ([]*wi
 func (q queries) ReferenceBallot(
 	ctx context.Context, atx wire.ATXID, from, to wire.LayerID,
 ) (*wire.Ballot, error) {
-	found, err := ballots(ctx, q, referenceBallotSQL, atx[:], int64(from), int64(to))
+	found, err := ballots(ctx, q, referencesSQL, [][]byte{atx[:]}, int64(from), int64(to), true)
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}
@@ -97,20 +113,23 @@ func (q queries) ReferenceBallot(
 }
 
 func ballots(ctx context.Context, q store.Querier, sql string, args ...any) ([]*wire.Ballot, error) {
-	rows, err := q.Query(ctx, sql, args...)
+	return decodeAll[wire.Ballot](ctx, q, "ballots", sql, args...)
+}
+
+// decodeAll reads a column of encoded objects.
+func decodeAll[T any, P codec.Pointer[T]](
+	ctx context.Context, q store.Querier, what, sql string, args ...any,
+) ([]*T, error) {
+	blobs, err := store.Collect(ctx, q, what, func(b *[]byte) []any { return []any{b} }, sql, args...)
 	if err != nil {
-		return nil, fmt.Errorf("read ballots: %w", err)
+		return nil, err
 	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (*wire.Ballot, error) {
-		var blob []byte
-		if err := row.Scan(&blob); err != nil {
-			return nil, err
+	out := make([]*T, len(blobs))
+	for i, blob := range blobs {
+		out[i] = new(T)
+		if err := codec.Decode(blob, P(out[i])); err != nil {
+			return nil, fmt.Errorf("read %s: %w", what, err)
 		}
-		b := new(wire.Ballot)
-		return b, codec.Decode(blob, b)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read ballots: %w", err)
 	}
 	return out, nil
 }
@@ -118,12 +137,6 @@ func ballots(ctx context.Context, q store.Querier, sql string, args ...any) ([]*
 // LastBallotLayer is the highest layer with a ballot, or 0.
 func (q queries) LastBallotLayer(ctx context.Context) (wire.LayerID, error) {
 	n, err := one[int64](ctx, q, maxBallotLayerSQL)
-	return wire.LayerID(n), err
-}
-
-// LastOutputLayer is the highest layer with an output of hare or a certificate, or 0.
-func (q queries) LastOutputLayer(ctx context.Context) (wire.LayerID, error) {
-	n, err := one[int64](ctx, q, maxOutputLayerSQL)
 	return wire.LayerID(n), err
 }
 
@@ -193,18 +206,7 @@ func one[T any](ctx context.Context, q store.Querier, sql string, args ...any) (
 	return pgx.CollectExactlyOneRow(rows, pgx.RowTo[T])
 }
 
-// SignedBallot is what an identity signed of a ballot.
-type SignedBallot struct {
-	Node      wire.NodeID
-	Meta      wire.BallotMetadata
-	Signature wire.EdSignature
-}
-
 // SignedBallots reads the ballot with the highest layer of each ATX that has one.
-func (q queries) SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]SignedBallot, error) {
-	return store.Collect(ctx, q, "last ballots", func(b *SignedBallot) []any {
-		return []any{
-			store.Fixed(b.Node[:]), &b.Meta.Layer, store.Fixed(b.Meta.MsgHash[:]), store.Fixed(b.Signature[:]),
-		}
-	}, statement("signed_ballots"), store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }))
+func (q queries) SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error) {
+	return ballots(ctx, q, signedBallotsSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }))
 }

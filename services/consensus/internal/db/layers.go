@@ -57,6 +57,12 @@ func (q queries) SetProcessed(ctx context.Context, first, last wire.LayerID) err
 	return exec(ctx, q, "mark layers processed", setProcessedSQL, int64(first), int64(last))
 }
 
+// LastProcessed is the highest layer that is marked as processed, or 0.
+func (q queries) LastProcessed(ctx context.Context) (wire.LayerID, error) {
+	n, err := one[int64](ctx, q, lastProcessedSQL)
+	return wire.LayerID(n), err
+}
+
 // SetHashes stores the aggregated hashes with which the state applied layers.
 func (q queries) SetHashes(ctx context.Context, steps ...mesh.Step) error {
 	return exec(ctx, q, "store aggregated hashes", setHashesSQL,
@@ -154,6 +160,22 @@ func (q queries) Certificates(ctx context.Context, layer wire.LayerID) ([]block.
 		return nil, fmt.Errorf("read certificates of layer %d: %w", layer, err)
 	}
 	return out, nil
+}
+
+// OutputsFrom reads the outputs of the layers from one on, without their certificates.
+func (q queries) OutputsFrom(ctx context.Context, from wire.LayerID) (map[wire.LayerID][]block.Row, error) {
+	type output struct {
+		layer wire.LayerID
+		block.Row
+	}
+	rows, err := store.Collect(ctx, q, "outputs", func(o *output) []any {
+		return []any{&o.layer, store.Fixed(o.Block[:]), &o.Valid}
+	}, outputsFromSQL, int64(from))
+	out := make(map[wire.LayerID][]block.Row, len(rows))
+	for _, o := range rows {
+		out[o.layer] = append(out[o.layer], o.Row)
+	}
+	return out, err
 }
 
 // SaveCertificate stores what the certifier decided.

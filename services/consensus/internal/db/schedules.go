@@ -17,7 +17,7 @@ func (q queries) References(
 	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
 ) ([]*wire.Ballot, error) {
 	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
-		int64(from), int64(to))
+		int64(from), int64(to), false)
 }
 
 // Owner is an identity with its ATX.

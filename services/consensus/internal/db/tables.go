@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/block"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -37,15 +38,17 @@ type Queries interface {
 // BallotQueries are those of ballots and proposals.
 type BallotQueries interface {
 	InsertBallots(ctx context.Context, rows []Ballot) error
-	BallotsOfSlots(ctx context.Context, rows []Ballot) ([]Ballot, error)
-	Equivocations(ctx context.Context, from wire.LayerID) ([]Ballot, error)
-	BallotsIn(ctx context.Context, layer wire.LayerID) ([]*wire.Ballot, error)
-	FirstBallots(ctx context.Context, from, to wire.LayerID) ([]*wire.Ballot, error)
+	BallotsOfSlots(ctx context.Context, rows []Ballot) ([]*wire.Ballot, error)
+	InsertEquivocation(ctx context.Context, proof *wire.MalfeasanceProof) error
+	Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, error)
+	Digests(ctx context.Context, from, to wire.LayerID) ([]Digest, error)
+	MergeDigests(ctx context.Context, from, to wire.LayerID) error
+	Declarations(ctx context.Context, from, to wire.LayerID) ([]eligibility.Declaration, error)
 	ReferenceBallot(ctx context.Context, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error)
 	References(ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error)
 	LastBallotLayer(ctx context.Context) (wire.LayerID, error)
 	LastBallots(ctx context.Context, owners []Owner, from, to wire.LayerID) (map[wire.NodeID]wire.LayerID, error)
-	SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]SignedBallot, error)
+	SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error)
 	MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error)
 	InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error
 	DeleteProposals(ctx context.Context, layer wire.LayerID) error
@@ -58,6 +61,7 @@ type LayerQueries interface {
 	LayersFrom(ctx context.Context, from wire.LayerID) ([]Layer, error)
 	SetCoin(ctx context.Context, layer wire.LayerID, coin bool) error
 	SetProcessed(ctx context.Context, first, last wire.LayerID) error
+	LastProcessed(ctx context.Context) (wire.LayerID, error)
 	SetHashes(ctx context.Context, steps ...mesh.Step) error
 	ClearHashes(ctx context.Context, above wire.LayerID) error
 	AggregatedHash(ctx context.Context, layer wire.LayerID) (wire.Hash32, error)
@@ -72,9 +76,9 @@ type LayerQueries interface {
 // OutputQueries are those of hare's outputs and of certificates.
 type OutputQueries interface {
 	Certificates(ctx context.Context, layer wire.LayerID) ([]block.Row, error)
+	OutputsFrom(ctx context.Context, from wire.LayerID) (map[wire.LayerID][]block.Row, error)
 	SaveCertificate(ctx context.Context, s *block.Save) error
 	InsertOutput(ctx context.Context, layer wire.LayerID, row *block.Row) error
-	LastOutputLayer(ctx context.Context) (wire.LayerID, error)
 	ValidOutputs(ctx context.Context, from, to wire.LayerID) (int, error)
 	PruneCertificates(ctx context.Context, oldest wire.LayerID) error
 }

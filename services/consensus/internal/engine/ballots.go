@@ -282,16 +282,9 @@ func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 }
 
 func (c *ballotCase) entry(v *proposal.Valid) *entry {
-	row := db.Ballot{
-		ID: v.ID, Hash: v.Hash, Layer: v.Ballot.Layer, Atx: v.Ballot.AtxID,
-		Node: v.Ballot.SmesherID, Signature: v.Ballot.Signature, Blob: c.blob,
-	}
+	row := db.Ballot{ID: v.ID, Decoded: v.Ballot, Blob: c.blob}
 	if row.Blob == nil {
 		row.Blob = codec.MustEncode(v.Ballot)
-	}
-	if v.Ballot.EpochData != nil {
-		slots := int64(v.Ballot.EpochData.EligibilityCount)
-		row.Slots = &slots
 	}
 	return &entry{row: row, valid: v, decoded: c.decoded}
 }

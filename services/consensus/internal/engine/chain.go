@@ -63,7 +63,7 @@ func (e *Engine) verifyProofs(links []*link) int {
 	var group actor.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, l := range links {
-		group.Spawn(func() { valid[i] = l.verifyProofs(keys[l.accepted.row.Node]) })
+		group.Spawn(func() { valid[i] = l.verifyProofs(keys[l.accepted.row.Decoded.SmesherID]) })
 	}
 	group.Join()
 	return slices.Index(valid, false)
@@ -73,7 +73,7 @@ func (e *Engine) verifyProofs(links []*link) int {
 func keysOf(links []*link) map[wire.NodeID]*vrf.Key {
 	proofs := make(map[wire.NodeID]int)
 	for _, l := range links {
-		proofs[l.accepted.row.Node] += len(l.proofs)
+		proofs[l.accepted.row.Decoded.SmesherID] += len(l.proofs)
 	}
 	keys := make(map[wire.NodeID]*vrf.Key, len(proofs))
 	for id, count := range proofs {

@@ -88,15 +88,10 @@ func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Decla
 
 // FirstBallots implements eligibility.History.
 func (h history) FirstBallots(epoch wire.EpochID) ([]eligibility.Declaration, error) {
-	return read(func(ctx context.Context) (out []eligibility.Declaration, _ bool, err error) {
+	return read(func(ctx context.Context) ([]eligibility.Declaration, bool, error) {
 		from, to := h.layers(epoch)
-		ballots, err := h.engine.deps.DB.FirstBallots(ctx, from, to)
-		for _, b := range ballots {
-			if b.EpochData != nil {
-				out = append(out, declaration(b))
-			}
-		}
-		return out, true, err
+		declared, err := h.engine.deps.DB.Declarations(ctx, from, to)
+		return declared, true, err
 	})
 }
 

@@ -56,7 +56,13 @@ func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contrac
 	}
 	missing = e.unknown(missing)
 	// The mark is stored last: after a crash a marked layer needs no further work.
-	if err := e.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.SetProcessed(ctx, first, last) }); err != nil {
+	err = e.deps.DB.Write(ctx, func(tx db.Queries) error {
+		if err := tx.MergeDigests(ctx, first, last); err != nil {
+			return err
+		}
+		return tx.SetProcessed(ctx, first, last)
+	})
+	if err != nil {
 		return contract.ProcessReply{}, err
 	}
 	e.deps.Costs.Layers.Add(float64(last - first + 1))

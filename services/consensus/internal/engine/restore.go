@@ -6,7 +6,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -33,7 +33,7 @@ func (e *Engine) restore(ctx context.Context) error {
 	if err := e.reportBallots(ctx, r); err != nil {
 		return err
 	}
-	return e.reportEquivocations(ctx, r)
+	return e.reportEquivocations(ctx)
 }
 
 // rebuild restores the tortoise and the mesh.
@@ -44,13 +44,13 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, err := e.readStored(ctx)
+	params := tortoise.ParamsOf(&e.params, e.genesis)
+	params.Standalone = e.deps.Standalone
+	r, err := e.readStored(ctx, &params)
 	if err != nil {
 		return nil, err
 	}
 	r.malicious = malicious
-	params := tortoise.ParamsOf(&e.params, e.genesis)
-	params.Standalone = e.deps.Standalone
 	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index}, r)
 	if err != nil {
 		return nil, fmt.Errorf("tortoise: %w", err)
@@ -61,71 +61,55 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	return r, nil
 }
 
-// reportBallots gives the stored ballots of the newest epoch to the beacon protocol,
-// unless its beacon is known: the tally is in memory only.
+// reportBallots gives the stored ballots of the newest epoch to the beacon protocol, until its
+// beacon is known: the tally is in memory only.
 func (e *Engine) reportBallots(ctx context.Context, r *storedHistory) error {
-	epoch := e.params.Epoch(r.lastBallot)
-	if _, known := r.beacons[epoch]; known {
-		return nil
-	}
+	epoch, digests := e.params.Epoch(r.lastBallot), db.NewDigestReader(e.deps.DB)
 	for layer := e.params.FirstLayer(epoch); layer <= r.lastBallot; layer++ {
-		ballots, err := e.deps.DB.BallotsIn(ctx, layer)
+		if _, known := e.beacons.Beacon(epoch); known {
+			break
+		}
+		ballots, err := digests.Layer(ctx, layer)
 		if err != nil {
 			return err
 		}
-		for _, b := range ballots {
-			if err := e.reportStored(ctx, epoch, b); err != nil {
-				return err
-			}
+		if err := e.beacons.Report(ctx, e.reportsOf(epoch, ballots)...); err != nil {
+			return fmt.Errorf("report ballots of layer %d: %w", layer, err)
 		}
 	}
 	return nil
 }
 
-func (e *Engine) reportStored(ctx context.Context, epoch wire.EpochID, b *wire.Ballot) error {
-	id := b.ID()
+func (e *Engine) reportsOf(epoch wire.EpochID, ballots []tortoise.Ballot) (out []beacons.Report) {
 	e.mu.RLock()
-	ref, ok := e.tortoise.Reference(id)
-	var weight uint64
-	atx := e.index.Epoch(epoch).Get(&b.AtxID)
-	if atx != nil {
-		weight = atx.Weight
+	defer e.mu.RUnlock()
+	for i := range ballots {
+		b := &ballots[i]
+		ref, ok := e.tortoise.Reference(b.ID)
+		if atx := e.index.Epoch(epoch).Get(&b.ATX); ok && atx != nil {
+			out = append(out, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
+				Ballot: b.ID, Beacon: ref.Beacon, Proofs: uint32(b.Proofs),
+				Per: beacon.EligibilityWeight(atx.Weight, ref.Slots),
+			}})
+		}
 	}
-	e.mu.RUnlock()
-	if !ok || atx == nil || ref.Slots == 0 {
-		return nil
-	}
-	err := e.beacons.Report(ctx, beacons.Report{Epoch: epoch, BallotReport: beacon.BallotReport{
-		Ballot: id, Beacon: ref.Beacon, Proofs: uint32(len(b.EligibilityProofs)),
-		Per: beacon.EligibilityWeight(weight, ref.Slots),
-	}})
-	if err != nil {
-		return fmt.Errorf("report ballot %s: %w", id, err)
-	}
-	return nil
+	return out
 }
 
 // reportEquivocations submits proofs of equivocations that activation does not know:
 // those whose ballots were stored right before a crash.
-func (e *Engine) reportEquivocations(ctx context.Context, r *storedHistory) error {
-	from := wire.LayerID(0)
-	if back := wire.LayerID(2 * e.params.LayersPerEpoch); r.lastBallot > back {
-		from = r.lastBallot - back
-	}
-	rows, err := e.deps.DB.Equivocations(ctx, from)
-	if err != nil {
-		return err
-	}
-	for i := 1; i < len(rows); i++ {
-		if slotOf(&rows[i]) == slotOf(&rows[i-1]) && !e.index.Malicious(rows[i].Node) {
-			e.submitProof(ctx, equivocation(&rows[i-1], &rows[i]))
+func (e *Engine) reportEquivocations(ctx context.Context) error {
+	proofs, err := e.deps.DB.Equivocations(ctx)
+	for _, proof := range proofs {
+		if !e.IsMalicious(proof.Data.MaliciousID()) {
+			e.submitProof(ctx, proof)
 		}
 	}
-	return nil
+	return err
 }
 
-// storedHistory reads the database for the tortoise (tortoise.Reader), its ballots layer by
-// layer.
+// storedHistory reads the database for the tortoise (tortoise.Reader), from the start of its
+// window on.
 type storedHistory struct {
 	engine *Engine
 	ctx    context.Context //nolint:containedctx // of Open, which the reader does not outlive
@@ -136,32 +120,20 @@ type storedHistory struct {
 	followed wire.LayerID
 
 	layers    map[wire.LayerID]db.Layer
-	validity  map[wire.BlockID]bool
+	blocks    map[wire.LayerID][]tortoise.RecoveredBlock
+	outputs   map[wire.LayerID][]block.Row
 	beacons   map[wire.EpochID]wire.Beacon
 	malicious []wire.NodeID
-	// blocks are those of the layer that was read last.
-	blocks   []state.Block
-	blocksOf wire.LayerID
+	digests   *db.DigestReader
 }
 
-func (e *Engine) readStored(ctx context.Context) (*storedHistory, error) {
-	r := &storedHistory{
-		engine: e, ctx: ctx, processed: e.genesis, applied: e.genesis,
-		layers: make(map[wire.LayerID]db.Layer), validity: make(map[wire.BlockID]bool),
-	}
-	var err error
+func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
+	r := &storedHistory{engine: e, ctx: ctx, applied: e.genesis, digests: db.NewDigestReader(e.deps.DB)}
 	if r.lastBallot, err = e.deps.DB.LastBallotLayer(ctx); err != nil {
 		return nil, err
 	}
 	r.lastBallot = max(r.lastBallot, e.genesis)
-	if r.lastLayer, err = e.deps.DB.LastOutputLayer(ctx); err != nil {
-		return nil, err
-	}
-	block, err := e.deps.DB.LastBlock(ctx)
-	if err != nil {
-		return nil, err
-	}
-	r.lastLayer = max(r.lastLayer, r.lastBallot, block.Layer)
+	r.lastLayer = r.lastBallot
 	if r.beacons, err = e.deps.DB.Beacons(ctx); err != nil {
 		return nil, err
 	}
@@ -173,38 +145,80 @@ func (e *Engine) readStored(ctx context.Context) (*storedHistory, error) {
 	if r.lastBlock, err = e.deps.DB.LastAppliedBlock(ctx); err != nil {
 		return nil, err
 	}
-	if err := r.readLayers(); err != nil {
+	if r.followed, err = e.deps.DB.LastFollowed(ctx); err != nil {
 		return nil, err
 	}
-	return r, nil
+	return r, r.readFrom(params.RecoveryStart(r.followed))
 }
 
-// readLayers reads the rows of layers and the validity of blocks.
-func (r *storedHistory) readLayers() error {
-	rows, err := r.engine.deps.DB.LayersFrom(r.ctx, r.engine.genesis)
+// readFrom reads all but ballots from a layer on. Without the opinions there, the tortoise starts at
+// genesis (spec 06 §9.14 step 2).
+func (r *storedHistory) readFrom(start wire.LayerID) error {
+	if err := r.readLayers(start); err != nil {
+		return err
+	}
+	if first := r.engine.genesis + 1; start > first && (r.layers[start-1].Hash == nil || r.layers[start].Hash == nil) {
+		r.engine.deps.Log.Warn("aggregated hash missing; recovering from genesis", telemetry.KeyLayer, start)
+		return r.readFrom(first)
+	}
+	return r.readBlocks(start)
+}
+
+// readLayers reads the rows of layers from the one before start on, whose opinion the tortoise needs.
+func (r *storedHistory) readLayers(start wire.LayerID) error {
+	marked, err := r.engine.deps.DB.LastProcessed(r.ctx)
 	if err != nil {
 		return err
 	}
+	r.processed = max(r.engine.genesis, min(marked, start-1))
+	rows, err := r.engine.deps.DB.LayersFrom(r.ctx, start-1)
+	if err != nil {
+		return err
+	}
+	r.layers = make(map[wire.LayerID]db.Layer, len(rows))
 	for _, row := range rows {
 		r.layers[row.Layer] = row
 		r.lastLayer = max(r.lastLayer, row.Layer)
-		if row.Hash != nil {
-			r.followed = max(r.followed, row.Layer)
-		}
 	}
 	for r.layers[r.processed+1].Processed {
 		r.processed++
 	}
-	decisions, err := r.engine.deps.DB.ValidityFrom(r.ctx, r.engine.genesis)
+	return nil
+}
+
+// readBlocks reads blocks with their validity, and the outputs of hare, from a layer on.
+func (r *storedHistory) readBlocks(start wire.LayerID) error {
+	tables := r.engine.deps.DB
+	decisions, err := tables.ValidityFrom(r.ctx, start)
 	if err != nil {
 		return err
 	}
+	validity := make(map[wire.BlockID]bool, len(decisions))
 	for _, v := range decisions {
-		if r.validity[v.Block] = v.Valid; v.Valid {
+		if validity[v.Block] = v.Valid; v.Valid {
 			r.lastValid = max(r.lastValid, v.Layer)
 		}
 	}
-	return nil
+	end, err := tables.LastBlock(r.ctx)
+	if err != nil {
+		return err
+	}
+	rows, err := tables.BlocksBetween(r.ctx, start, end.Layer)
+	if err != nil {
+		return err
+	}
+	r.blocks = make(map[wire.LayerID][]tortoise.RecoveredBlock, len(rows))
+	for _, b := range rows {
+		valid, decided := validity[b.ID]
+		r.blocks[b.Layer] = append(r.blocks[b.Layer],
+			tortoise.RecoveredBlock{Header: b.Vote(), Valid: valid, Invalid: decided && !valid})
+	}
+	r.outputs, err = tables.OutputsFrom(r.ctx, start)
+	r.lastLayer = max(r.lastLayer, end.Layer)
+	for layer := range r.outputs {
+		r.lastLayer = max(r.lastLayer, layer)
+	}
+	return err
 }
 
 // Snapshot implements tortoise.Reader: the state is rebuilt from objects.
@@ -217,7 +231,7 @@ func (r *storedHistory) Inputs() iter.Seq[tortoise.Input] { return func(func(tor
 func (r *storedHistory) LastCounted() wire.LayerID { return max(r.lastBallot, r.processed) }
 
 // LastApplied implements tortoise.Reader.
-func (r *storedHistory) LastApplied() wire.LayerID { return max(r.applied, r.followed) }
+func (r *storedHistory) LastApplied() wire.LayerID { return r.followed }
 
 // LastValid implements tortoise.Reader.
 func (r *storedHistory) LastValid() wire.LayerID { return r.lastValid }
@@ -267,27 +281,12 @@ func (r *storedHistory) Opinion(layer wire.LayerID) (wire.Hash32, bool) {
 }
 
 // Blocks implements tortoise.Reader.
-func (r *storedHistory) Blocks(layer wire.LayerID) (out []tortoise.RecoveredBlock) {
-	if r.blocksOf != layer { // HareOutput needs them again
-		var err error
-		r.blocksOf = layer
-		r.blocks, err = r.engine.deps.DB.BlocksBetween(r.ctx, layer, layer)
-		r.fail(err)
-	}
-	rows := r.blocks
-	for i := range rows {
-		valid, decided := r.validity[rows[i].ID]
-		out = append(out, tortoise.RecoveredBlock{Header: rows[i].Vote(), Valid: valid, Invalid: decided && !valid})
-	}
-	return out
-}
+func (r *storedHistory) Blocks(layer wire.LayerID) []tortoise.RecoveredBlock { return r.blocks[layer] }
 
 // HareOutput implements tortoise.Reader. A certified block that is not stored yet is awaited, as it was
 // before the restart.
 func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
-	rows, err := r.engine.deps.DB.Certificates(r.ctx, layer)
-	r.fail(err)
-	id, ok := block.Output(rows)
+	id, ok := block.Output(r.outputs[layer])
 	stored := func(b tortoise.RecoveredBlock) bool { return b.Header.ID == id }
 	if ok && !wire.IsZero(id) && !slices.ContainsFunc(r.Blocks(layer), stored) {
 		r.engine.awaited[layer] = id
@@ -297,13 +296,10 @@ func (r *storedHistory) HareOutput(layer wire.LayerID) (wire.BlockID, bool) {
 }
 
 // Ballots implements tortoise.Reader.
-func (r *storedHistory) Ballots(layer wire.LayerID) (out []tortoise.Ballot) {
-	ballots, err := r.engine.deps.DB.BallotsIn(r.ctx, layer)
+func (r *storedHistory) Ballots(layer wire.LayerID) []tortoise.Ballot {
+	ballots, err := r.digests.Layer(r.ctx, layer)
 	r.fail(err)
-	for _, b := range ballots {
-		out = append(out, tortoise.BallotOf(b))
-	}
-	return out
+	return ballots
 }
 
 // Coin implements tortoise.Reader.

@@ -122,7 +122,7 @@ func (w *writer) write(ctx context.Context, batch []*entry) error {
 		// Known ballots too: an earlier commit may have succeeded without a reply.
 		if en.err = e.count(ctx, en); en.err == nil {
 			reports = append(reports,
-				beacons.Report{Epoch: e.params.Epoch(en.row.Layer), BallotReport: beacon.BallotReport{
+				beacons.Report{Epoch: e.params.Epoch(en.row.Decoded.Layer), BallotReport: beacon.BallotReport{
 					Ballot: en.valid.ID,
 					Beacon: en.valid.Beacon, Proofs: uint32(len(en.valid.Ballot.EligibilityProofs)),
 					Per: beacon.EligibilityWeight(en.valid.ATX.Weight, en.valid.Slots),
@@ -138,8 +138,8 @@ func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
 	seen := e.seen
 	e.mu.RUnlock()
 	for _, en := range batch {
-		if en.row.Layer > seen {
-			seen = en.row.Layer
+		if en.row.Decoded.Layer > seen {
+			seen = en.row.Decoded.Layer
 			out = append(out, &events.LayerUpdate{Layer: seen, Status: events.LayerSeen})
 		}
 	}
@@ -159,20 +159,23 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) err
 		return err
 	}
 	malicious := w.malicious(rows)
-	seen := make(map[slot]*db.Ballot, len(stored)+len(rows))
-	for i := range stored {
-		seen[slotOf(&stored[i])] = &stored[i]
+	seen := make(map[slot]*wire.Ballot, len(stored)+len(rows))
+	for _, b := range stored {
+		seen[slotOf(b)] = b
 	}
-	for i, en := range batch {
-		other := seen[slotOf(&rows[i])]
+	for _, en := range batch {
+		b := en.row.Decoded
+		other := seen[slotOf(b)]
 		switch {
 		case other == nil:
-			seen[slotOf(&rows[i])] = &rows[i]
-		case other.ID == rows[i].ID:
+			seen[slotOf(b)] = b
+		case other.ID() == en.row.ID:
 			en.known = true
-		case !malicious[rows[i].Node]:
-			en.proof = equivocation(other, &rows[i])
-			malicious[rows[i].Node] = true
+		case !malicious[b.SmesherID]:
+			en.proof, malicious[b.SmesherID] = equivocation(other, b), true
+			if err := tx.InsertEquivocation(ctx, en.proof); err != nil {
+				return err
+			}
 		}
 	}
 	return tx.InsertBallots(ctx, rows)
@@ -184,27 +187,28 @@ func (w *writer) malicious(rows []db.Ballot) map[wire.NodeID]bool {
 	w.engine.mu.RLock()
 	defer w.engine.mu.RUnlock()
 	for i := range rows {
-		if w.engine.index.Malicious(rows[i].Node) {
-			out[rows[i].Node] = true
+		if node := rows[i].Decoded.SmesherID; w.engine.index.Malicious(node) {
+			out[node] = true
 		}
 	}
 	return out
 }
 
-// slot is where an identity may have one ballot.
+// slot is where an identity may have one ballot. A second ATX in an epoch is no way around that: it
+// is malfeasance, too, which activation finds.
 type slot struct {
 	layer wire.LayerID
-	node  wire.NodeID
+	atx   wire.ATXID
 }
 
-func slotOf(b *db.Ballot) slot { return slot{b.Layer, b.Node} }
+func slotOf(b *wire.Ballot) slot { return slot{b.Layer, b.AtxID} }
 
 // equivocation returns the proof that an identity signed two ballots in a layer.
-func equivocation(a, b *db.Ballot) *wire.MalfeasanceProof {
-	msg := func(x *db.Ballot) wire.BallotProofMsg {
+func equivocation(a, b *wire.Ballot) *wire.MalfeasanceProof {
+	msg := func(x *wire.Ballot) wire.BallotProofMsg {
 		return wire.BallotProofMsg{
-			InnerMsg:  wire.BallotMetadata{Layer: x.Layer, MsgHash: x.Hash},
-			SmesherID: x.Node, Signature: x.Signature,
+			InnerMsg:  wire.BallotMetadata{Layer: x.Layer, MsgHash: x.Hash()},
+			SmesherID: x.SmesherID, Signature: x.Signature,
 		}
 	}
 	return &wire.MalfeasanceProof{
@@ -221,14 +225,14 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mesh.Seen(en.row.Layer)
-	e.seen = max(e.seen, en.row.Layer)
+	e.mesh.Seen(en.row.Decoded.Layer)
+	e.seen = max(e.seen, en.row.Decoded.Layer)
 	if en.decoded == nil {
 		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))
 	}
 	if malicious {
-		e.index.SetMalicious(en.row.Node)
-		e.tortoise.OnMalfeasance(en.row.Node)
+		e.index.SetMalicious(en.row.Decoded.SmesherID)
+		e.tortoise.OnMalfeasance(en.row.Decoded.SmesherID)
 	}
 	if err == nil {
 		err = e.tortoise.Store(en.decoded, malicious)
@@ -242,7 +246,7 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 }
 
 // submitProof sends a proof to activation, which stores and publishes it. If that fails
-// the rows still show the equivocation, and the next start submits it again.
+// the next start submits it again, from its row.
 func (e *Engine) submitProof(ctx context.Context, proof *wire.MalfeasanceProof) {
 	r, err := bus.Request(ctx, e.deps.Bus, contract.ReportMalfeasance(), *proof)
 	if err != nil || r.Action == validation.Reject {

@@ -198,10 +198,7 @@ func (w *world) publish(proposals []*wire.Proposal) {
 	w.tb.Helper()
 	var rows []db.Ballot
 	for _, p := range proposals {
-		rows = append(rows, db.Ballot{
-			ID: p.Ballot.ID(), Layer: p.Layer, Atx: p.AtxID, Node: p.SmesherID,
-			Signature: p.Ballot.Signature, Blob: codec.MustEncode(&p.Ballot),
-		})
+		rows = append(rows, db.Ballot{ID: p.Ballot.ID(), Decoded: &p.Ballot, Blob: codec.MustEncode(&p.Ballot)})
 	}
 	require.NoError(w.tb, db.Postgres(w.db, nil, nil).InsertBallots(w.tb.Context(), rows))
 }

@@ -161,7 +161,7 @@ func (w *Witness) scan(ctx context.Context) error {
 	}
 	ballots, err := w.deps.DB.SignedBallots(ctx, atxs)
 	for _, b := range ballots {
-		w.ballot(b.Node, b.Meta, b.Signature)
+		w.ballot(b.SmesherID, wire.BallotMetadata{Layer: b.Layer, MsgHash: b.Hash()}, b.Signature)
 	}
 	return err
 }

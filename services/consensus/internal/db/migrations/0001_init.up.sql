@@ -1,17 +1,30 @@
 CREATE TABLE ballots (
-	id           bytea PRIMARY KEY CHECK (length(id) = 20),
-	hash         bytea NOT NULL CHECK (length(hash) = 32),
-	layer        bigint NOT NULL,
-	atx          bytea NOT NULL CHECK (length(atx) = 32),
-	node_id      bytea NOT NULL CHECK (length(node_id) = 32),
-	signature    bytea NOT NULL CHECK (length(signature) = 64),
-	-- The eligibility count of a first ballot; NULL in those that refer to one.
-	slots        bigint,
-	blob         bytea NOT NULL
+	layer bigint NOT NULL,
+	id    bytea PRIMARY KEY CHECK (length(id) = 20),
+	atx   bytea NOT NULL CHECK (length(atx) = 32),
+	-- The ballot has epoch data, instead of a reference to a ballot that has.
+	first boolean NOT NULL,
+	blob  bytea NOT NULL
 );
 COMMENT ON TABLE ballots IS 'Valid ballots, as the bytes that arrived.';
-CREATE INDEX ballots_by_layer ON ballots (layer, node_id);
-CREATE INDEX ballots_by_atx ON ballots (atx, layer);
+CREATE INDEX ballots_by_layer ON ballots (layer);
+-- Seven bytes and their length fill one word of the index, which is half as large as with whole ids.
+CREATE INDEX ballots_by_atx ON ballots (substr(atx, 1, 7), layer);
+
+CREATE TABLE digests (
+	layer  bigint NOT NULL,
+	seq    bigserial,
+	digest bytea NOT NULL,
+	PRIMARY KEY (layer, seq)
+);
+ALTER TABLE digests ALTER COLUMN digest SET STORAGE EXTERNAL; -- ids do not compress
+COMMENT ON TABLE digests IS 'What the tortoise needs of ballots at a start; written in the transaction of the ballots.';
+
+CREATE TABLE equivocations (
+	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	proof   bytea NOT NULL
+);
+COMMENT ON TABLE equivocations IS 'Proofs that were found in ballots; a start submits those that activation lacks.';
 
 CREATE TABLE activesets (
 	id    bytea PRIMARY KEY CHECK (length(id) = 32),

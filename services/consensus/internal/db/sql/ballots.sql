@@ -1,43 +1,40 @@
--- name: ballots_in_layer
-SELECT blob FROM ballots WHERE layer = $1 ORDER BY id
+-- A statement that selects by ATX repeats the expression of the index ballots_by_atx.
 
 -- name: ballots_of_slots
--- Ballots of given (layer, identity) pairs: a new one there is an equivocation.
-SELECT DISTINCT b.id, b.hash, b.layer, b.node_id, b.signature
-FROM unnest($1::bigint[], $2::bytea[]) AS w (layer, node_id)
-JOIN ballots b ON b.layer = w.layer AND b.node_id = w.node_id
-
--- name: equivocations
--- Identities with more than one ballot in a layer, from a layer on.
-SELECT b.id, b.hash, b.layer, b.node_id, b.signature
-FROM ballots b
-JOIN (
-	SELECT layer, node_id FROM ballots WHERE layer >= $1 GROUP BY layer, node_id HAVING count(*) > 1
-) d USING (layer, node_id)
-ORDER BY b.layer, b.node_id, b.id
-
--- name: first_ballots
--- The lowest-layer ballot of every identity in a range of layers.
-SELECT DISTINCT ON (node_id) blob
-FROM ballots
-WHERE layer BETWEEN $1 AND $2
-ORDER BY node_id, layer, id
+-- One ballot for each pair of a layer and an ATX that has any: another one there is an equivocation.
+SELECT b.blob
+FROM (SELECT DISTINCT * FROM unnest($1::bigint[], $2::bytea[]) AS u (layer, atx)) AS w, LATERAL (
+	SELECT blob FROM ballots
+	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer = w.layer
+	LIMIT 1
+) AS b
 
 -- name: signed_ballots
-SELECT b.node_id, b.layer, b.hash, b.signature
-FROM unnest($1::bytea[]) AS a (atx), LATERAL (SELECT * FROM ballots WHERE atx = a.atx ORDER BY layer DESC LIMIT 1) AS b
+SELECT b.blob
+FROM unnest($1::bytea[]) AS w (atx), LATERAL (
+	SELECT blob FROM ballots
+	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx
+	ORDER BY layer + 0 DESC -- the sum keeps the planner from walking through ballots_by_layer
+	LIMIT 1
+) AS b
 
 -- name: insert_ballots
-INSERT INTO ballots (id, hash, layer, atx, node_id, signature, slots, blob)
-SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::bigint[], $4::bytea[], $5::bytea[], $6::bytea[], $7::bigint[], $8::bytea[])
+INSERT INTO ballots (layer, id, atx, first, blob)
+SELECT * FROM unnest($1::bigint[], $2::bytea[], $3::bytea[], $4::boolean[], $5::bytea[])
 ON CONFLICT (id) DO NOTHING
+RETURNING id
 
 -- name: last_ballots
 -- The last layer of a range in which each of the ATXs has a ballot, or for which
 -- one of the identities was built.
 SELECT node_id, max(layer)
 FROM (
-	SELECT node_id, layer FROM ballots WHERE atx = ANY ($1::bytea[]) AND layer BETWEEN $3 AND $4
+	SELECT w.node_id, b.layer
+	FROM unnest($1::bytea[], $2::bytea[]) AS w (atx, node_id), LATERAL (
+		SELECT max(layer + 0) AS layer FROM ballots
+		WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer + 0 BETWEEN $3 AND $4
+	) AS b
+	WHERE b.layer IS NOT NULL
 	UNION ALL
 	SELECT node_id, layer FROM built WHERE node_id = ANY ($2::bytea[])
 ) AS past
@@ -46,17 +43,40 @@ GROUP BY node_id
 -- name: max_ballot_layer
 SELECT coalesce(max(layer), 0) FROM ballots
 
--- name: reference_ballot
--- The earliest ballot of an ATX in a range of layers that declares slots.
-SELECT blob
-FROM ballots
-WHERE atx = $1 AND layer BETWEEN $2 AND $3 AND slots IS NOT NULL
-ORDER BY layer, id
-LIMIT 1
-
 -- name: references
--- The first ballot of each of the ATXs in a range of layers.
-SELECT DISTINCT ON (atx) blob
-FROM ballots
-WHERE atx = ANY ($1::bytea[]) AND layer BETWEEN $2 AND $3
-ORDER BY atx, layer, id
+-- The earliest ballot of each of the ATXs in a range of layers; with $4, of those that declare slots.
+SELECT b.blob
+FROM (SELECT DISTINCT unnest($1::bytea[])) AS w (atx), LATERAL (
+	SELECT blob FROM ballots
+	WHERE substr(atx, 1, 7) = substr(w.atx, 1, 7) AND atx = w.atx AND layer + 0 BETWEEN $2 AND $3 AND (first OR NOT $4)
+	ORDER BY layer + 0, id
+	LIMIT 1
+) AS b
+ORDER BY w.atx
+
+-- name: insert_digests
+INSERT INTO digests (layer, digest)
+SELECT * FROM unnest($1::bigint[], $2::bytea[])
+
+-- name: digests
+SELECT layer, digest FROM digests WHERE layer BETWEEN $1 AND $2 ORDER BY layer, seq
+
+-- name: scattered_layers
+-- The layers of a range that have more than $3 digests, with at most $4 bytes in all.
+SELECT layer FROM digests
+WHERE layer BETWEEN $1 AND $2
+GROUP BY layer
+HAVING count(*) > $3 AND sum(octet_length(digest)) <= $4
+
+-- name: delete_digests
+WITH deleted AS (DELETE FROM digests WHERE layer = $1 RETURNING seq, digest)
+SELECT seq, digest FROM deleted ORDER BY seq
+
+-- name: insert_merged_digest
+INSERT INTO digests (layer, seq, digest) VALUES ($1, $2, $3)
+
+-- name: insert_equivocation
+INSERT INTO equivocations (node_id, proof) VALUES ($1, $2) ON CONFLICT (node_id) DO NOTHING
+
+-- name: equivocations
+SELECT proof FROM equivocations ORDER BY node_id

@@ -6,8 +6,8 @@ INSERT INTO certificates (layer, block, valid)
 VALUES ($1, $2, $3)
 ON CONFLICT (layer, block) DO NOTHING
 
--- name: max_output_layer
-SELECT coalesce(max(layer), 0) FROM certificates
+-- name: outputs_from
+SELECT layer, block, valid FROM certificates WHERE layer >= $1 ORDER BY layer, block
 
 -- name: prune_certificates
 UPDATE certificates SET blob = NULL WHERE layer < $1 AND blob IS NOT NULL

@@ -16,6 +16,9 @@ LIMIT 1
 -- name: last_followed
 SELECT max(layer) FROM layers WHERE aggregated_hash IS NOT NULL
 
+-- name: last_processed
+SELECT coalesce(max(layer), 0) FROM layers WHERE processed
+
 -- name: layers_from
 SELECT layer, weak_coin, processed, aggregated_hash FROM layers WHERE layer >= $1 ORDER BY layer
 

@@ -10,7 +10,8 @@ WHERE layer = $1
 LIMIT $2
 
 -- name: schedules
-SELECT s.node_id, s.proofs, ARRAY(SELECT layer FROM consensus.ballots WHERE atx = s.atx),
+SELECT s.node_id, s.proofs,
+	ARRAY(SELECT layer FROM consensus.ballots WHERE substr(atx, 1, 7) = substr(s.atx, 1, 7) AND atx = s.atx),
 	ARRAY(
 		SELECT layer::bigint FROM state.rewards
 		WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $3::bigint AND $4::bigint
