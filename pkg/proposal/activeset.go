@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -140,16 +139,4 @@ func FirstBlockSet(rewards []wire.AnyReward, named [][]wire.ATXID) []wire.ATXID 
 	}
 	slices.SortFunc(union, wire.Compare[wire.ATXID])
 	return slices.Compact(union)
-}
-
-// CheckActiveSet validates a set that was fetched by its hash (spec 06 §5.5). It
-// accepts adjacent duplicates, as in the whole network. Errors are a *RuleError.
-func CheckActiveSet(set []wire.ATXID, expected wire.Hash32) error {
-	if !slices.IsSortedFunc(set, wire.Compare[wire.ATXID]) {
-		return broke(RuleMalformed, validation.Reject, "active set is not sorted")
-	}
-	if wire.HashATXList(set) != expected {
-		return broke(RuleWrongID, validation.Reject, "active set does not hash to %s", expected)
-	}
-	return nil
 }

@@ -90,7 +90,6 @@ func TestActiveSet_Vectors(t *testing.T) {
 		set := wire.EpochActiveSet{Epoch: c.Epoch, Set: ids(c.Set)}
 		require.Equal(t, []byte(c.Encoded), codec.MustEncode(&set))
 		require.Equal(t, wire.Hash32(c.Hash), set.Hash())
-		require.ErrorContains(t, CheckActiveSet(nil, wire.Hash32{1}), string(RuleWrongID))
 	})
 	type grade struct {
 		Start    vectors.Uint64 `json:"epoch_start_ns"`
@@ -156,7 +155,8 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 		require.Equal(t, ids(c.Set), got.Set)
 		require.Equal(t, c.Weight, got.Weight)
 		require.Equal(t, wire.Hash32(c.Hash), got.Hash)
-		require.NoError(t, CheckActiveSet(got.Set, got.Hash))
+		require.Equal(t, wire.HashATXList(got.Set), got.Hash)
+		require.True(t, slices.IsSortedFunc(got.Set, wire.Compare[wire.ATXID]))
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 func TestPruning_RetainsWhatNodesNeed(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 0)
 	n.prune = consensus.PruneConfig{Interval: time.Second, ActiveSetsFrom: 5}
-	n.exec(`INSERT INTO consensus.activesets SELECT sha256(int8send(e)), e, '' FROM generate_series(2, 6) AS e`)
+	n.exec(`INSERT INTO consensus.activesets SELECT sha256(int8send(e)), e, 0 FROM generate_series(2, 6) AS e`)
 	n.exec(`INSERT INTO consensus.schedules SELECT e, sha256(''), sha256(''), 'abcd', ''
 		FROM generate_series(2, 6) AS e`)
 	end := n.params.FirstLayer(6)

@@ -328,9 +328,9 @@ func TestBallot_ActiveSetWithFalseEpoch(t *testing.T) {
 	set.Epoch += 100
 	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, hash, codec.MustEncode(&set)).Action)
 	require.Equal(t, validation.Accept, w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Action)
-	var served []byte
-	require.NoError(t, w.rows.QueryRow(t.Context(), "SELECT blob FROM consensus.activesets").Scan(&served))
-	require.Equal(t, truth, served)
+	var served wire.EpochID
+	require.NoError(t, w.rows.QueryRow(t.Context(), "SELECT epoch FROM consensus.activesets").Scan(&served))
+	require.Equal(t, set.Epoch-100, served)
 }
 
 // Without active sets a certificate cannot be validated, which does not count against the

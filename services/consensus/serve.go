@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -31,10 +32,10 @@ func (s *Service) serve(ctx context.Context, e *engine.Engine) (subs []*bus.Subs
 	}
 	objects := bus.Queue{Length: s.cfg.QueueLength, Full: actor.Reject, Workers: s.cfg.Workers}
 	single := bus.Queue{Length: 64, Full: actor.Reject, Workers: 1}
-	sets := bus.Queue{Length: 256, Full: actor.Reject, Workers: 1, Batch: 64}
+	sets := bus.Queue{Length: 256, Full: actor.Reject, Workers: 2}
 	c := s.deps.Bus
 	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintBallot), objects, s.ballot(e)))
-	add(bus.ServeBatch(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, activeSets(e)))
+	add(bus.Serve(ctx, c, contract.SyncIn(wire.HintActiveSet), sets, s.activeSet(e)))
 	add(bus.Serve(ctx, c, contract.ImportBallots(), bus.Queue{Length: 4, Full: actor.Reject, Workers: 1},
 		e.ImportBallots))
 	add(bus.Serve(ctx, c, contract.ImportLayer(), single, e.ImportLayer))
@@ -79,21 +80,9 @@ func (s *Service) ballot(e *engine.Engine) bus.Handler[contract.FetchedObject, v
 	}
 }
 
-// activeSets validates and stores a batch of fetched sets. A repeat is harmless: a known
-// set stays.
-func activeSets(e *engine.Engine) bus.BatchHandler[contract.FetchedObject, validation.Result] {
-	return func(ctx context.Context, calls []*bus.Call[contract.FetchedObject, validation.Result]) {
-		objects := make([]contract.FetchedObject, len(calls))
-		for i, call := range calls {
-			objects[i] = call.Request
-		}
-		results, err := e.ActiveSets(ctx, objects)
-		for i, call := range calls {
-			if err != nil {
-				call.Fail(err)
-				continue
-			}
-			call.Reply(results[i])
-		}
+// activeSet validates and stores a fetched set. A repeat is harmless: a known set stays.
+func (s *Service) activeSet(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
+	return func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
+		return e.SyncedActiveSet(ctx, o.Peer, o.Hash, bytes.NewReader(o.Body))
 	}
 }

@@ -132,10 +132,14 @@ func (s *served) storeConsensus() {
 	proposal := wire.Pad32(wire.ProposalID{7})
 	insert("INSERT INTO proposals (id, layer, blob) VALUES ($1, 60, 'proposal')", proposal[:20])
 	s.objects[wire.HintProposal][proposal] = []byte("proposal")
-	sets := append(s.lines("activesets"), line{ID: make([]byte, 32), Blob: bytes.Repeat([]byte("large"), 1<<16)})
-	for _, a := range sets {
-		insert("INSERT INTO activesets (id, epoch, blob) VALUES ($1, $2, $3)", []byte(a.ID), int64(a.Epoch),
-			[]byte(a.Blob))
+	large := codec.MustEncode(&wire.EpochActiveSet{Set: make([]wire.ATXID, 10_000)})
+	for _, a := range append(s.lines("activesets"), line{ID: make([]byte, 32), Blob: large}) {
+		var set wire.EpochActiveSet
+		require.NoError(s, codec.Decode(a.Blob, &set))
+		insert(`WITH s AS (INSERT INTO activesets (id, epoch, size) VALUES ($1, $2, $3)),
+			p AS (INSERT INTO pieces VALUES ($1, $4))
+			INSERT INTO activeset_pieces VALUES ($1, 0, $1)`,
+			[]byte(a.ID), int64(set.Epoch), len(set.Set), []byte(a.Blob[len(a.Blob)-32*len(set.Set):]))
 		s.objects[wire.HintActiveSet][wire.Hash32(a.ID)] = a.Blob
 	}
 	for _, l := range s.lines("layers") {

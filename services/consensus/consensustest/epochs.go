@@ -3,10 +3,12 @@ package consensustest
 import (
 	"cmp"
 	"context"
+	"iter"
 	"maps"
 	"slices"
 
-	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -33,42 +35,66 @@ func (t *Tables) Beacons(context.Context) (map[wire.EpochID]wire.Beacon, error) 
 	return maps.Clone(t.beacons), nil
 }
 
-// InsertActiveSets implements db.Queries.
-func (t *Tables) InsertActiveSets(_ context.Context, rows []db.ActiveSet) error {
-	defer t.lock()()
-	for _, row := range rows {
-		insert(t.sets, row.ID, row)
+// InsertActiveSet implements db.Queries. It deletes no unconfirmed sets.
+func (t *Tables) InsertActiveSet(
+	ctx context.Context, set db.ActiveSet, peer string, stream iter.Seq[[]wire.ATXID],
+) error {
+	stored := wire.EpochActiveSet{Epoch: set.Epoch}
+	for ids := range stream {
+		stored.Set = append(stored.Set, ids...)
 	}
-	return nil
+	if len(stored.Set) != set.Size || stored.Hash() != set.ID {
+		return db.ErrOtherIDs
+	}
+	unlock := t.lock()
+	insert(t.sets, set.ID, stored)
+	if unlock(); peer != "" {
+		return nil
+	}
+	return t.ConfirmActiveSet(ctx, set.ID, set.Epoch)
 }
 
-// CorrectActiveSet implements db.Queries.
-func (t *Tables) CorrectActiveSet(_ context.Context, row db.ActiveSet) error {
+// ConfirmActiveSet implements db.Queries.
+func (t *Tables) ConfirmActiveSet(_ context.Context, hash wire.Hash32, epoch wire.EpochID) error {
 	defer t.lock()()
-	t.sets[row.ID] = row
+	if set, ok := t.sets[hash]; ok {
+		t.sets[hash] = wire.EpochActiveSet{Epoch: epoch, Set: set.Set}
+	}
 	return nil
 }
 
 // ActiveSet implements db.Queries.
-func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
+func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {
 	defer t.lock()()
-	return t.activeSet(hash)
+	return t.activeSet(hash), nil
 }
 
-func (t *Tables) activeSet(hash wire.Hash32) (*wire.EpochActiveSet, error) {
-	row, ok := t.sets[hash]
+func (t *Tables) activeSet(hash wire.Hash32) *db.ActiveSet {
+	set, ok := t.sets[hash]
 	if !ok {
-		return nil, nil
+		return nil
 	}
-	set := new(wire.EpochActiveSet)
-	return set, codec.Decode(row.Blob, set)
+	return &db.ActiveSet{ID: hash, Epoch: set.Epoch, Size: len(set.Set)}
+}
+
+// ActiveSetIDs implements db.Queries.
+func (t *Tables) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]wire.ATXID) error) error {
+	unlock := t.lock()
+	set, ok := t.sets[hash]
+	if unlock(); !ok {
+		return consensus.ErrNoActiveSet
+	}
+	for ids := range setstream.Cut(setstream.Of(set.Set)) {
+		if err := yield(ids); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // InsertPreparedSet implements db.Queries.
 func (t *Tables) InsertPreparedSet(_ context.Context, p *db.PreparedSet) error {
 	defer t.lock()()
-	blob := codec.MustEncode(&wire.EpochActiveSet{Epoch: p.Epoch, Set: p.Set})
-	insert(t.sets, p.Hash, db.ActiveSet{ID: p.Hash, Epoch: p.Epoch, Blob: blob})
 	insert(t.prepared, p.Epoch, *p)
 	return nil
 }
@@ -77,12 +103,12 @@ func (t *Tables) InsertPreparedSet(_ context.Context, p *db.PreparedSet) error {
 func (t *Tables) PreparedSet(_ context.Context, epoch wire.EpochID) (*db.PreparedSet, error) {
 	defer t.lock()()
 	p, ok := t.prepared[epoch]
-	set, err := t.activeSet(p.Hash)
+	set := t.activeSet(p.Hash)
 	if !ok || set == nil {
-		return nil, err
+		return nil, nil
 	}
-	p.Set = set.Set
-	return &p, err
+	p.Size = set.Size
+	return &p, nil
 }
 
 // InsertSchedules implements db.Queries.
@@ -132,14 +158,14 @@ func (t *Tables) sortedDocuments() []db.Document {
 }
 
 // BootstrapSet implements db.Queries.
-func (t *Tables) BootstrapSet(_ context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
+func (t *Tables) BootstrapSet(_ context.Context, epoch wire.EpochID) (*db.ActiveSet, error) {
 	defer t.lock()()
 	for _, d := range t.sortedDocuments() {
 		if d.Epoch != epoch || d.ActiveSet == nil {
 			continue
 		}
-		if set, err := t.activeSet(*d.ActiveSet); set != nil {
-			return set.Set, err
+		if set := t.activeSet(*d.ActiveSet); set != nil {
+			return set, nil
 		}
 	}
 	return nil, nil
@@ -150,6 +176,6 @@ func (t *Tables) PruneEpochs(_ context.Context, oldest wire.EpochID) error {
 	defer t.lock()()
 	maps.DeleteFunc(t.prepared, func(epoch wire.EpochID, _ db.PreparedSet) bool { return epoch < oldest })
 	maps.DeleteFunc(t.schedules, func(key scheduled, _ db.Schedule) bool { return key.epoch < oldest })
-	maps.DeleteFunc(t.sets, func(_ wire.Hash32, set db.ActiveSet) bool { return set.Epoch < oldest })
+	maps.DeleteFunc(t.sets, func(_ wire.Hash32, set wire.EpochActiveSet) bool { return set.Epoch < oldest })
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/block"
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -33,7 +34,7 @@ type Tables struct {
 	outputs   map[wire.LayerID][]block.Row // ascending by block
 
 	beacons   map[wire.EpochID]wire.Beacon
-	sets      map[wire.Hash32]db.ActiveSet
+	sets      map[wire.Hash32]wire.EpochActiveSet
 	prepared  map[wire.EpochID]db.PreparedSet
 	schedules map[scheduled]db.Schedule
 	documents map[string]db.Document
@@ -47,7 +48,7 @@ func NewTables() *Tables {
 		built: make(map[wire.NodeID]wire.LayerID), proposals: make(map[wire.ProposalID]storedProposal),
 		layers: make(map[wire.LayerID]db.Layer), validity: make(map[wire.BlockID]db.Validity),
 		executing: make(map[wire.LayerID]bool), outputs: make(map[wire.LayerID][]block.Row),
-		beacons: make(map[wire.EpochID]wire.Beacon), sets: make(map[wire.Hash32]db.ActiveSet),
+		beacons: make(map[wire.EpochID]wire.Beacon), sets: make(map[wire.Hash32]wire.EpochActiveSet),
 		prepared: make(map[wire.EpochID]db.PreparedSet), schedules: make(map[scheduled]db.Schedule),
 		documents: make(map[string]db.Document),
 	}
@@ -78,7 +79,9 @@ func (t *Tables) Blob(hint wire.Hint, hash wire.Hash32) []byte {
 	id := hash.Truncate()
 	switch {
 	case hint == wire.HintActiveSet:
-		return t.sets[hash].Blob
+		if set, ok := t.sets[hash]; ok {
+			return codec.MustEncode(&set)
+		}
 	case hash != wire.Pad32(id):
 	case hint == wire.HintProposal:
 		return t.proposals[wire.ProposalID(id)].blob

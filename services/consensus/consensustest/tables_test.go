@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -75,10 +76,12 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.PruneCertificates(ctx, layer) },
 		func() error { return q.InsertBeacon(ctx, epoch, wire.Beacon{n}, d.flip()) },
 		func() error {
-			return q.InsertActiveSets(ctx, []db.ActiveSet{{ID: set.Hash(), Epoch: epoch, Blob: codec.MustEncode(&set)}})
+			stored := db.ActiveSet{ID: set.Hash(), Epoch: epoch, Size: len(set.Set)}
+			return q.InsertActiveSet(ctx, stored, []string{"", "peer"}[d.IntN(2)], setstream.Of(set.Set))
 		},
+		func() error { return q.ConfirmActiveSet(ctx, set.Hash(), epoch) },
 		func() error {
-			return q.InsertPreparedSet(ctx, &db.PreparedSet{Epoch: epoch, Hash: set.Hash(), Weight: 1, Set: set.Set})
+			return q.InsertPreparedSet(ctx, &db.PreparedSet{Epoch: epoch, Hash: set.Hash(), Weight: 1})
 		},
 		func() error {
 			return q.InsertSchedules(ctx, epoch, []db.Schedule{

@@ -1,6 +1,7 @@
 package blocks_test
 
 import (
+	"bytes"
 	"context"
 	"crypto/ed25519"
 	"embed"
@@ -172,9 +173,9 @@ func (w *world) vote() {
 	for _, s := range w.smeshers {
 		set.Set = append(set.Set, s.atx)
 	}
-	j, err := w.engine.ActiveSets(ctx, []contract.FetchedObject{{Hash: set.Hash(), Body: codec.MustEncode(&set)}})
+	j, err := w.engine.SyncedActiveSet(ctx, "", set.Hash(), bytes.NewReader(codec.MustEncode(&set)))
 	require.NoError(w.t, err)
-	require.Equal(w.t, validation.Accept, j[0].Action)
+	require.Equal(w.t, validation.Accept, j.Action)
 	for _, s := range w.smeshers {
 		b := &wire.Ballot{
 			InnerBallot: wire.InnerBallot{

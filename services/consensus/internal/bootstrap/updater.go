@@ -12,9 +12,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -166,21 +166,12 @@ func (u *Updater) apply(ctx context.Context, name string, raw []byte) error {
 	set := wire.EpochActiveSet{Epoch: update.Epoch, Set: sorted(update.ActiveSet)}
 	if len(set.Set) > 0 {
 		d.ActiveSet = new(set.Hash())
-	}
-	err = u.deps.DB.Write(ctx, func(tx db.Queries) error {
-		if d.ActiveSet != nil { // peers request it by its hash
-			blob, err := codec.Encode(&set)
-			if err != nil {
-				return err
-			}
-			if err := tx.InsertActiveSets(ctx, []db.ActiveSet{
-				{ID: *d.ActiveSet, Epoch: set.Epoch, Blob: blob},
-			}); err != nil {
-				return err
-			}
+		stored := db.ActiveSet{ID: *d.ActiveSet, Epoch: set.Epoch, Size: len(set.Set)}
+		if err := u.deps.DB.InsertActiveSet(ctx, stored, "", setstream.Of(set.Set)); err != nil {
+			return err
 		}
-		return tx.InsertDocument(ctx, d)
-	})
+	}
+	err = u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertDocument(ctx, d) })
 	if err != nil {
 		return err
 	}
@@ -211,8 +202,8 @@ func (u *Updater) use(ctx context.Context, d *db.Document) error {
 func (u *Updater) fetch(ctx context.Context) {
 	for epoch := range u.missing {
 		set, err := u.deps.DB.BootstrapSet(ctx, epoch)
-		if err == nil {
-			err = u.deps.Fetch(ctx, set)
+		if set != nil {
+			err = u.deps.DB.ActiveSetIDs(ctx, set.ID, func(ids []wire.ATXID) error { return u.deps.Fetch(ctx, ids) })
 		}
 		if err != nil {
 			u.deps.Log.Debug("fetching ATXs of a bootstrap document failed; retrying", telemetry.KeyEpoch, epoch,

@@ -87,11 +87,7 @@ func TestUpdater_AppliesDocuments(t *testing.T) {
 	require.Equal(t, set, w.fetched)
 	stored, err := w.db.BootstrapSet(t.Context(), 2)
 	require.NoError(t, err)
-	require.Equal(t, set, stored)
-	active := wire.EpochActiveSet{Epoch: 2, Set: set}
-	served, err := w.db.ActiveSet(t.Context(), active.Hash())
-	require.NoError(t, err)
-	require.Equal(t, &active, served)
+	require.Equal(t, &db.ActiveSet{ID: wire.HashATXList(set), Epoch: 2, Size: 2}, stored)
 
 	w.requests, w.fetched, w.fetchErr = nil, nil, nil
 	require.NoError(t, u.Poll(t.Context()))

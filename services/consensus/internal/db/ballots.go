@@ -140,49 +140,6 @@ func (q queries) LastBallotLayer(ctx context.Context) (wire.LayerID, error) {
 	return wire.LayerID(n), err
 }
 
-// ActiveSet is a row of activesets.
-type ActiveSet struct {
-	ID    wire.Hash32
-	Epoch wire.EpochID
-	Blob  []byte
-}
-
-// InsertActiveSets stores active sets; known ones do not change.
-func (q queries) InsertActiveSets(ctx context.Context, rows []ActiveSet) error {
-	_, err := q.Exec(ctx, insertActiveSetsSQL,
-		store.Column(rows, func(r *ActiveSet) []byte { return r.ID[:] }),
-		store.Column(rows, func(r *ActiveSet) int64 { return int64(r.Epoch) }),
-		store.Column(rows, func(r *ActiveSet) []byte { return r.Blob }))
-	if err != nil {
-		return fmt.Errorf("store active sets: %w", err)
-	}
-	return nil
-}
-
-// CorrectActiveSet replaces a stored set that has a false epoch.
-func (q queries) CorrectActiveSet(ctx context.Context, row ActiveSet) error {
-	if _, err := q.Exec(ctx, correctActiveSetSQL, row.ID[:], int64(row.Epoch), row.Blob); err != nil {
-		return fmt.Errorf("correct active set %s: %w", row.ID, err)
-	}
-	return nil
-}
-
-// ActiveSet reads a set by its hash; nil if it is not stored.
-func (q queries) ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
-	blob, err := one[[]byte](ctx, q, activeSetSQL, hash[:])
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	set := new(wire.EpochActiveSet)
-	if err := codec.Decode(blob, set); err != nil {
-		return nil, fmt.Errorf("stored active set %s: %w", hash, err)
-	}
-	return set, nil
-}
-
 // FirstAppliedBlock reads the block of the lowest non-empty layer that the state
 // applied in a range of layers; nil if there is none.
 func (q queries) FirstAppliedBlock(ctx context.Context, from, to wire.LayerID) (*wire.Block, error) {

@@ -2,12 +2,10 @@ package db
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -56,17 +54,6 @@ func (q queries) Documents(ctx context.Context, from wire.EpochID) ([]Document, 
 }
 
 // BootstrapSet reads the active set that a document has for an epoch; nil if there is none.
-func (q queries) BootstrapSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
-	blob, err := one[[]byte](ctx, q, bootstrapSetSQL, int64(epoch))
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	var set wire.EpochActiveSet
-	if err := codec.Decode(blob, &set); err != nil {
-		return nil, fmt.Errorf("stored active set of bootstrap: %w", err)
-	}
-	return set.Set, nil
+func (q queries) BootstrapSet(ctx context.Context, epoch wire.EpochID) (*ActiveSet, error) {
+	return q.activeSet(ctx, bootstrapSetSQL, int64(epoch))
 }

@@ -36,6 +36,7 @@ type queries struct{ conn }
 type conn interface {
 	store.Execer
 	store.Querier
+	store.Beginner
 }
 
 var errNoTransaction = errors.New("the outbox is written only in a transaction of the leader")

@@ -13,5 +13,8 @@ func (q queries) PruneCertificates(ctx context.Context, oldest wire.LayerID) err
 
 // PruneEpochs deletes the active sets before an epoch, and the schedules that were made of them.
 func (q queries) PruneEpochs(ctx context.Context, oldest wire.EpochID) error {
-	return exec(ctx, q, "prune active sets", pruneEpochsSQL, int64(oldest))
+	if err := exec(ctx, q, "prune active sets", pruneEpochsSQL, int64(oldest)); err != nil {
+		return err
+	}
+	return q.deleteUnusedPieces(ctx)
 }

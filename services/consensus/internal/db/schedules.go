@@ -8,7 +8,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -55,47 +54,28 @@ type PreparedSet struct {
 	Epoch  wire.EpochID
 	Hash   wire.Hash32
 	Weight uint64
-	Set    []wire.ATXID
+	// Size is the number of its ids.
+	Size int
 }
 
-// InsertPreparedSet stores the set under its hash and as that of the epoch, unless the
-// epoch has one.
+// InsertPreparedSet makes a stored set that of the epoch, unless the epoch has one.
 func (q queries) InsertPreparedSet(ctx context.Context, p *PreparedSet) error {
-	blob, err := codec.Encode(&wire.EpochActiveSet{Epoch: p.Epoch, Set: p.Set})
-	if err != nil {
-		return fmt.Errorf("encode active set: %w", err)
-	}
-	if err := q.InsertActiveSets(ctx, []ActiveSet{{ID: p.Hash, Epoch: p.Epoch, Blob: blob}}); err != nil {
-		return err
-	}
 	return exec(ctx, q, "store prepared set", upsertPreparedSQL, int64(p.Epoch), p.Hash[:], int64(p.Weight))
 }
 
 // PreparedSet reads the epoch's set; nil if none was prepared.
 func (q queries) PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error) {
-	rows, err := q.Query(ctx, preparedSetSQL, int64(epoch))
-	if err != nil {
-		return nil, fmt.Errorf("read prepared set: %w", err)
-	}
-	p, err := pgx.CollectExactlyOneRow(rows, func(row pgx.CollectableRow) (*PreparedSet, error) {
-		var hash, blob []byte
-		var weight int64
-		if err := row.Scan(&hash, &weight, &blob); err != nil {
-			return nil, err
-		}
-		set := new(wire.EpochActiveSet)
-		if err := codec.Decode(blob, set); err != nil {
-			return nil, err
-		}
-		return &PreparedSet{Epoch: epoch, Hash: wire.Hash32(hash), Weight: uint64(weight), Set: set.Set}, nil
-	})
+	var hash []byte
+	var weight int64
+	var size int
+	err := q.QueryRow(ctx, preparedSetSQL, int64(epoch)).Scan(&hash, &weight, &size)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read prepared set: %w", err)
 	}
-	return p, nil
+	return &PreparedSet{Epoch: epoch, Hash: wire.Hash32(hash), Weight: uint64(weight), Size: size}, nil
 }
 
 // Schedule holds an identity's proofs of eligibility in an epoch, by slot.

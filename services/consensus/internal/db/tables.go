@@ -2,6 +2,7 @@ package db
 
 import (
 	"context"
+	"iter"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -87,9 +88,10 @@ type OutputQueries interface {
 type EpochQueries interface {
 	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
 	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)
-	InsertActiveSets(ctx context.Context, rows []ActiveSet) error
-	CorrectActiveSet(ctx context.Context, row ActiveSet) error
-	ActiveSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error)
+	InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error
+	ConfirmActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error
+	ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error)
+	ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error
 	InsertPreparedSet(ctx context.Context, p *PreparedSet) error
 	PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error)
 	InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error
@@ -97,7 +99,7 @@ type EpochQueries interface {
 	InsertDocument(ctx context.Context, d *Document) error
 	DeleteDocuments(ctx context.Context, epoch wire.EpochID) error
 	Documents(ctx context.Context, from wire.EpochID) ([]Document, error)
-	BootstrapSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error)
+	BootstrapSet(ctx context.Context, epoch wire.EpochID) (*ActiveSet, error)
 	PruneEpochs(ctx context.Context, oldest wire.EpochID) error
 }
 

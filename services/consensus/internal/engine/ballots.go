@@ -157,7 +157,7 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 	if ok {
 		return weight, nil
 	}
-	set, err := e.deps.DB.ActiveSet(c.ctx, hash)
+	set, err := e.wholeSet(c.ctx, hash)
 	switch {
 	case err != nil:
 		c.failure = err
@@ -169,7 +169,6 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
 		}
 	}
-	claimed := set.Epoch
 	weight, absent := c.weigh(set)
 	if len(absent) > 0 {
 		if err := e.Follow(c.ctx); err != nil {
@@ -184,11 +183,8 @@ func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
 	if len(absent) > 0 {
 		return 0, fmt.Errorf("%d ATXs of active set %s are missing", len(absent), hash)
 	}
-	if set.Epoch != claimed { // peers would get the false one from this node
-		row := db.ActiveSet{ID: hash, Epoch: set.Epoch, Blob: codec.MustEncode(set)}
-		if c.failure = e.deps.DB.CorrectActiveSet(c.ctx, row); c.failure != nil {
-			return 0, c.failure
-		}
+	if c.failure = e.deps.DB.ConfirmActiveSet(c.ctx, hash, set.Epoch); c.failure != nil {
+		return 0, c.failure
 	}
 	c.missing = nil
 	e.mu.Lock()

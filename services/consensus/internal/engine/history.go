@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // lookupTimeout limits a query of the oracle.
@@ -48,13 +49,18 @@ func (h history) Fallback(epoch wire.EpochID) ([]wire.ATXID, error) {
 	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
 		if !h.engine.deps.Standalone {
 			set, err := h.engine.deps.DB.BootstrapSet(ctx, epoch)
-			return set, set != nil, err
+			if set == nil {
+				return nil, false, err
+			}
+			ids, err := db.WholeSet(ctx, h.engine.deps.DB, set)
+			return ids, true, err
 		}
 		set, err := h.engine.deps.DB.PreparedSet(ctx, epoch)
 		if set == nil {
 			return nil, false, err
 		}
-		return set.Set, true, err
+		ids, err := db.WholeSet(ctx, h.engine.deps.DB, &db.ActiveSet{ID: set.Hash, Size: set.Size})
+		return ids, true, err
 	})
 }
 
@@ -102,12 +108,22 @@ func declaration(b *wire.Ballot) eligibility.Declaration {
 // ActiveSet implements eligibility.History.
 func (h history) ActiveSet(hash wire.Hash32) ([]wire.ATXID, error) {
 	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
-		set, err := h.engine.deps.DB.ActiveSet(ctx, hash)
+		set, err := h.engine.wholeSet(ctx, hash)
 		if set == nil {
 			return nil, false, err
 		}
 		return set.Set, true, err
 	})
+}
+
+// wholeSet reads a set into memory; nil if it is not stored.
+func (e *Engine) wholeSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
+	set, err := e.deps.DB.ActiveSet(ctx, hash)
+	if set == nil {
+		return nil, err
+	}
+	ids, err := db.WholeSet(ctx, e.deps.DB, set)
+	return &wire.EpochActiveSet{Epoch: set.Epoch, Set: ids}, err
 }
 
 // Beacon implements eligibility.History.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -31,7 +32,11 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 			ID: rows[i].ID, Weight: rows[i].Weight, Received: rows[i].Received, ProofReceived: rows[i].ProofReceived,
 		})
 	}
-	if in.Trusted, err = b.deps.DB.BootstrapSet(ctx, id); err != nil {
+	trusted, err := b.deps.DB.BootstrapSet(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if in.Trusted, err = db.WholeSet(ctx, b.deps.DB, trusted); err != nil {
 		return nil, err
 	}
 	if layer > b.params.FirstLayer(id) {
@@ -55,7 +60,11 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	if set.Weight == 0 {
 		return nil, fmt.Errorf("active set of epoch %d: %w", id, proposal.ErrZeroTotalWeight)
 	}
-	prepared = &db.PreparedSet{Epoch: id, Hash: set.Hash, Weight: set.Weight, Set: set.Set}
+	prepared = &db.PreparedSet{Epoch: id, Hash: set.Hash, Weight: set.Weight, Size: len(set.Set)}
+	stored := db.ActiveSet{ID: set.Hash, Epoch: id, Size: len(set.Set)}
+	if err := b.deps.DB.InsertActiveSet(ctx, stored, "", setstream.Of(set.Set)); err != nil {
+		return nil, err
+	}
 	err = b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertPreparedSet(ctx, prepared) })
 	if err != nil {
 		return nil, err

@@ -220,7 +220,7 @@ func (b *Builder) eligibilities(
 	e *epoch, row *db.Schedule, schedule map[wire.LayerID][]wire.VotingEligibility,
 ) (contract.Outgoing, error) {
 	body := &events.Eligibilities{
-		Node: row.Node, Epoch: e.id, Beacon: row.Beacon, ATX: row.Atx, ActiveSetSize: uint32(len(e.set.Set)),
+		Node: row.Node, Epoch: e.id, Beacon: row.Beacon, ATX: row.Atx, ActiveSetSize: uint32(e.set.Size),
 	}
 	for _, layer := range slices.Sorted(maps.Keys(schedule)) {
 		body.Slots = append(body.Slots, events.SlotCount{Layer: layer, Count: uint32(len(schedule[layer]))})

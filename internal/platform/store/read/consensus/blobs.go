@@ -13,10 +13,9 @@ import (
 
 // SQL of what peers request.
 var (
-	layerBallotsSQL   = statement("layer_ballots")
-	ballotBlobsSQL    = statement("ballot_blobs")
-	proposalBlobsSQL  = statement("proposal_blobs")
-	activeSetBlobsSQL = statement("activeset_blobs")
+	layerBallotsSQL  = statement("layer_ballots")
+	ballotBlobsSQL   = statement("ballot_blobs")
+	proposalBlobsSQL = statement("proposal_blobs")
 )
 
 // LayerBallots reads the ids of at most limit ballots of a layer.
@@ -46,9 +45,4 @@ func BallotBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Rang
 // ProposalBlobs reads proposals of the last layers by id.
 func ProposalBlobs(ctx context.Context, q store.Querier, ids [][]byte, r blob.Range) ([]blob.Part, error) {
 	return blob.Read(ctx, q, proposalBlobsSQL, ids, r)
-}
-
-// ActiveSetBlobs reads active sets by hash.
-func ActiveSetBlobs(ctx context.Context, q store.Querier, hashes [][]byte, r blob.Range) ([]blob.Part, error) {
-	return blob.Read(ctx, q, activeSetBlobsSQL, hashes, r)
 }

@@ -29,10 +29,30 @@ COMMENT ON TABLE equivocations IS 'Proofs that were found in ballots; a start su
 CREATE TABLE activesets (
 	id    bytea PRIMARY KEY CHECK (length(id) = 32),
 	epoch bigint NOT NULL,
-	blob  bytea NOT NULL
+	size  integer NOT NULL,
+	-- The peer that sent a set which no ballot was weighed with yet. Only the newest such sets are retained.
+	peer  text,
+	seq   bigint GENERATED ALWAYS AS IDENTITY
 );
-ALTER TABLE activesets ALTER COLUMN blob SET STORAGE EXTERNAL; -- a piece of a compressed value is slow to read
-COMMENT ON TABLE activesets IS 'Active sets by hash, as the bytes that arrived.';
+COMMENT ON TABLE activesets IS 'Active sets by hash, with the number of their ids.';
+CREATE INDEX activesets_unconfirmed ON activesets (seq) WHERE peer IS NOT NULL;
+
+CREATE TABLE pieces (
+	hash bytea PRIMARY KEY CHECK (length(hash) = 32),
+	ids  bytea NOT NULL
+);
+ALTER TABLE pieces ALTER COLUMN ids SET STORAGE EXTERNAL; -- a part of a compressed value is slow to read
+COMMENT ON TABLE pieces IS 'Consecutive ids of active sets. Similar sets have most pieces in common.';
+
+CREATE TABLE activeset_pieces (
+	activeset bytea NOT NULL REFERENCES activesets ON DELETE CASCADE,
+	-- The number of ids of the set before the piece.
+	start     integer NOT NULL,
+	piece     bytea NOT NULL REFERENCES pieces,
+	PRIMARY KEY (activeset, start)
+);
+COMMENT ON TABLE activeset_pieces IS 'The pieces of each active set.';
+CREATE INDEX activeset_pieces_by_piece ON activeset_pieces (piece);
 
 CREATE TABLE certificates (
 	layer bigint NOT NULL,

@@ -1,24 +1,56 @@
 -- name: activeset
-SELECT blob FROM activesets WHERE id = $1
+SELECT id, epoch, size FROM activesets WHERE id = $1
 
 -- name: bootstrap_set
-SELECT a.blob
+SELECT a.id, a.epoch, a.size
 FROM bootstrap b
 JOIN activesets a ON a.id = b.activeset
 WHERE b.epoch = $1
 ORDER BY b.name DESC
 LIMIT 1
 
--- name: insert_activesets
-INSERT INTO activesets (id, epoch, blob)
-SELECT * FROM unnest($1::bytea[], $2::bigint[], $3::bytea[])
+-- name: insert_activeset
+-- Waits for a transaction that stores the same set.
+INSERT INTO activesets (id, epoch, size, peer)
+VALUES ($1, $2, $3, nullif($4, ''))
 ON CONFLICT (id) DO NOTHING
 
--- name: correct_activeset
-UPDATE activesets SET epoch = $2, blob = $3 WHERE id = $1
+-- name: link_piece
+-- Inserts no row unless the piece is stored. The lock prevents its deletion.
+INSERT INTO activeset_pieces (activeset, start, piece)
+SELECT $1, $2, hash FROM pieces WHERE hash = $3 FOR KEY SHARE
+
+-- name: insert_piece
+WITH piece AS (INSERT INTO pieces (hash, ids) VALUES ($3, $4) ON CONFLICT (hash) DO NOTHING)
+INSERT INTO activeset_pieces (activeset, start, piece) VALUES ($1, $2, $3)
+
+-- name: confirm_activeset
+UPDATE activesets SET epoch = $2, peer = NULL WHERE id = $1 AND (epoch <> $2 OR peer IS NOT NULL)
+
+-- name: evict_activesets
+-- Deletes the oldest unconfirmed sets above $1 ids of a peer, or $2 of all. A set counts as at least $3 ids.
+DELETE FROM activesets WHERE peer IS NOT NULL AND id IN (
+	SELECT id
+	FROM (
+		SELECT id,
+			sum(greatest(size, $3)) OVER (PARTITION BY peer ORDER BY seq DESC) AS of_peer,
+			sum(greatest(size, $3)) OVER (ORDER BY seq DESC) AS of_all
+		FROM activesets
+		WHERE peer IS NOT NULL
+	) AS newer
+	WHERE of_peer > $1 OR of_all > $2
+)
+
+-- name: delete_unused_pieces
+-- A piece that is locked is being linked to a new set.
+DELETE FROM pieces WHERE hash IN (
+	SELECT hash FROM pieces
+	WHERE NOT EXISTS (SELECT FROM activeset_pieces WHERE piece = hash)
+	FOR UPDATE SKIP LOCKED
+)
 
 -- name: prepared_set
-SELECT p.hash, p.weight, a.blob
+SELECT p.hash, p.weight, a.size
 FROM prepared_sets AS p JOIN activesets AS a ON a.id = p.hash
 WHERE p.epoch = $1
 

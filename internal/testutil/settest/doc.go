@@ -1,0 +1,2 @@
+// Package settest generates large active sets for tests.
+package settest

@@ -1,0 +1,144 @@
+package db
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var (
+	activeSetSQL          = statement("activeset")
+	insertActiveSetSQL    = statement("insert_activeset")
+	linkPieceSQL          = statement("link_piece")
+	insertPieceSQL        = statement("insert_piece")
+	confirmActiveSetSQL   = statement("confirm_activeset")
+	evictActiveSetsSQL    = statement("evict_activesets")
+	deleteUnusedPiecesSQL = statement("delete_unused_pieces")
+)
+
+// Limits for unconfirmed sets, in ids. Any peer with an ATX can name sets that it invents.
+const (
+	unconfirmedOfPeer = 4 * wire.MaxActiveSet
+	unconfirmedOfAll  = 4 * unconfirmedOfPeer
+	// minUnconfirmed is what a smaller set counts as, so that the number of sets is limited too.
+	minUnconfirmed = unconfirmedOfPeer / 256
+)
+
+// ErrOtherIDs is that a stream does not have the ids of the set, for example because it ended early.
+var ErrOtherIDs = errors.New("the ids are not those of the active set")
+
+// ActiveSet describes a stored set.
+type ActiveSet struct {
+	ID    wire.Hash32
+	Epoch wire.EpochID
+	// Size is the number of its ids.
+	Size int
+}
+
+// InsertActiveSet stores a set, or nothing. The stream is not read if the set is known.
+//
+// The set of a peer is unconfirmed until ConfirmActiveSet, and may be deleted to make room for newer ones. Without a
+// peer it is confirmed at once.
+func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error {
+	err := store.InTx(ctx, q, func(tx pgx.Tx) error {
+		tag, err := tx.Exec(ctx, insertActiveSetSQL, set.ID[:], int64(set.Epoch), set.Size, peer)
+		if err != nil || tag.RowsAffected() == 0 {
+			return err
+		}
+		return insertPieces(ctx, tx, set, ids)
+	})
+	switch {
+	case err != nil:
+		return fmt.Errorf("store active set %s: %w", set.ID, err)
+	case peer == "":
+		return q.ConfirmActiveSet(ctx, set.ID, set.Epoch)
+	}
+	return q.evictActiveSets(ctx)
+}
+
+// insertPieces sends only those pieces to the database that no other set has.
+func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]wire.ATXID]) error {
+	whole, start := setstream.NewHasher(), 0
+	for piece := range setstream.Cut(ids) {
+		hash := setstream.Hash(piece)
+		tag, err := tx.Exec(ctx, linkPieceSQL, set.ID[:], start, hash[:])
+		if err == nil && tag.RowsAffected() == 0 {
+			_, err = tx.Exec(ctx, insertPieceSQL, set.ID[:], start, hash[:], setstream.Bytes(piece))
+		}
+		if err != nil {
+			return err
+		}
+		whole.Add(piece)
+		start += len(piece)
+	}
+	if start != set.Size || whole.Sum() != set.ID {
+		return ErrOtherIDs
+	}
+	return nil
+}
+
+func (q queries) evictActiveSets(ctx context.Context) error {
+	tag, err := q.Exec(ctx, evictActiveSetsSQL, unconfirmedOfPeer, unconfirmedOfAll, minUnconfirmed)
+	if err != nil {
+		return fmt.Errorf("delete unconfirmed active sets: %w", err)
+	}
+	if tag.RowsAffected() == 0 {
+		return nil
+	}
+	return q.deleteUnusedPieces(ctx)
+}
+
+func (q queries) deleteUnusedPieces(ctx context.Context) error {
+	return exec(ctx, q, "delete pieces of active sets", deleteUnusedPiecesSQL)
+}
+
+// ConfirmActiveSet retains a set whose ATXs are all known, and stores their target epoch. The hash of a set does not
+// cover its epoch, so that a peer can have sent a false one.
+func (q queries) ConfirmActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error {
+	return exec(ctx, q, "confirm active set", confirmActiveSetSQL, hash[:], int64(epoch))
+}
+
+// ActiveSet describes a set; nil if it is not stored.
+func (q queries) ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error) {
+	return q.activeSet(ctx, activeSetSQL, hash[:])
+}
+
+func (q queries) activeSet(ctx context.Context, sql string, key any) (*ActiveSet, error) {
+	var id []byte
+	var set ActiveSet
+	err := q.QueryRow(ctx, sql, key).Scan(&id, &set.Epoch, &set.Size)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read active set: %w", err)
+	}
+	set.ID = wire.Hash32(id)
+	return &set, nil
+}
+
+// ActiveSetIDs is consensus.ActiveSetIDs.
+func (q queries) ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error {
+	return consensus.ActiveSetIDs(ctx, q, hash, yield)
+}
+
+// WholeSet reads all ids of a set into memory; nil for a set that is nil.
+func WholeSet(ctx context.Context, q Queries, set *ActiveSet) (all []wire.ATXID, err error) {
+	if set == nil {
+		return nil, nil
+	}
+	all = make([]wire.ATXID, 0, set.Size)
+	err = q.ActiveSetIDs(ctx, set.ID, func(ids []wire.ATXID) error {
+		all = append(all, ids...)
+		return nil
+	})
+	return all, err
+}
