@@ -160,11 +160,12 @@ func (s *Service) announceFirst(ctx context.Context, group *actor.Group) {
 }
 
 // watch scans the disk regularly: disks are mounted, unmounted and repaired while the worker runs.
-// Scans use a twentieth of the time at most, except while a disk is slow or unavailable.
+// Scans use about a twentieth of the time at most, except while a disk is slow or unavailable. One long scan alone,
+// such as one that compares new labels with their metadata, does not delay the next.
 func (s *Service) watch(ctx context.Context, group *actor.Group) {
 	next := time.NewTimer(s.cfg.Scan)
 	defer next.Stop()
-	for {
+	for took := time.Duration(0); ; {
 		var requested chan struct{}
 		select {
 		case <-ctx.Done():
@@ -179,9 +180,10 @@ func (s *Service) watch(ctx context.Context, group *actor.Group) {
 		if requested != nil {
 			close(requested)
 		}
-		pause := s.cfg.Scan
+		pause, before := s.cfg.Scan, took
+		took = time.Since(began)
 		if a := &s.announced; len(a.last.Pending) == 0 && a.trouble == "" && !a.at.IsZero() {
-			pause = max(pause, 20*time.Since(began))
+			pause = max(pause, 20*min(took, before))
 		}
 		next.Reset(pause)
 	}
