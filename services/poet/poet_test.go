@@ -60,6 +60,19 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
+// hold stops the clock at the genesis until release is called, so that round 0 is open however slow the machine is.
+func (w *world) hold() (release func()) {
+	var released atomic.Pointer[time.Time]
+	genesis := w.cfg.Network.Genesis.Time
+	w.now = func() time.Time {
+		if at := released.Load(); at != nil {
+			return genesis.Add(time.Since(*at))
+		}
+		return genesis
+	}
+	return func() { released.Store(new(time.Now())) }
+}
+
 // start runs a service and returns a function that stops it.
 func (w *world) start(change func(*Config)) (*Service, func()) {
 	cfg := w.cfg
@@ -150,10 +163,11 @@ func (w *world) check(round string, proof rest.Proof, challenges ...byte) {
 
 func TestRound_FromRegistrationToProof(t *testing.T) {
 	w := newWorld(t)
+	release := w.hold()
 	s, _ := w.start(nil)
 	pow := w.pow(s)
 	first := w.register(s, request(key(1), 7, pow))
-	require.LessOrEqual(t, first.Remaining, time.Until(w.cfg.Network.Genesis.Time.Add(10*time.Second)))
+	require.LessOrEqual(t, first.Remaining, 10*time.Second)
 	require.Equal(t, first.RoundID, w.register(s, request(key(1), 7, pow)).RoundID) // a repeat
 	code, body := w.call(s, http.MethodPost, "/v1/submit", request(key(1), 8, pow).Body())
 	require.Equal(t, 409, code, "%s", body)
@@ -179,6 +193,7 @@ func TestRound_FromRegistrationToProof(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, w.cfg.Network.Poet.PhaseShift, info.GetPhaseShift().AsDuration())
 
+	release()
 	proof := w.proof(s, first.RoundID)
 	require.Equal(t, info.GetServicePubkey(), proof.Pubkey)
 	w.check(first.RoundID, proof, 7, 9)
@@ -219,12 +234,15 @@ func TestWorker_ResumesARound(t *testing.T) {
 func TestRounds_SurviveClockChanges(t *testing.T) {
 	w := newWorld(t)
 	var offset atomic.Int64
-	w.now = func() time.Time { return time.Now().Add(time.Duration(offset.Load())) }
+	release := w.hold()
+	held := w.now
+	w.now = func() time.Time { return held().Add(time.Duration(offset.Load())) }
 	s, _ := w.start(nil)
 	first := w.register(s, request(key(1), 7, w.pow(s)))
 	offset.Store(int64(-2 * time.Second)) // before the round was opened
 	second := w.register(s, request(key(2), 8, w.pow(s)))
 	require.Equal(t, first.RoundID, second.RoundID)
+	release()
 	w.check(first.RoundID, w.proof(s, first.RoundID), 7, 8)
 	offset.Store(int64(time.Minute))
 	var far rest.Registered
@@ -334,7 +352,12 @@ const codes429 = codes.ResourceExhausted
 
 func TestRound_WithoutMembers(t *testing.T) {
 	w := newWorld(t)
+	release := w.hold()
 	s, _ := w.start(nil)
+	require.Eventually(t, func() bool {
+		return s.deps.DB.QueryRow(t.Context(), "SELECT FROM rounds").Scan() == nil
+	}, 30*time.Second, time.Millisecond, "the worker opens round 0")
+	release()
 	proof := w.proof(s, "0")
 	require.Empty(t, proof.Members)
 	require.NoError(t, poet.VerifyProof(nil, &wire.PoetProof{
