@@ -143,16 +143,19 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
 # Tests whose names end in _AsRoot mount disks or create network namespaces. Those in cmd run whole programs.
-# With -short, the simulation runs 10 networks instead of all.
+# With -short, the simulation runs 10 networks instead of all, and tests with _Largest in their names are skipped.
 LIVE := ^TestStandalone_FourEpochs$$
 test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
 	$(GO) test -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
 	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
 	$(GO) test -C test -run '$(LIVE)' .
 
-test-system: browser ## run the system tests, and the tests that need root
+# The packages that have a test with this in its name.
+with-tests = $$(git grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+test-system: browser ## run the system tests, those that need root, and those with the protocol's largest objects
 	$(GO) test -timeout 20m ./cmd/... ./internal/testutil/simulation
-	$(GO) test -run _AsRoot $$(git grep -l '^func Test.*_AsRoot' -- '*_test.go' ':!services/operator' ':!test' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+	$(GO) test -run _AsRoot $(call with-tests,_AsRoot)
+	$(GO) test -p 1 -run _Largest $(call with-tests,_Largest)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
 
 # System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
