@@ -57,7 +57,10 @@ type newcomer struct {
 }
 
 // join starts a node with an empty directory and some peers.
-func (h *history) join(peers ...string) *newcomer {
+func (h *history) join(peers ...string) *newcomer { return h.joinWith(nil, peers...) }
+
+// joinWith is join with further flags.
+func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 	t := h.t
 	s := &standalone{t: t, dir: filepath.Join(dataDir(t), "node")}
 	listen, api, metrics := "/ip4/"+strings.Replace(port(t), ":", "/tcp/", 1), port(t), port(t)
@@ -87,6 +90,7 @@ func (h *history) join(peers ...string) *newcomer {
 			"grpc-json-listener": api, "grpc-tls-listener": "",
 		},
 	})}
+	s.args = append(s.args, flags...)
 	t.Cleanup(s.end)
 	s.start()
 	return &newcomer{s, h, listen + "/p2p/" + id}

@@ -89,6 +89,9 @@ func (c *Config) Check() error {
 	if err := c.CheckGenesis(); err != nil {
 		k.add("genesis.genesis-extra-data", "%s", err)
 	}
+	if c.Main.DBPruneInterval == 0 && c.Smeshery.RetainEpochs > 0 {
+		k.add("smeshery.retain-epochs", "nothing is deleted while main.db-prune-interval is 0")
+	}
 	if d := c.Main.DBPruneInterval; d != 0 && d < time.Second {
 		k.add("main.db-prune-interval", "%s, expected at least 1s, or 0 to retain everything", d)
 	}
@@ -392,6 +395,9 @@ func (c *checker) listeners() {
 		if n <= 0 {
 			c.add("smeshery."+name, "%d, expected 1 or more", n)
 		}
+	}
+	if s.RetainEpochs == 1 {
+		c.add("smeshery.retain-epochs", "1, expected 2 or more, or 0 to retain all epochs")
 	}
 	if n := s.ServeBandwidth; n != 0 && n < minServeBandwidth {
 		c.add("smeshery.serve-bandwidth", "%d bytes per second, expected %d or more, or 0 for no limit", n,

@@ -495,6 +495,7 @@ type Smeshery struct {
 	Connections           int           `mapstructure:"connections"`
 	ConnectionsPerAddress int           `mapstructure:"connections-per-address"`
 	RequestTimeout        time.Duration `mapstructure:"request-timeout"`
+	RetainEpochs          uint32        `mapstructure:"retain-epochs"`
 	ServeBandwidth        int           `mapstructure:"serve-bandwidth"`
 	ConsoleListener       string        `mapstructure:"console-listener"`
 	ConsoleAuth           string        `mapstructure:"console-auth"`

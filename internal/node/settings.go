@@ -130,6 +130,7 @@ func (c *Config) consensus() consensus.Config {
 		Network: c.Network, Live: true, Standalone: s.Main.Standalone,
 		Prune: consensus.PruneConfig{
 			Interval: s.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(s.Main.PruneActiveSetsFrom),
+			RetainEpochs: s.Smeshery.RetainEpochs,
 		},
 		Replica: c.replica(contract.ConsensusService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
 	}

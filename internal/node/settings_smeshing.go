@@ -29,6 +29,7 @@ func (c *Config) activation() activation.Config {
 		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
 		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
+		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},
 	}

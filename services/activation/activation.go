@@ -61,6 +61,8 @@ type Config struct {
 	GossipQueue, SyncQueue int
 	// Batch is the largest number of ATXs that are validated together; default 1024.
 	Batch int
+	// Retention deletes the bodies of old ATXs.
+	Retention Retention
 	// PostServices are the listeners for post-services on other machines.
 	PostServices PostServices
 	// WorkerTimeout is how long a post-worker may send no heartbeat before others may take its

@@ -5,16 +5,19 @@ import (
 	"errors"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // PruneConfig configures the deletion of certificates and active sets that no node needs any more
-// (spec 08 §14).
+// (spec 08 §14), and of old ballots.
 type PruneConfig struct {
 	// Interval is the pause between two runs; 0 retains everything.
 	Interval time.Duration
 	// ActiveSetsFrom is the last epoch in which all active sets are retained.
 	ActiveSetsFrom wire.EpochID
+	// RetainEpochs is the number of epochs, up to the current one, whose ballots are retained; 0 is all.
+	RetainEpochs uint32
 }
 
 // pruning prunes at once and then in intervals, until ctx ends.
@@ -35,9 +38,35 @@ func (t *leadership) prune(ctx context.Context, current wire.LayerID) error {
 	if err := t.term.Tables.PruneCertificates(ctx, oldest); err != nil {
 		return err
 	}
+	if err := t.pruneBallots(ctx); err != nil {
+		return err
+	}
 	if epoch := t.cfg.Network.Epoch(current); epoch > t.cfg.Prune.ActiveSetsFrom {
 		return errors.Join(t.term.Tables.PruneEpochs(ctx, epoch-1),
 			t.term.Tables.PruneAttempts(ctx, t.cfg.Network.FirstLayer(epoch-1)))
 	}
 	return nil
+}
+
+// pruneBallots counts from the last verified layer in the state, not from the clock, so that a node that is behind
+// retains what it has yet to count. Whatever the setting, it retains what a start reads, and one more epoch, because
+// the state can be reverted.
+func (t *leadership) pruneBallots(ctx context.Context) error {
+	params, retain := &t.cfg.Network, wire.EpochID(t.cfg.Prune.RetainEpochs)
+	if retain == 0 {
+		return nil
+	}
+	followed, err := t.term.Tables.LastFollowed(ctx)
+	if err != nil {
+		return err
+	}
+	settled := min(followed, t.engine.Status().Verified)
+	votes := tortoise.ParamsOf(params, params.EffectiveGenesis())
+	current, needed := params.Epoch(settled), params.Epoch(votes.RecoveryStart(settled))
+	oldest := min(current+1-min(current+1, retain), needed-min(needed, 1))
+	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
+	if pruned && err == nil {
+		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)
+	}
+	return err
 }

@@ -30,7 +30,7 @@ func (s *Service) addFetchHandlers(handlers map[string]ServeFunc) {
 	rows := fetchstore.New(s.deps.DB)
 	for _, protocol := range fetch.Protocols() {
 		handlers[protocol] = func(ctx context.Context, from string, request []byte, response io.Writer) error {
-			server := fetch.Server{Store: rows.With(ctx), Streaming: true}
+			server := fetch.Server{Store: rows.ForPeers(ctx), Streaming: true}
 			outcome, err := server.Serve(response, protocol, request)
 			s.countServed(ctx, from, protocol, outcome, err)
 			if outcome == fetch.Dropped {

@@ -33,6 +33,7 @@ var (
 	ErrMeshHashRequest   = errors.New("invalid mesh hash request")
 	ErrUnknownHint       = errors.New("unknown hint")
 	ErrNotFound          = errors.New("not found")
+	ErrPruned            = errors.New("this node no longer has that history")
 	ErrStore             = errors.New("internal error")
 )
 

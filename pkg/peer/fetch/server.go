@@ -217,5 +217,10 @@ func (s *Server) certificate(r *response, layer wire.LayerID, block wire.BlockID
 	return r.whole(certificate)
 }
 
-// storeFailed marks an error of the store.
-func storeFailed(err error) error { return fmt.Errorf("%w: %w", ErrStore, err) }
+// storeFailed marks an error of the store. ErrPruned is no failure, and the peer may learn of it.
+func storeFailed(err error) error {
+	if errors.Is(err, ErrPruned) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrStore, err)
+}

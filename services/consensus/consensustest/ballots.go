@@ -212,3 +212,13 @@ func (t *Tables) DeleteProposals(_ context.Context, layer wire.LayerID) error {
 	maps.DeleteFunc(t.proposals, func(_ wire.ProposalID, p storedProposal) bool { return p.layer < layer })
 	return nil
 }
+
+// PruneBallots implements db.Queries.
+func (t *Tables) PruneBallots(_ context.Context, oldest wire.LayerID) (bool, error) {
+	defer t.lock()()
+	before := len(t.ballots)
+	maps.DeleteFunc(t.ballots, func(_ wire.BallotID, b *ballot) bool { return b.Decoded.Layer < oldest })
+	maps.DeleteFunc(t.voted, func(layer wire.LayerID, _ []*ballot) bool { return layer < oldest })
+	maps.DeleteFunc(t.digests, func(layer wire.LayerID, _ []db.Digest) bool { return layer < oldest })
+	return len(t.ballots) < before, nil
+}

@@ -2,6 +2,7 @@ package db
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -17,4 +18,21 @@ func (q queries) PruneEpochs(ctx context.Context, oldest wire.EpochID) error {
 		return err
 	}
 	return q.deleteUnusedPieces(ctx)
+}
+
+// pruneLayers is the number of layers whose ballots one transaction deletes.
+const pruneLayers = 8
+
+// PruneBallots deletes the ballots before a layer, and records that peers must not be served those layers. It
+// reports whether there were any.
+func (q queries) PruneBallots(ctx context.Context, oldest wire.LayerID) (bool, error) {
+	for pruned := false; ; pruned = true {
+		tag, err := q.Exec(ctx, pruneBallotsSQL, int64(oldest), pruneLayers)
+		if err != nil {
+			return pruned, fmt.Errorf("prune ballots: %w", err)
+		}
+		if tag.RowsAffected() == 0 {
+			return pruned, nil
+		}
+	}
 }

@@ -66,6 +66,7 @@ var (
 	aggregatedHashSQL    = statement("aggregated_hash")
 	insertProposalSQL    = statement("insert_proposal")
 	deleteProposalsSQL   = statement("delete_proposals")
+	pruneBallotsSQL      = statement("prune_ballots")
 	pruneCertificatesSQL = statement("prune_certificates")
 	pruneEpochsSQL       = statement("prune_epochs")
 	validOutputsSQL      = statement("valid_outputs")

@@ -81,6 +81,7 @@ type OutputQueries interface {
 	SaveCertificate(ctx context.Context, s *block.Save) error
 	InsertOutput(ctx context.Context, layer wire.LayerID, row *block.Row) error
 	ValidOutputs(ctx context.Context, from, to wire.LayerID) (int, error)
+	PruneBallots(ctx context.Context, oldest wire.LayerID) (bool, error)
 	PruneCertificates(ctx context.Context, oldest wire.LayerID) error
 }
 

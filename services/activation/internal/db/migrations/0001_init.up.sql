@@ -78,12 +78,14 @@ CREATE TABLE atx_blobs (
 	blob bytea NOT NULL
 );
 ALTER TABLE atx_blobs ALTER COLUMN blob SET STORAGE EXTERNAL; -- hashes do not compress
-COMMENT ON TABLE atx_blobs IS 'Activations as the bytes that arrived. Those of a checkpoint have no row.';
+COMMENT ON TABLE atx_blobs IS 'Activations as the bytes that arrived. Those of a checkpoint, and pruned ones, have no row.';
 
 CREATE TABLE atx_epochs (
 	publish_epoch integer PRIMARY KEY,
 	atxs          bigint NOT NULL,
-	last_seq      bigint NOT NULL
+	last_seq      bigint NOT NULL,
+	-- Up to this place, the bodies of the epoch's ATXs are deleted; 0 if none is.
+	pruned_seq    bigint NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE atx_epochs IS 'How many ATXs each publish epoch has, and its last place in the feed. Maintained by a trigger on atxs.';
 

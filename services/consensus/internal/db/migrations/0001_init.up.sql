@@ -86,6 +86,8 @@ CREATE INDEX block_validity_by_layer ON block_validity (layer);
 
 CREATE TABLE network (
 	one_row    boolean PRIMARY KEY DEFAULT true CHECK (one_row),
-	genesis_id bytea NOT NULL CHECK (length(genesis_id) = 20)
+	genesis_id bytea NOT NULL CHECK (length(genesis_id) = 20),
+	-- The first layer whose ballots are not pruned; 0 if none are.
+	retained   bigint NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE network IS 'The network that the rows belong to.';

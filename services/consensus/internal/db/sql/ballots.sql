@@ -80,3 +80,10 @@ INSERT INTO equivocations (node_id, proof) VALUES ($1, $2) ON CONFLICT (node_id)
 
 -- name: equivocations
 SELECT proof FROM equivocations ORDER BY node_id
+
+-- name: prune_ballots
+-- The oldest layers before $1, at most $2 of them.
+WITH batch AS (SELECT least($1::bigint, min(layer) + $2) AS before FROM ballots HAVING min(layer) < $1),
+pruned_ballots AS (DELETE FROM ballots WHERE layer BETWEEN 0 AND (SELECT before - 1 FROM batch)),
+pruned_digests AS (DELETE FROM digests WHERE layer BETWEEN 0 AND (SELECT before - 1 FROM batch))
+UPDATE network SET retained = greatest(retained, before) FROM batch

@@ -118,3 +118,6 @@ WHERE a.id = ANY ($1::bytea[])
 SELECT ref, octet_length(blob), substring(blob FROM $2 FOR $3)
 FROM activation.poet_proofs
 WHERE ref = ANY ($1::bytea[])
+
+-- name: pruned
+SELECT EXISTS (SELECT FROM activation.atx_epochs WHERE publish_epoch >= $1::bigint AND pruned_seq > 0)

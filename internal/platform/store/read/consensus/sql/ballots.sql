@@ -24,3 +24,6 @@ WHERE s.epoch = $1 AND s.node_id BETWEEN coalesce($2::bytea, '') AND coalesce($2
 SELECT id, octet_length(blob), substring(blob FROM $2 FOR $3)
 FROM consensus.proposals
 WHERE id = ANY ($1::bytea[])
+
+-- name: pruned
+SELECT EXISTS (SELECT FROM consensus.network WHERE retained > $1)

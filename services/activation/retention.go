@@ -1,0 +1,31 @@
+package activation
+
+import (
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+)
+
+// Retention configures the deletion of the bodies of old ATXs. Validation needs only their derived columns, which stay.
+type Retention struct {
+	// Epochs is the number of target epochs, up to the current one, whose ATXs retain their bodies; 0 is all.
+	Epochs uint32
+	// Interval is the pause between two runs. It must be positive if Epochs is.
+	Interval time.Duration
+}
+
+// prune deletes bodies at once and then in intervals, until ctx ends. Replicas may do so at the same time.
+func (s *Service) prune(ctx context.Context) {
+	r, params := s.cfg.Retention, &s.cfg.Network
+	for pause := time.Duration(0); r.Epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = r.Interval {
+		current := params.Epoch(params.Clock().LayerAt(s.deps.Now()))
+		if pruned, err := db.PruneBodies(ctx, s.deps.DB, current, r.Epochs); err != nil && ctx.Err() == nil {
+			s.deps.Log.Warn("pruning ATX bodies failed; retrying", telemetry.KeyErr, err)
+		} else if pruned {
+			s.deps.Log.Info("ATX bodies pruned", "retained_epochs", r.Epochs)
+		}
+	}
+}
