@@ -28,7 +28,7 @@ type database struct {
 	queries map[Kind]query
 }
 
-func openDatabase(ctx context.Context, path string, params network.Params) (_ Source, err error) {
+func openDatabase(ctx context.Context, path string, params network.Params) (_ *database, err error) {
 	d := &database{path: path, params: params, counts: make(map[Kind]int), queries: make(map[Kind]query)}
 	if err := validate(&d.params); err != nil {
 		return nil, &Error{Path: path, Err: err}
@@ -69,7 +69,7 @@ func openDatabase(ctx context.Context, path string, params network.Params) (_ So
 	if err := errors.Join(problems...); err != nil {
 		return nil, err
 	}
-	return d, d.checkpointed(ctx, columns)
+	return d, d.readRestored(ctx, columns)
 }
 
 // LogHint is the advice for a database for which LacksLog is true.
@@ -130,46 +130,42 @@ func (d *database) columns(ctx context.Context) (map[string][]string, error) {
 	return out, nil
 }
 
-// checkpointed returns an error for a database that was restored from a checkpoint, since it
-// lacks the history before that.
-func (d *database) checkpointed(ctx context.Context, columns map[string][]string) error {
+// readRestored reads the layer at which the node was recovered from a checkpoint, if it was.
+func (d *database) readRestored(ctx context.Context, columns map[string][]string) error {
+	d.params.Restored = 0
 	if _, ok := columns["recovery"]; !ok {
 		return nil
 	}
-	var n int
-	if err := d.db.QueryRowContext(ctx, "SELECT count(*) FROM recovery").Scan(&n); err != nil {
+	err := d.db.QueryRowContext(ctx, "SELECT coalesce(max(restore), 0) FROM recovery").Scan(&d.params.Restored)
+	if err != nil {
 		return &Error{Path: d.path, Err: fmt.Errorf("recovery: %w", err)}
-	}
-	if n > 0 {
-		return &Error{
-			Path: d.path, Err: errors.New(
-				"the node was recovered from a checkpoint; only a history from genesis can be replayed"),
-		}
 	}
 	return nil
 }
 
 // scan yields the rows of a kind.
 func scan[T any](ctx context.Context, d *database, k Kind, read func(*fields) T) iter.Seq2[T, error] {
+	return scanQuery(ctx, d, k, read, d.queries[k].rows)
+}
+
+// scanQuery yields the rows of a query that selects the columns of a kind.
+func scanQuery[T any](
+	ctx context.Context, d *database, k Kind, read func(*fields) T, text string, args ...any,
+) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		q := d.queries[k]
-		if q.rows == "" {
+		if text == "" {
 			return
 		}
 		var zero T
-		rows, err := d.db.QueryContext(ctx, q.rows)
+		rows, err := d.db.QueryContext(ctx, text, args...)
 		if err != nil {
 			yield(zero, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)})
 			return
 		}
 		defer rows.Close()
-		values := make([]any, len(q.names))
-		targets := make([]any, len(q.names))
-		for i := range values {
-			targets[i] = &values[i]
-		}
+		r := newRowReader(d.queries[k].names)
 		for n := 1; rows.Next(); n++ {
-			row, err := readRow(rows, q, targets, values, Place{string(k), n}, read)
+			row, err := readRow(rows, r, Place{string(k), n}, read)
 			if err != nil {
 				yield(zero, &Error{Path: d.path, Err: fmt.Errorf("%s, row %d: %w", k, n, err)})
 				return
@@ -184,16 +180,41 @@ func scan[T any](ctx context.Context, d *database, k Kind, read func(*fields) T)
 	}
 }
 
-func readRow[T any](rows *sql.Rows, q query, targets, values []any, place Place, read func(*fields) T) (T, error) {
-	f := &fields{place: place, plain: true, values: make(map[string]any, len(values))}
-	if err := rows.Scan(targets...); err != nil {
+// rowReader has the memory that all rows of a query share.
+type rowReader struct {
+	fields
+	names   []string
+	columns []columnValue
+	targets []any
+}
+
+// columnValue is the target of a column. Unlike *any it does not copy bytes, which the driver has already copied.
+type columnValue struct{ v any }
+
+// Scan implements sql.Scanner.
+func (c *columnValue) Scan(v any) error { c.v = v; return nil }
+
+func newRowReader(names []string) *rowReader {
+	r := &rowReader{
+		fields: fields{plain: true, values: make(map[string]any, len(names))},
+		names:  names, columns: make([]columnValue, len(names)), targets: make([]any, len(names)),
+	}
+	for i := range names {
+		r.targets[i] = &r.columns[i]
+	}
+	return r
+}
+
+func readRow[T any](rows *sql.Rows, r *rowReader, place Place, read func(*fields) T) (T, error) {
+	if err := rows.Scan(r.targets...); err != nil {
 		return *new(T), err
 	}
-	for i, name := range q.names {
-		f.values[name] = values[i]
+	r.place, r.err = place, nil
+	for i, name := range r.names {
+		r.values[name] = r.columns[i].v
 	}
-	row := read(f)
-	return row, f.err
+	row := read(&r.fields)
+	return row, r.err
 }
 
 func (d *database) Name() string           { return d.path }

@@ -1,6 +1,7 @@
 // Package source reads the data of another node: a recorded network (a directory with a
 // manifest.json and gzipped JSON lines) or a go-spacemesh database (state.sql). Both implement
 // Source: the encoded objects, with the values that the other node derived from them.
+// A Snapshot is such a database that is read in bulk, and WriteDatabase writes one.
 //
 // Rows are streamed in the order in which a replay needs them: ATXs by publish epoch and time of
 // receipt, all others by layer or epoch. Memory does not grow with the source, except for

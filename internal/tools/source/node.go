@@ -206,14 +206,10 @@ func where[T any](
 		return nil, &Error{Path: d.path, Err: fmt.Errorf("%s: %w", k, err)}
 	}
 	defer rows.Close()
-	values := make([]any, len(q.names))
-	targets := make([]any, len(q.names))
-	for i := range values {
-		targets[i] = &values[i]
-	}
+	r := newRowReader(q.names)
 	var out []T
 	for rows.Next() {
-		row, err := readRow(rows, q, targets, values, Place{string(k), len(out) + 1}, read)
+		row, err := readRow(rows, r, Place{string(k), len(out) + 1}, read)
 		if err == nil && len(out) == maxRows {
 			err = fmt.Errorf("more than %d rows of one identity", maxRows)
 		}

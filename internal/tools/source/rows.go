@@ -2,8 +2,10 @@ package source
 
 import (
 	"encoding/binary"
+	"errors"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -37,7 +39,42 @@ type ATX struct {
 	Validity int
 	Marriage *wire.ATXID
 	Version  int
-	Blob     []byte
+	// Blob is nil in a snapshot for an ATX of a checkpoint, or one whose body the node has not retained.
+	Blob []byte
+	// Posts may be nil if they follow from Blob: unless the ATX is merged.
+	Posts []atx.Post
+}
+
+// Row returns the derived values.
+func (a *ATX) Row() atx.Row {
+	return atx.Row{
+		ID: a.ID, PublishEpoch: a.PublishEpoch, NodeID: a.NodeID, EffectiveUnits: a.Units, Commitment: a.Commitment,
+		VRFNonce: a.VRFNonce, Coinbase: a.Coinbase, BaseHeight: a.BaseHeight, Ticks: a.Ticks, Weight: a.Weight,
+		Sequence: a.Sequence, MarriageATX: a.Marriage, Received: a.Received.UnixNano(),
+		Validity: atx.Validity(a.Validity),
+	}
+}
+
+// Decode decodes Blob, and returns the posts of the ATX. The message is nil without a blob.
+func (a *ATX) Decode() (*atx.Message, []atx.Post, error) {
+	if a.Blob == nil {
+		return nil, a.Posts, nil
+	}
+	m, err := atx.Decode(a.Blob, atx.Versions{{Version: uint8(a.Version)}})
+	switch {
+	case err != nil || a.Posts != nil:
+		return m, a.Posts, err
+	case m.V1 != nil:
+		return m, []atx.Post{{NodeID: a.NodeID, Previous: m.V1.PrevATXID, Units: m.V1.NumUnits}}, nil
+	case m.V2.MarriageATX != nil || len(m.V2.NiPosts) != 1 || len(m.V2.NiPosts[0].Posts) != 1:
+		return m, nil, errors.New("the posts of a merged ATX are missing")
+	}
+	declared := &m.V2.NiPosts[0].Posts[0]
+	post := atx.Post{NodeID: a.NodeID, PrevIndex: declared.PrevATXIndex, Units: declared.NumUnits}
+	if uint64(post.PrevIndex) < uint64(len(m.V2.PreviousATXs)) {
+		post.Previous = m.V2.PreviousATXs[post.PrevIndex]
+	}
+	return m, []atx.Post{post}, nil
 }
 
 // ActiveSet is a list of ATXs, by its hash.
@@ -98,6 +135,8 @@ type Transaction struct {
 	Principal      *wire.Address
 	Nonce          *uint64
 	Raw            []byte
+	// Received is in nanoseconds since 1970; 0 if it is unknown.
+	Received int64
 }
 
 // Layer is a node's result for a layer.
@@ -123,7 +162,7 @@ type Account struct {
 	State     []byte
 }
 
-// Reward is an identity's reward for a layer.
+// Reward is an identity's reward for a layer. NodeID is zero if the node has not recorded it.
 type Reward struct {
 	Place              Place
 	NodeID             wire.NodeID
@@ -148,6 +187,13 @@ type Marriage struct {
 	NodeID wire.NodeID
 	// ATX is the marriage ATX.
 	ATX wire.ATXID
+	// ID is that of the set of married identities. It and the following values are zero in recordings.
+	ID        atx.MarriageID
+	Index     int
+	Target    wire.NodeID
+	Signature wire.EdSignature
+	// Malicious: the set was found to be malicious. Only snapshots report it.
+	Malicious bool
 }
 
 func readPoetProof(f *fields) PoetProof {
@@ -159,6 +205,13 @@ func readPoetProof(f *fields) PoetProof {
 }
 
 func readATX(f *fields) ATX {
+	a := readDerived(f)
+	a.Blob = f.bytes(anyLength, "blob")
+	return a
+}
+
+// readDerived reads all of an ATX but its blob.
+func readDerived(f *fields) ATX {
 	a := ATX{
 		Place: f.place, ID: wire.ATXID(f.bytes(32, "id")), PublishEpoch: wire.EpochID(f.u32("publish_epoch")),
 		NodeID: wire.NodeID(f.bytes(32, "node_id")), Received: time.Unix(0, int64(f.u64("received_ns"))),
@@ -166,7 +219,7 @@ func readATX(f *fields) ATX {
 		Ticks: f.u64("tick_count"), Sequence: f.u64("sequence"), VRFNonce: f.u64("vrf_nonce"),
 		Coinbase: wire.Address(f.bytes(24, "coinbase")), Validity: int(f.u32("validity")),
 		Commitment: optionalID[wire.ATXID](f, "commitment_atx"), Marriage: optionalID[wire.ATXID](f, "marriage_atx"),
-		Version: int(f.u32("version")), Blob: f.bytes(anyLength, "blob"),
+		Version: int(f.u32("version")),
 	}
 	a.Version = max(1, a.Version) // databases write 0 for the first version
 	return a
@@ -215,6 +268,9 @@ func readTransaction(f *fields) Transaction {
 		Result: f.optionalBytes("result"), Raw: f.bytes(anyLength, "raw"),
 		Principal: optionalID[wire.Address](f, "principal"),
 	}
+	if f.has("received_ns") {
+		t.Received = int64(f.u64("received_ns"))
+	}
 	if l, ok := f.optional64("layer"); ok {
 		t.Layer = new(wire.LayerID(l))
 	}
@@ -259,10 +315,14 @@ func readAccount(f *fields) Account {
 }
 
 func readReward(f *fields) Reward {
-	return Reward{
-		Place: f.place, NodeID: wire.NodeID(f.bytes(32, "node_id")), Coinbase: wire.Address(f.bytes(24, "coinbase")),
+	r := Reward{
+		Place: f.place, Coinbase: wire.Address(f.bytes(24, "coinbase")),
 		Layer: wire.LayerID(f.u32("layer")), Total: f.u64("total_reward"), LayerReward: f.u64("layer_reward"),
 	}
+	if id := optionalID[wire.NodeID](f, "node_id"); id != nil {
+		r.NodeID = *id
+	}
+	return r
 }
 
 func readIdentity(f *fields) Identity {
@@ -280,6 +340,11 @@ func readMarriage(f *fields) Marriage {
 	m := Marriage{
 		Place: f.place, NodeID: wire.NodeID(f.bytes(32, "node_id", "pubkey")),
 		ATX: wire.ATXID(f.bytes(32, "marriage_atx", "atx")),
+	}
+	if f.has("marriage_sig") {
+		m.ID, m.Index = atx.MarriageID(f.u64("id")), int(f.u32("marriage_idx"))
+		m.Target = wire.NodeID(f.bytes(32, "marriage_target"))
+		m.Signature = wire.EdSignature(f.bytes(64, "marriage_sig"))
 	}
 	return m
 }

@@ -12,9 +12,19 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Source has the objects and results of another node. Iterators may be used repeatedly and
-// concurrently; they end after an error.
+// Source has the objects and results of another node, as rows and by their hashes. Its iterators may be used
+// concurrently.
 type Source interface {
+	Rows
+	// Object returns the encoded object with a hash; nil if the source does not have it. It may
+	// be slow.
+	Object(ctx context.Context, k wire.Hint, hash wire.Hash32) ([]byte, error)
+	Close() error
+}
+
+// Rows has the history of a node. Iterators may be used repeatedly; they end after an error. The caller may retain
+// the rows.
+type Rows interface {
 	// Name is the path of the source.
 	Name() string
 	// Params are the parameters of its network.
@@ -38,15 +48,9 @@ type Source interface {
 	Layers(ctx context.Context) iter.Seq2[Layer, error]
 	Accounts(ctx context.Context) iter.Seq2[Account, error]
 	Rewards(ctx context.Context) iter.Seq2[Reward, error]
-	// Identities and Marriages are not sorted.
+	// Identities are not sorted. Marriages are in the order in which the node stored them.
 	Identities(ctx context.Context) iter.Seq2[Identity, error]
 	Marriages(ctx context.Context) iter.Seq2[Marriage, error]
-
-	// Object returns the encoded object with a hash; nil if the source does not have it. It may
-	// be slow.
-	Object(ctx context.Context, k wire.Hint, hash wire.Hash32) ([]byte, error)
-
-	Close() error
 }
 
 // Kind is a kind of row, and the name of its file in a recording.
@@ -131,7 +135,17 @@ func Open(ctx context.Context, path string, params *network.Params) (Source, err
 			Path: path, Err: errors.New("unknown network: a database does not name it; use --preset or --config"),
 		}
 	}
-	return openDatabase(ctx, path, *params)
+	d, err := openDatabase(ctx, path, *params)
+	if err != nil {
+		return nil, err
+	}
+	if d.params.Restored > 0 {
+		return nil, errors.Join(&Error{
+			Path: path, Err: errors.New(
+				"the node was recovered from a checkpoint; only a history from genesis can be replayed"),
+		}, d.Close())
+	}
+	return d, nil
 }
 
 // withoutPath removes the path from an error, since Error adds it.

@@ -62,7 +62,7 @@ func tables() map[Kind]table {
 		Transactions: {names: []string{"transactions"}, key: "id", body: "raw", order: []string{"layer"},
 			columns: []column{
 				col("id"), col("raw", "tx"), col("header"), col("result"), col("layer"), col("block"),
-				col("principal"), col("nonce"),
+				col("principal"), col("nonce"), maybe("NULL", col("received_ns", "timestamp")),
 			}},
 		Ballots: {names: []string{"ballots"}, key: "id", body: "blob", order: []string{"layer", "id"},
 			columns: []column{
@@ -88,7 +88,9 @@ func tables() map[Kind]table {
 			col("node_id", "pubkey"), col("proof"), maybe("NULL", col("received_ns", "received")),
 		}},
 		Marriages: {names: []string{"marriages"}, optional: true, columns: []column{
-			col("node_id", "pubkey"), col("atx", "marriage_atx"),
+			col("node_id", "pubkey"), col("atx", "marriage_atx"), maybe("NULL", col("id")),
+			maybe("NULL", col("marriage_idx")), maybe("NULL", col("marriage_target")),
+			maybe("NULL", col("marriage_sig")),
 		}},
 	}
 }

@@ -1,0 +1,24 @@
+-- Queries of a state.sql that is read in bulk.
+
+-- name: next_epoch
+SELECT min(epoch) FROM atxs WHERE epoch > ?
+
+-- name: atxs_where
+-- A node writes both tables together, so the blob usually has the same rowid. That saves a search in an index with
+-- random keys, which does not fit into memory. The weight of an ATX of a checkpoint is not stored.
+SELECT t.id, t.epoch, t.pubkey, t.received, t.effective_num_units,
+	coalesce(t.weight, t.effective_num_units * t.tick_count), t.base_tick_height, t.tick_count, t.sequence, t.nonce,
+	t.coinbase, t.commitment_atx, coalesce(t.validity, 0), t.marriage_atx, 0,
+	coalesce((SELECT atx FROM atx_blobs WHERE rowid = t.rowid AND +id = t.id), (SELECT atx FROM atx_blobs WHERE id = t.id))
+FROM atxs t
+WHERE
+
+-- name: in_epoch
+-- The rows are read in the order of the file, and no blob is sorted.
+t.rowid IN (SELECT rowid FROM atxs WHERE epoch = ?) ORDER BY t.rowid
+
+-- name: posts_of
+SELECT pubkey, prev_atxid, coalesce(prev_atx_index, 0), units FROM posts WHERE atxid = ? ORDER BY rowid
+
+-- name: malicious_marriage
+SELECT EXISTS (SELECT 1 FROM malfeasance WHERE pubkey = ?)
