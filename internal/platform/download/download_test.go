@@ -1,0 +1,84 @@
+package download_test
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/download"
+)
+
+// breaking ends a response after some bytes, and counts them.
+type breaking struct {
+	http.ResponseWriter
+	left int
+	sent *atomic.Int64
+}
+
+func (b *breaking) Write(p []byte) (int, error) {
+	p = p[:min(len(p), b.left)]
+	b.left -= len(p)
+	b.sent.Add(int64(len(p)))
+	return b.ResponseWriter.Write(p)
+}
+
+func TestReader_Resumes(t *testing.T) {
+	file := make([]byte, 1000)
+	for i := range file {
+		file[i] = byte(i % 251)
+	}
+	for name, c := range map[string]struct {
+		// serve returns how many bytes the nth response has.
+		serve func(n int, header http.Header, r *http.Request) int
+		sent  int64
+		err   error
+	}{
+		"ranges": {func(int, http.Header, *http.Request) int { return 100 }, 1010, nil},
+		"no ranges": {func(n int, _ http.Header, r *http.Request) int {
+			r.Header.Del("Range")
+			return 600 * n
+		}, 1600, nil},
+		"no progress": {func(_ int, _ http.Header, r *http.Request) int {
+			r.Header.Del("Range")
+			return 100
+		}, 0, io.ErrUnexpectedEOF},
+		"changed": {func(n int, h http.Header, _ *http.Request) int {
+			h.Set("ETag", []string{`"a"`, `"b"`}[n%2])
+			return 100
+		}, 0, download.ErrChanged},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var requests, sent atomic.Int64
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				size := c.serve(int(requests.Add(1)), w.Header(), r)
+				http.ServeContent(&breaking{w, size, &sent}, r, "", time.Time{}, bytes.NewReader(file))
+			}))
+			defer server.Close()
+			r, err := download.Open(t.Context(), server.URL, 0, download.Version{})
+			require.NoError(t, err)
+			defer r.Close()
+			got, err := io.ReadAll(r)
+			require.ErrorIs(t, err, c.err)
+			require.Equal(t, file[:len(got)], got)
+			if err == nil {
+				require.Len(t, got, len(file))
+				require.Equal(t, c.sent, sent.Load())
+			}
+		})
+	}
+}
+
+func TestOpen_ReturnsErrors(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	_, err := download.Open(t.Context(), server.URL, 0, download.Version{})
+	require.ErrorIs(t, err, download.ErrUnavailable)
+	_, err = download.Open(t.Context(), "file:///etc/passwd", 0, download.Version{})
+	require.ErrorIs(t, err, download.ErrScheme)
+}
