@@ -22,8 +22,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -181,7 +181,7 @@ func withoutOne(t *testing.T, file []byte, epoch int) []byte {
 
 func accountOf(t *testing.T, file []byte, restore wire.LayerID, text string) wire.Account {
 	t.Helper()
-	s, err := checkpoint.Read(file, restore)
+	s, err := checkpointtest.Read(file, restore)
 	require.NoError(t, err)
 	of, err := address.Parse("standalone", text)
 	require.NoError(t, err)

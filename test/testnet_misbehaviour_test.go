@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/pkg/address"
-	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -109,7 +109,7 @@ func (c *control) continueFromCheckpoint(apis []*standalone, nodes []string) {
 	for smesher := range apis[1].smeshersIn(epoch) {
 		require.Contains(c.t, smeshers, smesher)
 	}
-	snapshot, err := checkpoint.Read(file, wire.LayerID(restored))
+	snapshot, err := checkpointtest.Read(file, wire.LayerID(restored))
 	require.NoError(c.t, err)
 	for i := range snapshot.Accounts {
 		a := &snapshot.Accounts[i]

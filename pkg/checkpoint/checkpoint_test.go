@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -116,7 +117,7 @@ func TestRead_Vectors(t *testing.T) {
 		EffectiveGenesis wire.LayerID     `json:"effective_genesis"`
 	}
 	vectors.Run(t, "txs/checkpoint_read", func(t *testing.T, c readCase) {
-		got, err := checkpoint.Read([]byte(c.File), c.RestoreLayer)
+		got, err := checkpointtest.Read([]byte(c.File), c.RestoreLayer)
 		require.Equal(t, c.Error, readClass(err), "%v", err)
 		if c.Error != "" {
 			require.Error(t, err)
@@ -260,9 +261,9 @@ func TestGenerate_Vectors(t *testing.T) {
 			require.ElementsMatch(t, wantATXs, gotATXs)
 		}
 
-		_, err = checkpoint.Read([]byte(c.File), 100)
+		_, err = checkpointtest.Read([]byte(c.File), 100)
 		require.Equal(t, c.SchemaValid, !errors.Is(err, checkpoint.ErrSchema))
-		snapshot, err := checkpoint.Read(out.Bytes(), 100)
+		snapshot, err := checkpointtest.Read(out.Bytes(), 100)
 		require.NoError(t, err, "what is written can be read")
 		require.Len(t, snapshot.ATXs, len(gotATXs), "no atx is written twice")
 	})

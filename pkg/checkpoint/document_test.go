@@ -11,6 +11,40 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// fileJSON is a whole document.
+type fileJSON struct {
+	Command string `json:"command"`
+	Version string `json:"version"`
+	Data    struct {
+		ID        string                   `json:"id"`
+		ATXs      []atxJSON                `json:"atxs"`
+		Accounts  []accountJSON            `json:"accounts"`
+		Marriages map[int64][]marriageJSON `json:"marriages"`
+	} `json:"data"`
+}
+
+// The fast decoder accepts what nodes write, and nothing that the general one decodes in another way.
+func FuzzCanonicalATX(f *testing.F) {
+	for _, a := range []ATX{
+		{Units: map[wire.NodeID]uint32{{}: 0}},
+		{ID: wire.ATXID{1}, Marriage: wire.ATXID{2}, VRFNonce: 1 << 63, Units: map[wire.NodeID]uint32{{1}: 4, {}: 5}},
+	} {
+		raw, err := json.Marshal(a.written())
+		check.NoError(f, err)
+		got, ok := canonicalATX(raw)
+		check.True(f, ok)
+		check.Equal(f, a, got)
+		f.Add(raw)
+	}
+	f.Fuzz(func(t *testing.T, raw []byte) {
+		if fast, ok := canonicalATX(raw); ok && json.Valid(raw) {
+			general, err := anyATX(raw, "atx")
+			check.NoError(t, err)
+			check.Equal(t, general, fast)
+		}
+	})
+}
+
 // The document's types have all fields of a document, in order.
 func TestDocument_Vectors(t *testing.T) {
 	type document struct {

@@ -8,19 +8,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// The file's JSON (spec 07 §11.1). Byte strings are base64.
+// The objects of a file (spec 07 §11.1). Byte strings are base64.
 type (
-	fileJSON struct {
-		Command string   `json:"command"`
-		Version string   `json:"version"`
-		Data    dataJSON `json:"data"`
-	}
-	dataJSON struct {
-		ID        string                   `json:"id"`
-		ATXs      []atxJSON                `json:"atxs"`
-		Accounts  []accountJSON            `json:"accounts"`
-		Marriages map[int64][]marriageJSON `json:"marriages"`
-	}
 	atxJSON struct {
 		Name       base64Bytes        `json:"id"`
 		Published  uint32             `json:"epoch"`

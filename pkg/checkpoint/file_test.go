@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -45,7 +46,7 @@ func write(t require.TestingT, s checkpoint.Source) []byte {
 func TestWrite_MarriageATXOnce(t *testing.T) {
 	raw := write(t, source())
 	require.Equal(t, 1, bytes.Count(raw, []byte(`"commitmentAtx"`)))
-	got, err := checkpoint.Read(raw, 24)
+	got, err := checkpointtest.Read(raw, 24)
 	require.NoError(t, err)
 	require.Equal(t, id(1), got.ATXs[0].Marriage)
 	require.Equal(t, uint64(28), got.ATXs[0].Weight())
@@ -61,15 +62,15 @@ func TestRead_AcceptsKnownDuplicate(t *testing.T) {
 	atx := raw[start:end]
 	marriage := atx[strings.Index(atx, `"marriageAtx"`):strings.Index(atx, `,"vrfNonce"`)]
 	without := strings.Replace(atx, marriage, `"marriageAtx":null`, 1)
-	got, err := checkpoint.Read([]byte(raw[:end]+","+without+raw[end:]), 24)
+	got, err := checkpointtest.Read([]byte(raw[:end]+","+without+raw[end:]), 24)
 	require.NoError(t, err)
 	require.Len(t, got.ATXs, 1)
 	require.Equal(t, id(1), got.ATXs[0].Marriage)
 
 	other := strings.Replace(without, `"tickCount":7`, `"tickCount":8`, 1)
-	_, err = checkpoint.Read([]byte(raw[:end]+","+other+raw[end:]), 24)
+	_, err = checkpointtest.Read([]byte(raw[:end]+","+other+raw[end:]), 24)
 	require.ErrorIs(t, err, checkpoint.ErrStore)
-	_, err = checkpoint.Read([]byte(raw[:end]+","+atx+raw[end:]), 24)
+	_, err = checkpointtest.Read([]byte(raw[:end]+","+atx+raw[end:]), 24)
 	require.ErrorIs(t, err, checkpoint.ErrSchema, "equal items are against the schema")
 }
 
@@ -79,7 +80,7 @@ func TestRead_RejectsShortMarriages(t *testing.T) {
 	for _, name := range []string{`"atx":"`, `"signature":"`} {
 		start := strings.LastIndex(raw, name) + len(name)
 		end := start + strings.Index(raw[start:], `"`)
-		_, err := checkpoint.Read([]byte(raw[:start]+"AAAA"+raw[end:]), 24)
+		_, err := checkpointtest.Read([]byte(raw[:start]+"AAAA"+raw[end:]), 24)
 		require.ErrorIs(t, err, checkpoint.ErrJSON)
 	}
 }
@@ -88,7 +89,7 @@ func TestRead_RejectsTwoMarriagesOfOneIdentity(t *testing.T) {
 	s := source()
 	s.Marriages = append(s.Marriages, s.Marriages[0])
 	s.Marriages[1].ID = 2
-	_, err := checkpoint.Read(write(t, s), 24)
+	_, err := checkpointtest.Read(write(t, s), 24)
 	require.ErrorIs(t, err, checkpoint.ErrStore)
 }
 
@@ -139,10 +140,63 @@ func TestWrite_RoundTrip(t *testing.T) {
 			accounts = append(accounts, account)
 		}
 		raw := write(t, checkpoint.Source{ATXs: seq(atxs), Versions: seq(versions), Malicious: honest})
-		got, err := checkpoint.Read(raw, 24)
+		got, err := checkpointtest.Read(raw, 24)
 		require.NoError(t, err)
-		require.Equal(t, &checkpoint.Snapshot{Accounts: accounts, ATXs: atxs}, got)
+		require.Equal(t, &checkpoint.Batch{Accounts: accounts, ATXs: atxs}, got)
 	})
+}
+
+// endless repeats a text.
+type endless struct {
+	text string
+	read int
+}
+
+func (e *endless) Read(p []byte) (int, error) {
+	n := copy(p, e.text[e.read%len(e.text):])
+	e.read += n
+	return n, nil
+}
+
+// Batches arrive while the file is read, and a value that never ends does not fill the memory.
+func TestRead_Streams(t *testing.T) {
+	before, rest, _ := strings.Cut(string(write(t, source())), `"atxs":[`)
+	atx, _, _ := strings.Cut(rest, `],"accounts"`)
+	for _, c := range []struct {
+		start, repeated string
+		err             error
+	}{
+		{`"atxs":[`, atx + ",", errDiskFull},
+		{`"accounts":[`, "{},", errDiskFull},
+		{`"atxs":["`, strings.Repeat("a", 4096), checkpoint.ErrJSON},
+	} {
+		tail := &endless{text: c.repeated}
+		err := checkpoint.Read(io.MultiReader(strings.NewReader(before+c.start), tail), 24,
+			func(*checkpoint.Batch) error { return errDiskFull })
+		require.ErrorIs(t, err, c.err)
+		require.Less(t, tail.read, 5<<20)
+	}
+}
+
+func TestRead_AcceptsOtherNotations(t *testing.T) {
+	raw := write(t, source())
+	expected, err := checkpointtest.Read(raw, 24)
+	require.NoError(t, err)
+	var indented bytes.Buffer
+	require.NoError(t, json.Indent(&indented, raw, "", " "))
+	got, err := checkpointtest.Read(indented.Bytes(), 24)
+	require.NoError(t, err)
+	require.Equal(t, expected, got)
+}
+
+func TestRead_RejectsDamagedEnds(t *testing.T) {
+	raw := bytes.TrimSpace(write(t, source()))
+	for n := range raw {
+		_, err := checkpointtest.Read(raw[:n], 24)
+		require.ErrorIs(t, err, checkpoint.ErrJSON, n)
+	}
+	_, err := checkpointtest.Read(append(raw, "{}"...), 24)
+	require.ErrorIs(t, err, checkpoint.ErrJSON)
 }
 
 func FuzzRead(f *testing.F) {
@@ -159,7 +213,7 @@ func FuzzRead(f *testing.F) {
 	}
 	f.Add(write(f, source()))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		got, err := checkpoint.Read(raw, 24)
+		got, err := checkpointtest.Read(raw, 24)
 		if err != nil {
 			if readClass(err) == "" {
 				t.Fatal(err)
@@ -200,7 +254,7 @@ func BenchmarkRead(b *testing.B) {
 	b.SetBytes(int64(len(raw)))
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, err := checkpoint.Read(raw, 24); err != nil {
+		if err := checkpoint.Read(bytes.NewReader(raw), 24, func(*checkpoint.Batch) error { return nil }); err != nil {
 			b.Fatal(err)
 		}
 	}

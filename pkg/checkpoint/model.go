@@ -5,8 +5,8 @@ import "github.com/smeshery/smeshery/pkg/wire"
 // Version is the version of the file format.
 const Version = "https://spacemesh.io/checkpoint.schema.json.1.0"
 
-// Snapshot is a decoded checkpoint.
-type Snapshot struct {
+// Batch is a part of a decoded checkpoint.
+type Batch struct {
 	// Accounts have the layer before the restore layer as their version.
 	Accounts  []wire.Account
 	ATXs      []ATX

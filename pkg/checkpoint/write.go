@@ -87,7 +87,8 @@ type writer struct {
 	n   int // elements of the current array
 	// marriageATXs has the ATXs to which marriages refer, once they were read.
 	marriageATXs map[wire.ATXID]*ATX
-	written      map[wire.ATXID]bool
+	// written has those of them that are in the file.
+	written map[wire.ATXID]bool
 }
 
 func (w *writer) text(s string) {
@@ -101,7 +102,9 @@ func (w *writer) value(v any) {
 	if w.err == nil {
 		w.err = err
 	}
-	w.text(string(raw))
+	if w.err == nil {
+		_, w.err = w.out.Write(raw)
+	}
 }
 
 func (w *writer) element(v any) {
@@ -162,7 +165,9 @@ func (w *writer) identity(atxs []ATX, n int, source *Source) error {
 	}
 	for i := range atxs[:min(n, len(atxs))] {
 		atxs[i].Commitment = commitment
-		w.written[atxs[i].ID] = true
+		if w.marriageATXs[atxs[i].ID] != nil {
+			w.written[atxs[i].ID] = true
+		}
 		w.element(atxs[i].written())
 	}
 	return w.err
@@ -195,6 +200,8 @@ func (w *writer) accounts(layer wire.LayerID, versions iter.Seq2[wire.Account, e
 		switch {
 		case err != nil:
 			return err
+		case w.err != nil:
+			return w.err
 		case version.Layer > layer:
 			continue
 		case have && version.Address != last.Address:

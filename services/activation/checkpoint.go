@@ -5,67 +5,111 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
-// replacedByCheckpoint reports whether a checkpoint replaces a table. All others are about this
-// node's identities, above all what they signed, and are retained.
-func replacedByCheckpoint(table string) bool {
-	switch table {
-	case "atxs", "atx_blobs", "atx_epochs", "merged_posts", "marriages", "malicious", "malfeasance_v2", "poet_proofs",
-		"awaited_atxs":
-		return true
-	}
-	return false
+// Restore replaces all ATXs and marriages with those of a checkpoint (spec 07 §11.5), in one transaction. No
+// activation may run.
+type Restore struct {
+	tx      pgx.Tx
+	network *network.Params
+	aside   string
+	// local is empty unless the ATXs of local identities are preserved.
+	local []checkpoint.Local
+	// build has the statements that build the indexes again; seq is the last place in the feed.
+	build []string
+	seq   int64
 }
 
-// RestoreTx replaces all ATXs and marriages with those of a checkpoint (spec 07 §11.5). The
-// replaced tables are archived in a schema named aside. With preserve, the ATXs that local
-// identities build on are retained; the result names the identities for which that failed. No
-// activation may run.
-func RestoreTx(
-	ctx context.Context, tx pgx.Tx, n *network.Params, aside string, s *checkpoint.Snapshot, preserve bool,
-) (*checkpoint.Preserved, error) {
-	local := new(checkpoint.Preserved)
+// BeginRestoreTx archives the replaced tables in a schema named aside. With preserve, the ATXs that local identities
+// build on are retained.
+func BeginRestoreTx(
+	ctx context.Context, tx pgx.Tx, n *network.Params, aside string, preserve bool,
+) (r *Restore, err error) {
+	r = &Restore{tx: tx, network: n, aside: aside}
+	if err := bulk.UseTx(ctx, tx, Schema().Name); err != nil {
+		return nil, err
+	}
 	if preserve {
-		var err error
-		if local, err = preserved(ctx, tx, n, s); err != nil {
+		if r.local, err = db.LocalTx(ctx, tx); err != nil {
 			return nil, err
 		}
 	}
 	if err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
-		return !replacedByCheckpoint(table)
+		return !isHistory(table) && table != "poet_proofs" && table != "awaited_atxs"
 	}); err != nil {
 		return nil, err
 	}
-	if err := db.RestoreTx(ctx, tx, s, n.ATXVersionAt); err != nil {
-		return nil, err
-	}
-	return local, db.PreserveTx(ctx, tx, aside, local)
+	r.build, err = bulk.DropIndexesTx(ctx, tx, "activation.atxs", "activation.merged_posts")
+	return r, err
 }
 
-// preserved returns what local identities build on and the checkpoint lacks (spec 07 §11.7).
-func preserved(
-	ctx context.Context, tx pgx.Tx, n *network.Params, s *checkpoint.Snapshot,
-) (*checkpoint.Preserved, error) {
-	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+Schema().Name); err != nil {
+// Write stores the ATXs and marriages of a batch.
+func (r *Restore) Write(ctx context.Context, b *checkpoint.Batch) error {
+	if err := bulk.UseTx(ctx, r.tx, Schema().Name); err != nil {
+		return err
+	}
+	err := db.RestoreTx(ctx, r.tx, b, r.seq, r.network.ATXVersionAt)
+	r.seq += int64(len(b.ATXs))
+	return err
+}
+
+// Finish rejects or drops duplicates, builds the indexes, and preserves local ATXs. The result names the identities
+// for which that failed.
+func (r *Restore) Finish(ctx context.Context) (*checkpoint.Preserved, error) {
+	if err := bulk.UseTx(ctx, r.tx, Schema().Name); err != nil {
 		return nil, err
 	}
-	local, err := db.LocalTx(ctx, tx)
+	repeated, err := r.repeated(ctx)
 	if err != nil {
 		return nil, err
 	}
-	in := make(map[wire.ATXID]bool, len(s.ATXs))
-	for i := range s.ATXs {
-		in[s.ATXs[i].ID] = true
+	for _, sql := range append(r.build, "ANALYZE atxs, merged_posts, marriages") {
+		if _, err := r.tx.Exec(ctx, sql); err != nil {
+			return nil, err
+		}
 	}
-	golden := n.Genesis.GoldenATX()
-	out := checkpoint.Preserve(local, golden, func(id wire.ATXID) bool { return in[id] },
-		func(id wire.ATXID) (checkpoint.Links, error) {
-			return db.LinksTx(ctx, tx, id, golden, n.ATXVersions)
-		})
-	return &out, ctx.Err()
+	if err := db.DeleteRepeatedTx(ctx, r.tx, repeated); err != nil {
+		return nil, err
+	}
+	return r.preserve(ctx)
+}
+
+// repeated returns the ATXs of which only the first row is retained.
+func (r *Restore) repeated(ctx context.Context) (ids []wire.ATXID, err error) {
+	var first *checkpoint.ATX
+	for a, err := range read.RepeatedATXs(ctx, r.tx) {
+		if err != nil {
+			return nil, err
+		}
+		if first == nil || first.ID != a.ID {
+			first, ids = &a, append(ids, a.ID)
+		} else if err := checkpoint.Repeated(first, &a); err != nil {
+			return nil, err
+		}
+	}
+	return ids, nil
+}
+
+// preserve copies what local identities build on and the checkpoint lacks (spec 07 §11.7).
+func (r *Restore) preserve(ctx context.Context) (*checkpoint.Preserved, error) {
+	var failed error
+	golden := r.network.Genesis.GoldenATX()
+	out := checkpoint.Preserve(r.local, golden, func(id wire.ATXID) (stored bool) {
+		if failed == nil {
+			stored, failed = db.StoredTx(ctx, r.tx, id)
+		}
+		return stored
+	}, func(id wire.ATXID) (checkpoint.Links, error) {
+		return db.LinksTx(ctx, r.tx, r.aside, id, golden, r.network.ATXVersions)
+	})
+	if failed != nil {
+		return nil, failed
+	}
+	return &out, db.PreserveTx(ctx, r.tx, r.aside, &out)
 }

@@ -56,7 +56,7 @@ func restoreRecording(t *testing.T, name string) {
 	_, err := w.db.Exec(t.Context(), `INSERT INTO initializations (node_id, commitment, units) VALUES ($1, $1, 4)`,
 		newest.NodeID[:])
 	require.NoError(t, err)
-	snapshot := new(checkpoint.Snapshot)
+	snapshot := new(checkpoint.Batch)
 	for a, err := range read.CheckpointATXs(t.Context(), w.db) {
 		require.NoError(t, err)
 		if a.PublishEpoch+2 <= newest.PublishEpoch {
@@ -70,7 +70,10 @@ func restoreRecording(t *testing.T, name string) {
 
 	var local *checkpoint.Preserved
 	require.NoError(t, store.InTx(t.Context(), storetest.Open(t, w.url, ""), func(tx pgx.Tx) (err error) {
-		local, err = RestoreTx(t.Context(), tx, &params, "aside", snapshot, true)
+		restore, err := BeginRestoreTx(t.Context(), tx, &params, "aside", true)
+		require.NoError(t, err)
+		require.NoError(t, restore.Write(t.Context(), snapshot))
+		local, err = restore.Finish(t.Context())
 		return err
 	}))
 	require.Empty(t, local.Failed)

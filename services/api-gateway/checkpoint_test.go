@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -37,7 +37,7 @@ func TestCheckpointStream_NeverReplacesACheckpoint(t *testing.T) {
 	}
 	file, err := download(layer)
 	require.NoError(t, err)
-	_, err = checkpoint.Read(file, wire.LayerID(layer+1))
+	_, err = checkpointtest.Read(file, wire.LayerID(layer+1))
 	require.NoError(t, err)
 	file, err = download(layer)
 	require.Empty(t, file)

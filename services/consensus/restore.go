@@ -10,9 +10,10 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// RestoreTx starts a new history at the layer that n.Restored names (spec 07 §11.5). The
-// old tables are archived in a schema named aside. No consensus may run meanwhile.
-func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string) error {
+// These functions load the trusted history of a checkpoint or a snapshot. No consensus may run meanwhile.
+
+// ClearTx archives the history in a schema named aside.
+func ClearTx(ctx context.Context, tx pgx.Tx, aside string) error {
 	err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
 		switch table {
 		case "built", // prevents a second ballot of an identity in a layer
@@ -27,6 +28,33 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, n *network.Params, aside string) 
 	if _, err := tx.Exec(ctx, "DELETE FROM outbox WHERE sent_at IS NULL"); err != nil {
 		return fmt.Errorf("delete unpublished proposals of the old history: %w", err)
 	}
-	_, err = db.On(tx).Claim(ctx, db.History{Genesis: n.Genesis.ID(), Restored: n.Restored})
+	return nil
+}
+
+// BeginTx starts a cleared history at the effective genesis of n (spec 07 §11.5).
+func BeginTx(ctx context.Context, tx pgx.Tx, n *network.Params) error {
+	if _, err := tx.Exec(ctx, "SET LOCAL search_path = "+Schema().Name); err != nil {
+		return err
+	}
+	_, err := db.On(tx).Claim(ctx, db.History{Genesis: n.Genesis.ID(), Restored: n.Restored})
 	return err
+}
+
+// Rows for CopyResultsTx.
+type (
+	// Results is a batch of what consensus has decided.
+	Results = db.Results
+	// Layer has the weak coin and the hash of a layer.
+	Layer = db.Layer
+	// Validity is the tortoise's decision about a block.
+	Validity = db.Validity
+	// Output is an output of hare.
+	Output = db.Output
+	// EpochBeacon is the beacon of an epoch.
+	EpochBeacon = db.EpochBeacon
+)
+
+// CopyResultsTx stores new rows. The search path of tx must be the service's schema.
+func CopyResultsTx(ctx context.Context, tx pgx.Tx, r Results) error {
+	return db.CopyResultsTx(ctx, tx, &r)
 }

@@ -28,7 +28,8 @@ func TestRestore_HistoryStartsAtTheRestoredLayer(t *testing.T) {
 	w.exec("INSERT INTO consensus.built (node_id, layer) VALUES ($1, 9)", make([]byte, 32))
 	w.exec("INSERT INTO consensus.outbox (subject, body) VALUES ('gossip.out.pp1', '')")
 	require.NoError(t, store.InTx(t.Context(), w.rows, func(tx pgx.Tx) error {
-		return consensus.RestoreTx(t.Context(), tx, &w.params, "aside")
+		require.NoError(t, consensus.ClearTx(t.Context(), tx, "aside"))
+		return consensus.BeginTx(t.Context(), tx, &w.params)
 	}))
 	var built, waiting int
 	require.NoError(t,

@@ -337,7 +337,10 @@ func TestRestore_StartsFromACheckpoint(t *testing.T) {
 	}
 	admin := storetest.Open(t, w.url, "")
 	require.NoError(t, store.InTx(t.Context(), admin, func(tx pgx.Tx) error {
-		return state.RestoreTx(t.Context(), tx, &net, "aside", []wire.Account{restored})
+		require.NoError(t, state.ClearTx(t.Context(), tx, "aside"))
+		require.NoError(t, state.BeginTx(t.Context(), tx, &net))
+		return state.WriteHistoryTx(t.Context(), tx,
+			&state.History{Effects: vm.Effects{Accounts: []wire.Account{restored}}})
 	}))
 	s, err = state.New(state.Config{Network: before}, state.Deps{DB: db, Bus: w.connect(contract.StateService)})
 	require.NoError(t, err)

@@ -1,10 +1,11 @@
 // Package recovery restores a checkpoint: accounts, ATXs and marriages of a snapshot replace
 // a node's history (spec 07 §11.4–§11.7).
 //
-//	lock ─► restored already? ─► download ─► check ─► no services connected? ─► one transaction
+//	lock ─► restored already? ─► request ─► no services connected? ─► one transaction
 //
 // The transaction moves the schemas of state and consensus, and activation's tables of ATXs
-// and proofs, to backup_<unix seconds>_<schema>, creates empty ones, and fills them. Data of
+// and proofs, to backup_<unix seconds>_<schema>, creates empty ones, and fills them while it
+// downloads the file, so that neither memory nor a local disk limits its size. Data of
 // local identities is not changed, above all the signing guard.
 //
 // Invariants:

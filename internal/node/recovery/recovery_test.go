@@ -16,7 +16,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/download"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -34,6 +36,7 @@ type world struct {
 	cfg      Config
 	file     []byte
 	accounts []wire.Account // of the checkpoint
+	indexes  []string
 	requests atomic.Int32
 	handler  http.HandlerFunc
 }
@@ -50,6 +53,7 @@ func newWorld(t *testing.T) *world {
 	layer := wire.LayerID(w.seed.LatestLayer)
 	w.file = w.snapshot(layer)
 	var err error
+	w.indexes = w.definitions()
 	w.accounts, err = state.AllAccountsAt(t.Context(), w.admin, layer, 1000)
 	require.NoError(t, err)
 	require.NotEmpty(t, w.accounts)
@@ -93,6 +97,13 @@ func (w *world) count(sql string) (n int) {
 	return n
 }
 
+// definitions returns those of all indexes of the services.
+func (w *world) definitions() (all []string) {
+	require.NoError(w, w.admin.QueryRow(w.Context(), `SELECT array_agg(indexdef ORDER BY indexdef) FROM pg_indexes
+		WHERE schemaname IN ('activation', 'consensus', 'state')`).Scan(&all))
+	return all
+}
+
 const backups = "pg_namespace WHERE nspname LIKE 'backup%'"
 
 // checkOld requires the old history.
@@ -114,6 +125,7 @@ func (w *world) checkNew() {
 	accounts, err := state.AllAccountsAt(w.Context(), w.admin, state.Latest, 1000)
 	require.NoError(w, err)
 	require.Equal(w, w.accounts, accounts)
+	require.Equal(w, w.indexes, w.definitions())
 	for _, gone := range []string{
 		"state.blocks", "state.transactions", "state.rewards", "consensus.ballots",
 		"consensus.layers", "activation.malicious",
@@ -260,8 +272,8 @@ func TestRecover_ReturnsErrors(t *testing.T) {
 		err    error
 	}{
 		"no layer":     {func() { w.cfg.Layer = 0 }, ErrNoLayer},
-		"scheme":       {func() { w.cfg.URI = "file:///etc/passwd" }, ErrScheme},
-		"empty file":   {send(""), ErrSize},
+		"scheme":       {func() { w.cfg.URI = "file:///etc/passwd" }, download.ErrScheme},
+		"empty file":   {send(""), checkpoint.ErrJSON},
 		"no JSON":      {send("hello"), checkpoint.ErrJSON},
 		"other schema": {send("{}"), checkpoint.ErrSchema},
 		"cut short": {func() {
@@ -288,7 +300,7 @@ func TestRecover_WaitsForServices(t *testing.T) {
 	})
 	require.NoError(t, err)
 	_, err = Recover(t.Context(), w.cfg, w.deps)
-	require.ErrorIs(t, err, ErrInUse)
+	require.ErrorIs(t, err, bulk.ErrInUse)
 	w.checkOld()
 	w.deps.SessionTimeout = time.Minute
 	handler := w.handler
@@ -301,17 +313,43 @@ func TestRecover_WaitsForServices(t *testing.T) {
 	w.checkNew()
 }
 
-func TestFetch_LimitsSize(t *testing.T) {
+// Duplicates are found by the database, with the results that the vectors of checkpoint.Read require.
+func TestRecover_Duplicates(t *testing.T) {
 	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
-		_, _ = out.Write(make([]byte, 11))
-	}))
-	t.Cleanup(server.Close)
-	_, err := fetch(t.Context(), server.URL, 10)
-	require.ErrorIs(t, err, ErrSize)
-	raw, err := fetch(t.Context(), server.URL, 11)
+	w := newWorld(t)
+	good := string(w.file)
+	// first returns the first item of a list; twice appends an item to it.
+	first := func(list, end string) string {
+		_, rest, _ := strings.Cut(good, `"`+list+`":[`)
+		return rest[:strings.Index(rest, end)+len(end)]
+	}
+	twice := func(item, before string) []byte { return []byte(strings.Replace(good, before, ","+item+before, 1)) }
+	atx, account := first("atxs", "}}"), first("accounts", "}")
+	const afterATXs, afterAccounts = `],"accounts"`, `],"marriages"`
+	for _, c := range []struct {
+		file []byte
+		err  error
+	}{
+		{twice(account, afterAccounts), checkpoint.ErrStore},
+		{twice(strings.Replace(atx, `"epoch":`, `"epoch":1`, 1), afterATXs), checkpoint.ErrStore},
+		{twice(atx, afterATXs), checkpoint.ErrSchema},
+	} {
+		w.file = c.file
+		_, err := Recover(t.Context(), w.cfg, w.deps)
+		require.ErrorIs(t, err, c.err)
+		w.checkOld()
+	}
+
+	married := `"marriageAtx":"` + wire.Base64(bytes.Repeat([]byte{1}, 32)) + `"`
+	w.file = twice(strings.Replace(atx, `"marriageAtx":null`, married, 1), afterATXs)
+	_, err := Recover(t.Context(), w.cfg, w.deps)
 	require.NoError(t, err)
-	require.Len(t, raw, 11)
+	w.checkNew()
+	_, after, _ := strings.Cut(string(w.snapshot(w.cfg.Layer-1)), `"atxs"`)
+	require.True(t, strings.HasSuffix(good, after), "the first one is retained")
+	counted, err := activation.CountATXs(t.Context(), w.admin, nil)
+	require.NoError(t, err)
+	require.EqualValues(t, w.count("activation.atxs"), counted)
 }
 
 // The roles of services are not allowed to change schemas.

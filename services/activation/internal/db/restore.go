@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -41,12 +40,22 @@ func LocalTx(ctx context.Context, tx pgx.Tx) ([]checkpoint.Local, error) {
 // ErrNoATX is returned for the links of an ATX that is not stored.
 var ErrNoATX = errors.New("ATX not stored")
 
-// LinksTx reads what an ATX refers to.
+// StoredTx reports whether an ATX is stored.
+func StoredTx(ctx context.Context, tx pgx.Tx, id wire.ATXID) (stored bool, err error) {
+	if err := tx.QueryRow(ctx, statement("is_stored"), id[:]).Scan(&stored); err != nil {
+		return false, fmt.Errorf("look up ATX %v: %w", id, err)
+	}
+	return stored, nil
+}
+
+// LinksTx reads what an ATX of the archived schema refers to.
 func LinksTx(
-	ctx context.Context, tx pgx.Tx, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
+	ctx context.Context, tx pgx.Tx, aside string, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
 ) (checkpoint.Links, error) {
 	var blob []byte
-	err := tx.QueryRow(ctx, "SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE id = $1", id[:]).Scan(&blob)
+	from := pgx.Identifier{aside}.Sanitize()
+	err := tx.QueryRow(ctx, "SELECT blob FROM "+from+".atxs LEFT JOIN "+from+".atx_blobs USING (seq) WHERE id = $1",
+		id[:]).Scan(&blob)
 	if store.NotFound(err) {
 		return checkpoint.Links{}, ErrNoATX
 	}
@@ -82,23 +91,16 @@ func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Pres
 	return nil
 }
 
-// restoredAtOnce is how many ATXs are written in one statement.
-const restoredAtOnce = 10_000
-
-// RestoreTx writes the ATXs and marriages of a checkpoint into empty tables. version returns that
-// of ATXs by their publish epoch.
-func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Snapshot, version func(wire.EpochID) uint8) error {
-	seq := int64(0)
-	for some := range slices.Chunk(s.ATXs, restoredAtOnce) {
-		rows := make([]ATX, len(some))
-		for i := range some {
-			seq++
-			rows[i] = restored(&some[i])
-			rows[i].Seq, rows[i].Version = seq, version(some[i].PublishEpoch)
-		}
-		if _, err := WriteTx(ctx, tx, &Changes{ATXs: rows}); err != nil {
-			return err
-		}
+// RestoreTx writes a batch of a checkpoint after the place seq of the feed. version returns that of ATXs by their
+// publish epoch.
+func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Batch, seq int64, version func(wire.EpochID) uint8) error {
+	rows := make([]ATX, len(s.ATXs))
+	for i := range rows {
+		rows[i] = restored(&s.ATXs[i])
+		rows[i].Seq, rows[i].Version = seq+int64(i)+1, version(s.ATXs[i].PublishEpoch)
+	}
+	if err := CopyATXsTx(ctx, tx, rows); err != nil || len(s.Marriages) == 0 {
+		return err
 	}
 	change := new(atx.MarriageChange)
 	for i := range s.Marriages {
@@ -113,6 +115,20 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, s *checkpoint.Snapshot, version f
 	}
 	_, err := WriteTx(ctx, tx, &Changes{Marriage: change})
 	return err
+}
+
+// DeleteRepeatedTx deletes all but the first row of ATXs that were restored more than once.
+func DeleteRepeatedTx(ctx context.Context, tx pgx.Tx, ids []wire.ATXID) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	if _, err := tx.Exec(ctx, statement("delete_repeated"), keys(ids)); err != nil {
+		return fmt.Errorf("delete repeated ATXs: %w", err)
+	}
+	if _, err := tx.Exec(ctx, statement("count_again")); err != nil {
+		return fmt.Errorf("count ATXs: %w", err)
+	}
+	return nil
 }
 
 // restored returns the row of an ATX, which has neither blob nor time because it is from a
@@ -130,9 +146,10 @@ func restored(a *checkpoint.ATX) ATX {
 		row.MarriageATX = &a.Marriage
 	}
 	out := ATX{Row: row}
-	for _, id := range slices.SortedFunc(maps.Keys(a.Units), wire.Compare[wire.NodeID]) {
-		out.Posts = append(out.Posts, atx.Post{NodeID: id, Units: a.Units[id]})
+	for id, units := range a.Units {
+		out.Posts = append(out.Posts, atx.Post{NodeID: id, Units: units})
 	}
+	slices.SortFunc(out.Posts, func(a, b atx.Post) int { return wire.Compare(a.NodeID, b.NodeID) })
 	return out
 }
 

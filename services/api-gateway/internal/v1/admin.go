@@ -1,8 +1,8 @@
 package v1
 
 import (
+	"bytes"
 	"context"
-	"errors"
 	"io"
 	"strconv"
 	"time"
@@ -39,25 +39,22 @@ const minATXs = 4
 func (s *adminService) CheckpointStream(
 	in *pb.CheckpointStreamRequest, stream grpc.ServerStreamingServer[pb.CheckpointStreamResponse],
 ) error {
-	file, err := s.checkpoint(stream.Context(), wire.LayerID(in.GetSnapshotLayer()), max(minATXs, in.GetNumAtxs()))
+	layer, atxs := wire.LayerID(in.GetSnapshotLayer()), max(minATXs, in.GetNumAtxs())
+	var unsent error
+	err := s.checkpoint(stream.Context(), layer, atxs, func(file io.Reader) error {
+		for buffer := bytes.NewBuffer(make([]byte, 0, 2*chunkSize)); unsent == nil; buffer.Reset() {
+			n, err := buffer.ReadFrom(io.LimitReader(file, chunkSize))
+			if n == 0 || err != nil {
+				return err
+			}
+			unsent = stream.Send(&pb.CheckpointStreamResponse{Data: buffer.Bytes()})
+		}
+		return nil
+	})
 	if err != nil {
 		return internal("failed to create checkpoint: " + err.Error())
 	}
-	defer func() { _ = file.Close() }()
-	for buffer := make([]byte, chunkSize); ; {
-		n, err := io.ReadFull(file, buffer)
-		if n > 0 {
-			if err := stream.Send(&pb.CheckpointStreamResponse{Data: buffer[:n]}); err != nil {
-				return err
-			}
-		}
-		switch {
-		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-			return nil
-		case err != nil:
-			return internal("failed to create checkpoint: " + err.Error())
-		}
-	}
+	return unsent
 }
 
 // recoverDelay is the time to send the response before the process ends.

@@ -1,6 +1,7 @@
 package v1
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -20,34 +22,71 @@ import (
 // it.
 var errExists = errors.New("there is one of this layer already; remove it to make it anew")
 
-// checkpoint writes the checkpoint of a layer, from one snapshot of the database, and
-// opens it. An existing one is never replaced (spec 07 §11.3).
-func (a *api) checkpoint(ctx context.Context, layer wire.LayerID, atxs uint32) (*os.File, error) {
+// checkpoint writes the checkpoint of a layer to a file, from one snapshot of the database, and passes the file to
+// send while it grows. A slow client therefore does not prolong the transaction. An existing checkpoint is never
+// replaced (spec 07 §11.3).
+func (a *api) checkpoint(ctx context.Context, layer wire.LayerID, atxs uint32, send func(io.Reader) error) error {
 	if err := os.MkdirAll(a.CheckpointDir, 0o700); err != nil {
-		return nil, err
+		return err
 	}
 	path := filepath.Join(a.CheckpointDir, checkpoint.Name(layer))
 	if _, err := os.Lstat(path); err == nil {
-		return nil, fmt.Errorf("%s: %w", path, errExists)
+		return fmt.Errorf("%s: %w", path, errExists)
 	}
 	file, err := os.CreateTemp(a.CheckpointDir, ".snapshot-*")
 	if err != nil {
-		return nil, err
+		return err
 	}
-	err = a.writeCheckpoint(ctx, file, layer, int(atxs))
-	if err == nil {
-		err = file.Sync()
+	g := &growing{file: file, grown: make(chan struct{}, 1)}
+	group, writing := actor.NewGroup(ctx)
+	group.Go(func() error {
+		defer close(g.grown)
+		if g.err = a.writeCheckpoint(writing, g, layer, int(atxs)); g.err == nil {
+			g.err = file.Sync()
+		}
+		if g.err == nil {
+			g.err = renameNew(file.Name(), path)
+		}
+		return nil
+	})
+	err = send(bufio.NewReaderSize(g, 1<<16))
+	group.Stop()
+	return errors.Join(err, file.Close(), removeIfExists(file.Name()))
+}
+
+// growing is a file that one goroutine writes and another reads.
+type growing struct {
+	file *os.File
+	read int64
+	// grown is notified after each write, and closed after the last. Then err is the writer's error.
+	grown chan struct{}
+	err   error
+}
+
+// Write implements io.Writer.
+func (g *growing) Write(p []byte) (int, error) {
+	n, err := g.file.Write(p)
+	select {
+	case g.grown <- struct{}{}:
+	default:
 	}
-	if err == nil {
-		err = renameNew(file.Name(), path)
+	return n, err
+}
+
+// Read implements io.Reader. At the end of the file it waits for the writer.
+func (g *growing) Read(p []byte) (int, error) {
+	for writing := true; ; _, writing = <-g.grown {
+		if !writing && g.err != nil {
+			return 0, g.err
+		}
+		n, err := g.file.ReadAt(p, g.read)
+		if g.read += int64(n); n > 0 {
+			return n, nil
+		}
+		if !writing || !errors.Is(err, io.EOF) {
+			return 0, err
+		}
 	}
-	if err == nil {
-		_, err = file.Seek(0, io.SeekStart)
-	}
-	if err != nil {
-		return nil, errors.Join(err, file.Close(), removeIfExists(file.Name()))
-	}
-	return file, nil
 }
 
 // renameNew renames a file but replaces none: if two callers create the same checkpoint,

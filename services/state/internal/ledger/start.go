@@ -65,8 +65,8 @@ func (o *Origin) genesis() db.Genesis {
 // ErrNotEmpty means that there is a state already.
 var ErrNotEmpty = errors.New("the state is not empty")
 
-// RestoreTx starts an empty state with the accounts of a checkpoint (spec 07 §11.5).
-func RestoreTx(ctx context.Context, tx pgx.Tx, o Origin, accounts []wire.Account) error {
+// BeginTx starts an empty state whose accounts the caller writes.
+func BeginTx(ctx context.Context, tx pgx.Tx, o Origin) error {
 	_, found, err := db.ReadGenesis(ctx, tx)
 	if err == nil && found {
 		err = ErrNotEmpty
@@ -74,7 +74,7 @@ func RestoreTx(ctx context.Context, tx pgx.Tx, o Origin, accounts []wire.Account
 	if err != nil {
 		return err
 	}
-	return o.writeTx(ctx, tx, accounts)
+	return o.writeTx(ctx, tx, nil)
 }
 
 func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) error {

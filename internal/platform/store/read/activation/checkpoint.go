@@ -2,10 +2,13 @@ package activation
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -19,48 +22,56 @@ var (
 	maliciousIDsSQL        = statement("malicious_ids")
 )
 
-// CheckpointATXs reads all ATXs for checkpoint.Source, row by row.
+// CheckpointATXs reads all ATXs for checkpoint.Source, row by row. Postgres sorts one range of identities at a time.
+// The ranges grow from a very small one, so that the first row is early, to an eighth of all.
 func CheckpointATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX, error] {
 	return func(yield func(checkpoint.ATX, error) bool) {
-		rows, err := q.Query(ctx, checkpointATXsSQL)
-		if err != nil {
-			yield(checkpoint.ATX{}, fmt.Errorf("read atxs of a checkpoint: %w", err))
-			return
-		}
-		defer rows.Close()
-		for rows.Next() {
-			a, err := scanCheckpointATX(rows)
-			if !yield(a, err) || err != nil {
-				return
+		for from, size := uint64(0), uint64(1<<20); from < 1<<32; from, size = from+size, min(from+size, 1<<29) {
+			// The keys are the first bytes of identities, as signed numbers. No range has both signs.
+			for a, err := range checkpointATXs(ctx, q, checkpointATXsSQL, pgx.QueryExecModeCacheDescribe,
+				int32(from), int32(from+size-1)) {
+				if !yield(a, err) || err != nil {
+					return
+				}
 			}
-		}
-		if err := rows.Err(); err != nil {
-			yield(checkpoint.ATX{}, fmt.Errorf("read atxs of a checkpoint: %w", err))
 		}
 	}
 }
 
-func scanCheckpointATX(row pgx.Row) (a checkpoint.ATX, err error) {
-	var id, commitment, marriage, node, coinbase []byte
-	var nodes [][]byte
-	var units []int64
-	var epoch, nonce, base, ticks, sequence, effective int64
-	if err = row.Scan(&id, &epoch, &commitment, &marriage, &nonce, &base, &ticks, &node, &sequence, &coinbase,
-		&effective, &nodes, &units); err != nil {
-		return a, fmt.Errorf("read atxs of a checkpoint: %w", err)
+// RepeatedATXs reads all rows of the ATXs that have several, by id and then in the order of the feed. There are such
+// rows only while a checkpoint is restored.
+func RepeatedATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX, error] {
+	return checkpointATXs(ctx, q, statement("repeated_atxs"))
+}
+
+func checkpointATXs(ctx context.Context, q store.Querier, sql string, args ...any) iter.Seq2[checkpoint.ATX, error] {
+	return func(yield func(checkpoint.ATX, error) bool) {
+		var a checkpoint.ATX
+		var units pgtype.Int8
+		var merged []byte
+		rows, _ := q.Query(ctx, sql, args...) // rows has the error
+		defer rows.Close()
+		targets := []any{
+			store.Fixed(a.ID[:]), (*uint32)(&a.PublishEpoch), store.Fixed(a.Commitment[:]), store.Fixed(a.Marriage[:]),
+			store.Unsigned(&a.VRFNonce), store.Unsigned(&a.BaseTickHeight), store.Unsigned(&a.TickCount),
+			store.Fixed(a.Smesher[:]), store.Unsigned(&a.Sequence), store.Fixed(a.Coinbase[:]), &a.NumUnits,
+			&units, &merged,
+		}
+		for ; rows.Next() && rows.Scan(targets...) == nil; a = (checkpoint.ATX{}) {
+			if a.Units = make(map[wire.NodeID]uint32, 1); units.Valid {
+				a.Units[a.Smesher] = uint32(units.Int64)
+			}
+			for post := range slices.Chunk(merged, 32+8) {
+				a.Units[wire.NodeID(post)] = uint32(binary.BigEndian.Uint64(post[32:]))
+			}
+			if !yield(a, nil) {
+				return
+			}
+		}
+		if err := rows.Err(); err != nil { // also that of Scan
+			yield(checkpoint.ATX{}, fmt.Errorf("read atxs of a checkpoint: %w", err))
+		}
 	}
-	a = checkpoint.ATX{
-		ID: wire.ATXID(id), PublishEpoch: wire.EpochID(epoch), VRFNonce: uint64(nonce), BaseTickHeight: uint64(base),
-		TickCount: uint64(ticks), Smesher: wire.NodeID(node),
-		Sequence: uint64(sequence), Coinbase: wire.Address(coinbase),
-		NumUnits: uint32(effective), Units: make(map[wire.NodeID]uint32, len(nodes)),
-	}
-	copy(a.Commitment[:], commitment)
-	copy(a.Marriage[:], marriage)
-	for i := range nodes {
-		a.Units[wire.NodeID(nodes[i])] = uint32(units[i])
-	}
-	return a, nil
 }
 
 // CheckpointMarriages reads all married identities.

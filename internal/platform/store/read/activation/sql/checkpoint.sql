@@ -1,10 +1,28 @@
 -- name: checkpoint_atxs
-SELECT a.id, a.publish_epoch, a.commitment, a.marriage_atx, a.vrf_nonce, a.base_height, a.tick_count, a.node_id, a.sequence,
-	a.coinbase, a.effective_units,
-	ARRAY(SELECT p.node_id FROM activation.posts p WHERE p.atx = a.id ORDER BY p.place),
-	ARRAY(SELECT p.units FROM activation.posts p WHERE p.atx = a.id ORDER BY p.place)
+-- Those of the identities in a range of keys.
+SELECT id, publish_epoch, commitment, marriage_atx, vrf_nonce, base_height, tick_count, node_id, sequence,
+	coinbase, effective_units, units,
+	CASE WHEN units IS NULL THEN (
+		SELECT string_agg(p.node_id || int8send(p.units), '') FROM activation.merged_posts p WHERE p.atx = a.id
+	) END
 FROM activation.atxs a
-ORDER BY a.node_id, a.publish_epoch DESC, a.seq
+WHERE activation.node_key(node_id) BETWEEN $1 AND $2
+ORDER BY node_id, publish_epoch DESC, seq
+
+-- name: repeated_atxs
+-- It needs no index.
+WITH repeated AS MATERIALIZED (SELECT id FROM activation.atxs GROUP BY id HAVING count(*) > 1),
+posts AS (
+	SELECT seq, string_agg(node_id || int8send(units), '') AS posts
+	FROM activation.merged_posts
+	WHERE atx IN (SELECT id FROM repeated)
+	GROUP BY seq
+)
+SELECT id, publish_epoch, commitment, marriage_atx, vrf_nonce, base_height, tick_count, node_id, sequence,
+	coinbase, effective_units, units, posts
+FROM activation.atxs LEFT JOIN posts USING (seq)
+WHERE EXISTS (SELECT FROM repeated) AND id IN (SELECT id FROM repeated)
+ORDER BY id, seq
 
 -- name: checkpoint_marriages
 SELECT marriage_id, atx, place, node_id, target, signature

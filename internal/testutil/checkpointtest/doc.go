@@ -1,0 +1,2 @@
+// Package checkpointtest reads small checkpoints into memory, for tests.
+package checkpointtest

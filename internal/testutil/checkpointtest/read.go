@@ -1,0 +1,35 @@
+package checkpointtest
+
+import (
+	"bytes"
+
+	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Read returns the whole content of a file. It handles duplicates as the caller of checkpoint.Read must.
+func Read(file []byte, restore wire.LayerID) (*checkpoint.Batch, error) {
+	all := new(checkpoint.Batch)
+	first, seen := make(map[wire.ATXID]*checkpoint.ATX), make(map[any]bool)
+	err := checkpoint.Read(bytes.NewReader(file), restore, func(b *checkpoint.Batch) error {
+		for i := range b.ATXs {
+			if a := &b.ATXs[i]; first[a.ID] == nil {
+				first[a.ID], all.ATXs = a, append(all.ATXs, *a)
+			} else if err := checkpoint.Repeated(first[a.ID], a); err != nil {
+				return err
+			}
+		}
+		for i := range b.Accounts {
+			seen[b.Accounts[i].Address] = true
+		}
+		for i := range b.Marriages {
+			seen[b.Marriages[i].Smesher] = true
+		}
+		all.Accounts, all.Marriages = append(all.Accounts, b.Accounts...), append(all.Marriages, b.Marriages...)
+		if len(seen) != len(all.Accounts)+len(all.Marriages) {
+			return checkpoint.ErrStore
+		}
+		return nil
+	})
+	return all, err
+}

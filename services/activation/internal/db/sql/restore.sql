@@ -1,0 +1,15 @@
+-- name: is_stored
+SELECT EXISTS (SELECT FROM atxs WHERE id = $1)
+
+-- name: delete_repeated
+WITH deleted AS (
+	DELETE FROM atxs a
+	WHERE a.id = ANY ($1::bytea[]) AND EXISTS (SELECT FROM atxs b WHERE b.id = a.id AND b.seq < a.seq)
+	RETURNING id, seq
+)
+DELETE FROM merged_posts p USING deleted d WHERE p.atx = d.id AND p.seq = d.seq
+
+-- name: count_again
+UPDATE atx_epochs e SET atxs = n.atxs, last_seq = n.last_seq
+FROM (SELECT publish_epoch, count(*) AS atxs, max(seq) AS last_seq FROM atxs GROUP BY publish_epoch) AS n
+WHERE n.publish_epoch = e.publish_epoch
