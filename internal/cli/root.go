@@ -35,8 +35,8 @@ func rootCommand(e *env) *cobra.Command {
 		},
 		{
 			operation, []*cobra.Command{
-				nodeCommand(e), configCommand(e), migrateCommand(e), natsAccountsCommand(e), natsServerCommand(e),
-				waitCommand(e), versionCommand(e),
+				nodeCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e), natsAccountsCommand(e),
+				natsServerCommand(e), waitCommand(e), versionCommand(e),
 			},
 		},
 	} {

@@ -15,13 +15,15 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 )
 
 const waitText = `Waits until all URLs are ready, and prints why they are not. It is for containers without a shell.
 
   tcp://HOST:PORT          accepts connections
   http://HOST:PORT/PATH    replies with 200, such as /readyz of a service
-  postgres://HOST/NAME     is migrated for this release; the URL is that of smeshery run`
+  postgres://HOST/NAME     is migrated for this release, and no snapshot is being imported; the URL
+                           is that of smeshery run`
 
 // The pause between two attempts, and the timeout of one.
 const (
@@ -114,6 +116,8 @@ func probeDatabase(ctx context.Context, u *url.URL) error {
 		return err
 	}
 	defer db.Close()
-	_, err = store.Newer(ctx, db, node.Schemas()...)
-	return err
+	if _, err := store.Newer(ctx, db, node.Schemas()...); err != nil {
+		return err
+	}
+	return bulk.CheckComplete(ctx, db)
 }

@@ -82,9 +82,9 @@ func (g genesis) difference(other genesis) string {
 // ErrOtherDatabase is returned for a database that belongs to another network.
 var ErrOtherDatabase = errors.New("the database belongs to another network")
 
-// checkNetwork refuses a database of another network, before any service starts. It
+// CheckNetwork refuses a database of another network, before any service starts. It
 // returns the layer from which a checkpoint was restored, or 0.
-func checkNetwork(ctx context.Context, db *store.DB, genesis network.Genesis) (wire.LayerID, error) {
+func CheckNetwork(ctx context.Context, db store.Querier, genesis network.Genesis) (wire.LayerID, error) {
 	have, found, err := state.ReadGenesis(ctx, db)
 	switch store.Code(err) {
 	case "42P01", "3F000", "42501", "42703": // no such table, schema, permission, column
@@ -102,15 +102,20 @@ func checkNetwork(ctx context.Context, db *store.DB, genesis network.Genesis) (w
 
 // claimDir writes the genesis file of a new data directory. An existing one must match.
 func claimDir(dir string, network network.Genesis) error {
-	path, expected := filepath.Join(dir, genesisFile), genesisOf(network)
-	found, err := readGenesis(path)
+	err := CheckDir(dir, network)
 	if errors.Is(err, fs.ErrNotExist) {
-		return write(path, expected)
+		return write(filepath.Join(dir, genesisFile), genesisOf(network))
 	}
+	return err
+}
+
+// CheckDir refuses a data directory of another network. The error is fs.ErrNotExist if no node has run in it.
+func CheckDir(dir string, network network.Genesis) error {
+	found, err := readGenesis(filepath.Join(dir, genesisFile))
 	if err != nil {
 		return err
 	}
-	if d := found.difference(expected); d != "" {
+	if d := found.difference(genesisOf(network)); d != "" {
 		return fmt.Errorf("%s: %w: it has %s; use another --data-dir, or remove this one", dir, ErrOtherNetwork, d)
 	}
 	return nil

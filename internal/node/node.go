@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -176,6 +177,9 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 	if len(newer) > 0 {
 		n.log.Info("database was migrated by a newer release that is compatible with this one", "schemas", newer)
 	}
+	if err := bulk.CheckComplete(starting, n.reader); err != nil {
+		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
+	}
 	// Restoring a checkpoint may take longer than startLimit.
 	if err := n.recover(ctx); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
@@ -222,7 +226,7 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 // recover restores a checkpoint if one is configured and needed. The restored layer comes
 // from the database, not from the configuration.
 func (n *Node) recover(ctx context.Context) error {
-	restored, err := checkNetwork(ctx, n.reader, n.cfg.Network.Genesis)
+	restored, err := CheckNetwork(ctx, n.reader, n.cfg.Network.Genesis)
 	if err != nil {
 		return err
 	}

@@ -209,6 +209,7 @@ func TestRead_Slots(t *testing.T) {
 	husband := wire.NodeID{5}
 	o.state("marriages", map[string]any{
 		"id": 1, "pubkey": o.id[:], "marriage_atx": id[:], "marriage_idx": 1, "marriage_target": husband[:],
+		"marriage_sig": make([]byte, 64),
 	})
 
 	p, err := o.read(4*time.Minute+35*time.Second, false) // layer 18, epoch 4

@@ -27,8 +27,8 @@ func WriteDatabase(ctx context.Context, path string, src Rows, progress func(k K
 	})
 }
 
-// Schema returns the statements that create an empty state.sql.
-func Schema() string { return statement("tables") + statement("indexes") }
+// Schema has the statements that create an empty state.sql.
+var Schema = statement("tables") + statement("indexes")
 
 func writeFile(ctx context.Context, path string, src Rows, progress func(Kind, int)) (err error) {
 	if path, err = filepath.Abs(path); err != nil {

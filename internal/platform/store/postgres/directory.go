@@ -149,6 +149,19 @@ func (s *Server) storedSocketDir() (string, bool) {
 	return dir, filepath.Dir(dir) == shortDir && strings.HasPrefix(filepath.Base(dir), shortPrefix)
 }
 
+// Running returns the URL of the database of a server that another process has started with the same Config.
+func Running(cfg Config) (url string, err error) {
+	if cfg, err = cfg.withDefaults(); err != nil {
+		return "", err
+	}
+	s := &Server{layout: layoutOf(cfg.Dir)}
+	stored, ok := s.storedSocketDir()
+	if _, err := os.Stat(filepath.Join(s.layout.run, socketName)); err == nil || !ok {
+		return urlOf(s.layout.run, cfg.Database), nil
+	}
+	return urlOf(stored, cfg.Database), nil
+}
+
 func (s *Server) removeSocketDir() {
 	if dir, ok := s.storedSocketDir(); ok && dir == s.socket {
 		_ = os.RemoveAll(dir)

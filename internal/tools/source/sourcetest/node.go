@@ -54,7 +54,7 @@ func WriteNode(t testing.TB, dir string, genesis network.Genesis, keys ...keyfil
 	for _, k := range keys {
 		require.NoError(t, keyfile.Store(filepath.Join(dir, keyfile.Dir), k))
 	}
-	Exec(t, filepath.Join(dir, source.StateFile), source.Schema())
+	Exec(t, filepath.Join(dir, source.StateFile), source.Schema)
 	Exec(t, filepath.Join(dir, source.LocalFile), localSchema)
 }
 

@@ -1,0 +1,240 @@
+package snapshot
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/download"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Files of a workspace. A file without the suffix partial is complete.
+const (
+	downloadFile = "download"
+	versionFile  = "download.json"
+	databaseFile = "snapshot.sql"
+	partial      = ".part"
+)
+
+// workspace is a directory for the copies of one snapshot. It is only created when one is needed.
+type workspace struct {
+	dir      string
+	progress Progress
+	lock     *os.File
+}
+
+func newWorkspace(parent, from string, progress Progress) *workspace {
+	if file, err := os.Stat(from); err == nil {
+		from = fmt.Sprint(filepath.Base(from), file.Size(), file.ModTime().UnixNano())
+	}
+	sum := wire.Sum([]byte(from))
+	return &workspace{dir: filepath.Join(parent, fmt.Sprintf("snapshot-%x", sum[:6])), progress: progress}
+}
+
+func isURL(from string) bool { return strings.Contains(from, "://") }
+
+func (w *workspace) in(name string) string { return filepath.Join(w.dir, name) }
+
+func (w *workspace) has(name string) bool {
+	_, err := os.Stat(w.in(name))
+	return err == nil
+}
+
+func (w *workspace) open() (err error) {
+	if err := os.MkdirAll(w.dir, 0o700); err != nil {
+		return err
+	}
+	if w.lock, err = os.OpenFile(w.in("LOCK"), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
+		return err
+	}
+	if err := hostos.Lock(w.lock); err != nil {
+		return fmt.Errorf("another import uses %s; give each its own --work-dir: %w", w.dir, err)
+	}
+	return nil
+}
+
+func (w *workspace) close() {
+	if w.lock != nil {
+		_ = w.lock.Close()
+	}
+}
+
+func (w *workspace) remove() error {
+	if w.lock == nil {
+		return nil
+	}
+	return os.RemoveAll(w.dir)
+}
+
+// obtain returns the path of the state.sql.
+func (w *workspace) obtain(ctx context.Context, from string) (string, error) {
+	if !isURL(from) {
+		if compressed, err := isCompressed(from); err != nil || !compressed {
+			return from, err
+		}
+	}
+	if err := w.open(); err != nil || w.has(databaseFile) {
+		return w.in(databaseFile), err
+	}
+	if !isURL(from) {
+		return w.in(databaseFile), w.decompress(ctx, from)
+	}
+	if !w.has(downloadFile) {
+		if err := w.download(ctx, from); err != nil {
+			return "", fmt.Errorf("download: %w", err)
+		}
+	}
+	if compressed, err := isCompressed(w.in(downloadFile)); err != nil || !compressed {
+		return w.in(downloadFile), err
+	}
+	err := w.decompress(ctx, w.in(downloadFile))
+	if err == nil || errors.Is(err, ErrDamaged) {
+		err = errors.Join(err, os.Remove(w.in(downloadFile)))
+	}
+	return w.in(databaseFile), err
+}
+
+func isCompressed(path string) (bool, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return false, err
+	}
+	defer f.Close()
+	start := make([]byte, zstd.HeaderMaxSize)
+	n, err := io.ReadFull(f, start)
+	if bytes.HasPrefix(start, []byte("SQLite format 3")) {
+		return false, nil
+	}
+	if n > 0 && new(zstd.Header).Decode(start[:n]) == nil {
+		return true, nil
+	}
+	return false, errors.Join(fmt.Errorf("%s: expected a state.sql, or one that is compressed with zstd", path), err)
+}
+
+// download continues a partial download if the server still has the same file.
+func (w *workspace) download(ctx context.Context, url string) error {
+	var known download.Version
+	offset := int64(0)
+	raw, _ := os.ReadFile(w.in(versionFile)) // without it, the download starts again
+	if file, err := os.Stat(w.in(downloadFile + partial)); err == nil && json.Unmarshal(raw, &known) == nil {
+		offset = file.Size()
+	}
+	body, err := download.Open(ctx, url, offset, known)
+	if errors.Is(err, download.ErrChanged) {
+		offset = 0
+		body, err = download.Open(ctx, url, offset, known)
+	}
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	return w.write(downloadFile, offset, func(out io.Writer) error {
+		if err := requireSpace(w.dir, max(0, body.Version.Size-offset), "the download"); err != nil {
+			return err
+		}
+		raw, err := json.Marshal(body.Version)
+		if err == nil {
+			err = atomicfile.Replace(w.in(versionFile), raw, 0o600)
+		}
+		if err == nil {
+			_, err = io.Copy(out, &meter{ctx, body, w.progress, Downloading, offset, max(0, body.Version.Size)})
+		}
+		return err
+	})
+}
+
+// maxWindow is the largest window of zstd --long.
+const maxWindow = 1 << 31
+
+func (w *workspace) decompress(ctx context.Context, path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	file, err := f.Stat()
+	if err != nil {
+		return err
+	}
+	plain, err := zstd.NewReader(&meter{ctx, f, w.progress, Decompressing, 0, file.Size()},
+		zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(maxWindow))
+	if err != nil {
+		return err
+	}
+	defer plain.Close()
+	return w.write(databaseFile, 0, func(out io.Writer) error {
+		// Hashes do not compress, so this is not far from the size; out checks the rest.
+		if err := requireSpace(w.dir, file.Size(), "the decompressed file"); err != nil {
+			return err
+		}
+		_, err := plain.WriteTo(out)
+		if err != nil && ctx.Err() == nil && !errors.Is(err, ErrSpace) && !errors.As(err, new(*os.PathError)) {
+			return damaged("decompress %s: %v", path, err)
+		}
+		return err
+	})
+}
+
+// write fills the partial file from an offset on, and renames it when it is complete.
+func (w *workspace) write(name string, offset int64, fill func(io.Writer) error) error {
+	f, err := os.OpenFile(w.in(name+partial), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	if err = f.Truncate(offset); err == nil {
+		err = fill(&sparing{file: f, dir: w.dir})
+	}
+	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(w.in(name+partial), w.in(name))
+}
+
+// sparing writes a file, and fails before the disk is full: a server may send without end.
+type sparing struct {
+	file      *os.File
+	dir       string
+	unchecked int
+}
+
+// Write implements io.Writer.
+func (s *sparing) Write(p []byte) (int, error) {
+	if s.unchecked += len(p); s.unchecked > reserve/4 {
+		if err := requireSpace(s.dir, 0, filepath.Base(s.file.Name())); err != nil {
+			return 0, err
+		}
+		s.unchecked = 0
+	}
+	return s.file.Write(p)
+}
+
+// meter reports how many bytes were read, and fails when ctx ends.
+type meter struct {
+	ctx         context.Context //nolint:containedctx // io.Reader has no context
+	in          io.Reader
+	progress    Progress
+	step        string
+	done, total int64
+}
+
+// Read implements io.Reader.
+func (m *meter) Read(p []byte) (int, error) {
+	if err := context.Cause(m.ctx); err != nil {
+		return 0, err
+	}
+	n, err := m.in.Read(p)
+	m.done += int64(n)
+	m.progress.report(m.step, m.done, m.total)
+	return n, err
+}
