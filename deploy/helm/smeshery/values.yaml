@@ -18,6 +18,14 @@ identities:
   # Key files whose data this node initializes. The others wait for remote post-services.
   initialize: ["*"]
 
+# The history with which a node without one starts: see docs/operations/snapshots.md.
+snapshot:
+  # An http or https URL of a state.sql that you trust; it may be compressed with zstd. Empty syncs from the genesis.
+  url: ""
+  # In mode split: a temporary volume for the download and the decompressed file. Empty uses the disk of the
+  # Kubernetes node. Mode single uses its own volume.
+  storage: ""
+
 image:
   # Where the images of deploy/images are, such as registry.example/spacemesh.
   registry: ""

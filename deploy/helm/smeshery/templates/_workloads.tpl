@@ -168,6 +168,9 @@ topologySpreadConstraints:
   {{- include "smeshery.container" . | nindent 2 }}
   args:
     - wait
+    {{- if .root.Values.snapshot.url }}
+    - --timeout=48h
+    {{- end }}
     {{- if ne .w.service "post-worker" }}
     - {{ include "smeshery.database" .root | quote }}
     {{- end }}

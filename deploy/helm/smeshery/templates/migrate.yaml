@@ -13,12 +13,33 @@ spec:
   template:
     {{- include "smeshery.pod" $c | nindent 4 }}
       restartPolicy: OnFailure
-      {{- if not .Values.postgres.url }}
       initContainers:
+        {{- if not .Values.postgres.url }}
         - name: wait
           {{- include "smeshery.container" $c | nindent 10 }}
           args: [wait, "tcp://{{ .Release.Name }}-postgres:5432"]
-      {{- end }}
+        {{- end }}
+        {{- /* It comes first: services can log in only after the migration has set their passwords. */}}
+        {{- with .Values.snapshot.url }}
+        {{- $import := merge (dict "w" (dict "resources" (dict "requests" (dict "cpu" "1" "memory" "1Gi")))) $c }}
+        - name: snapshot
+          {{- include "smeshery.container" $import | nindent 10 }}
+          args:
+            - snapshot
+            - import
+            - {{ quote . }}
+            - --if-empty
+            - --config=/config/config.json
+            - {{ print "--database=" (include "smeshery.database" $) | quote }}
+            - --work-dir=/work
+          env:
+            - {name: PGUSER, value: {{ quote $.Values.postgres.owner }}}
+            - {name: SQLITE_TMPDIR, value: /work}
+          volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: work, mountPath: /work}
+        {{- end }}
       containers:
         - name: migrate
           {{- include "smeshery.container" $c | nindent 10 }}
@@ -28,6 +49,17 @@ spec:
           volumeMounts:
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
+        {{- if .Values.snapshot.url }}
+        - {name: config, configMap: {name: {{ .Release.Name }}-state}}
+        - name: work
+          {{- with .Values.snapshot.storage }}
+          ephemeral:
+            volumeClaimTemplate:
+              spec: {{- include "smeshery.claim" (dict "root" $ "w" (dict "storage" .)) | nindent 16 }}
+          {{- else }}
+          emptyDir: {}
+          {{- end }}
+        {{- end }}
         - name: secrets
           projected:
             defaultMode: 0440

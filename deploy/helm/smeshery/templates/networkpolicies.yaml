@@ -24,8 +24,10 @@ spec:
       ports: [{port: 9090}]
     {{- end }}
 {{- if eq .Values.mode "split" }}
-{{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap and API servers. */}}
-{{- $closed := dict "egress" (list "state" "api-gateway" "postgres" "nats" "migrate") "workers-egress" $workers }}
+{{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap, API and snapshot servers. */}}
+{{- $internal := list "state" "api-gateway" "postgres" "nats" }}
+{{- if not .Values.snapshot.url }}{{ $internal = append $internal "migrate" }}{{ end }}
+{{- $closed := dict "egress" $internal "workers-egress" $workers }}
 {{- range $name, $components := $closed }}
 {{- $servers := dict "4222" $.Values.nats.url }}
 {{- if eq $name "egress" }}{{ $_ := set $servers "5432" $.Values.postgres.url }}{{ end }}

@@ -56,6 +56,16 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
         {{- end }}
+        {{- if and (eq $w.service "all") $v.snapshot.url }}
+        - name: snapshot
+          {{- include "smeshery.container" $c | nindent 10 }}
+          args: [snapshot, import, {{ quote $v.snapshot.url }}, --if-empty, --config=/config/config.json]
+          volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: shm, mountPath: /dev/shm}
+        {{- end }}
         {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
         {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
