@@ -1,6 +1,7 @@
 package snapshot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,9 +18,14 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/internal/tools/source"
 )
+
+// ErrPruned is returned for the export of a node that lacks a part of its history.
+var ErrPruned = errors.New("this node has deleted old ballots or ATXs (--retain-epochs); export one that retains all")
 
 // Export writes the history of a node to a new file, from one moment of its database, so the node may run. The file
 // is compressed if its name ends with .zst. Export returns the numbers of rows. progress may be nil.
@@ -79,6 +85,13 @@ func openHistory(ctx context.Context, tx pgx.Tx) (*history, error) {
 	}
 	if err := bulk.CheckComplete(ctx, tx); err != nil {
 		return nil, err
+	}
+	atxs, err := activation.Pruned(ctx, tx, 0)
+	if err != nil {
+		return nil, err
+	}
+	if ballots, err := consensus.Pruned(ctx, tx, 0); err != nil || atxs || ballots {
+		return nil, cmp.Or(err, ErrPruned)
 	}
 	genesis, found, err := state.ReadGenesis(ctx, tx)
 	if err == nil && !found {

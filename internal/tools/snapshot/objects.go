@@ -33,14 +33,14 @@ func (l *loader) atxs(ctx context.Context) error {
 	})
 }
 
-// decodeATX returns no message for an ATX without a blob.
+// decodeATX returns no message for an ATX of a checkpoint.
 func decodeATX(a *source.ATX) (*atx.Message, []atx.Post, error) {
 	m, posts, err := a.Decode()
 	switch {
 	case err != nil:
 		return nil, nil, damaged("ATX %v: %v", a.ID, err)
-	case len(posts) == 0:
-		return nil, nil, damaged("ATX %v has neither bytes nor posts", a.ID)
+	case len(posts) == 0 || m == nil && a.Received.UnixNano() != 0: // those of a checkpoint have no time
+		return nil, nil, damaged("the bytes of ATX %v are missing", a.ID)
 	case m == nil:
 	case m.ID != a.ID || m.PublishEpoch() != a.PublishEpoch || m.NodeID() != a.NodeID || m.Coinbase() != a.Coinbase:
 		return nil, nil, damaged("ATX %v has the bytes of another one", a.ID)

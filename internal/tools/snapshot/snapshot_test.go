@@ -46,6 +46,9 @@ func TestImport_RealNode(t *testing.T) {
 	require.ErrorIs(t, Discard(t.Context(), w.o.Database, nil), ErrNoImport)
 	_, err = Export(t.Context(), w.o.Database, w.file, nil)
 	require.ErrorIs(t, err, fs.ErrExist)
+	w.texts("UPDATE consensus.network SET retained = 9 RETURNING ''")
+	_, err = Export(t.Context(), w.o.Database, w.file+".pruned", nil)
+	require.ErrorIs(t, err, ErrPruned)
 }
 
 // The node was restored from a checkpoint, which had a merged ATX and a malicious marriage.
@@ -88,6 +91,7 @@ func TestImport_RejectsBeforeAnyChange(t *testing.T) {
 		{flip("blocks", "block", 0), ErrDamaged, "block"},
 		{flip("atx_blobs", "atx", 0), ErrDamaged, "signatures are invalid"},
 		{"UPDATE atxs SET weight = weight + 1 WHERE rowid = 50", ErrDamaged, "weight"},
+		{"DELETE FROM atx_blobs WHERE rowid = 50", ErrDamaged, "are missing"},
 		{"DELETE FROM poets", ErrDamaged, "PoET"},
 	} {
 		_, err := Import(t.Context(), w.changed(c.change), w.o)

@@ -39,7 +39,7 @@ type ATX struct {
 	Validity int
 	Marriage *wire.ATXID
 	Version  int
-	// Blob is nil in a snapshot for an ATX of a checkpoint, or one whose body the node has not retained.
+	// Blob is nil in a snapshot for an ATX of a checkpoint.
 	Blob []byte
 	// Posts may be nil if they follow from Blob: unless the ATX is merged.
 	Posts []atx.Post
