@@ -199,8 +199,13 @@ func Accounts() []Account {
 		for _, s := range c.measures {
 			a.Publish = append(a.Publish, streamInfo+s.Stream())
 		}
+		a.Publish = append(a.Publish, c.pieceSubjects(service)...)
+		a.Subscribe = append(a.Subscribe, PieceSubject(service, "*", "*"))
 		if service == SupervisorAccount || service == ActivationService {
 			a.Publish = append(a.Publish, StreamRequests()...)
+		}
+		if service == GossipService { // it measures all streams
+			a.Publish = append(a.Publish, streamInfo+PiecesStream)
 		}
 		a.Publish, a.Subscribe = distinct(a.Publish), distinct(a.Subscribe)
 		accounts = append(accounts, a)

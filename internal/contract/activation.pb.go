@@ -44,6 +44,9 @@ type SignRequest struct {
 	Items []SignItem `json:"items,omitzero"`
 }
 
+// MaxSignItems limits SignRequest.Items.
+const MaxSignItems = 32768
+
 // Fields implements protobuf.Message.
 func (m *SignRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "items", MaxCount: 32768}, &m.Items, protobuf.Nested)
@@ -116,6 +119,9 @@ func (m *VRFItem) Fields(c *protobuf.Coder) {
 type VRFRequest struct {
 	Items []VRFItem `json:"items,omitzero"`
 }
+
+// MaxVRFItems limits VRFRequest.Items.
+const MaxVRFItems = 32768
 
 // Fields implements protobuf.Message.
 func (m *VRFRequest) Fields(c *protobuf.Coder) {

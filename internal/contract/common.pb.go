@@ -50,16 +50,20 @@ func (m *ValidationResult) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "missing", MaxCount: 65536}, &m.Missing, protobuf.Nested)
 }
 
-// MissingObjects are objects of one kind that must be fetched first, up to the ATXs of a whole epoch.
+// MissingObjects are objects of one kind that must be fetched first. An active set can lack all ATXs of an epoch:
+// a result has only the first MaxMissing objects, and the next validation reports further ones.
 type MissingObjects struct {
 	Hint   wire.Hint     `json:"hint,omitzero"`
 	Hashes []wire.Hash32 `json:"hashes,omitzero"`
 }
 
+// MaxMissing limits MissingObjects.Hashes.
+const MaxMissing = 65536
+
 // Fields implements protobuf.Message.
 func (m *MissingObjects) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "hint", MaxLen: 256}, &m.Hint, protobuf.String)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "hashes", MaxCount: 8388608}, &m.Hashes, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "hashes", MaxCount: 65536}, &m.Hashes, protobuf.IDs)
 }
 
 // Event is an event for users of the API. Services publish events through their outboxes;

@@ -43,6 +43,8 @@ type FetchedObject struct {
 	// Current is the current layer for the validation; 0 is that of the clock. Only replays
 	// set it, if it is later than that of their clock.
 	Current wire.LayerID `json:"current,omitzero"`
+	// Reference is that of a bus.Offer of the bytes. A large active set has it instead of Body.
+	Reference string `json:"reference,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -51,6 +53,7 @@ func (m *FetchedObject) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "hash"}, &m.Hash, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "body"}, &m.Body, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "current"}, &m.Current, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "reference", MaxLen: 256}, &m.Reference, protobuf.String)
 }
 
 // FetchRequest lists objects to fetch, validate and store.
@@ -59,6 +62,9 @@ type FetchRequest struct {
 	// Peers probably have the objects; they are requested from these first.
 	Peers []string `json:"peers,omitzero"`
 }
+
+// MaxFetchHashes limits FetchRequest.Hashes.
+const MaxFetchHashes = 262144
 
 // Fields implements protobuf.Message.
 func (m *FetchRequest) Fields(c *protobuf.Coder) {

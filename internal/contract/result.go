@@ -12,7 +12,8 @@ func result() Form[validation.Result] {
 	return Form[validation.Result]{Encode: encodeResult, Decode: decodeResult}
 }
 
-// encodeResult truncates the texts, so that a long error does not cost the result.
+// encodeResult truncates the texts, so that a long error does not cost the result. For the missing objects
+// see MissingObjects.
 func encodeResult(r *validation.Result) ([]byte, error) {
 	if err := checkAction(r.Action); err != nil {
 		return nil, err
@@ -20,7 +21,7 @@ func encodeResult(r *validation.Result) ([]byte, error) {
 	m := ValidationResult{
 		Action: r.Action, Rule: r.Rule[:min(len(r.Rule), maxRule)], Detail: r.Detail[:min(len(r.Detail), maxDetail)],
 	}
-	for i, missing := range r.Missing {
+	for i, missing := range r.Missing[:min(len(r.Missing), MaxMissing)] {
 		if i == 0 || missing.Hint != r.Missing[i-1].Hint {
 			m.Missing = append(m.Missing, MissingObjects{Hint: missing.Hint})
 		}

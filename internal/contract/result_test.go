@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,15 +13,16 @@ import (
 
 func TestResult_MissingObjectsArePacked(t *testing.T) {
 	sent := validation.Result{Action: validation.Ignore, Missing: []validation.Missing{{Hint: wire.HintPoet}}}
-	for i := range 500_000 {
+	for i := range MaxMissing + 1 {
 		sent.Missing = append(sent.Missing, validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32{byte(i)}})
 	}
 	b, err := encodeResult(&sent)
 	require.NoError(t, err)
+	sent.Missing = sent.Missing[:MaxMissing] // the next validation reports further ones
 	require.Less(t, len(b), 32*len(sent.Missing)+64)
 	var got validation.Result
 	require.NoError(t, decodeResult(b, &got))
-	require.Equal(t, sent, got)
+	require.True(t, sent.Action == got.Action && slices.Equal(sent.Missing, got.Missing))
 }
 
 func TestResult_TextsAreTruncated(t *testing.T) {

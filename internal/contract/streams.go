@@ -17,6 +17,8 @@ const (
 	GossipRoundStream = "GOSSIP_ROUND"
 	// EventsStream stores the events that the API serves.
 	EventsStream = "EVENTS"
+	// PiecesStream stores the bodies of the others' messages that are too large for NATS.
+	PiecesStream = "PIECES"
 )
 
 // dedupe is the window in which JetStream drops duplicates. It is longer than the restart
@@ -25,6 +27,9 @@ const dedupe = 10 * time.Minute
 
 // roundTTL is longer than proposals and votes are useful for.
 const roundTTL = 5 * time.Minute
+
+// eventTTL is how long events can be replayed.
+const eventTTL = 7 * 24 * time.Hour
 
 // Streams returns the configuration of all streams.
 func Streams(replicas int) []jetstream.StreamConfig {
@@ -47,8 +52,15 @@ func Streams(replicas int) []jetstream.StreamConfig {
 			Name: EventsStream, Subjects: []string{"events.>"},
 			Description: "Domain events, replayable from a sequence number.",
 			Retention:   jetstream.LimitsPolicy, Discard: jetstream.DiscardOld,
-			MaxAge: 7 * 24 * time.Hour, MaxBytes: 512 << 20,
+			MaxAge: eventTTL, MaxBytes: 384 << 20,
 			Duplicates: dedupe, Replicas: replicas,
+		},
+		{
+			Name: PiecesStream, Subjects: []string{StoredPiece("*", "*", "*")},
+			Description: "Pieces of the large messages of other streams.",
+			Retention:   jetstream.LimitsPolicy, Discard: jetstream.DiscardOld,
+			MaxAge: eventTTL, MaxBytes: 128 << 20, MaxMsgsPerSubject: 1,
+			AllowDirect: true, Replicas: replicas,
 		},
 	}
 }

@@ -7,7 +7,6 @@ data:
     include ../nats-accounts/accounts.conf
     server_name: $SERVER_NAME
     http_port: 8222
-    max_payload: 32MB
     max_pending: 256MB
     ping_interval: "5s"
     ping_max: 2

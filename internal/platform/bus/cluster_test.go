@@ -115,7 +115,7 @@ func TestReplicated_ServerLost(t *testing.T) {
 func TestPublish_AfterLostAcknowledgements(t *testing.T) {
 	t.Parallel()
 	ns, err := natsd.NewServer(&natsd.Options{
-		Host: "127.0.0.1", Port: natsd.RANDOM_PORT, MaxPayload: bus.MaxPayload, NoSigs: true,
+		Host: "127.0.0.1", Port: natsd.RANDOM_PORT, NoSigs: true,
 	})
 	require.NoError(t, err)
 	ns.Start()

@@ -78,7 +78,7 @@ type Conn struct {
 	subs map[*Subscription]struct{}
 }
 
-// Connect connects to a server, whose max_payload must be at least MaxPayload.
+// Connect connects to a server, whose max_payload must be at least NATS's default.
 func Connect(cfg Config, deps Deps) (*Conn, error) {
 	c, err := newConn(cfg, deps)
 	if err != nil {
@@ -93,10 +93,10 @@ func Connect(cfg Config, deps Deps) (*Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to nats: %w", err)
 	}
-	if nc.MaxPayload() < MaxPayload {
+	if nc.MaxPayload() < maxPayload {
 		defer nc.Close()
 		return nil, fmt.Errorf("connect to nats: the server's max_payload is %d, expected at least %d",
-			nc.MaxPayload(), MaxPayload)
+			nc.MaxPayload(), maxPayload)
 	}
 	c.nc = nc
 	// A lost server acknowledges nothing, and the client stops publishing when it awaits 4,000 messages.

@@ -23,6 +23,11 @@
 // outbox publishes them with the row's id as message id, and consumers acknowledge them after
 // their commit.
 //
+// Size. NATS carries 1 MiB. A larger request or reply stays with its sender, and the receiver reads it in
+// pieces (pieces.go); the pieces of a stream message are in a stream of their own (stored.go). Callers and
+// handlers notice neither. What is too large to be held in memory travels as the reference of an Offer
+// (ADR 0047). Notifications are always small.
+//
 // Memory carries the same messages without NATS, for the simulation.
 //
 // Failure: without a server, requests return Unavailable, and the connection reconnects

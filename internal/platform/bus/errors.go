@@ -30,7 +30,7 @@ const (
 	Conflict Code = "conflict"
 	// Draining: the replica is stopping. Retry: another replica may reply.
 	Draining Code = "stopping"
-	// TooLarge: the message exceeds MaxPayload.
+	// TooLarge: the message exceeds MaxMessage.
 	TooLarge Code = "too_large"
 	// Forbidden: the sender may not use the subject. The message is counted, and gets no
 	// reply.

@@ -104,8 +104,10 @@ func follow[M any](
 		d := Delivery[M]{
 			Subject: m.Subject(), Sequence: meta.Sequence.Stream, Attempt: 1, InProgress: func() error { return nil },
 		}
-		*from = d.Sequence + 1
-		if err := read(t, m, &d.Message); err != nil {
+		if err = read(ctx, c, t, m, &d.Message); err != nil && !errors.Is(err, ErrPoison) {
+			return err
+		}
+		if *from = d.Sequence + 1; err != nil {
 			c.log.Error("stream message skipped", telemetry.KeySubject, m.Subject(), "sequence", d.Sequence,
 				telemetry.KeyErr, err)
 			c.metrics.handled(t.Subject(), BadRequest, 0)

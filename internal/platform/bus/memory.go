@@ -20,13 +20,16 @@ type Memory struct {
 	mu      sync.Mutex
 	subs    map[string][]*Subscription // a slice is replaced, never changed
 	replies map[string]chan *nats.Msg
-	serial  uint64
+	// listeners has one function for a subject.
+	listeners map[string]func(*nats.Msg)
+	serial    uint64
 }
 
 // NewMemory returns a bus that calls published with each message for a stream.
 func NewMemory(published func(contract.Outgoing)) *Memory {
 	return &Memory{
 		published: published, subs: make(map[string][]*Subscription), replies: make(map[string]chan *nats.Msg),
+		listeners: make(map[string]func(*nats.Msg)),
 	}
 }
 
@@ -76,11 +79,14 @@ func (t memoryTransport) request(ctx context.Context, m *nats.Msg) (*nats.Msg, e
 
 func (t memoryTransport) send(m *nats.Msg) error {
 	t.mu.Lock()
-	reply, subs := t.replies[m.Subject], t.subs[m.Subject]
+	reply, subs, listener := t.replies[m.Subject], t.subs[m.Subject], t.listeners[m.Subject]
 	delete(t.replies, m.Subject)
 	t.mu.Unlock()
 	if reply != nil {
 		reply <- m
+	}
+	if listener != nil {
+		listener(m)
 	}
 	for _, s := range subs {
 		s.receive(m)
@@ -103,6 +109,17 @@ func (t memoryTransport) subscribe(s *Subscription, _ string) (interest, error) 
 	defer t.mu.Unlock()
 	t.subs[s.subject] = append(slices.Clip(t.subs[s.subject]), s)
 	return memoryInterest{t.Memory, s}, nil
+}
+
+func (t memoryTransport) listen(subject string, receive func(*nats.Msg)) (func(), error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.listeners[subject] = receive
+	return func() {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		delete(t.listeners, subject)
+	}, nil
 }
 
 func (memoryTransport) ready() error { return nil }

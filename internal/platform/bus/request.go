@@ -34,18 +34,34 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
-	reply, err := c.request(ctx, m)
+	reply, err := c.exchange(ctx, e.Owner(), m)
 	if err != nil {
 		return rep, callError(e.Subject(), err)
 	}
-	if e := getError(reply); e != nil {
-		return rep, fmt.Errorf("request %s: %w", m.Subject, e)
-	}
-	if err := e.Reply.Decode(reply.Data, &rep); err != nil {
+	if err := e.Reply.Decode(reply, &rep); err != nil {
 		var zero Rep
 		return zero, fmt.Errorf("reply of %s: %w", e.Subject(), err)
 	}
 	return rep, nil
+}
+
+// exchange sends a request of any size, and returns the body of its reply.
+func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg) ([]byte, error) {
+	if len(m.Data) > MaxInline {
+		withdraw, err := c.offerBody(owner, m)
+		if err != nil {
+			return nil, err
+		}
+		defer withdraw()
+	}
+	reply, err := c.request(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	if e := getError(reply); e != nil {
+		return nil, e
+	}
+	return c.readReply(ctx, reply)
 }
 
 // request sends a request, and repeats it while its owner may be starting. That is safe: nothing has received it.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"strings"
 	"sync"
 	"time"
 
@@ -15,10 +14,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 )
-
-// MaxPayload is the maximum size of a message in bytes. External NATS servers need at least
-// this max_payload.
-const MaxPayload = 32 << 20
 
 // ServerConfig describes an embedded NATS server.
 type ServerConfig struct {
@@ -66,8 +61,7 @@ func StartServer(cfg ServerConfig) (*Server, error) {
 		NoLog:      cfg.Log == nil,
 		JetStream:  true,
 		StoreDir:   cfg.StoreDir,
-		MaxPayload: MaxPayload,
-		MaxPending: 8 * MaxPayload,
+		MaxPending: 256 << 20,
 	}
 	if cfg.StoreDir == "" {
 		dir, err := os.MkdirTemp("", "smeshery-nats-")
@@ -151,15 +145,8 @@ func (s *Server) removeTemp() {
 type serverLog struct{ log *slog.Logger }
 
 func (l serverLog) Noticef(f string, v ...any) { l.log.Debug(fmt.Sprintf(f, v...)) }
+func (l serverLog) Warnf(f string, v ...any)   { l.log.Warn(fmt.Sprintf(f, v...)) }
 func (l serverLog) Fatalf(f string, v ...any)  { l.log.Error(fmt.Sprintf(f, v...)) }
 func (l serverLog) Errorf(f string, v ...any)  { l.log.Error(fmt.Sprintf(f, v...)) }
 func (l serverLog) Debugf(f string, v ...any)  { l.log.Debug(fmt.Sprintf(f, v...)) }
 func (l serverLog) Tracef(f string, v ...any)  { l.log.Debug(fmt.Sprintf(f, v...)) }
-
-// Warnf leaves out the server's general advice against MaxPayload, which the protocol's largest objects need and
-// operators cannot change.
-func (l serverLog) Warnf(f string, v ...any) {
-	if !strings.HasPrefix(f, "Maximum payloads over") {
-		l.log.Warn(fmt.Sprintf(f, v...))
-	}
-}

@@ -87,7 +87,9 @@ func (c natsTransport) store(ctx context.Context, messages []StreamMessage) []er
 			continue
 		}
 		m := &nats.Msg{Subject: messages[i].Subject, Data: messages[i].Body, Header: nats.Header{}}
-		acks[i], errs[i] = c.js.PublishMsgAsync(m, jetstream.WithMsgID(messages[i].ID))
+		if errs[i] = c.storePieces(ctx, m); errs[i] == nil {
+			acks[i], errs[i] = c.js.PublishMsgAsync(m, jetstream.WithMsgID(messages[i].ID))
+		}
 	}
 	for i, ack := range acks {
 		if errs[i] == nil {

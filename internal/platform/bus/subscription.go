@@ -42,7 +42,9 @@ type Subscription struct {
 	workers  actor.Group
 	// started counts the workers, and idle those of them that wait for a message.
 	started, idle atomic.Int64
-	drain         sync.Once
+	// arriving is the size of the large requests that are not in the queue yet.
+	arriving atomic.Int64
+	drain    sync.Once
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
 }
@@ -112,6 +114,14 @@ func (s *Subscription) receive(m *nats.Msg) {
 		budget = min(time.Duration(us)*time.Microsecond, time.Hour)
 	}
 	in.deadline = in.arrived.Add(budget)
+	if byReference(m) {
+		s.receiveLarge(in)
+	} else {
+		s.enqueue(in)
+	}
+}
+
+func (s *Subscription) enqueue(in *inbound) {
 	switch err := s.box.Send(s.ctx, in); {
 	case errors.Is(err, actor.ErrFull):
 		s.fail(in, &Error{Busy, "queue is full"})
@@ -204,9 +214,11 @@ func (s *Subscription) fail(in *inbound, e *Error) {
 }
 
 func (s *Subscription) reply(in *inbound, m *nats.Msg) {
-	if len(m.Data) > MaxPayload-4096 {
-		s.fail(in, &Error{TooLarge, strconv.Itoa(len(m.Data)) + " bytes"})
-		return
+	if len(m.Data) > MaxInline {
+		if err := s.offerReply(in, m); err != nil {
+			s.fail(in, asError(err))
+			return
+		}
 	}
 	s.send(in, m, "ok")
 }

@@ -127,7 +127,7 @@ func Consume[M any](
 	}
 	for ctx.Err() == nil {
 		if err == nil {
-			if err = c.pull(ctx, consumer, o, deliver(t, h)); err != nil {
+			if err = c.pull(ctx, consumer, o, deliver(c, t, h)); err != nil {
 				c.log.Warn("consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
 			}
 		}
@@ -141,25 +141,32 @@ func Consume[M any](
 var errNoID = errors.New("message has no id: it was not published by a service")
 
 // read decodes a message of a stream. Replies of JetStream, which any service can direct to a
-// subject of the stream, have no id.
-func read[M any](t contract.Topic[M], m jetstream.Msg, v *M) error {
+// subject of the stream, have no id. The error wraps ErrPoison unless another attempt may succeed.
+func read[M any](ctx context.Context, c *Conn, t contract.Topic[M], m jetstream.Msg, v *M) error {
 	if first(m.Headers(), jetstream.MsgIDHeader) == "" {
-		return errNoID
+		return fmt.Errorf("%w: %w", ErrPoison, errNoID)
 	}
-	return t.Form.Decode(m.Data(), v)
+	body, err := c.storedBody(ctx, m)
+	if err != nil {
+		return err
+	}
+	if err := t.Form.Decode(body, v); err != nil {
+		return fmt.Errorf("%w: %w", ErrPoison, err)
+	}
+	return nil
 }
 
 // deliver returns a handler that decodes messages for h.
 func deliver[M any](
-	t contract.Topic[M], h func(context.Context, Delivery[M]) error,
+	c *Conn, t contract.Topic[M], h func(context.Context, Delivery[M]) error,
 ) func(context.Context, jetstream.Msg) error {
 	return func(ctx context.Context, m jetstream.Msg) error {
 		d := Delivery[M]{Subject: m.Subject(), InProgress: m.InProgress}
 		if meta, err := m.Metadata(); err == nil {
 			d.Sequence, d.Attempt, d.Stored = meta.Sequence.Stream, meta.NumDelivered, meta.Timestamp
 		}
-		if err := read(t, m, &d.Message); err != nil {
-			return fmt.Errorf("%w: %w", ErrPoison, err)
+		if err := read(ctx, c, t, m, &d.Message); err != nil {
+			return err
 		}
 		return h(ctx, d)
 	}

@@ -4,6 +4,9 @@ import (
 	"context"
 
 	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 // transport carries the messages of a connection: NATS, or a Memory. Queues, deadlines, encoding and
@@ -16,6 +19,8 @@ type transport interface {
 	store(ctx context.Context, messages []StreamMessage) []error
 	// subscribe returns when s receives the messages of its subject.
 	subscribe(s *Subscription, group string) (interest, error)
+	// listen calls receive with each message of a subject, until stop is called.
+	listen(subject string, receive func(*nats.Msg)) (stop func(), err error)
 	ready() error
 	close()
 }
@@ -33,6 +38,15 @@ type natsTransport struct{ *Conn }
 
 func (c natsTransport) send(m *nats.Msg) error { return c.nc.PublishMsg(m) }
 
+func (c natsTransport) listen(subject string, receive func(*nats.Msg)) (func(), error) {
+	sub, err := c.nc.Subscribe(subject, func(m *nats.Msg) {
+		if err := actor.Safely(func() error { receive(m); return nil }); err != nil {
+			c.log.Error("receiving a message failed", telemetry.KeyErr, err)
+		}
+	})
+	return func() { _ = sub.Unsubscribe() }, err // that fails only if it has ended
+}
+
 func (c natsTransport) subscribe(s *Subscription, group string) (interest, error) {
 	sub, err := c.nc.QueueSubscribe(s.subject, group, s.receive)
 	if err != nil {
@@ -42,7 +56,7 @@ func (c natsTransport) subscribe(s *Subscription, group string) (interest, error
 	sub.SetClosedHandler(func(string) { close(i.left) })
 	// receive is fast, so that few messages are pending in the client. The limits are for
 	// bursts.
-	err = sub.SetPendingLimits(s.queue.Length+1024, s.queue.Bytes+MaxPayload)
+	err = sub.SetPendingLimits(s.queue.Length+1024, s.queue.Bytes+maxPayload)
 	if err == nil {
 		err = c.nc.FlushTimeout(c.timeout)
 	}

@@ -38,7 +38,7 @@ func New(t testing.TB, dir string) *Server {
 	accounts, err := keys.Authorization()
 	require.NoError(t, err)
 	s.Configure(t, "listen: %q\nlog_file: %q", address, filepath.Join(dir, "nats.log"))
-	s.Configure(t, "max_payload: %d\nmax_pending: %d", bus.MaxPayload, 8*bus.MaxPayload)
+	s.Configure(t, "max_pending: 256MB")
 	s.Configure(t, "ping_interval: \"5s\"\nping_max: 2\njetstream { store_dir: %q }\n%s", dir, accounts)
 	return s
 }

@@ -11,7 +11,6 @@ config:
     memoryStore: {enabled: true, maxSize: 256Mi}
   merge:
     $include: ../nats-accounts/accounts.conf
-    max_payload: << 32MB >>
     max_pending: << 256MB >>
     ping_interval: 5s
     ping_max: 2

@@ -29,7 +29,6 @@ spec:
               smeshery nats-accounts /keys >/config/nats.conf
               cat >>/config/nats.conf <<END
               http_port: 8222
-              max_payload: 32MB
               max_pending: 256MB
               ping_interval: "5s"
               ping_max: 2

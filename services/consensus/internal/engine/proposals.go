@@ -136,16 +136,16 @@ func (c *ballotCase) fetch() error {
 	for _, kind := range []wire.Hint{wire.HintATX, wire.HintBallot, wire.HintActiveSet, wire.HintTX} {
 		var hashes []wire.Hash32
 		for _, m := range c.missing {
-			if m.Hint == kind && !slices.Contains(hashes, m.Hash) {
+			if m.Hint == kind {
 				hashes = append(hashes, m.Hash)
 			}
 		}
-		if len(hashes) == 0 {
-			continue
-		}
-		if _, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.Fetch(kind),
-			contract.FetchRequest{Hashes: hashes, Peers: c.peers}); err != nil {
-			return fmt.Errorf("fetch %d of %s: %w", len(hashes), kind, err)
+		slices.SortFunc(hashes, wire.Compare[wire.Hash32])
+		for part := range slices.Chunk(slices.Compact(hashes), contract.MaxFetchHashes) {
+			if _, err := bus.Request(c.ctx, c.engine.deps.Bus, contract.Fetch(kind),
+				contract.FetchRequest{Hashes: part, Peers: c.peers}); err != nil {
+				return fmt.Errorf("fetch %d of %s: %w", len(part), kind, err)
+			}
 		}
 	}
 	return nil

@@ -65,7 +65,7 @@ func (s *Signer) Identities() []wire.NodeID {
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
 	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }),
-		func(holder string, at []int) {
+		inParts(func(i int) int { return len(items[i].Body) }, func(holder string, at []int) {
 			reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
 			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 				return // the caller stopped waiting
@@ -77,7 +77,7 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 			for i, index := range at {
 				results[index] = reply.Results[i]
 			}
-		}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
+		}), func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 
@@ -85,7 +85,7 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
 	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }),
-		func(holder string, at []int) {
+		inParts(func(i int) int { return len(items[i].Message) }, func(holder string, at []int) {
 			reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
 				contract.VRFRequest{Items: pick(items, at)})
 			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
@@ -98,7 +98,7 @@ func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract
 			for i, index := range at {
 				results[index] = reply.Results[i]
 			}
-		}, func(i int) *contract.SignOutcome { return &results[i].Outcome })
+		}), func(i int) *contract.SignOutcome { return &results[i].Outcome })
 	return results
 }
 

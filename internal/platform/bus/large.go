@@ -1,0 +1,100 @@
+package bus
+
+import (
+	"bytes"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+// MaxMessage is the size of the largest body of a request, a reply or a stream message: 2^20 ids and a little more.
+const MaxMessage = 33 << 20
+
+// referenceHeader has the reference of a body above MaxInline.
+const referenceHeader = "Smeshery-Reference"
+
+func checkSize(size int64) error {
+	if size > MaxMessage {
+		return Errorf(TooLarge, "%d bytes, expected at most %d", size, MaxMessage)
+	}
+	return nil
+}
+
+// offerBody replaces the body of a message, which is above MaxInline, by a reference.
+func (c *Conn) offerBody(reader string, m *nats.Msg) (withdraw func(), _ error) {
+	if err := checkSize(int64(len(m.Data))); err != nil {
+		return nil, err
+	}
+	text, withdraw, err := c.Offer(reader, bytes.NewReader(m.Data))
+	if err != nil {
+		return nil, err
+	}
+	m.Header, m.Data = nats.Header{referenceHeader: {text}}, nil
+	return withdraw, nil
+}
+
+// openBody returns the body that a message has by reference.
+func (c *Conn) openBody(ctx context.Context, m *nats.Msg) (Content, error) {
+	body, err := c.Open(ctx, first(m.Header, referenceHeader))
+	if err != nil {
+		return nil, err
+	}
+	return body, checkSize(body.Size())
+}
+
+func byReference(m *nats.Msg) bool { return first(m.Header, referenceHeader) != "" }
+
+// readReply returns the body of a reply.
+func (c *Conn) readReply(ctx context.Context, m *nats.Msg) ([]byte, error) {
+	if !byReference(m) {
+		return m.Data, nil
+	}
+	body, err := c.openBody(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	data := make([]byte, body.Size())
+	_, err = body.ReadAt(data, 0)
+	return data, err
+}
+
+// offerReply offers a large reply for as long as a request may take. It does not wait for the caller.
+func (s *Subscription) offerReply(in *inbound, m *nats.Msg) error {
+	withdraw, err := s.conn.offerBody(strings.Split(in.msg.Reply, ".")[1], m) // allowed has checked the inbox
+	if err == nil {
+		time.AfterFunc(s.conn.timeout, withdraw)
+	}
+	return err
+}
+
+// receiveLarge adds a request to the queue when its body has arrived. No worker waits for that, so that a sender
+// that is gone delays no other request. Bodies on their way may have as many bytes as the queue.
+func (s *Subscription) receiveLarge(in *inbound) {
+	ctx, cancel := context.WithTimeout(s.ctx, min(time.Until(in.deadline), s.conn.timeout))
+	body, err := s.conn.openBody(ctx, in.msg)
+	if err != nil {
+		cancel()
+		s.fail(in, asError(err))
+		return
+	}
+	actor.Detach(func() error {
+		defer s.arriving.Add(-body.Size())
+		if s.arriving.Add(body.Size()) > int64(s.queue.Bytes) {
+			return &Error{Busy, "too many large requests are arriving"}
+		}
+		in.msg.Data = make([]byte, body.Size())
+		if _, err := body.ReadAt(in.msg.Data, 0); err != nil {
+			return err
+		}
+		s.enqueue(in)
+		return nil
+	}, func(err error) {
+		if cancel(); err != nil {
+			s.fail(in, asError(err))
+		}
+	})
+}
