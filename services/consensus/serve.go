@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -83,6 +82,10 @@ func (s *Service) ballot(e *engine.Engine) bus.Handler[contract.FetchedObject, v
 // activeSet validates and stores a fetched set. A repeat is harmless: a known set stays.
 func (s *Service) activeSet(e *engine.Engine) bus.Handler[contract.FetchedObject, validation.Result] {
 	return func(ctx context.Context, o contract.FetchedObject) (validation.Result, error) {
-		return e.SyncedActiveSet(ctx, o.Peer, o.Hash, bytes.NewReader(o.Body))
+		set, err := bus.SubmittedActiveSet(ctx, s.deps.Bus, &o)
+		if err != nil {
+			return validation.Result{}, err
+		}
+		return e.SyncedActiveSet(ctx, o.Peer, o.Hash, set)
 	}
 }

@@ -1,6 +1,8 @@
 package gossip
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -34,6 +36,7 @@ type metrics struct {
 	outgoing *prometheus.CounterVec
 	served   *prometheus.CounterVec
 	fetched  *prometheus.CounterVec
+	sets     prometheus.Histogram
 }
 
 func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network) (*metrics, error) {
@@ -49,6 +52,11 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 			Name: prefix + "fetched_objects_total",
 			Help: "Objects that were requested from peers, by kind and outcome.",
 		}, []string{"kind", "outcome"}),
+		sets: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    prefix + "active_set_seconds",
+			Help:    "Time from the first request for an active set until it is stored.",
+			Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
+		}),
 	}
 	for _, topic := range contract.GossipTopics() {
 		for _, outcome := range []string{published, retried, expired} {
@@ -70,7 +78,9 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 	}
 	peers := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "peers", Help: "Connected peers."},
 		func() float64 { return float64(len(network.Peers())) })
-	for _, c := range []prometheus.Collector{m.outgoing, m.served, m.fetched, peers, bus.NewStreamMetrics(conn)} {
+	for _, c := range []prometheus.Collector{
+		m.outgoing, m.served, m.fetched, m.sets, peers, bus.NewStreamMetrics(conn),
+	} {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}
@@ -82,6 +92,9 @@ func (m *metrics) count(topic contract.GossipTopic, outcome string) {
 	m.outgoing.WithLabelValues(string(topic), outcome).Inc()
 }
 
-func (m *metrics) fetchFinished(kind wire.Hint, outcome contract.FetchOutcome) {
+func (m *metrics) fetchFinished(kind wire.Hint, outcome contract.FetchOutcome, took time.Duration) {
+	if kind == wire.HintActiveSet && outcome == contract.FetchStored {
+		m.sets.Observe(took.Seconds())
+	}
 	m.fetched.WithLabelValues(string(kind), outcome.String()).Inc()
 }

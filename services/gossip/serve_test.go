@@ -201,7 +201,7 @@ func (s *served) batch(protocol string, requests ...wire.RequestMessage) (items 
 	b := wire.RequestBatch{Requests: requests}
 	b.ID = b.BatchID()
 	err = s.ask(protocol, codec.MustEncode(&b), func(r io.Reader) (err error) {
-		items, err = fetch.ReadBatch(r, &b)
+		items, err = fetch.ReadBatch(r, &b, wire.MaxResponseData)
 		return err
 	})
 	return items, err

@@ -128,7 +128,7 @@ func (s *store) learnOpinion(t *testing.T, r *wire.OpinionRequest, data []byte) 
 }
 
 func (s *store) learnObjects(t *testing.T, batch *wire.RequestBatch, response []byte) {
-	items, err := fetch.ReadBatch(bytes.NewReader(response), batch)
+	items, err := fetch.ReadBatch(bytes.NewReader(response), batch, wire.MaxResponseData)
 	require.NoError(t, err)
 	for _, item := range items {
 		at := slices.IndexFunc(batch.Requests, func(m wire.RequestMessage) bool { return m.Hash == item.Hash })

@@ -61,8 +61,12 @@ func feed[T any](
 	ctx context.Context, r *run, k source.Kind, c *cursor[T], match func(*T) bool, as func(*T) object,
 	after func([]T) error,
 ) error {
+	size := batchSize
+	if k == source.ActiveSets {
+		size = 1 // of up to 256 MB
+	}
 	for {
-		batch, err := c.read(batchSize, match)
+		batch, err := c.read(size, match)
 		if err != nil || len(batch) == 0 {
 			return err
 		}

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -124,9 +125,12 @@ func (r *run) round(ctx context.Context, k source.Kind, objects []object) (waiti
 
 func (r *run) validate(ctx context.Context, o *object) (j validation.Result, err error) {
 	err = r.retry(ctx, fmt.Sprintf("%s (%s)", o.name, o.place), func(ctx context.Context) (err error) {
-		j, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), contract.FetchedObject{
-			Hash: o.hash, Body: o.body, Current: o.current,
-		})
+		fetched := contract.FetchedObject{Hash: o.hash, Body: o.body, Current: o.current}
+		if o.kind == wire.HintActiveSet {
+			j, err = bus.SubmitActiveSet(ctx, r.target.Bus(), fetched, bytes.NewReader(o.body))
+		} else {
+			j, err = bus.Request(ctx, r.target.Bus(), contract.SyncIn(o.kind), fetched)
+		}
 		return err
 	})
 	return j, err

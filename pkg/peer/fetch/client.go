@@ -15,9 +15,15 @@ type reader struct {
 	read int
 }
 
-func (r *reader) full(b []byte) error {
-	n, err := io.ReadFull(r.r, b)
+// Read implements io.Reader.
+func (r *reader) Read(b []byte) (int, error) {
+	n, err := r.r.Read(b)
 	r.read += n
+	return n, err
+}
+
+func (r *reader) full(b []byte) error {
+	_, err := io.ReadFull(r, b)
 	return err
 }
 
@@ -69,8 +75,10 @@ func (r *reader) blob(n int) ([]byte, error) {
 
 // skip reads and discards n bytes.
 func (r *reader) skip(n int) error {
-	copied, err := io.CopyN(io.Discard, r.r, int64(n))
-	r.read += int(copied)
+	if n == 0 {
+		return nil
+	}
+	_, err := io.CopyN(io.Discard, r, int64(n))
 	return err
 }
 
@@ -157,72 +165,4 @@ func (r *reader) ids(size, limit int, visit func([]wire.Hash32)) error {
 		visit(piece)
 	}
 	return nil
-}
-
-// ReadBatch reads the response to a batch: the requested objects, each at most once. It
-// skips other objects. The error is a PeerError, or wraps ErrMalformedResponse or
-// ErrBatchID.
-func ReadBatch(stream io.Reader, batch *wire.RequestBatch) ([]wire.ResponseMessage, error) {
-	r := &reader{r: stream}
-	size, err := r.bounded(wire.MaxResponseData)
-	if err != nil {
-		return nil, malformed(err)
-	}
-	var items []wire.ResponseMessage
-	if size > 0 {
-		start := r.read
-		if items, err = r.items(batch, start+size); err != nil {
-			return nil, err
-		}
-		if r.read != start+size {
-			return nil, malformed(fmt.Errorf("%d of %d bytes read", r.read-start, size))
-		}
-	}
-	if err := r.end(size); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-// items reads a ResponseBatch up to a position in the stream.
-func (r *reader) items(batch *wire.RequestBatch, end int) ([]wire.ResponseMessage, error) {
-	var id wire.Hash32
-	if err := r.full(id[:]); err != nil {
-		return nil, malformed(err)
-	}
-	if id != batch.ID {
-		return nil, fmt.Errorf("%w: got %s, expected %s", ErrBatchID, id, batch.ID)
-	}
-	count, err := r.bounded(wire.MaxBatchRequests)
-	if err != nil {
-		return nil, malformed(err)
-	}
-	requested := map[wire.Hash32]struct{}{}
-	for _, q := range batch.Requests {
-		requested[q.Hash] = struct{}{}
-	}
-	items := make([]wire.ResponseMessage, 0, count)
-	for range count {
-		var hash wire.Hash32
-		if err := r.full(hash[:]); err != nil {
-			return nil, malformed(err)
-		}
-		n, err := r.bounded(end - r.read)
-		if err != nil {
-			return nil, malformed(err)
-		}
-		if _, ok := requested[hash]; !ok {
-			if err := r.skip(n); err != nil {
-				return nil, malformed(err)
-			}
-			continue
-		}
-		delete(requested, hash)
-		data, err := r.blob(n)
-		if err != nil {
-			return nil, malformed(err)
-		}
-		items = append(items, wire.ResponseMessage{Hash: hash, Data: data})
-	}
-	return items, nil
 }

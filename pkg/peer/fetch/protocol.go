@@ -30,6 +30,7 @@ const MaxIDs = 8_000_000
 var (
 	ErrMalformedResponse = errors.New("malformed server response")
 	ErrBatchID           = errors.New("response is for another batch")
+	ErrTooLarge          = errors.New("response is too large")
 	ErrMeshHashRequest   = errors.New("invalid mesh hash request")
 	ErrUnknownHint       = errors.New("unknown hint")
 	ErrNotFound          = errors.New("not found")

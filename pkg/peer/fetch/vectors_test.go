@@ -211,7 +211,7 @@ func TestFetchClient_Vectors(t *testing.T) {
 		require.Equal(t, wire.Hash32(c.BatchID), request.BatchID())
 		require.Equal(t, []byte(c.Request), codec.MustEncode(&request))
 
-		items, err := ReadBatch(bytes.NewReader(c.Stream), &request)
+		items, err := ReadBatch(bytes.NewReader(c.Stream), &request, wire.MaxResponseData)
 		require.Equal(t, c.Outcome == "ok", err == nil, "%v", err)
 		require.Equal(t, c.PeerError != "", errors.As(err, &peerError))
 		delivered := map[wire.Hash32][]byte{}
@@ -432,7 +432,7 @@ func TestServer_StreamsLargeObjects(t *testing.T) {
 	var out bytes.Buffer
 	_, err := (&Server{Store: store, Streaming: true}).Serve(&out, ByHash, codec.MustEncode(batch))
 	require.NoError(t, err)
-	items, err := ReadBatch(&out, batch)
+	items, err := ReadBatch(&out, batch, wire.MaxResponseData)
 	require.NoError(t, err)
 	require.Len(t, items, 4)
 	for _, item := range items {
@@ -451,7 +451,7 @@ func TestServer_ClosesStreamWhenObjectIsRemoved(t *testing.T) {
 	outcome, err := (&Server{Store: store, Streaming: true}).Serve(remove, ByHash, codec.MustEncode(batch))
 	require.Error(t, err)
 	require.Equal(t, Dropped, outcome)
-	_, err = ReadBatch(&out, batch)
+	_, err = ReadBatch(&out, batch, wire.MaxResponseData)
 	require.ErrorIs(t, err, ErrMalformedResponse)
 }
 
@@ -539,7 +539,7 @@ func FuzzReadBatch(f *testing.F) {
 	}
 	f.Add(codec.MustEncode(&wire.ServerResponse{Data: codec.MustEncode(&reply)}))
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		items, err := ReadBatch(bytes.NewReader(raw), &batch)
+		items, err := ReadBatch(bytes.NewReader(raw), &batch, wire.MaxResponseData)
 		var whole wire.ServerResponse
 		_, failed := codec.DecodePrefix(raw, &whole)
 		var all wire.ResponseBatch

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
@@ -52,7 +51,11 @@ func (f *Fetcher) dispatch(l *link, n *lane, kind wire.Hint, q *queue) {
 		}
 		f.working.Spawn(func() {
 			defer n.release()
-			if len(batch) > 0 {
+			switch {
+			case len(batch) == 0:
+			case kind == wire.HintActiveSet:
+				f.requestSet(l, batch[0])
+			default:
 				f.request(l, batch)
 			}
 		})
@@ -82,42 +85,63 @@ func (f *Fetcher) take(l *link, kind wire.Hint, q *queue) (batch []*search, more
 	return batch, len(q.waiting) > 0
 }
 
-// request sends one batch, and passes on what the peer sent.
-func (f *Fetcher) request(l *link, batch []*search) {
-	var r wire.RequestBatch
+// maxBatchBytes limits the response to a batch. It is several times the largest object that is not an active set.
+const maxBatchBytes = 32 << 20
+
+func requestOf(batch []*search) *wire.RequestBatch {
+	r := new(wire.RequestBatch)
 	for _, s := range batch {
 		r.Requests = append(r.Requests, wire.RequestMessage{Hint: s.kind, Hash: s.hash})
 	}
 	r.ID = r.BatchID()
+	return r
+}
+
+// request sends one batch, and passes on what the peer sent. Objects that do not fit together are requested in halves,
+// of the same peer: a liar only adds to its own work.
+func (f *Fetcher) request(l *link, batch []*search) {
 	var items []wire.ResponseMessage
-	protocol, start := batch[0].protocol, time.Now()
+	r, protocol, start := requestOf(batch), batch[0].protocol, time.Now()
 	size, err := f.send(l.ctx, l, call{
-		protocol: protocol, request: codec.MustEncode(&r), limit: bus.MaxPayload, memory: l.memory,
+		protocol: protocol, request: codec.MustEncode(r), limit: 2 * maxBatchBytes, memory: l.memory,
 		read: func(response io.Reader) (err error) {
-			items, err = fetch.ReadBatch(response, &r)
+			items, err = fetch.ReadBatch(response, r, maxBatchBytes)
 			return err
 		},
 	})
 	if err != nil {
 		items = nil
-		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, l.id, "count", len(batch), telemetry.KeyErr, err)
 	}
-	f.mu.Lock()
-	if err != nil {
-		l.lane(protocol).failed = time.Now()
-	} else if len(items) > 0 { // to have nothing is quick
-		l.lane(protocol).sample(time.Since(start))
-	}
-	f.mu.Unlock()
 	for _, item := range items {
 		size -= int64(len(item.Data))
 	}
 	l.memory.release(size)
+	f.mu.Lock()
+	l.lane(protocol).measure(time.Since(start), len(items) > 0, err)
+	wanted := slices.ContainsFunc(batch, func(s *search) bool { return !s.ended })
+	f.mu.Unlock()
+	if half := len(batch) / 2; half > 0 && wanted && neverFits(err) {
+		f.request(l, batch[:half])
+		f.request(l, batch[half:])
+		return
+	}
 	f.distribute(l, batch, items, err)
+}
+
+// measure records how a request for objects went. The caller holds the lock.
+func (n *lane) measure(took time.Duration, delivered bool, err error) {
+	if err != nil {
+		n.failed = time.Now()
+	} else if delivered { // to have nothing is quick
+		n.sample(took)
+	}
 }
 
 // distribute gives each search of a batch its delivery.
 func (f *Fetcher) distribute(l *link, batch []*search, items []wire.ResponseMessage, err error) {
+	if err != nil {
+		f.deps.Log.Debug("fetching objects failed", telemetry.KeyPeer, l.id, "count", len(batch), telemetry.KeyErr, err)
+	}
 	for _, s := range batch {
 		d := delivery{from: l, err: err}
 		if i := slices.IndexFunc(items, func(m wire.ResponseMessage) bool { return m.Hash == s.hash }); i >= 0 {

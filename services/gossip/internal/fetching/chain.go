@@ -37,7 +37,7 @@ func (f *Fetcher) FetchBallots(
 			rest, places = append(rest, n), append(places, i)
 			continue
 		}
-		f.deps.Finished(wire.HintBallot, outcomes[i])
+		f.deps.Finished(wire.HintBallot, outcomes[i], 0)
 	}
 	for i, outcome := range f.fetch(ctx, rest) {
 		outcomes[places[i]] = outcome

@@ -2,7 +2,6 @@ package fetching
 
 import (
 	"context"
-	"hash/maphash"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -30,7 +29,7 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 		if !ok {
 			return outcome
 		}
-		checksum := maphash.Bytes(f.seed, d.data)
+		checksum := d.checksum(f.seed)
 		if d.validations == 0 {
 			if slices.Contains(seen, checksum) || len(seen) == maxCopies {
 				// Further peers would send the same. To try each would multiply the work with each level of a chain.
@@ -57,6 +56,16 @@ func (f *Fetcher) validCopy(ctx context.Context, o *object) (outcome contract.Fe
 	}
 }
 
+// count counts a validation, unless it reports the next part of a long list. An active set can lack millions of ATXs.
+func (d *delivery) count(missing []validation.Missing) {
+	if d.validations == 0 || len(missing) < window || missing[0].Hash == d.lacked {
+		d.validations++
+	}
+	if len(missing) > 0 {
+		d.lacked = missing[0].Hash
+	}
+}
+
 // offer makes the copy that came with a need the first delivery, if it fits into its sender's memory.
 func (f *Fetcher) offer(o *object) {
 	if d := o.need.copy; d != nil && len(d.data) > 0 && d.from.memory.grow(0, int64(len(d.data))) == nil {
@@ -75,7 +84,7 @@ func (f *Fetcher) tryCopy(
 		return d.dependencies, false
 	}
 	r, err := f.submit(ctx, o.key, d)
-	if d.validations++; err == nil && len(r.Missing) > 0 && d.validations < maxValidations {
+	if d.count(r.Missing); err == nil && len(r.Missing) > 0 && d.validations < maxValidations {
 		o.open++
 		o.delay *= dependencyTime
 		f.working.Spawn(func() {

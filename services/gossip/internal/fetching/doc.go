@@ -12,11 +12,14 @@
 // on it. An object that takes longer than usual is requested from a second peer as well, and the first valid copy
 // counts.
 //
+// A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go, ADR 0047).
+//
 // A peer is banned if it sends an invalid object, if it repeatedly withholds what it has claimed to have or breaks
 // the protocol, and if it fails to answer the same request three times while another peer answers.
 //
 // Invariants:
-//   - All callers that need an object share the work for it, which ends when the last one leaves.
+//   - All callers that need an object share the work for it, which ends when the last one leaves, unless
+//     a large set is arriving.
 //   - A peer that does not have an object is asked for it once.
 //   - A peer has at most one open request of a protocol that go-spacemesh serves once a second.
 //   - Received bytes count against Config.Memory until their owner has validated them. A response above it is dropped

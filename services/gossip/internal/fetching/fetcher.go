@@ -62,8 +62,9 @@ type Deps struct {
 	Bus     *bus.Conn
 	Log     *slog.Logger
 	Network Network
-	// Finished is called with the outcome of each object. It must not block.
-	Finished func(wire.Hint, contract.FetchOutcome)
+	// Finished is called with the outcome of each object, and how long it took; 0 for a ballot of a chain. It must
+	// not block.
+	Finished func(wire.Hint, contract.FetchOutcome, time.Duration)
 }
 
 // Fetcher fetches objects while Run runs.
@@ -71,6 +72,7 @@ type Fetcher struct {
 	cfg    Config
 	deps   Deps
 	memory *memory
+	disk   *memory
 	seed   maphash.Seed // of checksums
 
 	ctx     context.Context //nolint:containedctx // of work that callers share; ends with Run
@@ -93,6 +95,7 @@ func New(cfg Config, deps Deps) *Fetcher {
 	cfg.Batching = cmp.Or(cfg.Batching, defaultBatching())
 	f := &Fetcher{
 		cfg: cfg, deps: deps, memory: &memory{limit: cfg.Memory}, seed: maphash.MakeSeed(),
+		disk:  &memory{limit: memoryShares * diskShare},
 		links: make(map[peer.ID]*link), ranking: peer.NewRanking(),
 		objects: make(map[key]*object), blamed: make(map[offence]*link),
 	}

@@ -19,7 +19,8 @@ type link struct {
 	name   string          // the id as Network has it
 	ctx    context.Context //nolint:containedctx // ends when the peer is gone
 	cancel context.CancelFunc
-	memory *memory
+	// memory and disk are held by what it has sent, until that is validated.
+	memory, disk *memory
 
 	lanes  map[string]*lane
 	queues map[wire.Hint]*queue

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
 )
 
 // memoryShares is the number of peers that it takes to use up Config.Memory.
@@ -14,6 +16,11 @@ var (
 	// errCrowded is an errMemory that ends by itself, when other objects have been validated.
 	errCrowded = fmt.Errorf("%w; others are ahead", errMemory)
 )
+
+// neverFits reports whether a response failed for its size, so that a repeat would too.
+func neverFits(err error) bool {
+	return errors.Is(err, fetch.ErrTooLarge) || errors.Is(err, errMemory) && !errors.Is(err, errCrowded)
+}
 
 // memory is held by received objects until they are validated. That of a peer is a part of that of all.
 type memory struct {

@@ -56,6 +56,7 @@ func (f *Fetcher) join(n *need) *object {
 	}
 	o.hold(n.holders)
 	o.callers++
+	o.unwanted = false
 	return o
 }
 
@@ -83,10 +84,12 @@ func (o *object) await(ctx context.Context) contract.FetchOutcome {
 	}
 }
 
+// leave ends the work with its last caller. A large set is completed: it can take longer than any caller waits.
 func (f *Fetcher) leave(o *object) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if o.callers--; o.callers == 0 {
+	o.callers--
+	if o.unwanted = o.callers == 0; o.unwanted && !o.large {
 		f.remove(o)
 	}
 }
@@ -105,11 +108,20 @@ func (f *Fetcher) remove(o *object) {
 
 // obtain sets the outcome of an object.
 func (f *Fetcher) obtain(ctx context.Context, o *object) {
+	start := time.Now()
 	o.outcome = f.validCopy(ctx, o)
 	f.end(o.search)
-	f.mu.Lock()
-	f.remove(o)
-	f.mu.Unlock()
-	f.deps.Finished(o.kind, o.outcome)
+	remove := func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.remove(o)
+	}
+	if o.large && o.outcome == contract.FetchStored {
+		// Ballots that were validated before the set was stored are about to request it.
+		time.AfterFunc(validationTimeout, remove)
+	} else {
+		remove()
+	}
+	f.deps.Finished(o.kind, o.outcome, time.Since(start))
 	close(o.done)
 }

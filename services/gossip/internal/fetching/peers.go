@@ -36,6 +36,7 @@ func (f *Fetcher) refresh() {
 		if id, err := peer.ParseID(name); err == nil {
 			l := &link{
 				id: id, name: name, memory: &memory{limit: f.cfg.Memory / memoryShares, all: f.memory},
+				disk:  &memory{limit: diskShare, all: f.disk},
 				lanes: make(map[string]*lane), queues: make(map[wire.Hint]*queue),
 			}
 			l.ctx, l.cancel = context.WithCancel(f.ctx)

@@ -15,9 +15,8 @@ import (
 const minRate = 32 << 10
 
 var (
-	errSlow     = errors.New("peer is too slow")
-	errGone     = errors.New("peer is banned or disconnected")
-	errTooLarge = errors.New("response is too large")
+	errSlow = errors.New("peer is too slow")
+	errGone = errors.New("peer is banned or disconnected")
 )
 
 // call is a request, and how its response is read.
@@ -62,7 +61,7 @@ func (f *Fetcher) ask(ctx context.Context, id peer.ID, c call) error {
 // response.
 func (f *Fetcher) send(ctx context.Context, l *link, c call) (size int64, err error) {
 	r, err := f.exchange(ctx, l, c)
-	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, errTooLarge) && c.memory != nil {
+	if ctx.Err() != nil || errors.Is(err, errMemory) || errors.Is(err, fetch.ErrTooLarge) && c.memory != nil {
 		return r.size, err // the node had no room for what may be true objects
 	}
 	took := time.Since(r.sent)
@@ -119,7 +118,7 @@ func (r *response) Read(p []byte) (int, error) {
 	n, err := r.stream.Read(p)
 	r.ended = r.ended || err != nil
 	if r.size+int64(n) > r.limit {
-		return 0, errTooLarge
+		return 0, fetch.ErrTooLarge
 	}
 	if r.memory != nil {
 		if err := r.memory.grow(r.size, int64(n)); err != nil {

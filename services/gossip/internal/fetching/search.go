@@ -3,6 +3,7 @@ package fetching
 import (
 	"context"
 	"errors"
+	"hash/maphash"
 	"slices"
 	"time"
 
@@ -36,14 +37,31 @@ type key struct {
 // delivery is a peer's copy of an object, or why there is none. Its bytes count against the peer's memory.
 type delivery struct {
 	from *link
+	// data has the copy, unless it is a large active set.
 	data []byte
+	file *setFile
 	err  error
 	// validations is how often the copy was validated and lacked dependencies, and dependencies their worst outcome.
 	validations  int
 	dependencies contract.FetchOutcome
+	// lacked is the first dependency of the last validation.
+	lacked wire.Hash32
 }
 
-func (d *delivery) release() { d.from.memory.release(int64(len(d.data))) }
+func (d *delivery) release() {
+	d.from.memory.release(int64(len(d.data)))
+	if d.file != nil {
+		d.from.disk.release(d.file.Size())
+		d.file.Close()
+	}
+}
+
+func (d *delivery) checksum(seed maphash.Seed) uint64 {
+	if d.file != nil {
+		return d.file.checksum.Sum64()
+	}
+	return maphash.Bytes(seed, d.data)
+}
 
 // search asks peers for one object. Only its goroutine uses it, except for the last fields.
 type search struct {
@@ -63,6 +81,11 @@ type search struct {
 	// The lock of the Fetcher is for these.
 	holders []peer.ID // have claimed to have the object
 	ended   bool
+	// large is set when a large active set has begun to arrive. Until due, a transfer of it is on time.
+	large bool
+	due   time.Time
+	// unwanted is set while no caller waits for a large set. Its transfers continue, but no further one begins.
+	unwanted bool
 }
 
 func newSearch(k key) *search {
@@ -93,7 +116,7 @@ func (f *Fetcher) askNext(s *search) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	l := f.target(s)
-	if l == nil || f.ctx.Err() != nil {
+	if l == nil || f.ctx.Err() != nil || s.unwanted || time.Now().Before(s.due) {
 		return false
 	}
 	s.open++
@@ -104,6 +127,9 @@ func (f *Fetcher) askNext(s *search) bool {
 
 // next returns the next copy of the object. ok is false if no further peer has one.
 func (f *Fetcher) next(ctx context.Context, s *search) (d delivery, ok bool) {
+	f.mu.Lock()
+	s.due = time.Time{} // an earlier copy was not valid
+	f.mu.Unlock()
 	for s.open > 0 || f.askNext(s) || f.nextRound(ctx, s) {
 		var late <-chan time.Time
 		if s.open < maxOpen {
@@ -132,9 +158,11 @@ func (s *search) record(d delivery) {
 	switch {
 	case errors.Is(d.err, errAbsent):
 		s.answered = true
+	case errors.Is(d.err, errSuperseded): // it is asked again if the other transfer falls behind
+		s.asked = slices.DeleteFunc(s.asked, func(id peer.ID) bool { return id == d.from.id })
 	case errors.Is(d.err, errCrowded):
 		s.failed, s.crowded = append(s.failed, d.from), true
-	case !errors.Is(d.err, errMemory) && !errors.Is(d.err, errTooLarge):
+	case !neverFits(d.err):
 		s.failed = append(s.failed, d.from)
 	}
 }

@@ -26,7 +26,11 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
 	for {
 		attempt, cancel := context.WithTimeout(ctx, validationTimeout)
-		r, err = bus.Request(attempt, f.deps.Bus, contract.SyncIn(k.kind), object)
+		if d.file != nil {
+			r, err = bus.SubmitActiveSet(attempt, f.deps.Bus, object, d.file)
+		} else {
+			r, err = bus.Request(attempt, f.deps.Bus, contract.SyncIn(k.kind), object)
+		}
 		cancel()
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
 		if !busy || actor.Sleep(ctx, busyDelay) != nil {

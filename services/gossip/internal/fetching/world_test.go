@@ -86,6 +86,7 @@ func (n *node) requests() []wire.Hash32 {
 // owner is the service that stores objects.
 type owner struct {
 	takes    time.Duration
+	bus      *bus.Conn
 	mu       sync.Mutex
 	stored   map[wire.Hash32]string
 	validate func(contract.FetchedObject) validation.Result
@@ -93,7 +94,16 @@ type owner struct {
 
 // submit stores an object, unless it is invalid: its body must be "valid", or what validate
 // decides.
-func (o *owner) submit(_ context.Context, f contract.FetchedObject) (validation.Result, error) {
+func (o *owner) submit(ctx context.Context, f contract.FetchedObject) (validation.Result, error) {
+	if f.Reference != "" { // only its first bytes count
+		set, err := bus.SubmittedActiveSet(ctx, o.bus, &f)
+		if f.Body = make([]byte, len("valid")); err == nil {
+			_, err = set.ReadAt(f.Body, 0)
+		}
+		if err != nil {
+			return validation.Result{}, err
+		}
+	}
 	<-time.After(o.takes)
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -152,6 +162,7 @@ func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world
 			t.Cleanup(c.Close)
 			return c
 		}
+		w.owner.bus = connect(contract.ConsensusService)
 		queue := bus.Queue{Length: 64, Full: actor.Reject}
 		for _, kind := range contract.Hints() {
 			endpoint := contract.SyncIn(kind)
@@ -173,7 +184,7 @@ func inWorld(t *testing.T, cfg fetching.Config, test func(t *testing.T, w *world
 	})
 }
 
-func (w *world) finished(_ wire.Hint, outcome contract.FetchOutcome) {
+func (w *world) finished(_ wire.Hint, outcome contract.FetchOutcome, _ time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.outcomes[outcome]++

@@ -2,7 +2,6 @@ package syncing
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -34,23 +33,14 @@ func (s *Syncer) atxRound(epochs []epoch) round {
 // takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
 func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
 	c, current := &claim{from: from, kind: wire.HintATX}, s.cfg.Network.Epoch(s.current())
-	for epochs = slices.Clone(epochs); len(epochs) > 0 && !c.dubious(); {
-		lists, err := s.listATXs(ctx, c, epochs)
-		if err == nil {
-			err = s.obtain(ctx, c, interleave(lists))
-		}
+	for len(epochs) > 0 && !c.dubious() {
+		lists, err := s.obtainATXs(ctx, c, epochs)
 		if err != nil {
 			return listed, err
 		}
 		for _, l := range lists {
 			listed = !l.empty()
 			s.atxTurns.stock(from, listed)
-			if l.cut {
-				if epochs[0], err = s.readEpoch(ctx, epochs[0].publish); len(epochs[0].known) <= len(l.known) {
-					return listed, errors.Join(err, errUnavailable)
-				}
-				break
-			}
 			if c.err() == nil && epochs[0].publish < current {
 				s.recordSource(ctx, epochs[0].publish, from, l.whole())
 			}
@@ -60,13 +50,28 @@ func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (li
 	return listed, c.err()
 }
 
-// listATXs reads a peer's lists of as many epochs as there is room for. Only the last can be cut.
+// obtainATXs fetches the ATXs of the first epochs, and returns their lists.
+func (s *Syncer) obtainATXs(ctx context.Context, c *claim, epochs []epoch) ([]*listing, error) {
+	lists, err := s.listATXs(ctx, c, epochs)
+	last := lists[len(lists)-1]
+	defer last.overflow.Close()
+	if err == nil {
+		err = s.obtain(ctx, c, interleave(lists))
+	}
+	if err == nil {
+		err = s.obtainOverflow(ctx, c, last)
+	}
+	return lists, err
+}
+
+// listATXs reads a peer's lists of as many epochs as there is room for, and at least one. Only the last can have
+// an overflow. After an error, that is the list that failed.
 func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists []*listing, _ error) {
 	for room := maxUnknown; room > 0 && len(lists) < len(epochs); {
 		e := epochs[len(lists)]
 		l := &listing{known: e.known, room: room}
 		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, l.add); err != nil {
-			return nil, fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
+			return append(lists, l), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}
 		s.recordLength(e.publish, c.from, l.length)
 		c.good.Add(int64(min(l.matched, len(l.known))))
@@ -93,19 +98,25 @@ func interleave(lists []*listing) []wire.Hash32 {
 // followATXs completes the ATXs of the current epoch while they are published, and those of the
 // last one, until ctx ends (spec 08 §8.3 step 2).
 func (s *Syncer) followATXs(ctx context.Context) {
-	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
+	for pause, failures := time.Duration(0), 0; actor.Sleep(ctx, pause) == nil; {
 		publish, next := s.published(s.current())
 		pause = s.cfg.ATXInterval
 		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {
 			s.deps.Log.Debug("fetching ATXs failed; retrying", telemetry.KeyEpoch, publish, telemetry.KeyErr, err)
-			pause = min(pause, max(s.cfg.Interval, pause/retryShare))
+			failures++
+			pause = min(pause, s.relistAfter(failures))
+		} else {
+			failures = 0
 		}
 		pause = min(vary(pause), s.cfg.Network.Clock().Until(s.deps.Now(), next))
 	}
 }
 
-// retryShare is the inverse of the part of Config.ATXInterval after which a failed round is repeated. Lists are large.
-const retryShare = 16
+// relistAfter returns the pause after some failed rounds in a row. A round receives hundreds of MB, so that the
+// pause doubles from a sixteenth of Config.ATXInterval to the whole.
+func (s *Syncer) relistAfter(failures int) time.Duration {
+	return max(s.cfg.Interval, s.cfg.ATXInterval>>max(5-failures, 0))
+}
 
 func (s *Syncer) followEpoch(ctx context.Context, publish wire.EpochID) error {
 	if publish == 0 {

@@ -154,14 +154,17 @@ func (s *Syncer) readEpochs(
 // confirmEpochs lists past epochs at further peers until each has enough sources, or ctx ends. The first peers of a
 // node may have lied, or may not have been synced themselves.
 func (s *Syncer) confirmEpochs(ctx context.Context) {
-	for pause := s.cfg.Interval; actor.Sleep(ctx, vary(pause)) == nil; {
+	for pause, failures := s.cfg.Interval, 0; actor.Sleep(ctx, vary(pause)) == nil; {
 		if !s.Status().Listening {
 			continue // completeEpochs is at work
 		}
 		pause = s.cfg.Interval
 		if err := s.confirm(ctx); err != nil && ctx.Err() == nil {
 			s.deps.Log.Debug("listing past epochs failed; retrying", telemetry.KeyErr, err)
-			pause = max(pause, s.cfg.ATXInterval/retryShare)
+			failures++
+			pause = s.relistAfter(failures)
+		} else {
+			failures = 0
 		}
 	}
 }

@@ -1,16 +1,22 @@
 package syncing
 
 import (
+	"bufio"
 	"bytes"
+	"context"
 	"encoding/binary"
+	"fmt"
+	"io"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/spool"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// maxUnknown is the number of unknown ids that are kept of a peer's lists at a time, 32 MiB. A list with more is read
-// again when those are stored, which takes far longer than reading it.
+// maxUnknown is the number of unknown ids of a peer's lists that are in memory at a time, 32 MiB. Further ones wait in
+// a file, so that a list of up to 256 MB is requested only once.
 const maxUnknown = 1 << 20
 
 // known has the first eight bytes of the ids that the node has of a list, in order. To hide an object by a collision
@@ -37,20 +43,23 @@ func knownOf(ids fetch.IDs, err error) (known, error) {
 	return k, nil
 }
 
-// listing is what remains of a peer's list while it arrives.
+// listing is what remains of a peer's list while it arrives. Its overflow must be closed.
 type listing struct {
 	known known
 	room  int
-	// unknown has the first ids that are not known, matched counts the known ones, and cut is set if there were more.
-	unknown []wire.Hash32
-	matched int
-	cut     bool
+	// unknown has the first ids that are not known, and overflow the others. matched counts the known ones.
+	unknown  []wire.Hash32
+	overflow spool.File
+	matched  int
+	// err is why overflow is not complete.
+	err error
 	// length counts all ids.
 	length int
 }
 
 func (l *listing) add(ids []wire.Hash32) {
 	l.length += len(ids)
+	var more []byte
 	for i := range ids {
 		switch _, ok := slices.BinarySearch(l.known, prefix(&ids[i])); {
 		case ok:
@@ -58,9 +67,37 @@ func (l *listing) add(ids []wire.Hash32) {
 		case len(l.unknown) < l.room:
 			l.unknown = append(l.unknown, ids[i])
 		default:
-			l.cut = true
+			more = append(more, ids[i][:]...)
 		}
 	}
+	if len(more) > 0 && l.err == nil {
+		_, l.err = l.overflow.Write(more)
+	}
+}
+
+// obtainOverflow is obtain for the ids of a list that had no room. It replaces the unknown ids of the list.
+func (s *Syncer) obtainOverflow(ctx context.Context, c *claim, l *listing) error {
+	if l.err != nil {
+		s.deps.Log.Warn("storing the list of a peer failed; it will be requested again", telemetry.KeyErr, l.err)
+		return l.err
+	}
+	if l.overflow.Size() == 0 {
+		return nil
+	}
+	ids := bufio.NewReaderSize(io.NewSectionReader(&l.overflow, 0, l.overflow.Size()), 64<<10)
+	for left := int(l.overflow.Size()) / len(wire.Hash32{}); left > 0 && !c.dubious(); left -= maxUnknown {
+		n := min(left, maxUnknown)
+		l.unknown = slices.Grow(l.unknown[:0], n)[:n]
+		for i := range l.unknown {
+			if _, err := io.ReadFull(ids, l.unknown[i][:]); err != nil {
+				return fmt.Errorf("read the rest of a list: %w", err)
+			}
+		}
+		if err := s.obtain(ctx, c, l.sorted()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // sorted returns the unknown ids in the order that the tasks of all peers use, so that they share their requests.

@@ -27,11 +27,15 @@ func (s *Syncer) fetchProofs(ctx context.Context) error {
 	}
 	take := func(ctx context.Context, from peer.ID) (bool, error) {
 		l := &listing{known: stored, room: maxUnknown}
+		defer l.overflow.Close()
 		if err := s.deps.Peers.MaliciousIDs(ctx, from, l.add); err != nil {
 			return false, fmt.Errorf("list malicious identities: %w", err)
 		}
 		c := &claim{from: from, kind: wire.HintMalfeasance}
 		if err := s.obtain(ctx, c, l.sorted()); err != nil {
+			return false, err
+		}
+		if err := s.obtainOverflow(ctx, c, l); err != nil {
 			return false, err
 		}
 		return true, c.err() // most networks have none, so an empty list counts

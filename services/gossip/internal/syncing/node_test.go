@@ -99,7 +99,7 @@ func (n *node) start() {
 	log := slog.New(warnings{n, slog.DiscardHandler})
 	fetcher := fetching.New(fetching.Config{Timeout: 2 * time.Second}, fetching.Deps{
 		Bus: connect(contract.GossipService), Log: log, Network: n.network,
-		Finished: func(wire.Hint, contract.FetchOutcome) {},
+		Finished: func(wire.Hint, contract.FetchOutcome, time.Duration) {},
 	})
 	n.Syncer = New(Config{
 		Network: n.params, Interval: 5 * time.Second, Threshold: 3, GossipDuration: 10 * time.Second,

@@ -1,0 +1,144 @@
+package fetching
+
+import (
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/spool"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/peer/fetch"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// diskShare is the size of the files of one peer's sets. The largest set fits.
+	diskShare = wire.MaxResponseData
+	// No other peer is asked for a large set, or read from, while each paceBytes of it arrive within paceTime.
+	paceBytes = 8 << 20
+	paceTime  = 2 * time.Second
+)
+
+// errSuperseded ends a response with a large set that another peer has delivered, or is delivering.
+var errSuperseded = fmt.Errorf("%w; another peer sends the same set", errMemory)
+
+// setFile is a copy of a set above bus.MaxInline. Its bytes count against the disk of its peer.
+type setFile struct {
+	spool.File
+	checksum maphash.Hash
+}
+
+// transfer is the response to the request for an active set.
+type transfer struct {
+	fetcher *Fetcher
+	search  *search
+	delivery
+	began time.Time // with the first byte of the set
+	// due is when the file must have grown to the next multiple of paceBytes.
+	due time.Time
+}
+
+// requestSet requests one active set, and passes on what the peer sent.
+func (f *Fetcher) requestSet(l *link, s *search) {
+	r, start := requestOf([]*search{s}), time.Now()
+	t := &transfer{fetcher: f, search: s, delivery: delivery{from: l}}
+	_, err := f.send(l.ctx, l, call{
+		protocol: s.protocol, request: codec.MustEncode(r), limit: 2 * wire.MaxResponseData,
+		read: func(response io.Reader) error { return fetch.StreamBatch(response, r, wire.MaxResponseData, t.receive) },
+	})
+	f.mu.Lock()
+	l.lane(s.protocol).measure(t.began.Sub(start), !t.began.IsZero(), err)
+	if t.file != nil && err == nil {
+		s.due = time.Now().Add(validationTimeout) // next ends that if the copy is not valid
+	} else if t.file != nil {
+		s.due = time.Time{}
+	}
+	f.mu.Unlock()
+	if err == nil && !t.began.IsZero() {
+		f.deliver(s, t.delivery)
+		return
+	}
+	if errors.Is(err, spool.ErrDisk) {
+		f.deps.Log.Warn("receiving an active set failed", telemetry.KeyErr, err)
+	}
+	t.release()
+	f.distribute(l, []*search{s}, nil, err)
+}
+
+// receive reads a small set into memory, and a large one into a file.
+func (t *transfer) receive(o fetch.Object) error {
+	if t.began = time.Now(); o.Size > bus.MaxInline {
+		return t.receiveLarge(o)
+	}
+	data, err := o.Bytes()
+	if err == nil {
+		err = t.from.memory.grow(0, int64(len(data)))
+	}
+	if err == nil {
+		t.data = data
+	}
+	return err
+}
+
+func (t *transfer) receiveLarge(o fetch.Object) error {
+	// The space is only tried here. If it was acquired, a few peers could hold all of it by announcing sets.
+	if err := t.from.disk.grow(0, int64(o.Size)); err != nil {
+		return err
+	}
+	t.from.disk.release(int64(o.Size))
+	if err := t.begin(); err != nil {
+		return err
+	}
+	t.file = new(setFile)
+	t.file.checksum.SetSeed(t.fetcher.seed)
+	buffer := make([]byte, 128<<10)
+	for left := o.Size; left > 0; left -= len(buffer) {
+		buffer = buffer[:min(left, len(buffer))]
+		if _, err := io.ReadFull(o.Data, buffer); err != nil {
+			return err
+		}
+		if err := t.write(buffer); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// begin makes this the transfer that the search waits for, unless another one is on time.
+func (t *transfer) begin() error {
+	t.fetcher.mu.Lock()
+	defer t.fetcher.mu.Unlock()
+	if t.search.ended || t.began.Before(t.search.due) {
+		return errSuperseded
+	}
+	t.due = t.began.Add(paceTime)
+	t.search.due, t.search.large = t.due, true
+	return nil
+}
+
+func (t *transfer) write(p []byte) error {
+	if err := t.from.disk.grow(t.file.Size(), int64(len(p))); err != nil {
+		return err
+	}
+	if n, err := t.file.Write(p); err != nil {
+		t.from.disk.release(int64(len(p) - n))
+		return fmt.Errorf("%w: %w", errMemory, err)
+	}
+	_, _ = t.file.checksum.Write(p)
+	t.fetcher.mu.Lock()
+	defer t.fetcher.mu.Unlock()
+	if t.search.ended {
+		return errSuperseded
+	}
+	if now := time.Now(); t.file.Size()%paceBytes == 0 {
+		onTime := now.Before(t.due)
+		if t.due = now.Add(paceTime); onTime && t.due.After(t.search.due) {
+			t.search.due = t.due
+		}
+	}
+	return nil
+}
