@@ -28,11 +28,11 @@ func CloseRound(registrations []Registration) ClosedRound {
 	ordered := slices.Clone(registrations)
 	slices.SortFunc(ordered, func(a, b Registration) int { return bytes.Compare(a.NodeID[:], b.NodeID[:]) })
 	closed := ClosedRound{Members: make([]Node, len(ordered))}
+	var statement Statement
 	for i := range ordered {
 		closed.Members[i] = ordered[i].Challenge
+		statement.Add(closed.Members[i])
 	}
-	if root, ok := NewMembershipTree(closed.Members).Root(); ok {
-		closed.Statement = root[:]
-	}
+	closed.Statement = statement.Bytes()
 	return closed
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -28,7 +29,7 @@ func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.
 			if p, ok := peer.FromContext(ctx); ok {
 				from = p.Addr
 			}
-			return s.handle(ctx, r, from, request)
+			return collect(ctx, s.handle(ctx, r, from, request))
 		}
 		err := s.listen(ctx, group, "grpc", s.cfg.ListenRPC, &s.rpcAddr, func(server *grpc.Server) {
 			rpc.RegisterPoetServiceServer(server, &rpc.Server{Handle: handle})
@@ -46,6 +47,27 @@ func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.
 		}
 	}
 	return nil
+}
+
+// maxRPCBody allows a round of 350,000 members. A call needs several times its response in memory, and the reference
+// server publishes 240,000 (spec 03 §21 item 14).
+const maxRPCBody = 16 << 20
+
+// collect returns a response with its whole body.
+func collect(ctx context.Context, r registry.Response) rest.Response {
+	if r.Size > maxRPCBody {
+		return (&rest.Status{
+			Code: rest.CodeResourceExhausted, Message: "the round has too many members for gRPC; request it over HTTP",
+		}).Response()
+	}
+	for r.Body = slices.Clip(r.Body); int64(len(r.Body)) < r.Size; {
+		piece, err := r.Piece(ctx, int64(len(r.Body)))
+		if err != nil {
+			return (&rest.Status{Code: rest.CodeInternal, Message: "unknown error"}).Response()
+		}
+		r.Body = append(r.Body, piece...)
+	}
+	return r.Response
 }
 
 // maxStreams is the most concurrent calls of a connection.

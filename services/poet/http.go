@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"strconv"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -89,12 +90,14 @@ func (s *Service) refresh(ctx context.Context, r *registry.Registry, proved <-ch
 
 // handle returns the response to a request, or an error if its client registers too
 // often.
-func (s *Service) handle(ctx context.Context, r *registry.Registry, from net.Addr, request rest.Request) rest.Response {
+func (s *Service) handle(
+	ctx context.Context, r *registry.Registry, from net.Addr, request rest.Request,
+) registry.Response {
 	if request.Path == submitPath && !s.rates.Allow(from) {
 		busy := &rest.Status{
 			Code: rest.CodeResourceExhausted, Message: "too many registrations from this address, try again later",
 		}
-		return busy.Response()
+		return registry.Whole(busy.Response())
 	}
 	return r.Handle(ctx, request)
 }
@@ -114,11 +117,35 @@ func (s *Service) handler(r *registry.Registry) http.Handler {
 			Method: req.Method, Path: req.URL.Path, Body: body,
 		})
 		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Content-Length", strconv.FormatInt(response.Size, 10))
 		w.WriteHeader(response.Status)
-		_, _ = w.Write(response.Body) // the client may have disconnected
+		s.writeBody(req.Context(), w, response)
 		s.metrics.observeRequest(req.URL.Path, response.Status, time.Since(began))
 		if response.Status == http.StatusInternalServerError {
 			s.deps.Log.Error("request failed", "path", req.URL.Path, "response", string(response.Body))
 		}
 	})
+}
+
+// writeBody gives each piece its own time, so that a large proof may take as long as it keeps arriving. A client
+// finds by the length that a body has ended early.
+func (s *Service) writeBody(ctx context.Context, w http.ResponseWriter, response registry.Response) {
+	for piece, sent := response.Body, int64(0); ; {
+		if _, err := w.Write(piece); err != nil {
+			return // the client has disconnected
+		}
+		if sent += int64(len(piece)); sent >= response.Size {
+			return
+		}
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(2 * requestTimeout))
+		reading, cancel := context.WithTimeout(ctx, requestTimeout)
+		var err error
+		piece, err = response.Piece(reading, sent)
+		if cancel(); err != nil {
+			if ctx.Err() == nil {
+				s.deps.Log.Warn("sending a proof failed", "err", err)
+			}
+			return
+		}
+	}
 }

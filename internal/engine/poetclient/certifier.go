@@ -32,12 +32,12 @@ func (c *Client) Certify(
 		return poet.SignedCertificate{}, fmt.Errorf("%w: address of certifier: %w", rest.ErrMalformed, err)
 	}
 	cfg := &c.cfg.Certifier
-	r := &request{http.MethodPost, target, proof.Body(), c.certifier, maxReply}
+	r := &request{http.MethodPost, target, proof.Body(), c.certifier}
 	backoff := actor.Backoff{Initial: cfg.RetryDelay, Max: cfg.MaxRetryDelay}
 	for retry := 0; ; retry++ {
-		signed, err := exchange(ctx, c, r, func(body []byte) (poet.SignedCertificate, error) {
+		signed, err := exchange(ctx, c, r, small(func(body []byte) (poet.SignedCertificate, error) {
 			return rest.ParseCertified(body, ed25519.PublicKey(at.Pubkey), proof.NodeID, cfg.Now())
-		})
+		}))
 		if err == nil || isPermanent(err) || !rest.RetryableCertify(statusOf(err)) || retry >= cfg.MaxRetries {
 			return signed, err
 		}

@@ -3,6 +3,7 @@ package poetclient
 import (
 	"context"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -67,34 +68,35 @@ func (c *Client) Address() string { return c.base.String() }
 
 // Info requests the server's configuration.
 func (c *Client) Info(ctx context.Context) (rest.Info, error) {
-	return call(ctx, c, rest.OpInfo, "info", []byte("{}"), rest.ParseInfo)
+	return call(ctx, c, rest.OpInfo, "info", []byte("{}"), small(rest.ParseInfo))
 }
 
 // PowParams requests the current parameters of the proof of work.
 func (c *Client) PowParams(ctx context.Context) (poet.PowParams, error) {
-	return call(ctx, c, rest.OpPowParams, "pow_params", []byte("{}"), rest.ParsePowParams)
+	return call(ctx, c, rest.OpPowParams, "pow_params", []byte("{}"), small(rest.ParsePowParams))
 }
 
-// Proof requests the proof of a round, and retries while it is not available.
-func (c *Client) Proof(ctx context.Context, round string) (rest.Proof, error) {
-	return call(ctx, c, rest.OpProof, "proofs/"+url.PathEscape(round), []byte("{}"), rest.ParseProof)
+// Proof requests the proof of a round, and retries while it is not available. A round has millions of members, so that
+// they are not returned: each response calls begin, and passes them to its result.
+func (c *Client) Proof(ctx context.Context, round string, begin func() func(poet.Node)) (rest.Proof, error) {
+	read := func(body io.Reader) (rest.Proof, error) {
+		return rest.ReadProof(&limited{body, rest.MaxProofBytes}, begin())
+	}
+	return call(ctx, c, rest.OpProof, "proofs/"+url.PathEscape(round), []byte("{}"), read)
 }
 
 // Submit registers a challenge, and retries until the context ends.
 func (c *Client) Submit(ctx context.Context, request *rest.SubmitRequest) (rest.Registered, error) {
-	return call(ctx, c, rest.OpSubmit, "submit", request.Body(), rest.ParseRegistered)
+	return call(ctx, c, rest.OpSubmit, "submit", request.Body(), small(rest.ParseRegistered))
 }
 
 // call sends a request and retries it by the rules of its operation.
 func call[T any](
-	ctx context.Context, c *Client, op rest.Operation, path string, body []byte, parse func([]byte) (T, error),
+	ctx context.Context, c *Client, op rest.Operation, path string, body []byte, parse func(io.Reader) (T, error),
 ) (T, error) {
-	r := &request{http.MethodGet, c.base.JoinPath("v1", path).String(), body, c.gates[op], maxReply}
-	switch op {
-	case rest.OpSubmit:
+	r := &request{http.MethodGet, c.base.JoinPath("v1", path).String(), body, c.gates[op]}
+	if op == rest.OpSubmit {
 		r.method = http.MethodPost
-	case rest.OpProof:
-		r.limit = maxProof
 	}
 	var failed error
 	for retry := 1; ; retry++ {

@@ -18,9 +18,7 @@ import (
 
 // Limits of replies.
 const (
-	// maxProof has room for rest.MaxMembers members.
-	maxProof = 64 << 20
-	// maxReply is for all other replies, which have some hundred bytes.
+	// maxReply is for all replies but proofs, which have some hundred bytes.
 	maxReply     = 4 << 10
 	maxHeader    = 16 << 10
 	maxRedirects = 3
@@ -76,47 +74,61 @@ func isPermanent(err error) bool {
 			strings.Contains(err.Error(), "invalid header"))
 }
 
-// request is what is sent, with the share and the limit that apply to it.
+// request is what is sent, with the share that applies to it.
 type request struct {
 	method, target string
 	body           []byte
 	gate           *gate
-	limit          int64
 }
 
 // exchange sends a request once. It parses the reply in the request's slot, which thus also bounds memory.
-func exchange[T any](ctx context.Context, c *Client, r *request, parse func([]byte) (T, error)) (value T, err error) {
+func exchange[T any](ctx context.Context, c *Client, r *request, parse func(io.Reader) (T, error)) (v T, err error) {
 	err = r.gate.do(ctx, func() error {
-		reply, err := c.send(ctx, r)
+		out, err := http.NewRequestWithContext(ctx, r.method, r.target, bytes.NewReader(r.body))
 		if err != nil {
 			return err
 		}
-		if value, err = parse(reply); err != nil {
-			return fmt.Errorf("%w: %w", rest.ErrMalformed, err)
+		out.Header.Set("Content-Type", "application/json")
+		response, err := c.http.Do(out)
+		if err != nil {
+			return err
 		}
-		return nil
+		defer func() { _ = response.Body.Close() }()
+		if response.StatusCode != http.StatusOK {
+			text, _ := io.ReadAll(io.LimitReader(response.Body, maxReply)) // the status is the reply
+			return &StatusError{Status: response.StatusCode, Body: text}
+		}
+		v, err = parse(response.Body)
+		return err
 	})
-	return value, err
+	return v, err
 }
 
-func (c *Client) send(ctx context.Context, r *request) ([]byte, error) {
-	out, err := http.NewRequestWithContext(ctx, r.method, r.target, bytes.NewReader(r.body))
-	if err != nil {
-		return nil, err
+// small returns a parser of replies of at most maxReply bytes.
+func small[T any](parse func([]byte) (T, error)) func(io.Reader) (T, error) {
+	return func(body io.Reader) (value T, err error) {
+		reply, err := io.ReadAll(&limited{body, maxReply})
+		if err != nil {
+			return value, err
+		}
+		if value, err = parse(reply); err != nil {
+			return value, fmt.Errorf("%w: %w", rest.ErrMalformed, err)
+		}
+		return value, nil
 	}
-	out.Header.Set("Content-Type", "application/json")
-	response, err := c.http.Do(out)
-	if err != nil {
-		return nil, err
+}
+
+// limited is a reply that is malformed if it is too long.
+type limited struct {
+	body io.Reader
+	left int
+}
+
+// Read implements io.Reader.
+func (l *limited) Read(p []byte) (int, error) {
+	n, err := l.body.Read(p)
+	if l.left -= n; l.left < 0 {
+		return 0, fmt.Errorf("%w: it is too long", rest.ErrMalformed)
 	}
-	defer func() { _ = response.Body.Close() }()
-	if response.StatusCode != http.StatusOK {
-		text, _ := io.ReadAll(io.LimitReader(response.Body, maxReply)) // the status is the reply
-		return nil, &StatusError{Status: response.StatusCode, Body: text}
-	}
-	reply, err := io.ReadAll(io.LimitReader(response.Body, r.limit+1))
-	if int64(len(reply)) > r.limit {
-		return nil, fmt.Errorf("%w: more than %d bytes", rest.ErrMalformed, r.limit)
-	}
-	return reply, err
+	return n, err
 }

@@ -170,7 +170,7 @@ func operate(ctx context.Context, client *poetclient.Client, c *clientCase) (err
 	case "pow_params":
 		_, err = client.PowParams(ctx)
 	case "proof":
-		_, err = client.Proof(ctx, path.Base(c.Path))
+		_, err = client.Proof(ctx, path.Base(c.Path), func() func(poet.Node) { return func(poet.Node) {} })
 	case "submit":
 		_, err = client.Submit(ctx, &rest.SubmitRequest{})
 	default:

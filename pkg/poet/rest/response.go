@@ -1,8 +1,6 @@
 package rest
 
 import (
-	"bytes"
-	"errors"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -150,22 +148,8 @@ func (p *Proof) Body() []byte {
 	})
 }
 
-// MaxMembers is the size of the largest round that nodes accept. The reference server can publish
-// 240,000 members (spec 03 §21 item 14).
-const MaxMembers = 1 << 20
-
-// maxProofValues leaves room for the nodes of a proof, and for a server that counts its members approximately.
-const maxProofValues = MaxMembers + MaxMembers/8
-
-// ErrTooManyMembers means that a round is larger than MaxMembers.
-var ErrTooManyMembers = errors.New("round has too many members")
-
-// ParseProof reads the response of GET /v1/proofs/{round}.
+// ParseProof reads a small response of GET /v1/proofs/{round}.
 func ParseProof(body []byte) (Proof, error) {
-	// Before anything is decoded: three bytes of JSON become a hundred in memory.
-	if bytes.Count(body, []byte(",")) > maxProofValues {
-		return Proof{}, ErrTooManyMembers
-	}
 	f, err := parseFields(body)
 	if err != nil {
 		return Proof{}, err

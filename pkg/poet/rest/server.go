@@ -96,13 +96,25 @@ func (s *Server) submit(body []byte, round uint32, now time.Time) ([]byte, error
 	return registered.Body(), nil
 }
 
+// ProofRound returns the round whose proof is requested; false for any other request.
+func (r *Request) ProofRound() (uint32, bool) {
+	id, isProof := strings.CutPrefix(r.Path, "/v1/proofs/")
+	round, ok := parseRound(id)
+	return round, ok && isProof && r.Method == "GET"
+}
+
+func parseRound(id string) (uint32, bool) {
+	round, err := strconv.ParseUint(id, 10, 32)
+	return uint32(round), err == nil && poet.ProofKey(uint32(round)) == id
+}
+
 func (s *Server) proof(id string) ([]byte, error) {
 	missing := refuse(CodeNotFound, "proof not found")
-	round, err := strconv.ParseUint(id, 10, 32)
-	if err != nil || poet.ProofKey(uint32(round)) != id {
+	round, ok := parseRound(id)
+	if !ok {
 		return nil, missing
 	}
-	proof, found, err := s.Rounds.Published(uint32(round))
+	proof, found, err := s.Rounds.Published(round)
 	if err != nil {
 		return nil, err
 	}

@@ -192,6 +192,7 @@ func TestRoundClose_Vectors(t *testing.T) {
 			server.Handle(rest.Request{Method: "GET", Path: "/v1/proofs/0"}, 1, time.Time{}))
 		require.Equal(t, rest.Response{Status: 200, Body: []byte(c.PowBody)},
 			server.Handle(rest.Request{Method: "GET", Path: "/v1/pow_params"}, 1, time.Time{}))
+		requireStreams(t, c.ProofBody)
 		parsed, err := rest.ParseProof([]byte(c.ProofBody))
 		require.NoError(t, err)
 		require.Equal(t, proof, &parsed)

@@ -5,12 +5,13 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
-	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
 // ErrSchedule means that the rounds in the database have another calendar.
@@ -45,34 +46,69 @@ func Claim(ctx context.Context, db *store.DB, offer Server, schedule string) (Se
 	return s, nil
 }
 
-// SaveProof stores the proof of a finished round. A repeat changes nothing.
-func SaveProof(ctx context.Context, db *store.DB, term lease.Leadership, round uint32, r *poet.ProofRecord) error {
-	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx,
-			`INSERT INTO proofs (round, record, root, leaves) VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING`,
-			int64(round), r.Encode(), r.Proof.Root, int64(r.Proof.LeafCount))
-		return err
-	})
+// PieceSize is the length of the pieces of a proof. With 3 million members it has 141 MB.
+const PieceSize = 1 << 20
+
+// SaveProof stores the response for a finished round: a proof without members, and the round's members. A repeat
+// changes nothing.
+func SaveProof(ctx context.Context, db *store.DB, term lease.Leadership, round uint32, proof *rest.Proof) error {
+	w := &pieceWriter{save: func(sql string, args ...any) error {
+		return fenced(ctx, db, term, func(tx pgx.Tx) error {
+			_, err := tx.Exec(ctx, sql, append([]any{int64(round)}, args...)...)
+			return err
+		})
+	}}
+	err := proof.Write(w, Challenges(ctx, db, round))
+	if err == nil {
+		err = w.flush(len(w.pending))
+	}
+	if err == nil {
+		err = w.save(statement("save_proof"), w.size, proof.Proof.Root, int64(proof.Proof.LeafCount))
+	}
 	if err != nil {
 		return fmt.Errorf("save proof of round %d: %w", round, err)
 	}
 	return nil
 }
 
-// Proof returns the proof of a round; ok is false if there is none.
-func Proof(ctx context.Context, db *store.DB, round uint32) (r poet.ProofRecord, ok bool, err error) {
-	var raw []byte
-	err = db.QueryRow(ctx, `SELECT record FROM proofs WHERE round = $1`, int64(round)).Scan(&raw)
-	if store.NotFound(err) {
-		return r, false, nil
+// pieceWriter stores each piece in a transaction of its own, so that none holds the lease's row for long.
+type pieceWriter struct {
+	save    func(sql string, args ...any) error
+	pending []byte
+	size    int64
+}
+
+// Write implements io.Writer.
+func (w *pieceWriter) Write(p []byte) (int, error) {
+	for w.pending = append(w.pending, p...); len(w.pending) > PieceSize; {
+		if err := w.flush(PieceSize); err != nil {
+			return 0, err
+		}
 	}
-	if err == nil {
-		r, err = poet.DecodeProofRecord(raw)
+	return len(p), nil
+}
+
+func (w *pieceWriter) flush(n int) error {
+	err := w.save(statement("save_piece"), w.size, w.pending[:n])
+	w.size, w.pending = w.size+int64(n), slices.Delete(w.pending, 0, n)
+	return err
+}
+
+// ProofSize returns the length of the response for a round; 0 if it has no proof.
+func ProofSize(ctx context.Context, db *store.DB, round uint32) (size int64, err error) {
+	err = db.QueryRow(ctx, statement("proof_size"), int64(round)).Scan(&size)
+	if err != nil && !store.NotFound(err) {
+		return 0, fmt.Errorf("read proof of round %d: %w", round, err)
 	}
-	if err != nil {
-		return r, false, fmt.Errorf("read proof of round %d: %w", round, err)
+	return size, nil
+}
+
+// ProofPiece returns the piece of that response which starts at a multiple of PieceSize.
+func ProofPiece(ctx context.Context, db *store.DB, round uint32, start int64) (piece []byte, err error) {
+	if err := db.QueryRow(ctx, statement("proof_piece"), int64(round), start).Scan(&piece); err != nil {
+		return nil, fmt.Errorf("read proof of round %d at %d: %w", round, start, err)
 	}
-	return r, true, nil
+	return piece, nil
 }
 
 // Roots returns the roots of the two newest proofs, newest first.

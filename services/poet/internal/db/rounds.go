@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 
 	"github.com/jackc/pgx/v5"
 
@@ -41,25 +42,14 @@ func Newest(ctx context.Context, db *store.DB) (round uint32, closed, ok bool, e
 	return uint32(number), closed, true, nil
 }
 
-// Closed is a closed round without a proof.
-type Closed struct {
-	Round     uint32
-	Statement []byte
-}
-
 // Unproved returns the closed rounds without a proof, oldest first.
-func Unproved(ctx context.Context, db *store.DB) ([]Closed, error) {
-	rows, err := db.Query(ctx, `SELECT r.round, r.statement FROM rounds r LEFT JOIN proofs p USING (round)
+func Unproved(ctx context.Context, db *store.DB) ([]uint32, error) {
+	rows, err := db.Query(ctx, `SELECT r.round FROM rounds r LEFT JOIN proofs p USING (round)
 		WHERE r.closed_at IS NOT NULL AND r.skipped IS NULL AND p.round IS NULL ORDER BY r.round`)
 	if err != nil {
 		return nil, fmt.Errorf("read closed rounds: %w", err)
 	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (c Closed, err error) {
-		var round int64
-		err = row.Scan(&round, &c.Statement)
-		c.Round = uint32(round)
-		return c, err
-	})
+	out, err := pgx.CollectRows(rows, pgx.RowTo[uint32])
 	if err != nil {
 		return nil, fmt.Errorf("read closed rounds: %w", err)
 	}
@@ -76,31 +66,18 @@ func fenced(ctx context.Context, db *store.DB, term lease.Leadership, f func(tx 
 	})
 }
 
-// Close ends the registration of a round and stores its statement. A repeat changes
-// nothing.
-func Close(ctx context.Context, db *store.DB, term lease.Leadership, round uint32) (members int, err error) {
-	err = fenced(ctx, db, term, func(tx pgx.Tx) error {
-		// The lock waits for registrations that are being written.
-		if _, err := tx.Exec(ctx, `SELECT 1 FROM rounds WHERE round = $1 FOR UPDATE`, int64(round)); err != nil {
-			return err
-		}
-		list, err := registrations(ctx, tx, round)
-		if err != nil {
-			return err
-		}
-		members = len(list)
-		statement := poet.CloseRound(list).Statement
-		if statement == nil {
-			statement = []byte{}
-		}
-		_, err = tx.Exec(ctx, `UPDATE rounds SET closed_at = clock_timestamp(), statement = $2
-			WHERE round = $1 AND closed_at IS NULL`, int64(round), statement)
+// Close ends the registration of a round. A repeat changes nothing.
+func Close(ctx context.Context, db *store.DB, term lease.Leadership, round uint32) error {
+	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
+		// The update waits for registrations that are being written.
+		_, err := tx.Exec(ctx, `UPDATE rounds SET closed_at = clock_timestamp() WHERE round = $1 AND closed_at IS NULL`,
+			int64(round))
 		return err
 	})
 	if err != nil {
-		return 0, fmt.Errorf("close round %d: %w", round, err)
+		return fmt.Errorf("close round %d: %w", round, err)
 	}
-	return members, nil
+	return nil
 }
 
 // Skip marks a round as lost, with the reason. It will have no proof.
@@ -115,26 +92,30 @@ func Skip(ctx context.Context, db *store.DB, term lease.Leadership, round uint32
 	return nil
 }
 
-// registrations returns a round's registrations, in any order.
-func registrations(ctx context.Context, q store.Querier, round uint32) ([]poet.Registration, error) {
-	rows, err := q.Query(ctx, `SELECT node_id, challenge FROM registrations WHERE round = $1`, int64(round))
-	if err != nil {
-		return nil, err
-	}
-	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (r poet.Registration, err error) {
-		var node, challenge []byte
-		if err = row.Scan(&node, &challenge); err == nil {
-			r.NodeID, r.Challenge = [32]byte(node), [32]byte(challenge)
+// Challenges yields the members of a closed round in the order of their registrants' ids (spec 03 §5), or ends with an
+// error. It reads them in pages, and no query is open during yield.
+func Challenges(ctx context.Context, db *store.DB, round uint32) iter.Seq2[poet.Node, error] {
+	const pageSize = 1 << 14
+	return func(yield func(poet.Node, error) bool) {
+		node, challenge := []byte{}, []byte{}
+		for page := make([]poet.Node, pageSize); len(page) == pageSize; {
+			page = page[:0]
+			rows, err := db.Query(ctx, statement("members"), int64(round), node, pageSize)
+			if err == nil {
+				_, err = pgx.ForEachRow(rows, []any{&node, &challenge}, func() error {
+					page = append(page, poet.Node(challenge))
+					return nil
+				})
+			}
+			if err != nil {
+				yield(poet.Node{}, fmt.Errorf("read registrations of round %d: %w", round, err))
+				return
+			}
+			for _, member := range page {
+				if !yield(member, nil) {
+					return
+				}
+			}
 		}
-		return r, err
-	})
-}
-
-// Registrations returns a round's registrations, in any order.
-func Registrations(ctx context.Context, db *store.DB, round uint32) ([]poet.Registration, error) {
-	list, err := registrations(ctx, db, round)
-	if err != nil {
-		return nil, fmt.Errorf("read registrations of round %d: %w", round, err)
 	}
-	return list, nil
 }

@@ -33,17 +33,19 @@ type Config struct {
 
 // Registry is a front end.
 type Registry struct {
-	cfg Config
-	db  *store.DB
-	now func() time.Time
-	in  chan *entry
+	cfg    Config
+	db     *store.DB
+	now    func() time.Time
+	in     chan *entry
+	pieces pieces
+	// counting is held while the members are counted, which reads millions of rows.
+	counting sync.Mutex
+	counted  uint32 // the round that members belongs to, plus one
 
 	mu      sync.Mutex
 	round   uint32 // the lowest that may be open
 	members uint64
-	counted uint32 // the round that members belongs to, plus one
 	pow     rest.PowRotation
-	proofs  map[uint32]*rest.Proof
 }
 
 type entry struct {
@@ -62,7 +64,7 @@ func New(cfg Config, database *store.DB, now func() time.Time) *Registry {
 	return &Registry{
 		cfg: cfg, db: database, now: now, in: make(chan *entry, 4*cfg.MaxBatch),
 		pow:    rest.PowRotation{Current: poet.PowParams{Challenge: cfg.PowChallenge, Difficulty: cfg.PowDifficulty}},
-		proofs: make(map[uint32]*rest.Proof),
+		pieces: pieces{rounds: make(map[uint32]map[int64][]byte)},
 	}
 }
 
@@ -190,17 +192,8 @@ func (r *Registry) register(ctx context.Context, round uint32, reg poet.Registra
 
 // checkCapacity returns an error if the round is full (spec 03 §8.2 check 6).
 func (r *Registry) checkCapacity(ctx context.Context, round uint32) error {
-	r.mu.Lock()
-	known := r.counted == round+1
-	r.mu.Unlock()
-	if !known {
-		n, err := db.Members(ctx, r.db, round)
-		if err != nil {
-			return err
-		}
-		r.mu.Lock()
-		r.members, r.counted = n, round+1
-		r.mu.Unlock()
+	if err := r.count(ctx, round); err != nil {
+		return err
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -210,37 +203,29 @@ func (r *Registry) checkCapacity(ctx context.Context, round uint32) error {
 	return nil
 }
 
+// count reads the number of a round's members, once.
+func (r *Registry) count(ctx context.Context, round uint32) error {
+	r.counting.Lock()
+	defer r.counting.Unlock()
+	if r.counted == round+1 {
+		return nil
+	}
+	n, err := db.Members(ctx, r.db, round)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.members, r.counted = n, round+1
+	return nil
+}
+
 // Members returns the number of registrations of the open round that this process knows.
 func (r *Registry) Members() uint64 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.members
 }
-
-// published returns the proof of a round. Proofs never change, so they are cached.
-func (r *Registry) published(ctx context.Context, round uint32) (*rest.Proof, bool, error) {
-	r.mu.Lock()
-	proof := r.proofs[round]
-	r.mu.Unlock()
-	if proof != nil {
-		return proof, true, nil
-	}
-	record, ok, err := db.Proof(ctx, r.db, round)
-	if !ok || err != nil {
-		return nil, false, err
-	}
-	proof = &rest.Proof{Proof: record.Proof, Members: record.Members, Pubkey: record.ServicePubkey}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.proofs) >= maxProofs {
-		clear(r.proofs)
-	}
-	r.proofs[round] = proof
-	return proof, true, nil
-}
-
-// maxProofs is the size of the proof cache; clients request the newest.
-const maxProofs = 3
 
 // Refresh reloads the current proof-of-work parameters (spec 03 §8.3).
 func (r *Registry) Refresh(ctx context.Context) error {
@@ -259,12 +244,19 @@ func (r *Registry) Refresh(ctx context.Context) error {
 }
 
 // Handle returns the response to a request.
-func (r *Registry) Handle(ctx context.Context, request rest.Request) rest.Response {
+func (r *Registry) Handle(ctx context.Context, request rest.Request) Response {
+	var failed error
+	if round, ok := request.ProofRound(); ok {
+		var proof Response
+		if proof, failed = r.proof(ctx, round); failed == nil && proof.Size > 0 {
+			return proof
+		}
+	}
 	var response rest.Response
 	for range 3 {
 		now := r.now()
 		round := r.Open(now)
-		rounds := &attempt{ctx: ctx, registry: r, round: round}
+		rounds := &attempt{ctx: ctx, registry: r, round: round, failed: failed}
 		r.mu.Lock()
 		server := rest.Server{
 			Info: r.cfg.Info, Schedule: r.cfg.Schedule, Rounds: rounds,
@@ -275,7 +267,7 @@ func (r *Registry) Handle(ctx context.Context, request rest.Request) rest.Respon
 			break
 		}
 	}
-	return response
+	return Whole(response)
 }
 
 // attempt is a request's view of the rounds. It implements rest.Rounds.
@@ -284,6 +276,8 @@ type attempt struct {
 	registry *Registry
 	round    uint32
 	closed   bool
+	// failed is why the requested proof could not be read.
+	failed error
 }
 
 // Register implements rest.Rounds.
@@ -293,7 +287,5 @@ func (a *attempt) Register(reg poet.Registration) error {
 	return err
 }
 
-// Published implements rest.Rounds.
-func (a *attempt) Published(round uint32) (*rest.Proof, bool, error) {
-	return a.registry.published(a.ctx, round)
-}
+// Published implements rest.Rounds, for the proofs that Handle has not found.
+func (a *attempt) Published(uint32) (*rest.Proof, bool, error) { return nil, false, a.failed }

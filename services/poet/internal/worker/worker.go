@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/services/poet/internal/db"
 )
 
@@ -110,11 +111,10 @@ func (w *Worker) updateRounds(ctx context.Context, term lease.Leadership, open u
 		return err
 	}
 	if ok && newest < open && !closed {
-		members, err := db.Close(ctx, w.db, term, newest)
-		if err != nil {
+		if err := db.Close(ctx, w.db, term, newest); err != nil {
 			return err
 		}
-		w.log.Info("round closed", "round", newest, "members", members)
+		w.log.Info("round closed", "round", newest)
 	}
 	if ok && newest > open {
 		return nil // clocks disagree; the later round stays open
@@ -123,19 +123,18 @@ func (w *Worker) updateRounds(ctx context.Context, term lease.Leadership, open u
 }
 
 // next returns the round to work on. It skips rounds that ended before their work began.
-func (w *Worker) next(ctx context.Context, term lease.Leadership) (*db.Closed, error) {
+func (w *Worker) next(ctx context.Context, term lease.Leadership) (*uint32, error) {
 	list, err := db.Unproved(ctx, w.db)
 	if err != nil {
 		return nil, err
 	}
-	for i := range list {
-		c := &list[i]
-		_, err := os.Stat(w.dir(c.Round))
-		if err == nil || w.now().Before(w.cfg.Schedule.RoundEnd(c.Round)) {
-			return c, nil
+	for _, number := range list {
+		_, err := os.Stat(w.dir(number))
+		if err == nil || w.now().Before(w.cfg.Schedule.RoundEnd(number)) {
+			return &number, nil
 		}
-		w.log.Warn("round skipped: it ended before its work began", "round", c.Round)
-		if err := db.Skip(ctx, w.db, term, c.Round, "over before work began"); err != nil {
+		w.log.Warn("round skipped: it ended before its work began", "round", number)
+		if err := db.Skip(ctx, w.db, term, number, "over before work began"); err != nil {
 			return nil, err
 		}
 	}
@@ -148,52 +147,69 @@ func (w *Worker) dir(round uint32) string {
 
 // start works on a round on its own thread, which ends with the work, so that nothing
 // else inherits its priority.
-func (w *Worker) start(ctx context.Context, rounds *actor.Group, term lease.Leadership, c db.Closed) chan error {
+func (w *Worker) start(ctx context.Context, rounds *actor.Group, term lease.Leadership, number uint32) chan error {
 	done := make(chan error, 1)
 	rounds.Spawn(func() {
 		lowerPriority(w.cfg.Nice)
-		done <- w.work(ctx, term, c)
+		done <- w.work(ctx, term, number)
 	})
 	return done
 }
 
 // work completes a round. After an error it may be called again.
-func (w *Worker) work(ctx context.Context, term lease.Leadership, c db.Closed) error {
-	dir := w.dir(c.Round)
+func (w *Worker) work(ctx context.Context, term lease.Leadership, number uint32) error {
+	statement, members, err := w.statement(ctx, number)
+	if err != nil {
+		return err
+	}
+	dir := w.dir(number)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("round %d: %w", c.Round, err)
+		return fmt.Errorf("round %d: %w", number, err)
 	}
 	files, err := roundstore.Dir(dir)
 	if err != nil {
-		return fmt.Errorf("round %d: %w", c.Round, err)
+		return fmt.Errorf("round %d: %w", number, err)
 	}
 	round, err := roundstore.Open(files, roundstore.Config{
-		Statement:   c.Statement,
+		Statement:   statement,
 		StoredLayer: w.cfg.StoredLayer, CheckpointEvery: checkpointEvery(w.cfg.Schedule.RoundDuration()),
 	})
 	if errors.Is(err, roundstore.ErrLost) || errors.Is(err, roundstore.ErrOtherRound) {
-		w.log.Error("round lost: its files are damaged; they are left for inspection", "round", c.Round, "dir", dir,
+		w.log.Error("round lost: its files are damaged; they are left for inspection", "round", number, "dir", dir,
 			"err", err)
-		return db.Skip(ctx, w.db, term, c.Round, err.Error())
+		return db.Skip(ctx, w.db, term, number, err.Error())
 	}
 	if err != nil {
-		return fmt.Errorf("round %d: %w", c.Round, err)
+		return fmt.Errorf("round %d: %w", number, err)
 	}
 	defer func() { _ = round.Close() }()
-	w.round.Store(uint64(c.Round))
+	w.round.Store(uint64(number))
 	defer w.leaves.Store(0)
-	end := w.cfg.Schedule.RoundEnd(c.Round)
-	w.log.Info("round started", "round", c.Round, "leaves", round.Leaves(), "until", end)
+	end := w.cfg.Schedule.RoundEnd(number)
+	w.log.Info("round started", "round", number, "members", members, "leaves", round.Leaves(), "until", end)
 	if _, ok := round.Proof(); !ok {
 		err := round.Work(ctx, func() bool {
 			w.leaves.Store(round.Leaves())
 			return !w.now().Before(end)
 		})
 		if err != nil {
-			return fmt.Errorf("round %d: %w", c.Round, err)
+			return fmt.Errorf("round %d: %w", number, err)
 		}
 	}
-	return w.publish(ctx, term, c.Round, round)
+	return w.publish(ctx, term, number, round)
+}
+
+// statement returns the root over the members of a closed round, and their number.
+func (w *Worker) statement(ctx context.Context, number uint32) (root []byte, members int, _ error) {
+	var statement poet.Statement
+	for member, err := range db.Challenges(ctx, w.db, number) {
+		if err != nil {
+			return nil, 0, err
+		}
+		statement.Add(member)
+		members++
+	}
+	return statement.Bytes(), members, nil
 }
 
 // checkpointEvery returns how many leaves a crash may cost: about 1/64 of a round, and
@@ -208,18 +224,10 @@ func (w *Worker) publish(ctx context.Context, term lease.Leadership, number uint
 	if err != nil {
 		return fmt.Errorf("prove round %d: %w", number, err)
 	}
-	list, err := db.Registrations(ctx, w.db, number)
-	if err != nil {
+	if err := db.SaveProof(ctx, w.db, term, number, &rest.Proof{Proof: proof, Pubkey: w.key}); err != nil {
 		return err
 	}
-	record := poet.ProofRecord{Proof: proof, ServicePubkey: w.key, Round: poet.ProofKey(number)}
-	for _, member := range poet.CloseRound(list).Members {
-		record.Members = append(record.Members, member[:])
-	}
-	if err := db.SaveProof(ctx, w.db, term, number, &record); err != nil {
-		return err
-	}
-	w.log.Info("round proved", "round", number, "leaves", proof.LeafCount, "members", len(record.Members))
+	w.log.Info("round proved", "round", number, "leaves", proof.LeafCount)
 	w.proved()
 	if err := round.Discard(); err != nil {
 		return fmt.Errorf("round %d: %w", number, err)

@@ -31,8 +31,7 @@ type Round struct {
 	Ref    wire.PoetProofRef
 	Leaves uint64
 
-	tree  *poet.MembershipTree
-	index map[poet.Node]uint64
+	members *members
 }
 
 // Membership is the place of a challenge in a round.
@@ -53,15 +52,18 @@ func (s *Server) Find(
 	if err != nil {
 		return Membership{}, fmt.Errorf("proof of round %q: %w", round, err)
 	}
-	index, ok := r.index[poet.Node(challenge)]
-	if !ok {
-		return Membership{}, fmt.Errorf("%w: round %q", ErrNotMember, round)
+	proof, err := r.members.prove(poet.Node(challenge))
+	if err != nil && !errors.Is(err, ErrNotMember) {
+		cached.Invalidate() // its file is damaged
 	}
-	nodes, err := r.tree.Prove(index)
-	return Membership{r, wire.MerkleProofV1{Nodes: nodes, LeafIndex: index}}, err
+	if err != nil {
+		return Membership{}, fmt.Errorf("%w: round %q", err, round)
+	}
+	return Membership{r, proof}, nil
 }
 
 // round returns an entry of the cache, which retains the epoch in use, and the previous one for late identities.
+// The file of an older round is closed by the garbage collector, when no identity reads it any more.
 func (s *Server) round(key roundKey) *shared.Value[*Round] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,14 +74,24 @@ func (s *Server) round(key roundKey) *shared.Value[*Round] {
 	return s.rounds[key]
 }
 
-func (s *Server) download(ctx context.Context, round string) (*Round, error) {
+func (s *Server) download(ctx context.Context, round string) (_ *Round, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.RequestTimeout)
 	defer cancel()
-	got, err := s.client.Proof(ctx, round)
+	r := &Round{members: new(members)}
+	defer func() {
+		if err != nil {
+			r.members.file.Close()
+		}
+	}()
+	got, err := s.client.Proof(ctx, round, func() func(poet.Node) {
+		r.members.file.Close()
+		r.members = new(members)
+		return r.members.add
+	})
 	if err != nil {
 		return nil, err
 	}
-	r, encoded, err := validate(&got, round)
+	encoded, err := r.validate(&got, round)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalidProof, err)
 	}
@@ -90,37 +102,21 @@ func (s *Server) download(ctx context.Context, round string) (*Round, error) {
 	return r, nil
 }
 
-// validate returns a round with its message. It cannot leave the verification to Deps.Store, which skips known
+// validate returns the message of a round. It cannot leave the verification to Deps.Store, which skips known
 // references: a reference does not cover the members, so a known proof could come with false ones.
-func validate(got *rest.Proof, round string) (*Round, []byte, error) {
+func (r *Round) validate(got *rest.Proof, round string) ([]byte, error) {
 	// Peers fetch this message, and a short key crashes go-spacemesh (spec 03 §21 item 9).
 	if len(got.Pubkey) != ed25519.PublicKeySize {
-		return nil, nil, fmt.Errorf("public key of %d bytes", len(got.Pubkey))
+		return nil, fmt.Errorf("public key of %d bytes", len(got.Pubkey))
 	}
-	members := make([]poet.Node, len(got.Members))
-	for i, m := range got.Members {
-		copy(members[i][:], m)
-	}
-	r := roundOf(members)
-	root, _ := r.tree.Root()
+	root := r.members.finish()
 	msg := &wire.PoetProofMessage{
 		PoetProof: got.Proof, PoetServiceID: got.Pubkey, RoundID: round, Statement: wire.Hash32(root),
 	}
 	encoded, err := codec.Encode(msg)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	r.Ref, r.Leaves = msg.Ref(), msg.LeafCount
-	return r, encoded, poet.VerifyMessage(msg)
-}
-
-// roundOf indexes members; of equal challenges the first is used.
-func roundOf(members []poet.Node) *Round {
-	r := &Round{tree: poet.NewMembershipTree(members), index: make(map[poet.Node]uint64, len(members))}
-	for i := range members {
-		if _, twice := r.index[members[i]]; !twice {
-			r.index[members[i]] = uint64(i)
-		}
-	}
-	return r
+	return encoded, poet.VerifyMessage(msg)
 }

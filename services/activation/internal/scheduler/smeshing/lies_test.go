@@ -92,8 +92,8 @@ func lies() []lie {
 		{atProof, "valid for others", notMember, proof(func(x *exchange, p *rest.Proof) { *p = *x.foreign })},
 		{atProof, "known proof with false members", forged,
 			proof(func(x *exchange, p *rest.Proof) { p.Proof = x.foreign.Proof })},
-		{atProof, "3 million members", "round has too many members", func(x *exchange) {
-			_, _ = fmt.Fprintf(x.w, `{"proof":{"members":[%s""]}}`, strings.Repeat(`"",`, 3_000_000))
+		{atProof, "many empty members", forged, func(x *exchange) {
+			_, _ = fmt.Fprintf(x.w, `{"proof":{"members":[%s""]}}`, strings.Repeat(`"",`, 30_000))
 		}},
 	}
 	for _, at := range []string{atInfo, atPow, atCertify, atSubmit, atProof} {

@@ -12,11 +12,8 @@ CREATE TABLE rounds (
 	round     bigint PRIMARY KEY CHECK (round >= 0),
 	-- NULL while it takes registrations.
 	closed_at timestamptz,
-	-- The membership root; empty without members.
-	statement bytea,
 	-- Set when the worker gave up on it, with the reason.
-	skipped   text,
-	CHECK ((closed_at IS NULL) = (statement IS NULL))
+	skipped   text
 );
 COMMENT ON TABLE rounds IS 'Rounds that registrations were taken for.';
 
@@ -24,16 +21,26 @@ CREATE TABLE registrations (
 	round     bigint NOT NULL REFERENCES rounds,
 	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
 	challenge bytea NOT NULL CHECK (length(challenge) = 32),
-	PRIMARY KEY (round, node_id)
+	PRIMARY KEY (round, node_id) INCLUDE (challenge) -- the members are read in this order
 );
 COMMENT ON TABLE registrations IS 'One challenge an identity and round.';
 
 CREATE TABLE proofs (
 	round bigint PRIMARY KEY REFERENCES rounds,
-	-- In the reference format, with members (spec 03 §9.1).
-	record bytea NOT NULL,
+	-- The number of bytes in proof_pieces.
+	size   bigint NOT NULL,
 	root   bytea NOT NULL,
 	leaves bigint NOT NULL,
 	made_at timestamptz NOT NULL DEFAULT clock_timestamp()
 );
 COMMENT ON TABLE proofs IS 'Finished rounds.';
+
+CREATE TABLE proof_pieces (
+	round bigint NOT NULL REFERENCES rounds,
+	-- The number of bytes before the piece.
+	start bigint NOT NULL,
+	body  bytea NOT NULL,
+	PRIMARY KEY (round, start)
+);
+ALTER TABLE proof_pieces ALTER COLUMN body SET STORAGE EXTERNAL; -- hashes do not compress
+COMMENT ON TABLE proof_pieces IS 'The response with the proof and the members of a round.';
