@@ -3,7 +3,6 @@ package consensus
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -18,7 +17,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 	"github.com/smeshery/smeshery/services/consensus/internal/blocks"
-	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
@@ -185,25 +183,6 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	t.deps.Log.Info("leadership started", telemetry.KeyTerm, t.term.Number, "identities", len(t.signer.Identities()))
 	<-ctx.Done()
 	return duties.Wait()
-}
-
-func (t *leadership) updater() *bootstrap.Updater {
-	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
-		DB: t.term.Tables, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
-		Fetch: func(ctx context.Context, ids []wire.ATXID) error {
-			r := contract.FetchRequest{Hashes: make([]wire.Hash32, len(ids))}
-			for i, id := range ids {
-				r.Hashes[i] = wire.Hash32(id)
-			}
-			reply, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintATX), r)
-			if err == nil && slices.ContainsFunc(reply.Outcomes, func(o contract.FetchOutcome) bool {
-				return o != contract.FetchStored
-			}) {
-				err = errors.New("some ATXs are not available")
-			}
-			return err
-		},
-	})
 }
 
 // Leading reports whether this process is the leader.

@@ -329,7 +329,8 @@ func TestBallot_ActiveSetWithFalseEpoch(t *testing.T) {
 	require.Equal(t, validation.Accept, w.offer(wire.HintActiveSet, hash, codec.MustEncode(&set)).Action)
 	require.Equal(t, validation.Accept, w.offer(wire.HintBallot, wire.Hash32(b.ID), b.Blob).Action)
 	var served wire.EpochID
-	require.NoError(t, w.rows.QueryRow(t.Context(), "SELECT epoch FROM consensus.activesets").Scan(&served))
+	require.NoError(t, w.rows.QueryRow(t.Context(),
+		"SELECT epoch FROM consensus.activesets WHERE peer IS NULL").Scan(&served), "its ballot retains it")
 	require.Equal(t, set.Epoch-100, served)
 }
 

@@ -179,7 +179,8 @@ func (w *world) addBlock(blob []byte) {
 
 func (w *world) offer(kind wire.Hint, hash wire.Hash32, body []byte) validation.Result {
 	w.t.Helper()
-	j, err := bus.Request(w.requester, w.gossip, contract.SyncIn(kind), contract.FetchedObject{Hash: hash, Body: body})
+	j, err := bus.Request(w.requester, w.gossip, contract.SyncIn(kind),
+		contract.FetchedObject{Peer: "peer", Hash: hash, Body: body})
 	require.NoError(w.t, err)
 	return j
 }

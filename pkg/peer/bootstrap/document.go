@@ -17,13 +17,14 @@ import (
 // Version is the schema of documents that this package reads.
 const Version = "https://spacemesh.io/bootstrap.schema.json.1.0"
 
-// Errors of Parse.
+// Errors of Parse and Read.
 var (
 	ErrNotJSON       = errors.New("document is not json")
 	ErrSchema        = errors.New("document breaks its schema")
 	ErrTypes         = errors.New("document has values out of range")
 	ErrVersion       = errors.New("document has another version")
 	ErrInvalidBeacon = errors.New("document has an invalid beacon")
+	ErrTooManyIDs    = errors.New("document has more ids than an active set may have")
 )
 
 // Update is the content of a document about an epoch.
@@ -46,28 +47,33 @@ type document struct {
 	} `json:"data"`
 }
 
-// Parse validates and decodes a document with the expected version. The errors are those above.
+// Parse validates and decodes a small document with the expected version. The errors are those above.
 func Parse(raw []byte, version string) (*Update, error) {
+	u, texts, err := parse(raw, version)
+	for _, text := range texts {
+		u.ActiveSet = append(u.ActiveSet, lenientATXID(text))
+	}
+	return u, err
+}
+
+// parse returns the texts of the ids instead of the active set.
+func parse(raw []byte, version string) (*Update, []string, error) {
 	if err := checkSchema(raw); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var d document
 	if err := json.Unmarshal(raw, &d); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrTypes, err)
+		return nil, nil, fmt.Errorf("%w: %w", ErrTypes, err)
 	}
 	if d.Version != version {
-		return nil, fmt.Errorf("%w: %.100q", ErrVersion, d.Version)
+		return nil, nil, fmt.Errorf("%w: %.100q", ErrVersion, d.Version)
 	}
 	epoch := &d.Data.Epoch
 	beacon, err := hex.DecodeString(epoch.Beacon)
 	if err != nil || len(beacon) < len(wire.Beacon{}) {
-		return nil, fmt.Errorf("%w: %.100q", ErrInvalidBeacon, epoch.Beacon)
+		return nil, nil, fmt.Errorf("%w: %.100q", ErrInvalidBeacon, epoch.Beacon)
 	}
-	u := &Update{Epoch: wire.EpochID(epoch.Number), Beacon: wire.Beacon(beacon[:4])}
-	for _, text := range epoch.ActiveSet {
-		u.ActiveSet = append(u.ActiveSet, lenientATXID(text))
-	}
-	return u, nil
+	return &Update{Epoch: wire.EpochID(epoch.Number), Beacon: wire.Beacon(beacon[:4])}, epoch.ActiveSet, nil
 }
 
 // Encode returns the document of an update.
@@ -146,12 +152,14 @@ func checkEpoch(epoch map[string]any) error {
 	for _, item := range list {
 		s, ok := item.(string)
 		if _, repeated := seen[s]; !ok || repeated {
-			return fmt.Errorf("%w: activeSet is not a list of different strings", ErrSchema)
+			return errStrings
 		}
 		seen[s] = struct{}{}
 	}
 	return nil
 }
+
+var errStrings = fmt.Errorf("%w: activeSet is not a list of different strings", ErrSchema)
 
 // maxExponent limits the time for parsing a number.
 const maxExponent = 1000

@@ -3,6 +3,7 @@ package bootstrap
 import (
 	"errors"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,9 +35,12 @@ func TestBootstrap_Vectors(t *testing.T) {
 		case "validate":
 			u, err := Parse([]byte(c.JSON), c.Version)
 			require.Equal(t, c.Outcome, outcome(err), "%v", err)
+			d, streamErr := Read(strings.NewReader(c.JSON), c.Version, func(*Document) {})
+			require.Equal(t, c.Outcome, outcome(streamErr), "%v", streamErr)
 			if err != nil {
 				return
 			}
+			requireSame(t, u, d)
 			want := &Update{Epoch: c.Epoch, Beacon: wire.Beacon(c.Beacon)}
 			for _, id := range c.ActiveSet {
 				want.ActiveSet = append(want.ActiveSet, wire.ATXID(id))
@@ -51,6 +55,12 @@ func TestBootstrap_Vectors(t *testing.T) {
 			t.Fatalf("unknown op %q", c.Op)
 		}
 	})
+}
+
+func requireSame(t *testing.T, u *Update, d *Document) {
+	sorted := slices.SortedFunc(slices.Values(u.ActiveSet), wire.Compare[wire.ATXID])
+	require.Equal(t, []any{u.Epoch, u.Beacon, len(sorted), wire.HashATXList(sorted)},
+		[]any{d.Epoch, d.Beacon, d.Size, d.Hash()})
 }
 
 func outcome(err error) string {
@@ -83,6 +93,13 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, raw string) {
 		u, err := Parse([]byte(raw), Version)
 		require.Equal(t, err == nil, u != nil)
+		d, streamErr := Read(strings.NewReader(raw), Version, func(*Document) {})
+		if strings.Count(strings.ToLower(raw), "activeset") == 1 { // Read does not choose between two
+			require.Equal(t, err == nil, streamErr == nil)
+		}
+		if err == nil && streamErr == nil {
+			require.Equal(t, u.Beacon, d.Beacon)
+		}
 	})
 }
 

@@ -35,7 +35,7 @@ func (t *Tables) Beacons(context.Context) (map[wire.EpochID]wire.Beacon, error) 
 	return maps.Clone(t.beacons), nil
 }
 
-// InsertActiveSet implements db.Queries. It deletes no unconfirmed sets.
+// InsertActiveSet implements db.Queries. It deletes no unused sets.
 func (t *Tables) InsertActiveSet(
 	ctx context.Context, set db.ActiveSet, peer string, stream iter.Seq[[]wire.ATXID],
 ) error {
@@ -62,6 +62,9 @@ func (t *Tables) ConfirmActiveSet(_ context.Context, hash wire.Hash32, epoch wir
 	}
 	return nil
 }
+
+// RetainActiveSets implements db.Queries.
+func (*Tables) RetainActiveSets(context.Context, []wire.Hash32) error { return nil }
 
 // ActiveSet implements db.Queries.
 func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {

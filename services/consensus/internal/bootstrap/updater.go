@@ -1,20 +1,19 @@
 package bootstrap
 
 import (
-	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"io"
 	"log/slog"
-	"net/http"
-	"slices"
+	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
-	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -32,47 +31,59 @@ type Deps struct {
 	DB db.Tables
 	// SetBeacon replaces the beacon of an epoch.
 	SetBeacon func(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon) error
-	// Fetch gets ATXs from peers, unless they are stored.
-	Fetch func(ctx context.Context, ids []wire.ATXID) error
-	Clock clock.Clock
-	Log   *slog.Logger
+	// Unknown returns those ids that are no stored ATXs for an epoch. It fails if it is too early to fetch them.
+	Unknown func(epoch wire.EpochID, ids []wire.ATXID) ([]wire.ATXID, error)
+	// Fetch gets ATXs from peers, and reports whether all are stored.
+	Fetch func(ctx context.Context, ids []wire.ATXID) (bool, error)
+	// Received is called with the time from the request for a document until it was stored.
+	Received func(time.Duration)
+	Clock    clock.Clock
+	Log      *slog.Logger
 }
 
-// Updater polls the server. It must be used by one goroutine at a time.
+// Updater polls the server. Run and Poll must be used by one goroutine at a time.
 type Updater struct {
 	cfg    Config
 	params network.Params
 	deps   Deps
-	client http.Client
-	// applied are the documents that this updater has applied.
+	// patience is how long a poll waits for a job before it begins the next one beside it. Documents are
+	// usually read one after the other, because each needs hundreds of MB.
+	patience time.Duration
+	working  actor.Group
+	// jobs has the results of the jobs that a poll has left running, by name.
+	jobs map[string]chan error
+
+	mu sync.Mutex
+	// applied are the documents that this updater has applied, and beacons what it has set.
 	applied map[string]bool
+	beacons map[wire.EpochID]wire.Beacon
+	// failures are those of large documents.
+	failures map[string]failure
 	// missing are the epochs with an active set whose ATXs are not all stored yet.
 	missing map[wire.EpochID]bool
 }
 
-const (
-	requestTimeout = 30 * time.Second
-	// maxDocument allows an active set of 800,000 ATXs.
-	maxDocument = 64 << 20
-)
-
 // New returns an updater.
 func New(cfg Config, params network.Params, deps Deps) *Updater {
-	if cfg.Version == "" {
-		cfg.Version = bootstrap.Version
-	}
+	cfg.Version = cmp.Or(cfg.Version, bootstrap.Version)
 	return &Updater{
-		cfg: cfg, params: params, deps: deps, client: http.Client{Timeout: requestTimeout},
-		applied: make(map[string]bool), missing: make(map[wire.EpochID]bool),
+		cfg: cfg, params: params, deps: deps, patience: min(15*time.Second, params.LayerDuration),
+		jobs: make(map[string]chan error), applied: make(map[string]bool),
+		beacons: make(map[wire.EpochID]wire.Beacon), failures: make(map[string]failure),
+		missing: make(map[wire.EpochID]bool),
 	}
 }
+
+func (u *Updater) interval() time.Duration { return u.params.LayerDuration / 5 }
 
 // Run polls five times a layer until ctx ends (spec 08 §12.1).
 func (u *Updater) Run(ctx context.Context) {
 	if u.cfg.URL == "" {
 		return
 	}
-	interval := u.params.LayerDuration / 5
+	defer u.working.Join()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	for failing := false; ; {
 		err := u.Poll(ctx)
 		if ctx.Err() != nil {
@@ -83,139 +94,113 @@ func (u *Updater) Run(ctx context.Context) {
 			u.deps.Log.Warn("bootstrap update failed; retrying", telemetry.KeyErr, err)
 		}
 		failing = err != nil
-		if u.deps.Clock.Sleep(ctx, u.deps.Clock.Now().Add(interval)) != nil {
+		if u.deps.Clock.Sleep(ctx, u.deps.Clock.Now().Add(u.interval())) != nil {
 			return
 		}
 	}
 }
 
-// Poll applies the documents about the required epochs: stored ones, and new ones of the
-// server. The first error ends it.
+// Poll applies the documents about the required epochs: stored ones, and new ones of the server. No document that
+// fails or is slow hides another.
 func (u *Updater) Poll(ctx context.Context) error {
 	current := u.params.Epoch(u.params.Clock().LayerAt(u.deps.Clock.Now()))
 	epochs := bootstrap.RequiredEpochs(current, u.params.Epoch(u.params.EffectiveGenesis()))
 	if len(epochs) == 0 {
 		return nil
 	}
-	stored, err := u.deps.DB.Documents(ctx, epochs[0])
+	oldest := epochs[0]
+	stored, err := u.deps.DB.Documents(ctx, oldest)
 	if err != nil {
 		return err
 	}
+	var errs []error
 	for i := range stored {
-		if err := u.use(ctx, &stored[i]); err != nil {
-			return err
-		}
+		errs = append(errs, u.use(ctx, &stored[i]))
+	}
+	if oldest < current { // it is the least urgent
+		epochs = append(epochs[1:], oldest)
 	}
 	for _, epoch := range epochs {
-		if err := u.update(ctx, epoch); err != nil {
-			return err
-		}
+		errs = append(errs, u.job(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
 	}
-	u.fetch(ctx)
-	return u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, epochs[0]) })
+	errs = append(errs, u.job("ATXs", func() error { u.fetch(ctx); return nil }))
+	errs = append(errs, u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }))
+	return errors.Join(errs...)
 }
 
-// update downloads the documents about an epoch: the one with both parts, or the two others.
+// job starts work, unless that of an earlier poll has not been reported. A later poll returns the error of work that
+// takes longer than the patience.
+func (u *Updater) job(name string, work func() error) error {
+	done, patience := u.jobs[name], time.Duration(0)
+	if done == nil {
+		done, patience = make(chan error, 1), u.patience
+		u.jobs[name] = done
+		u.working.Spawn(func() { done <- actor.Safely(work) })
+	}
+	if len(done) > 0 {
+		patience = u.patience
+	}
+	select {
+	case err := <-done:
+		delete(u.jobs, name)
+		return err
+	case <-time.After(patience):
+		return nil
+	}
+}
+
+// update downloads the documents about an epoch: the one with both parts, or else the two others.
 func (u *Updater) update(ctx context.Context, epoch wire.EpochID) error {
-	found, err := u.download(ctx, epoch, bootstrap.BeaconAndActiveSet)
-	if found || err != nil {
-		return err
+	found, both := u.obtain(ctx, epoch, bootstrap.BeaconAndActiveSet)
+	if found {
+		return nil
 	}
-	if _, err = u.download(ctx, epoch, bootstrap.BeaconOnly); err == nil {
-		_, err = u.download(ctx, epoch, bootstrap.ActiveSetOnly)
-	}
-	return err
+	_, beacon := u.obtain(ctx, epoch, bootstrap.BeaconOnly)
+	_, set := u.obtain(ctx, epoch, bootstrap.ActiveSetOnly)
+	return errors.Join(both, beacon, set)
 }
 
-func (u *Updater) download(ctx context.Context, epoch wire.EpochID, kind bootstrap.Suffix) (found bool, err error) {
-	if u.applied[bootstrap.Name(epoch, kind)] {
-		return true, nil
-	}
-	url := bootstrap.URL(u.cfg.URL, epoch, kind)
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
-	if err != nil {
-		return false, err
-	}
-	reply, err := u.client.Do(r)
-	if err != nil {
-		return false, err
-	}
-	defer func() { _ = reply.Body.Close() }()
-	raw, err := io.ReadAll(io.LimitReader(reply.Body, maxDocument+1))
-	switch {
-	case err != nil:
-		return false, fmt.Errorf("%s: %w", url, err)
-	case reply.StatusCode == http.StatusNotFound || len(raw) == 0:
-		return false, nil
-	case len(raw) > maxDocument:
-		return false, fmt.Errorf("%s: more than %d bytes", url, maxDocument)
-	}
-	if err := u.apply(ctx, bootstrap.Name(epoch, kind), raw); err != nil {
-		return false, fmt.Errorf("%s: %w", url, err)
-	}
-	return true, nil
-}
-
-// apply validates and stores a downloaded document, and acts on it.
-func (u *Updater) apply(ctx context.Context, name string, raw []byte) error {
-	update, err := bootstrap.Parse(raw, u.cfg.Version)
-	if err != nil {
-		return err
-	}
-	d := &db.Document{Name: name, Epoch: update.Epoch, Beacon: update.Beacon}
-	set := wire.EpochActiveSet{Epoch: update.Epoch, Set: sorted(update.ActiveSet)}
-	if len(set.Set) > 0 {
-		d.ActiveSet = new(set.Hash())
-		stored := db.ActiveSet{ID: *d.ActiveSet, Epoch: set.Epoch, Size: len(set.Set)}
-		if err := u.deps.DB.InsertActiveSet(ctx, stored, "", setstream.Of(set.Set)); err != nil {
+// store stores a downloaded document, and acts on it.
+func (u *Updater) store(ctx context.Context, name string, document *bootstrap.Document) error {
+	d := &db.Document{Name: name, Epoch: document.Epoch, Beacon: document.Beacon}
+	if document.Size > 0 { // peers request it by its hash
+		d.ActiveSet = new(document.Hash())
+		set := db.ActiveSet{ID: *d.ActiveSet, Epoch: d.Epoch, Size: document.Size}
+		if err := u.deps.DB.InsertActiveSet(ctx, set, "", document.Set); err != nil {
 			return err
 		}
 	}
-	err = u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertDocument(ctx, d) })
-	if err != nil {
+	if err := u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertDocument(ctx, d) }); err != nil {
 		return err
 	}
 	u.deps.Log.Info("bootstrap document received", telemetry.KeyEpoch, d.Epoch, "beacon", d.Beacon,
-		"activations", len(set.Set))
+		"activations", document.Size)
 	return u.use(ctx, d)
 }
 
-// use sets the beacon of a stored document, and marks its ATXs to be fetched. A repeat does
-// nothing.
+// use sets the beacon of a stored document, and marks its ATXs to be fetched. A repeat does nothing.
 func (u *Updater) use(ctx context.Context, d *db.Document) error {
+	u.mu.Lock()
+	defer u.mu.Unlock()
 	if u.applied[d.Name] {
 		return nil
-	}
-	if d.Beacon != (wire.Beacon{}) {
-		if err := u.deps.SetBeacon(ctx, d.Epoch, d.Beacon); err != nil {
-			return err
-		}
 	}
 	if d.ActiveSet != nil {
 		u.missing[d.Epoch] = true
 	}
-	u.applied[d.Name] = true
-	return nil
+	err := u.setBeacon(ctx, d.Epoch, d.Beacon)
+	u.applied[d.Name] = err == nil
+	return err
 }
 
-// fetch gets the ATXs of active sets. What fails is repeated at the next poll.
-func (u *Updater) fetch(ctx context.Context) {
-	for epoch := range u.missing {
-		set, err := u.deps.DB.BootstrapSet(ctx, epoch)
-		if set != nil {
-			err = u.deps.DB.ActiveSetIDs(ctx, set.ID, func(ids []wire.ATXID) error { return u.deps.Fetch(ctx, ids) })
-		}
-		if err != nil {
-			u.deps.Log.Debug("fetching ATXs of a bootstrap document failed; retrying", telemetry.KeyEpoch, epoch,
-				telemetry.KeyErr, err)
-			continue
-		}
-		delete(u.missing, epoch)
+// setBeacon does nothing for a zero beacon, or for a repeat. The caller holds the lock.
+func (u *Updater) setBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon) error {
+	if beacon == (wire.Beacon{}) || u.beacons[epoch] == beacon {
+		return nil
 	}
-}
-
-func sorted(set []wire.ATXID) []wire.ATXID {
-	set = slices.Clone(set)
-	slices.SortFunc(set, func(a, b wire.ATXID) int { return bytes.Compare(a[:], b[:]) })
-	return set
+	if err := u.deps.SetBeacon(ctx, epoch, beacon); err != nil {
+		return err
+	}
+	u.beacons[epoch] = beacon
+	return nil
 }

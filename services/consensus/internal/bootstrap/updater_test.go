@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,24 +27,31 @@ import (
 // world is a bootstrap server and what an updater does with its documents.
 type world struct {
 	documents map[string]string
-	requests  []string
-	server    *httptest.Server
-	db        db.Tables
-	clock     *clocktest.Manual
-	params    network.Params
-	beacons   map[wire.EpochID]wire.Beacon
-	fetched   []wire.ATXID
-	fetchErr  error
+	// serve has the handlers of documents that are not in memory.
+	serve    map[string]http.HandlerFunc
+	requests []string
+	server   *httptest.Server
+	db       db.Tables
+	clock    *clocktest.Manual
+	params   network.Params
+	beacons  map[wire.EpochID]wire.Beacon
+	fetched  []wire.ATXID
+	fetchErr error
 }
 
 func newWorld(t *testing.T) *world {
 	w := &world{
 		documents: make(map[string]string), beacons: make(map[wire.EpochID]wire.Beacon),
+		serve:  make(map[string]http.HandlerFunc),
 		params: network.Fastnet(), db: db.Postgres(storetest.DB(t, db.Schema()), nil, nil),
 	}
 	w.clock = clocktest.At(w.params.Clock().Start(w.params.FirstLayer(1)))
 	w.server = httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		name := strings.TrimPrefix(r.URL.Path, "/")
+		if w.serve[name] != nil {
+			w.serve[name](out, r)
+			return
+		}
 		w.requests = append(w.requests, name)
 		if d, ok := w.documents[name]; ok {
 			_, _ = io.WriteString(out, d)
@@ -56,15 +64,21 @@ func newWorld(t *testing.T) *world {
 }
 
 func (w *world) updater() *Updater {
-	return New(Config{URL: w.server.URL}, w.params, Deps{
+	u := New(Config{URL: w.server.URL}, w.params, Deps{
 		DB: w.db,
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
 			w.beacons[epoch] = b
 			return nil
 		},
-		Fetch: func(_ context.Context, ids []wire.ATXID) error { w.fetched = ids; return w.fetchErr },
-		Clock: w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
+		Unknown: func(_ wire.EpochID, ids []wire.ATXID) ([]wire.ATXID, error) {
+			return slices.DeleteFunc(slices.Clone(ids), func(id wire.ATXID) bool { return id[0] != 0 }), nil
+		},
+		Fetch:    func(_ context.Context, ids []wire.ATXID) (bool, error) { w.fetched = ids; return true, w.fetchErr },
+		Received: func(time.Duration) {},
+		Clock:    w.clock.Clock(), Log: slog.New(slog.DiscardHandler),
 	})
+	u.patience = time.Hour
+	return u
 }
 
 func document(epoch int, beacon string, set ...string) string {

@@ -19,17 +19,18 @@ var (
 	insertActiveSetSQL    = statement("insert_activeset")
 	linkPieceSQL          = statement("link_piece")
 	insertPieceSQL        = statement("insert_piece")
-	confirmActiveSetSQL   = statement("confirm_activeset")
+	correctActiveSetSQL   = statement("correct_activeset")
+	retainActiveSetsSQL   = statement("retain_activesets")
 	evictActiveSetsSQL    = statement("evict_activesets")
 	deleteUnusedPiecesSQL = statement("delete_unused_pieces")
 )
 
-// Limits for unconfirmed sets, in ids. Any peer with an ATX can name sets that it invents.
+// Limits for unused sets, in ids. Any peer with an ATX can name sets that it invents.
 const (
-	unconfirmedOfPeer = 4 * wire.MaxActiveSet
-	unconfirmedOfAll  = 4 * unconfirmedOfPeer
-	// minUnconfirmed is what a smaller set counts as, so that the number of sets is limited too.
-	minUnconfirmed = unconfirmedOfPeer / 256
+	unusedOfPeer = 4 * wire.MaxActiveSet
+	unusedOfAll  = 4 * unusedOfPeer
+	// minUnused is what a smaller set counts as, so that the number of sets is limited too.
+	minUnused = unusedOfPeer / 256
 )
 
 // ErrOtherIDs is that a stream does not have the ids of the set, for example because it ended early.
@@ -45,8 +46,8 @@ type ActiveSet struct {
 
 // InsertActiveSet stores a set, or nothing. The stream is not read if the set is known.
 //
-// The set of a peer is unconfirmed until ConfirmActiveSet, and may be deleted to make room for newer ones. Without a
-// peer it is confirmed at once.
+// The set of a peer is unused until RetainActiveSets, and may be deleted to make room for newer ones. Without a peer
+// it is retained at once.
 func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error {
 	err := store.InTx(ctx, q, func(tx pgx.Tx) error {
 		tag, err := tx.Exec(ctx, insertActiveSetSQL, set.ID[:], int64(set.Epoch), set.Size, peer)
@@ -59,7 +60,7 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 	case err != nil:
 		return fmt.Errorf("store active set %s: %w", set.ID, err)
 	case peer == "":
-		return q.ConfirmActiveSet(ctx, set.ID, set.Epoch)
+		return errors.Join(q.ConfirmActiveSet(ctx, set.ID, set.Epoch), q.RetainActiveSets(ctx, []wire.Hash32{set.ID}))
 	}
 	return q.evictActiveSets(ctx)
 }
@@ -86,9 +87,9 @@ func insertPieces(ctx context.Context, tx pgx.Tx, set ActiveSet, ids iter.Seq[[]
 }
 
 func (q queries) evictActiveSets(ctx context.Context) error {
-	tag, err := q.Exec(ctx, evictActiveSetsSQL, unconfirmedOfPeer, unconfirmedOfAll, minUnconfirmed)
+	tag, err := q.Exec(ctx, evictActiveSetsSQL, unusedOfPeer, unusedOfAll, minUnused)
 	if err != nil {
-		return fmt.Errorf("delete unconfirmed active sets: %w", err)
+		return fmt.Errorf("delete unused active sets: %w", err)
 	}
 	if tag.RowsAffected() == 0 {
 		return nil
@@ -100,10 +101,19 @@ func (q queries) deleteUnusedPieces(ctx context.Context) error {
 	return exec(ctx, q, "delete pieces of active sets", deleteUnusedPiecesSQL)
 }
 
-// ConfirmActiveSet retains a set whose ATXs are all known, and stores their target epoch. The hash of a set does not
-// cover its epoch, so that a peer can have sent a false one.
+// RetainActiveSets retains sets until their epoch is pruned.
+func (q queries) RetainActiveSets(ctx context.Context, hashes []wire.Hash32) error {
+	if len(hashes) == 0 {
+		return nil
+	}
+	return exec(ctx, q, "retain active sets", retainActiveSetsSQL,
+		store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }))
+}
+
+// ConfirmActiveSet stores the target epoch of a set's ATXs. The hash of a set does not cover its epoch, so that a peer
+// can have sent a false one.
 func (q queries) ConfirmActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error {
-	return exec(ctx, q, "confirm active set", confirmActiveSetSQL, hash[:], int64(epoch))
+	return exec(ctx, q, "correct active set", correctActiveSetSQL, hash[:], int64(epoch))
 }
 
 // ActiveSet describes a set; nil if it is not stored.

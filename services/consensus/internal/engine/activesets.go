@@ -32,3 +32,15 @@ func (e *Engine) SyncedActiveSet(
 	}
 	return validation.Result{Action: validation.Accept}, nil
 }
+
+// namedSets returns the sets of those ballots that are the first in their slot, or the first equivocation of their
+// identity. An identity can sign any number of further ballots, each with a set of 173 MB that it invents.
+func namedSets(batch []*entry, first map[slot]*wire.Ballot) (hashes []wire.Hash32) {
+	for _, en := range batch {
+		b := en.row.Decoded
+		if b.EpochData != nil && (first[slotOf(b)] == b || en.proof != nil) {
+			hashes = append(hashes, b.EpochData.ActiveSetHash)
+		}
+	}
+	return hashes
+}

@@ -13,6 +13,8 @@ type Costs struct {
 	Layers  prometheus.Counter
 	// LayersLost counts layers that state had lost and applied again.
 	LayersLost prometheus.Counter
+	// Bootstrap times the documents of the bootstrap server.
+	Bootstrap prometheus.Histogram
 }
 
 // Cost counts and times one kind of check.
@@ -36,7 +38,13 @@ func NewCosts(r prometheus.Registerer) *Costs {
 		r.MustRegister(c)
 		return c
 	}
+	bootstrap := prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name: "smeshery_consensus_bootstrap_seconds", Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
+		Help: "Time from the request for a bootstrap document until it is stored.",
+	})
+	r.MustRegister(bootstrap)
 	return &Costs{
+		Bootstrap: bootstrap,
 		VRF: &Cost{
 			count:   counter("vrf_verifications_total", "VRF proofs of ballots and certificates that were verified."),
 			seconds: counter("vrf_verification_seconds_total", "Time spent on verifying VRF proofs."),

@@ -178,6 +178,9 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) err
 			}
 		}
 	}
+	if err := tx.RetainActiveSets(ctx, namedSets(batch, seen)); err != nil {
+		return err
+	}
 	return tx.InsertBallots(ctx, rows)
 }
 

@@ -30,12 +30,12 @@ CREATE TABLE activesets (
 	id    bytea PRIMARY KEY CHECK (length(id) = 32),
 	epoch bigint NOT NULL,
 	size  integer NOT NULL,
-	-- The peer that sent a set which no ballot was weighed with yet. Only the newest such sets are retained.
+	-- The peer that sent a set which no stored ballot names yet. Only the newest such sets are retained.
 	peer  text,
 	seq   bigint GENERATED ALWAYS AS IDENTITY
 );
 COMMENT ON TABLE activesets IS 'Active sets by hash, with the number of their ids.';
-CREATE INDEX activesets_unconfirmed ON activesets (seq) WHERE peer IS NOT NULL;
+CREATE INDEX activesets_unused ON activesets (seq) WHERE peer IS NOT NULL;
 
 CREATE TABLE pieces (
 	hash bytea PRIMARY KEY CHECK (length(hash) = 32),

@@ -24,11 +24,14 @@ SELECT $1, $2, hash FROM pieces WHERE hash = $3 FOR KEY SHARE
 WITH piece AS (INSERT INTO pieces (hash, ids) VALUES ($3, $4) ON CONFLICT (hash) DO NOTHING)
 INSERT INTO activeset_pieces (activeset, start, piece) VALUES ($1, $2, $3)
 
--- name: confirm_activeset
-UPDATE activesets SET epoch = $2, peer = NULL WHERE id = $1 AND (epoch <> $2 OR peer IS NOT NULL)
+-- name: correct_activeset
+UPDATE activesets SET epoch = $2 WHERE id = $1 AND epoch <> $2
+
+-- name: retain_activesets
+UPDATE activesets SET peer = NULL WHERE id = ANY ($1::bytea[]) AND peer IS NOT NULL
 
 -- name: evict_activesets
--- Deletes the oldest unconfirmed sets above $1 ids of a peer, or $2 of all. A set counts as at least $3 ids.
+-- Deletes the oldest unused sets above $1 ids of a peer, or $2 of all. A set counts as at least $3 ids.
 DELETE FROM activesets WHERE peer IS NOT NULL AND id IN (
 	SELECT id
 	FROM (

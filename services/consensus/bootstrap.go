@@ -1,0 +1,44 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/bootstrap"
+)
+
+// fetchTimeout is for a thousand ATXs, whose PoST proofs take most of the time.
+const fetchTimeout = 2 * time.Minute
+
+var errATXsNotSynced = errors.New("the node is still syncing ATXs")
+
+func (t *leadership) updater() *bootstrap.Updater {
+	return bootstrap.New(t.cfg.Bootstrap, t.cfg.Network, bootstrap.Deps{
+		DB: t.term.Tables, SetBeacon: t.beacons.Fallback, Clock: t.clock, Log: t.deps.Log,
+		Unknown: t.unknownATXs, Fetch: t.fetchATXs,
+		Received: func(took time.Duration) { t.costs.Bootstrap.Observe(took.Seconds()) },
+	})
+}
+
+// unknownATXs fails until the syncer has fetched the ATXs of past epochs, in their order (spec 08 §12.4).
+func (t *leadership) unknownATXs(epoch wire.EpochID, ids []wire.ATXID) ([]wire.ATXID, error) {
+	if status, _ := t.gossip.Latest(); !status.ATXSynced && !status.Synced {
+		return nil, errATXsNotSynced
+	}
+	return t.engine.UnknownATXs(epoch, ids)
+}
+
+func (t *leadership) fetchATXs(ctx context.Context, ids []wire.ATXID) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	hashes := store.Column(ids, func(id *wire.ATXID) wire.Hash32 { return wire.Hash32(*id) })
+	reply, err := bus.Request(ctx, t.deps.Bus, contract.Fetch(wire.HintATX), contract.FetchRequest{Hashes: hashes})
+	lacking := func(o contract.FetchOutcome) bool { return o != contract.FetchStored }
+	return !slices.ContainsFunc(reply.Outcomes, lacking), err
+}

@@ -1,0 +1,117 @@
+package bootstrap
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// A download may take any time, as long as each stepBytes of it arrive within stepTime.
+	stepBytes = 1 << 20
+	stepTime  = 30 * time.Second
+	// The pause before a large document that has failed is requested again doubles up to 2^maxDoublings polls.
+	maxDoublings = 5
+)
+
+var (
+	errStalled  = fmt.Errorf("less than %d bytes arrived in %s", stepBytes, stepTime)
+	errTooLarge = fmt.Errorf("more than %d bytes", bootstrap.MaxDocument)
+)
+
+// failure is the last of some failures of a document in a row.
+type failure struct {
+	err   error
+	count int
+	retry time.Time
+}
+
+// obtain applies a document, if the server has it.
+func (u *Updater) obtain(ctx context.Context, epoch wire.EpochID, kind bootstrap.Suffix) (found bool, err error) {
+	name, url, began := bootstrap.Name(epoch, kind), bootstrap.URL(u.cfg.URL, epoch, kind), time.Now()
+	u.mu.Lock()
+	applied, last := u.applied[name], u.failures[name]
+	u.mu.Unlock()
+	if applied {
+		return true, nil
+	}
+	if u.deps.Clock.Now().Before(last.retry) {
+		return false, last.err
+	}
+	document, size, err := u.download(ctx, url)
+	if document != nil {
+		if err = u.store(ctx, name, document); err == nil {
+			u.deps.Received(time.Since(began))
+		}
+	}
+	if err == nil {
+		return document != nil, nil
+	}
+	if err = fmt.Errorf("%s: %w", url, err); size > stepBytes {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		pause := u.interval() << min(last.count, maxDoublings)
+		u.failures[name] = failure{err, last.count + 1, u.deps.Clock.Now().Add(pause)}
+	}
+	return false, err
+}
+
+// download returns a document, or nil if there is none, and the bytes that arrived. It sets the beacon at once.
+func (u *Updater) download(ctx context.Context, url string) (_ *bootstrap.Document, size int64, _ error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	body := &progress{timer: time.AfterFunc(stepTime, func() { cancel(errStalled) })}
+	defer body.timer.Stop()
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
+	if err != nil {
+		return nil, 0, err
+	}
+	reply, err := http.DefaultClient.Do(r)
+	if err != nil {
+		return nil, 0, err
+	}
+	defer func() { _ = reply.Body.Close() }()
+	if reply.StatusCode == http.StatusNotFound {
+		_, _ = io.CopyN(io.Discard, reply.Body, 4<<10) // so that the connection is used again
+		return nil, 0, nil
+	}
+	body.stream = reply.Body
+	var early error
+	document, err := bootstrap.Read(body, u.cfg.Version, func(d *bootstrap.Document) {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		early = u.setBeacon(ctx, d.Epoch, d.Beacon)
+	})
+	switch {
+	case err == nil:
+		return document, body.size, nil // use repeats what has failed early
+	case body.size == 0 && errors.Is(err, bootstrap.ErrNotJSON):
+		return nil, 0, nil
+	}
+	return nil, body.size, errors.Join(err, early)
+}
+
+// progress is a response that restarts a timer after each stepBytes.
+type progress struct {
+	stream io.Reader
+	timer  *time.Timer
+	size   int64
+}
+
+// Read implements io.Reader.
+func (p *progress) Read(b []byte) (int, error) {
+	n, err := p.stream.Read(b)
+	if (p.size+int64(n))/stepBytes > p.size/stepBytes {
+		p.timer.Reset(stepTime)
+	}
+	if p.size += int64(n); p.size > bootstrap.MaxDocument {
+		return 0, errTooLarge
+	}
+	return n, err
+}
