@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net"
 	"runtime"
 
@@ -42,7 +43,7 @@ func k2powCommand(e *env) *cobra.Command {
 		}
 		solver := randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: selected, VMs: threads, InitCores: threads,
-			LargePages: *large, NoDataset: e.noDataset,
+			LargePages: *large, Log: logger(e, slog.LevelWarn),
 		}, 0)
 		defer solver.Close()
 		fmt.Fprintf(e.stdout, "proofs of work on http://%s\n", l.Addr())

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"log/slog"
 	"net/url"
 	"runtime"
 	"time"
@@ -38,13 +39,11 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 	cfg.Threads = cmp.Or(len(cfg.Cores), max(cfg.Threads, 0), runtime.GOMAXPROCS(0))
 	pow := randomx.NewLazy(randomx.Config{
 		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
-		Pin: cfg.Cores.Pin, NoDataset: e.noDataset,
+		Pin: cfg.Cores.Pin, Log: logger(e, slog.LevelWarn),
 	}, time.Minute)
 	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
 	return pow, nil
 }
-
-func (e *env) noDataset(err error) { fmt.Fprintf(e.stderr, "%v; using the slower light mode\n", err) }
 
 // remotePow has a server solve the proofs of work of cfg, unless its address is empty.
 func (e *env) remotePow(cfg *postdata.ProveConfig, address string, jobs int, backoff time.Duration) error {

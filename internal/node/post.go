@@ -27,6 +27,7 @@ func (c *Config) pow() randomx.Config {
 		if proving.RandomXMode == "light" {
 			pow.Mode = randomx.Light
 		}
+		pow.Verifying = randomx.DatasetFor(randomx.Flags(c.Settings.Smeshing.VerifyingOpts.PowFlags))
 	}
 	return pow
 }
@@ -34,9 +35,7 @@ func (c *Config) pow() randomx.Config {
 // sharedPost returns what the services of a process share to make and verify PoST proofs.
 func sharedPost(cfg *Config) (*randomx.Lazy, *postdata.Scheduler) {
 	pow := cfg.pow()
-	pow.NoDataset = func(err error) {
-		cfg.Log.Warn("RandomX dataset not available; using the slower light mode", "err", err)
-	}
+	pow.Log = cfg.Log
 	// Longer than the epochs of test networks: all their nodes would fill RandomX's cache at once, during hare.
 	const idle = 3 * time.Minute
 	return randomx.NewLazy(pow, idle), postdata.NewScheduler(pow.Solvers)

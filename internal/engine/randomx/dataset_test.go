@@ -1,10 +1,14 @@
 package randomx
 
 import (
+	"bytes"
 	"context"
+	"log/slog"
 	"runtime"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -12,41 +16,115 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-func TestLazy_BuildsDatasetWhenBusy(t *testing.T) {
-	l := NewLazy(Config{Key: []byte(post.PowKey), Mode: Fast}, 0)
-	defer l.Close()
-	finish := make(chan struct{})
-	l.buildFast = func(context.Context, Config) (*Hasher, error) {
-		<-finish
-		return New(Config{Key: []byte("a key that shows which hasher is used")})
+// machine has a Lazy whose hashers have no memory and compute nothing, in virtual time.
+type machine struct {
+	*Lazy
+	t      *testing.T
+	memory atomic.Int64
+	builds atomic.Int64
+}
+
+const buildTime = 30 * time.Second
+
+func onMachine(t *testing.T, cfg Config, f func(m *machine)) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &machine{Lazy: NewLazy(cfg, 3*time.Minute), t: t}
+		m.memory.Store(8 << 30)
+		m.available = m.memory.Load
+		m.open = func(_ context.Context, cfg Config) (*Hasher, error) {
+			h := &Hasher{closed: make(chan struct{})}
+			if cfg.Mode == Fast {
+				m.builds.Add(1)
+				time.Sleep(buildTime)
+				h.flags = FlagFullMem
+			}
+			return h, nil
+		}
+		defer func() {
+			m.Close()
+			time.Sleep(buildTime + time.Second)
+			require.False(t, m.Open())
+		}()
+		f(m)
+	})
+}
+
+// verify requests hashes at a rate, and reports whether the last one had the dataset. None may wait.
+func (m *machine) verify(perSecond int, d time.Duration) (fast bool) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second / time.Duration(perSecond)) {
+		began := time.Now()
+		h, err := m.beginHash()
+		require.NoError(m.t, err)
+		require.Zero(m.t, time.Since(began))
+		fast = h.flags&FlagFullMem != 0
 	}
-	hash := func() [32]byte {
-		out, err := l.Hash(nil)
-		require.NoError(t, err)
-		return out
-	}
-	first := hash()
-	require.Nil(t, l.built)
-	l.hashes, l.minute = busyHashes, time.Now()
-	require.Equal(t, first, hash(), "hashes do not wait for the dataset")
-	require.NotNil(t, l.built)
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	_, err := l.Solve(ctx, post.PowTask{})
-	require.ErrorIs(t, err, context.Canceled)
-	close(finish)
-	<-l.built
-	require.NotEqual(t, first, hash())
+	return fast
+}
+
+func (m *machine) holds() (light, fast bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.light != nil, m.fast != nil
+}
+
+func TestLazy_HasDatasetOnlyForBacklog(t *testing.T) {
+	onMachine(t, Config{}, func(m *machine) {
+		require.False(m.t, m.verify(8, 20*time.Minute))
+		require.True(m.t, m.verify(80, 70*time.Second))
+		light, _ := m.holds()
+		require.False(m.t, light, "the cache is freed")
+		require.True(m.t, m.verify(20, 10*time.Minute))
+		require.False(m.t, m.verify(1, 5*time.Minute), "a trickle does not retain the dataset")
+		require.EqualValues(m.t, 1, m.builds.Load())
+		time.Sleep(4 * time.Minute)
+		require.False(m.t, m.Open())
+	})
+}
+
+func TestLazy_FollowsAvailableMemory(t *testing.T) {
+	onMachine(t, Config{}, func(m *machine) {
+		m.memory.Store(fastMemory - 1)
+		require.False(m.t, m.verify(80, time.Minute))
+		m.memory.Store(fastMemory)
+		require.True(m.t, m.verify(20, retryDelay+time.Minute), "it is tried again during the backlog")
+		m.memory.Store(lowMemory - 1)
+		require.False(m.t, m.verify(80, 2*reviewInterval))
+	})
+}
+
+func TestLazy_HonoursFlags(t *testing.T) {
+	onMachine(t, Config{Mode: Fast, Verifying: DatasetFor(106)}, func(m *machine) {
+		require.False(m.t, m.verify(80, 2*time.Minute))
+	})
+	onMachine(t, Config{Verifying: DatasetFor(106 | FlagFullMem)}, func(m *machine) {
+		require.True(m.t, m.verify(1, time.Minute))
+		time.Sleep(time.Hour)
+		require.True(m.t, m.verify(1, time.Second))
+	})
+}
+
+func TestLazy_RetainsDatasetForSolving(t *testing.T) {
+	onMachine(t, Config{Mode: Fast}, func(m *machine) {
+		<-m.beginSolve()
+		time.Sleep(time.Hour)
+		m.endSolve()
+		require.True(m.t, m.verify(1, 2*time.Minute))
+		require.False(m.t, m.verify(1, 2*time.Minute))
+		ctx, cancel := context.WithCancel(m.t.Context())
+		cancel()
+		_, err := m.Solve(ctx, post.PowTask{}) // it leaves a build running, which ends after Close
+		require.ErrorIs(m.t, err, context.Canceled)
+	})
 }
 
 func TestLazy_SolvesWithoutMemoryForDataset(t *testing.T) {
-	var reported error
-	l := NewLazy(Config{Key: []byte(post.PowKey), Mode: Fast, NoDataset: func(err error) { reported = err }}, 0)
+	var log bytes.Buffer
+	l := NewLazy(Config{Key: []byte(post.PowKey), Mode: Fast, Log: slog.New(slog.NewTextHandler(&log, nil))}, 0)
 	defer l.Close()
-	l.buildFast = func(context.Context, Config) (*Hasher, error) { return nil, ErrMemory }
+	l.available = func() int64 { return 1 << 30 }
 	_, err := l.Solve(t.Context(), post.PowTask{Difficulty: [32]byte{0xff}})
 	require.NoError(t, err)
-	require.ErrorIs(t, reported, ErrMemory)
+	require.Contains(t, log.String(), "1024 MiB are available")
 }
 
 func TestAvailableMemory_IsTheSmallestLimit(t *testing.T) {
@@ -59,7 +137,7 @@ func TestAvailableMemory_IsTheSmallestLimit(t *testing.T) {
 	write("proc/self/cgroup", "0::/pod/container\n")
 	write("sys/fs/cgroup/pod/container/memory.max", "max\n")
 	write("sys/fs/cgroup/pod/memory.max", "5000\n")
-	write("sys/fs/cgroup/pod/memory.stat", "anon 1000\nfile 3000\n")
+	write("sys/fs/cgroup/pod/memory.stat", "anon 600\nfile 3000\nshmem 400\n")
 	require.EqualValues(t, 4000, availableMemory(root, false))
 }
 

@@ -1,6 +1,9 @@
 package randomx
 
-import "errors"
+import (
+	"errors"
+	"log/slog"
+)
 
 // Errors of opening a Hasher.
 var (
@@ -32,6 +35,29 @@ func ModeFor(difficulty [32]byte) Mode {
 	return Fast
 }
 
+// Dataset decides whether a Lazy builds the dataset for single hashes. They always use one that Solve has built.
+type Dataset uint8
+
+const (
+	// DatasetOnDemand builds it when many hashes are requested, and frees it afterwards.
+	DatasetOnDemand Dataset = iota
+	// DatasetAlways builds it at the first hash, and retains it.
+	DatasetAlways
+	// DatasetNever does not build it.
+	DatasetNever
+)
+
+// DatasetFor returns the choice that go-spacemesh's flags for verification make; 0 is no choice.
+func DatasetFor(f Flags) Dataset {
+	switch {
+	case f == 0:
+		return DatasetOnDemand
+	case f&FlagFullMem != 0:
+		return DatasetAlways
+	}
+	return DatasetNever
+}
+
 // Flags are the bits of the library (spec 02 §11.3).
 type Flags uint32
 
@@ -57,6 +83,8 @@ type Config struct {
 	Solvers    int    // goroutines of Solve; default and at most VMs
 	// Pin, if set, is called on each goroutine of Solve, with its number.
 	Pin func(solver int)
-	// NoDataset, if set, is called when a Lazy falls back to light mode.
-	NoDataset func(error)
+	// Verifying is for Lazy.Hash, whereas Mode is for Lazy.Solve.
+	Verifying Dataset
+	// Log is for a Lazy; it is optional.
+	Log *slog.Logger
 }

@@ -1,28 +1,19 @@
 package randomx
 
 import (
-	"context"
-	"fmt"
 	"io/fs"
 	"math"
-	"os"
 	"path"
 	"strconv"
 	"strings"
 )
 
-// fastMemory is what must be available for fast mode in bytes: dataset, cache, and a reserve.
-const fastMemory = (2080 + 256 + 512) << 20
-
-// newIfFits fails with ErrMemory where Linux would grant the dataset, and kill the process
-// while it is filled.
-func newIfFits(ctx context.Context, cfg Config) (*Hasher, error) {
-	if have := availableMemory(os.DirFS("/"), cfg.LargePages); have < fastMemory {
-		return nil, fmt.Errorf("%w a dataset: %d MiB are available, %d are required",
-			ErrMemory, have>>20, fastMemory>>20)
-	}
-	return newHasher(ctx, cfg)
-}
+const (
+	// fastMemory is what must be available for fast mode in bytes: dataset, cache, and a reserve.
+	fastMemory = (2080 + 256 + 512) << 20
+	// lowMemory is the available memory below which the dataset is freed, before the process is killed.
+	lowMemory = 256 << 20
+)
 
 // availableMemory returns the bytes that the machine and the process's cgroups allow; without
 // information, any number.
@@ -41,7 +32,8 @@ func availableMemory(root fs.FS, largePages bool) int64 {
 	const v1 = "sys/fs/cgroup/memory/memory.stat"
 	have = min(have, number(v1, "hierarchical_memory_limit ", unknown)-number(v1, "total_rss ", 0))
 	for dir := path.Join("sys/fs/cgroup", wordAfter(root, "proc/self/cgroup", "0::")); dir != "."; dir = path.Dir(dir) {
-		have = min(have, number(dir+"/memory.max", "", unknown)-number(dir+"/memory.stat", "anon ", 0))
+		used := number(dir+"/memory.stat", "anon ", 0) + number(dir+"/memory.stat", "shmem ", 0) // as of Postgres
+		have = min(have, number(dir+"/memory.max", "", unknown)-used)
 	}
 	return have
 }

@@ -70,7 +70,9 @@ func New(cfg Config, deps Deps) (*Validator, error) {
 	v := &Validator{cfg: cfg, deps: deps, calendar: atx.CalendarOf(&cfg.Network)}
 	pow := deps.Pow
 	if pow == nil {
-		v.pow = randomx.NewLazy(randomx.Config{Key: []byte(post.PowKey), VMs: cfg.Workers}, time.Minute)
+		v.pow = randomx.NewLazy(randomx.Config{
+			Key: []byte(post.PowKey), VMs: cfg.Workers, InitCores: cfg.Workers, LargePages: true, Log: deps.Log,
+		}, time.Minute)
 		pow = v.pow
 	}
 	verifier, err := post.NewVerifier(PostParams(&cfg.Network), pow, cfg.Workers)
