@@ -16,4 +16,4 @@ spec:
   postgresql:
     # A fail-over must not lose signing records: without a standby, commits wait.
     synchronous: {method: any, number: 1, dataDurability: required}
-    parameters: {max_connections: "400", jit: "off"}
+    parameters: {max_connections: "400", jit: "off", random_page_cost: "1.1", wal_compression: zstd, checkpoint_timeout: 30min}

@@ -37,7 +37,8 @@ spec:
                 mv /data/new "$PGDATA"
                 sync /data
               fi
-              exec postgres -h '*' -k /tmp -c max_connections={{ $connections }} -c shared_buffers=256MB -c work_mem=16MB -c jit=off -c random_page_cost=1.1
+              exec postgres -h '*' -k /tmp -c max_connections={{ $connections }} -c shared_buffers=256MB -c work_mem=16MB -c jit=off -c random_page_cost=1.1 \
+                -c wal_compression=zstd -c max_wal_size=4GB -c checkpoint_timeout=30min
           env:
             - {name: PGDATA, value: /data/postgres}
             - {name: PGHOST, value: /tmp}

@@ -61,8 +61,7 @@ var defaults = map[string]string{
 	"work_mem":                "16MB",
 	"maintenance_work_mem":    "128MB",
 	"max_wal_size":            "4GB",
-	"checkpoint_timeout":      "15min",
-	"wal_compression":         "on",
+	"checkpoint_timeout":      "30min", // each checkpoint has the pages of ATXs' indexes written to the WAL again
 	"synchronous_commit":      "on",
 	"jit":                     "off", // statements are short
 	"random_page_cost":        "1.1",

@@ -110,7 +110,7 @@ func (s *Server) start(ctx context.Context) (err error) {
 	if err := s.waitReady(ctx); err != nil {
 		return err
 	}
-	return s.createDatabase(ctx)
+	return s.setUp(ctx)
 }
 
 // launch starts the server program. The kernel sends the parent-death signal when the thread that
@@ -271,12 +271,16 @@ func (s *Server) waitReady(ctx context.Context) error {
 	}
 }
 
-func (s *Server) createDatabase(ctx context.Context) error {
+// setUp configures the running server, and creates the database.
+func (s *Server) setUp(ctx context.Context) error {
 	conn, err := pgx.Connect(ctx, s.URL("postgres"))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	if err := compressWAL(ctx, conn); err != nil {
+		return err
+	}
 	var exists bool
 	err = conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_database WHERE datname = $1)", s.cfg.Database).Scan(&exists)
 	if err != nil || exists {

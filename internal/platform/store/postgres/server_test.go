@@ -196,6 +196,17 @@ func TestStart_NotInstalled(t *testing.T) {
 	require.ErrorContains(t, err, "Debian package postgresql")
 }
 
+func TestStart_CompressesWAL(t *testing.T) {
+	s := start(t, t.TempDir())
+	conn, err := pgx.Connect(t.Context(), s.URL(s.Database()))
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	var method string
+	require.NoError(t, conn.QueryRow(t.Context(),
+		"SELECT setting FROM pg_file_settings WHERE name = 'wal_compression' AND applied").Scan(&method))
+	require.Contains(t, []string{"zstd", "on"}, method)
+}
+
 func TestStart_ErrorHasServerLog(t *testing.T) {
 	_, err := postgres.Start(t.Context(), postgres.Config{
 		Dir: t.TempDir(), Settings: map[string]string{"shared_buffers": "lots"},

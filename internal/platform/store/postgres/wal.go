@@ -1,0 +1,26 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// compressWAL selects zstd for the pages in the WAL, which takes less time and space than the default method. It is no
+// argument of the server, because a server that was built without zstd would not start.
+func compressWAL(ctx context.Context, conn *pgx.Conn) error {
+	var method string
+	var selected bool
+	err := conn.QueryRow(ctx, `SELECT CASE WHEN 'zstd' = ANY (enumvals) THEN 'zstd' ELSE 'on' END, source <> 'default'
+		FROM pg_settings WHERE name = 'wal_compression'`).Scan(&method, &selected)
+	if err == nil && !selected {
+		if _, err = conn.Exec(ctx, "ALTER SYSTEM SET wal_compression = "+method); err == nil {
+			_, err = conn.Exec(ctx, "SELECT pg_reload_conf()")
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("select compression of the WAL: %w", err)
+	}
+	return nil
+}
