@@ -84,14 +84,14 @@ func (m *LayerUpdate) Fields(c *protobuf.Coder) {
 // Kind implements Body.
 func (*LayerUpdate) Kind() string { return "layer_update" }
 
-// ActivationStored reports a new valid ATX; from activation.
+// ActivationStored reports new valid ATXs; from activation.
 type ActivationStored struct {
-	ID wire.ATXID `json:"id,omitzero"`
+	IDs []wire.ATXID `json:"ids,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *ActivationStored) Fields(c *protobuf.Coder) {
-	protobuf.Single(c, protobuf.Field{Number: 1, Name: "id"}, &m.ID, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "ids", MaxCount: 1024}, &m.IDs, protobuf.IDs)
 }
 
 // Kind implements Body.

@@ -117,6 +117,15 @@ func TestQueries_ReadFewRows(t *testing.T) {
 	}
 }
 
+func TestCopyATXs_StoresATXInAbout1500Bytes(t *testing.T) {
+	h := newHistory(t)
+	var size int
+	require.NoError(t, h.tx.QueryRow(t.Context(),
+		"SELECT pg_total_relation_size('atxs') + pg_total_relation_size('atx_blobs')").Scan(&size))
+	t.Log(size / (identities * epochs))
+	require.Less(t, size/(identities*epochs), 1600)
+}
+
 func (h history) validation(epoch wire.EpochID) {
 	nodes, ids := []wire.NodeID{hashOf(700)}, []wire.ATXID{hashOf(700, uint32(epoch))}
 	at := []NodeEpoch{{nodes[0], epoch}}

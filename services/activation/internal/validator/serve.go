@@ -68,6 +68,8 @@ func validateATXs[Req any](
 			return
 		}
 		v.deps.Metrics.Batch("atx", len(items))
+		ctx, cancel := outliveDeadline(ctx)
+		defer cancel()
 		outcomes, err := pipeline.Handle(ctx, items, v.calendar.EpochAt(now))
 		if err == nil {
 			err = v.witness(ctx, items, outcomes)
@@ -80,6 +82,21 @@ func validateATXs[Req any](
 			v.replyATX(call.Reply, call.Fail, &outcomes[i])
 		}
 	}
+}
+
+// batchTimeout is far more than a batch of initial ATXs takes without RandomX's dataset.
+const batchTimeout = 5 * time.Minute
+
+// outliveDeadline returns a context that is cancelled with ctx, except by its deadline. During a backlog, requests
+// have little time left when their turn comes. If their batch ended with them, no batch would ever be stored.
+func outliveDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
+	longer, cancel := context.WithTimeout(context.WithoutCancel(ctx), batchTimeout)
+	stop := context.AfterFunc(ctx, func() {
+		if errors.Is(ctx.Err(), context.Canceled) {
+			cancel()
+		}
+	})
+	return longer, func() { stop(); cancel() }
 }
 
 var notSynced = validation.Result{Action: validation.Ignore, Rule: "not_synced"}

@@ -1,7 +1,9 @@
 package live
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -212,10 +214,11 @@ func (h *Hub) activation(ctx context.Context, e *events.ActivationStored) error 
 	if !h.subscribed(KindActivations) {
 		return nil
 	}
-	atxs, err := activation.DetailsByID(ctx, h.deps.DB, []wire.ATXID{e.ID})
+	atxs, err := activation.DetailsByID(ctx, h.deps.DB, e.IDs)
 	if err != nil {
 		return err
 	}
+	slices.SortFunc(atxs, func(a, b activation.ATXDetails) int { return cmp.Compare(a.Seq, b.Seq) })
 	for i := range atxs {
 		h.Emit(Activation{atxs[i]})
 	}

@@ -14,6 +14,7 @@ CREATE TABLE locks (name text PRIMARY KEY);
 COMMENT ON TABLE locks IS 'Rows that transactions lock to exclude each other; unlike advisory locks, no other role can.';
 
 -- docs/adr/0046-atx-tables-for-five-million-in-an-epoch.md has the reasons for these tables and indexes.
+-- It is vacuumed often, because index-only scans visit the rows that were added since.
 CREATE TABLE atxs (
 	seq             bigint NOT NULL,
 	weight          bigint NOT NULL,
@@ -165,6 +166,8 @@ CREATE TABLE malicious (
 );
 COMMENT ON TABLE malicious IS 'Identities with the first proof of the first generation against them.';
 CREATE UNIQUE INDEX malicious_feed ON malicious (seq);
+-- The list for peers is counted and read from this index alone, without the proofs.
+CREATE INDEX malicious_proven ON malicious (node_id) INCLUDE (seq) WHERE octet_length(proof) > 0;
 
 CREATE TABLE malfeasance_v2 (
 	node_id     bytea PRIMARY KEY CHECK (length(node_id) = 32),

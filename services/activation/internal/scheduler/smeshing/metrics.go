@@ -19,6 +19,7 @@ type metrics struct {
 	requests  *prometheus.CounterVec
 	failures  *prometheus.CounterVec
 	restarts  prometheus.Counter
+	searches  prometheus.Histogram
 
 	steps, closes, ends, failing, otherSize *prometheus.Desc
 }
@@ -49,6 +50,10 @@ func newMetrics(s *Smesher) *metrics {
 		}, []string{"reason"}),
 		restarts: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: prefix + "worker_restarts_total", Help: "Identity workers that panicked and were restarted.",
+		}),
+		searches: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: prefix + "positioning_seconds", Buckets: prometheus.ExponentialBuckets(0.01, 4, 8),
+			Help: "Time of a search for a positioning or commitment ATX, which all identities share.",
 		}),
 		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
 		failing: desc("poet_failing_identities",
@@ -111,6 +116,7 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	m.requests.Describe(ch)
 	m.failures.Describe(ch)
 	m.restarts.Describe(ch)
+	m.searches.Describe(ch)
 	ch <- m.steps
 	ch <- m.closes
 	ch <- m.ends
@@ -124,6 +130,7 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	m.requests.Collect(ch)
 	m.failures.Collect(ch)
 	m.restarts.Collect(ch)
+	m.searches.Collect(ch)
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}

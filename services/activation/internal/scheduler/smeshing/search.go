@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
@@ -41,6 +43,7 @@ func (s *search) find(
 		ttl = 0
 	}
 	return s.result(key).Get(ctx, in.deps.Clock.Now, ttl, func(ctx context.Context) (*atx.Candidate, error) {
+		defer prometheus.NewTimer(in.metrics.searches).ObserveDuration()
 		return in.candidate(ctx, key, trusted, ends)
 	})
 }

@@ -9,11 +9,16 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
+
+// atxsInEvent is a small part of the buffer of an API stream, which receives them all at once. An event for each ATX
+// would add three versions of an outbox row to it.
+const atxsInEvent = 128
 
 // recordTx retires local identities that are new among the malicious ones, and submits messages and
 // the events of the stored rows.
@@ -46,11 +51,13 @@ func (in *Intake) eventsOf(
 		out = append(out, m)
 		return err
 	}
-	for i := range changes.ATXs {
-		if row := changes.ATXs[i].Row; row.TargetEpoch() >= current {
-			if err := add(row.Received, row.ID.String(), &events.ActivationStored{ID: row.ID}); err != nil {
-				return nil, err
-			}
+	recent := slices.DeleteFunc(slices.Clone(changes.ATXs), func(a db.ATX) bool {
+		return a.Row.TargetEpoch() < current
+	})
+	for some := range slices.Chunk(recent, atxsInEvent) {
+		ids := store.Column(some, func(a *db.ATX) wire.ATXID { return a.Row.ID })
+		if err := add(some[0].Row.Received, ids[0].String(), &events.ActivationStored{IDs: ids}); err != nil {
+			return nil, err
 		}
 	}
 	for _, id := range fresh {

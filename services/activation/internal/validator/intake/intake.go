@@ -125,12 +125,14 @@ func (in *Intake) finish(ctx context.Context, entries []entry, current wire.Epoc
 func (in *Intake) handle(ctx context.Context, todo []*entry, current wire.EpochID) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for len(todo) > 0 {
-		n, err := in.segment(ctx, todo, current)
+	for window := len(todo); len(todo) > 0; {
+		n, err := in.segment(ctx, todo[:min(window, len(todo))], current)
 		if err != nil {
 			return err
 		}
-		todo = todo[n:]
+		// A segment loads the rows for all its entries, but ends at a marriage. Many marriages must not make
+		// that quadratic.
+		todo, window = todo[n:], 2*n
 	}
 	return nil
 }
