@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -104,6 +105,12 @@ func TestPool_DropsCancelledProofs(t *testing.T) {
 	})
 }
 
+func cpuTime(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
 // BenchmarkPool verifies with the full dataset.
 func BenchmarkPool(b *testing.B) {
 	cores := runtime.GOMAXPROCS(0)
@@ -119,10 +126,12 @@ func BenchmarkPool(b *testing.B) {
 		for _, k3 := range []uint32{1, 37} {
 			b.Run(fmt.Sprintf("workers=%d/labels=%d", workers, k3), func(b *testing.B) {
 				p, tasks := New(v, Config{Workers: workers}), proofs(64, k3)
+				began := cpuTime(b)
 				for b.Loop() {
 					require.Equal(b, make([]error, len(tasks)), p.Verify(b.Context(), Sync, tasks))
 				}
 				b.ReportMetric(1000*b.Elapsed().Seconds()/float64(b.N*len(tasks)), "ms/proof")
+				b.ReportMetric(1000*(cpuTime(b)-began).Seconds()/float64(b.N*len(tasks)), "cpu-ms/proof")
 			})
 		}
 	}
