@@ -6,7 +6,7 @@
 //
 // Protocol is the state machine. Its states are Idle, Proposing, FirstVoting, Voting
 // and Tossing; the last two alternate until the last round. Its inputs are Tick (the
-// clock), Handle (a gossip message), Signed (a requested signature), StoredATX,
+// clock), Handle (a gossip message), Signed (a requested signature),
 // ReportBallot, Fallback, Join and SetSync; every input returns Effects.
 //
 // Invariants:

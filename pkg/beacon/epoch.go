@@ -13,21 +13,12 @@ import (
 // because anyone can create keys.
 const maxUnknownVoters = 1 << 16
 
-// member is an identity with an ATX for the epoch.
-type member struct {
-	atx       wire.ATXID
-	weight    uint64
-	units     uint32
-	received  time.Time
-	malicious bool
-}
-
-// voteWeight returns the weight of the member's votes.
-func (m *member) voteWeight() uint64 {
-	if m.malicious {
+// voteWeight returns the weight of the votes of the ATX's identity.
+func (a *ATX) voteWeight() uint64 {
+	if a.Malicious {
 		return 0
 	}
-	return m.weight
+	return a.Weight
 }
 
 // voter holds the votes of an identity in the epoch.
@@ -58,14 +49,16 @@ type participant struct {
 // epochState is the state of one epoch (spec 05 §13). Weight and thresholds do not
 // change after its creation.
 type epochState struct {
-	epoch    wire.EpochID
-	start    time.Time
-	weight   uint64
-	loose    Threshold // for proposals and ATXs a little late
-	strict   Threshold
-	members  map[wire.NodeID]*member
-	locals   []participant
-	phaseEnd time.Time // zero while proposals are in time
+	epoch  wire.EpochID
+	start  time.Time
+	weight uint64
+	loose  Threshold // for proposals and ATXs a little late
+	strict Threshold
+	reader Reader
+	// malicious has the identities that were malicious when the state was created.
+	malicious map[wire.NodeID]bool
+	locals    []participant
+	phaseEnd  time.Time // zero while proposals are in time
 
 	valid         proposalSet
 	potential     proposalSet
@@ -80,7 +73,7 @@ type epochState struct {
 func (p *Protocol) newEpochState(epoch wire.EpochID) (*epochState, error) {
 	s := &epochState{
 		epoch: epoch, start: p.params.epochStart(epoch),
-		members: map[wire.NodeID]*member{}, valid: proposalSet{}, potential: proposalSet{},
+		reader: p.reader, malicious: map[wire.NodeID]bool{}, valid: proposalSet{}, potential: proposalSet{},
 		margins: map[Proposal]*Margin{}, proposed: map[wire.NodeID]struct{}{}, voters: map[wire.NodeID]*voter{},
 	}
 	atxs, err := p.reader.ATXs(epoch)
@@ -88,15 +81,14 @@ func (p *Protocol) newEpochState(epoch wire.EpochID) (*epochState, error) {
 		return nil, fmt.Errorf("atxs of epoch %s: %w", epoch, err)
 	}
 	var early, late int
-	for i := range atxs {
-		a := &atxs[i]
-		if !a.Malicious {
-			s.weight += a.Weight
-		}
-		if _, known := s.members[a.Node]; known {
+	for a := range atxs {
+		s.weight += a.voteWeight()
+		if first, _ := p.reader.FirstATX(a.Node, epoch); first.ID != a.ID {
 			continue
 		}
-		s.members[a.Node] = &member{a.ID, a.Weight, a.Units, a.Received, a.Malicious}
+		if a.Malicious {
+			s.malicious[a.Node] = true
+		}
 		switch {
 		case a.Received.Before(s.start.Add(-p.params.Grace)):
 			early++
@@ -113,6 +105,17 @@ func (p *Protocol) newEpochState(epoch wire.EpochID) (*epochState, error) {
 	s.loose = NewThreshold(p.params.Kappa, p.params.Q, early)
 	s.strict = NewThreshold(p.params.Kappa, p.params.Q, early+late)
 	return s, nil
+}
+
+// member returns the ATX of an identity, or nil. The state has no copy of the ATXs: there may be
+// millions.
+func (s *epochState) member(id wire.NodeID) *ATX {
+	a, ok := s.reader.FirstATX(id, s.epoch)
+	if !ok {
+		return nil
+	}
+	a.Malicious = s.malicious[id]
+	return &a
 }
 
 // enlist adds a local identity as a participant if it has a VRF nonce.
@@ -135,7 +138,7 @@ func (p *Protocol) enlist(s *epochState, id wire.NodeID) error {
 func (s *epochState) markVoted(id wire.NodeID, round uint32) bool {
 	v := s.voters[id]
 	if v == nil {
-		if _, known := s.members[id]; !known {
+		if s.member(id) == nil {
 			if s.unknownVoters >= maxUnknownVoters {
 				return true
 			}

@@ -52,15 +52,15 @@ func (s *epochState) proposalDelay(now time.Time) time.Duration {
 }
 
 // grade returns the grade of a member's proof that arrived now.
-func (s *epochState) grade(now time.Time, grace time.Duration, m *member, proof *wire.VrfSignature) Grade {
+func (s *epochState) grade(now time.Time, grace time.Duration, m *ATX, proof *wire.VrfSignature) Grade {
 	g := Timeliness{
-		ATXDelay:      m.received.Sub(s.start),
+		ATXDelay:      m.Received.Sub(s.start),
 		ProposalDelay: s.proposalDelay(now),
 		Grace:         grace,
 		Loose:         s.loose.Passes(proof),
 		Strict:        s.strict.Passes(proof),
 	}.Grade()
-	if g == Valid && m.malicious {
+	if g == Valid && m.Malicious {
 		return PotentiallyValid
 	}
 	return g

@@ -63,7 +63,7 @@ func (p *Protocol) handleProposal(now time.Time, raw []byte) Outcome {
 	if s == nil {
 		return ignored(RuleNoWeight)
 	}
-	proposer := s.members[m.NodeID]
+	proposer := s.member(m.NodeID)
 	if proposer == nil {
 		return ignored(RuleNotActive)
 	}
@@ -137,7 +137,7 @@ func (p *Protocol) handleVote(now time.Time, raw []byte) Outcome {
 
 // voter marks the identity's vote in the round and returns the member, or nil with the
 // reason in the outcome.
-func (p *Protocol) voter(epoch wire.EpochID, id wire.NodeID, round uint32) (*epochState, *member, Outcome) {
+func (p *Protocol) voter(epoch wire.EpochID, id wire.NodeID, round uint32) (*epochState, *ATX, Outcome) {
 	s := p.epochs[epoch]
 	if s == nil {
 		return nil, nil, ignored(RuleNoState)
@@ -145,7 +145,7 @@ func (p *Protocol) voter(epoch wire.EpochID, id wire.NodeID, round uint32) (*epo
 	if !s.markVoted(id, round) {
 		return nil, nil, ignored(RuleRepeated)
 	}
-	m := s.members[id]
+	m := s.member(id)
 	if m == nil {
 		return nil, nil, ignored(RuleNotActive)
 	}

@@ -54,7 +54,7 @@ func (p *Protocol) becomeProposing(now time.Time, s *epochState) {
 	p.deadline = now.Add(p.params.ProposalDuration)
 	p.coin.StartEpoch(s.epoch)
 	for _, local := range s.locals {
-		if !s.members[local.id].malicious {
+		if !s.malicious[local.id] {
 			p.sign(SignProposal, local.id, proposalInput(local.nonce, s.epoch))
 		}
 	}
@@ -225,7 +225,7 @@ func (p *Protocol) assemble(now time.Time, r Request, signatures [][]byte) (Mess
 
 // assembleProposal returns no message for a proposal that does not pass the thresholds.
 func (p *Protocol) assembleProposal(now time.Time, id wire.NodeID, proof wire.VrfSignature) Message {
-	m := p.running.members[id]
+	m := p.running.member(id)
 	if m == nil || p.running.grade(now, p.params.Grace, m, &proof) == Invalid {
 		return Message{}
 	}

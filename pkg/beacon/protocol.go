@@ -1,6 +1,7 @@
 package beacon
 
 import (
+	"iter"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/beacon/weakcoin"
@@ -10,7 +11,10 @@ import (
 // Reader provides stored data. Errors are internal; a missing object is not an error.
 type Reader interface {
 	// ATXs returns all ATXs published in the epoch before target, in storage order.
-	ATXs(target wire.EpochID) ([]ATX, error)
+	ATXs(target wire.EpochID) (iter.Seq[ATX], error)
+	// FirstATX returns the identity's first of these ATXs, also if it was stored after ATXs was
+	// called. It is called only for epochs whose ATXs were read.
+	FirstATX(id wire.NodeID, target wire.EpochID) (ATX, bool)
 	// Nonce returns the VRF nonce of the identity's newest ATX with a nonce that was
 	// published before the epoch.
 	Nonce(id wire.NodeID, epoch wire.EpochID) (nonce uint64, ok bool, err error)
@@ -101,19 +105,6 @@ func (p *Protocol) Leave(id wire.NodeID) { delete(p.locals, id) }
 // SetSync sets whether the node is synced, and whether it processes gossip (spec 08 §8.1).
 func (p *Protocol) SetSync(synced, listening bool) { p.synced, p.listening = synced, listening }
 
-// StoredATX adds a new ATX for the target epoch. Weight and thresholds of an existing
-// epoch state do not change (spec 05 §13).
-func (p *Protocol) StoredATX(target wire.EpochID, a ATX) {
-	s := p.epochs[target]
-	if s == nil {
-		return
-	}
-	if _, known := s.members[a.Node]; known {
-		return
-	}
-	s.members[a.Node] = &member{a.ID, a.Weight, a.Units, a.Received, false}
-}
-
 // state returns the epoch's state, which is created on first use; nil without weight.
 func (p *Protocol) state(epoch wire.EpochID) (*epochState, error) {
 	if s := p.epochs[epoch]; s != nil {
@@ -152,8 +143,8 @@ func (c coinSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
 
 func (c coinSource) Units(id wire.NodeID, epoch wire.EpochID) uint32 {
 	if s := c.p.epochs[epoch]; s != nil {
-		if m := s.members[id]; m != nil && !m.malicious {
-			return m.units
+		if m := s.member(id); m != nil && !m.Malicious {
+			return m.Units
 		}
 	}
 	return 0
@@ -162,6 +153,3 @@ func (c coinSource) Units(id wire.NodeID, epoch wire.EpochID) uint32 {
 func (c coinSource) VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool {
 	return c.p.verifier.VerifyVRF(id, message, proof)
 }
-
-// Follows reports whether the epoch has a state, so that new ATXs must be passed to StoredATX.
-func (p *Protocol) Follows(target wire.EpochID) bool { return p.epochs[target] != nil }

@@ -184,17 +184,33 @@ func TestProtocol_RepeatedProposalResetsMargin(t *testing.T) {
 // without an ATX is limited.
 func TestProtocol_BoundsUnknownVoters(t *testing.T) {
 	p := testParams(4, time.Second)
-	protocol, at, _ := start(t, p, crowd(p, 3, 3))
+	state := crowd(p, 3, 3)
+	protocol, at, _ := start(t, p, state)
 	unknown := wire.NodeID{9, 9, 9}
 	out, _ := protocol.Handle(at, TopicFirstVote, firstVoteOf(3, unknown))
 	require.Equal(t, ignored(RuleNotActive), out)
-	protocol.StoredATX(3, ATX{Node: unknown, Weight: 5})
+	state.atxs[3] = append(state.atxs[3], ATX{Node: unknown, Weight: 5})
 	out, _ = protocol.Handle(at, TopicFirstVote, firstVoteOf(3, unknown))
 	require.Equal(t, ignored(RuleRepeated), out)
 	protocol.running.unknownVoters = maxUnknownVoters
 	out, _ = protocol.Handle(at, TopicFirstVote, firstVoteOf(3, wire.NodeID{8}))
 	require.Equal(t, ignored(RuleNotActive), out)
 	require.NotContains(t, protocol.running.voters, wire.NodeID{8})
+}
+
+// Mainnet runs no protocol, which would evict the tally, and has millions of ballots in an epoch.
+func TestReportBallot_RetainsNothingOnceTheBeaconIsKnown(t *testing.T) {
+	p := testParams(0, time.Second)
+	p.WeightUnits = 2
+	protocol, _ := New(p.epochStart(4), p, &chain{}, fakeKeys{})
+	for i := range byte(3) {
+		_, err := protocol.ReportBallot(4, BallotReport{
+			Ballot: wire.BallotID{i}, Beacon: wire.Beacon{1}, Proofs: 1, Per: EligibilityWeight(10, 1),
+		})
+		require.NoError(t, err)
+	}
+	require.Equal(t, wire.Beacon{1}, protocol.beacons[4])
+	require.Empty(t, protocol.ballots)
 }
 
 func TestHandle_InternalErrorIsNotRejected(t *testing.T) {

@@ -3,6 +3,7 @@ package beacon
 import (
 	"bytes"
 	"crypto/sha256"
+	"iter"
 	"math/big"
 	"slices"
 	"testing"
@@ -26,7 +27,16 @@ type chain struct {
 	err    error
 }
 
-func (c *chain) ATXs(e wire.EpochID) ([]ATX, error) { return c.atxs[e], c.err }
+func (c *chain) ATXs(e wire.EpochID) (iter.Seq[ATX], error) { return slices.Values(c.atxs[e]), c.err }
+
+func (c *chain) FirstATX(id wire.NodeID, e wire.EpochID) (ATX, bool) {
+	for i := range c.atxs[e] {
+		if c.atxs[e][i].Node == id {
+			return c.atxs[e][i], true
+		}
+	}
+	return ATX{}, false
+}
 
 func (c *chain) Nonce(id wire.NodeID, _ wire.EpochID) (uint64, bool, error) {
 	n, ok := c.nonces[id]

@@ -1,16 +1,20 @@
 package eligibility
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// ActiveSet holds the identities that may be in the committees of an epoch.
+// ActiveSet holds the ATXs whose identities may be in the committees of an epoch.
 type ActiveSet struct {
-	Members map[wire.NodeID]Member
-	Total   uint64
+	Epoch   wire.EpochID
+	Members *atxcache.Set
+	// Total is the weight of one ATX of each identity.
+	Total uint64
 }
 
 // Member is an identity's ATX and its weight.
@@ -22,38 +26,49 @@ type Member struct {
 // BuildActiveSet computes an epoch's active set (spec 05 §2.2, steps 3–6). The errors
 // are ErrEmptyActiveSet, ErrNoBeacon, *MissingATXError, or the history's.
 func BuildActiveSet(h History, epoch wire.EpochID) (*ActiveSet, error) {
-	ids, err := activeATXs(h, epoch)
+	members, err := SettledATXs(h, epoch)
+	if errors.Is(err, ErrNotFound) {
+		members, err = ballotATXs(h, epoch)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if len(ids) == 0 {
+	if members.Len() == 0 {
 		return nil, ErrEmptyActiveSet
 	}
-	set := &ActiveSet{Members: make(map[wire.NodeID]Member, len(ids))}
-	for _, id := range ids {
-		atx, err := h.ATX(epoch, id)
-		if errors.Is(err, ErrNotFound) {
-			return nil, &MissingATXError{Epoch: epoch, ATX: id}
-		}
-		if err != nil {
-			return nil, fmt.Errorf("atx %v: %w", id, err)
-		}
-		set.Total += atx.Weight - set.Members[atx.Node].Weight
-		set.Members[atx.Node] = Member{ATX: id, Weight: atx.Weight}
+	var atxs atxcache.View
+	var surplus uint64
+	h.ReadATXs(epoch, func(e *atxcache.Epoch) { atxs, surplus = e.View(), e.Surplus(members) })
+	if atxs.Len() == 0 {
+		return nil, ErrEvicted
 	}
-	return set, nil
+	return &ActiveSet{Epoch: epoch, Members: members, Total: atxs.Weight(members) - surplus}, nil
 }
 
-func activeATXs(h History, epoch wire.EpochID) ([]wire.ATXID, error) {
-	ids, err := h.Fallback(epoch)
+// Member returns an identity's ATX. The errors are ErrNotActive and ErrEvicted.
+func (s *ActiveSet) Member(h History, node wire.NodeID) (m Member, err error) {
+	h.ReadATXs(s.Epoch, func(e *atxcache.Epoch) {
+		switch entry := e.Member(s.Members, node); {
+		case e == nil:
+			err = ErrEvicted
+		case entry == nil:
+			err = ErrNotActive
+		default:
+			m = Member{ATX: entry.ID, Weight: entry.Weight}
+		}
+	})
+	return m, err
+}
+
+// SettledATXs is steps 3a and 3b, whose result does not change with each ballot. It fails with
+// ErrNotFound if neither has one.
+func SettledATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
+	members, err := h.Fallback(epoch)
 	if !errors.Is(err, ErrNotFound) {
-		return ids, wrap("bootstrap active set", err)
+		return members, wrap("bootstrap active set", err)
 	}
-	ids, err = firstBlockATXs(h, epoch)
-	if !errors.Is(err, ErrNotFound) {
-		return ids, wrap("active set of the first block", err)
-	}
-	return ballotATXs(h, epoch)
+	members, err = FirstBlockATXs(h, epoch)
+	return members, wrap("active set of the first block", err)
 }
 
 func wrap(what string, err error) error {
@@ -63,28 +78,30 @@ func wrap(what string, err error) error {
 	return fmt.Errorf("%s: %w", what, err)
 }
 
-// firstBlockATXs is step 3b. It fails with ErrNotFound if anything is missing.
-func firstBlockATXs(h History, epoch wire.EpochID) ([]wire.ATXID, error) {
+// FirstBlockATXs returns the union of the ATXs of an epoch's first applied block and the active
+// sets in their first ballots (step 3b; spec 06 §5.3). It fails with ErrNotFound if the block, a
+// ballot or a set is missing.
+func FirstBlockATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	rewarded, err := h.FirstRewarded(epoch)
 	if err != nil {
 		return nil, err
 	}
-	var u union
+	u := newUnion(h, epoch)
+	u.add(resolve(h, epoch, rewarded))
 	for _, atx := range rewarded {
 		reference, err := h.Reference(epoch, atx)
 		if err != nil {
 			return nil, err
 		}
-		u.add(atx)
-		if err := u.addSet(h, reference.ActiveSet); err != nil {
+		if err := u.addStored(reference.ActiveSet); err != nil {
 			return nil, err
 		}
 	}
-	return u.ids, nil
+	return u.result()
 }
 
 // ballotATXs is step 3c.
-func ballotATXs(h History, epoch wire.EpochID) ([]wire.ATXID, error) {
+func ballotATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	beacon, err := h.Beacon(epoch)
 	if errors.Is(err, ErrNotFound) {
 		return nil, fmt.Errorf("%w: %d", ErrNoBeacon, epoch)
@@ -96,52 +113,66 @@ func ballotATXs(h History, epoch wire.EpochID) ([]wire.ATXID, error) {
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, wrap("first ballots", err)
 	}
-	var u union
+	u := newUnion(h, epoch)
 	for _, d := range declared {
 		if d.Beacon != beacon {
 			continue
 		}
-		if err := u.addSet(h, d.ActiveSet); err != nil && !errors.Is(err, ErrNotFound) {
+		if err := u.addStored(d.ActiveSet); err != nil && !errors.Is(err, ErrNotFound) {
 			return nil, wrap("active set", err)
 		}
 	}
-	return u.ids, nil
+	return u.result()
 }
 
-// union collects distinct ids in the order in which they are added.
+// resolve returns the set of a short list of ATXs. The error is a *MissingATXError.
+func resolve(h History, epoch wire.EpochID, ids []wire.ATXID) (*atxcache.Set, error) {
+	var l atxcache.List
+	h.ReadATXs(epoch, func(e *atxcache.Epoch) { e.Resolve(ids, &l) })
+	if len(l.Missing) > 0 {
+		return nil, &MissingATXError{Epoch: epoch, ATX: l.Missing[0]}
+	}
+	return &l.Members, nil
+}
+
+// union joins sets of an epoch.
 type union struct {
-	ids  []wire.ATXID
-	seen map[wire.ATXID]struct{}
-	sets map[wire.Hash32]struct{}
+	history History
+	epoch   wire.EpochID
+	members atxcache.Set
+	// stored has the outcomes of addStored, because most ballots declare the same set.
+	stored map[wire.Hash32]error
+	// missing fails the result only at the end: a set that is not stored leads to the next step.
+	missing error
 }
 
-func (u *union) add(id wire.ATXID) {
-	if u.seen == nil {
-		u.seen = make(map[wire.ATXID]struct{})
-	}
-	if _, ok := u.seen[id]; ok {
-		return
-	}
-	u.seen[id] = struct{}{}
-	u.ids = append(u.ids, id)
+func newUnion(h History, epoch wire.EpochID) *union {
+	return &union{history: h, epoch: epoch, stored: make(map[wire.Hash32]error)}
 }
 
-// addSet adds a stored active set. A set is read only once, because most ballots
-// declare the same one.
-func (u *union) addSet(h History, hash wire.Hash32) error {
-	if _, ok := u.sets[hash]; ok {
-		return nil
+// add adds a set, or notes that it has a missing ATX.
+func (u *union) add(set *atxcache.Set, missing error) {
+	if u.missing = cmp.Or(u.missing, missing); missing == nil {
+		u.members.Union(set)
 	}
-	members, err := h.ActiveSet(hash)
-	if err != nil {
+}
+
+func (u *union) addStored(hash wire.Hash32) error {
+	if err, done := u.stored[hash]; done {
 		return err
 	}
-	for _, id := range members {
-		u.add(id)
+	set, err := u.history.ActiveSet(u.epoch, hash)
+	if err == nil || errors.As(err, new(*MissingATXError)) {
+		u.add(set, err)
+		err = nil
 	}
-	if u.sets == nil {
-		u.sets = make(map[wire.Hash32]struct{})
+	u.stored[hash] = err
+	return err
+}
+
+func (u *union) result() (*atxcache.Set, error) {
+	if u.missing != nil {
+		return nil, u.missing
 	}
-	u.sets[hash] = struct{}{}
-	return nil
+	return &u.members, nil
 }

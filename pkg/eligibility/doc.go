@@ -7,7 +7,7 @@
 //     distribution need not be monotone in its last bit; the binary search in a table
 //     gives the same result as a linear search.
 //   - A cached active set is not computed again until the node becomes synced.
-//   - Memory is bounded: five active sets, and a fixed number of tables.
+//   - Memory is bounded: five active sets of one bit for each ATX, and a fixed number of tables.
 //
 // An Oracle belongs to one goroutine.
 package eligibility

@@ -16,6 +16,7 @@ var (
 	ErrNotActive       = errors.New("identity is not in the active set")
 	ErrEmptyActiveSet  = errors.New("empty active set")
 	ErrNoBeacon        = errors.New("epoch has no beacon")
+	ErrEvicted         = errors.New("the ATXs of the epoch are no longer in memory")
 	// ErrNotFound is returned by a History for missing objects.
 	ErrNotFound = errors.New("not found")
 )

@@ -1,6 +1,9 @@
 package eligibility
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // Declaration is the part of a ballot's epoch data that the oracle needs.
 type Declaration struct {
@@ -9,10 +12,12 @@ type Declaration struct {
 }
 
 // History provides the stored objects that the oracle needs. Every method returns
-// ErrNotFound if the object is missing; any other error aborts the call.
+// ErrNotFound if the object is missing; any other error aborts the call. Sets have the
+// numbers of the epoch's table, and must not be changed; one with an ATX that the table
+// lacks is a *MissingATXError.
 type History interface {
 	// Fallback returns the active set from a bootstrap document.
-	Fallback(wire.EpochID) ([]wire.ATXID, error)
+	Fallback(wire.EpochID) (*atxcache.Set, error)
 	// FirstRewarded returns the ATXs rewarded in the epoch's lowest layer with an
 	// applied, non-empty block.
 	FirstRewarded(wire.EpochID) ([]wire.ATXID, error)
@@ -20,18 +25,13 @@ type History interface {
 	// the epoch.
 	Reference(wire.EpochID, wire.ATXID) (Declaration, error)
 	// FirstBallots returns the declarations of every identity's ballot in its lowest
-	// layer of the epoch, if that ballot has epoch data.
+	// layer of the epoch, if that ballot has epoch data. Repeats may be omitted.
 	FirstBallots(wire.EpochID) ([]Declaration, error)
 	// ActiveSet returns a stored active set.
-	ActiveSet(wire.Hash32) ([]wire.ATXID, error)
+	ActiveSet(wire.EpochID, wire.Hash32) (*atxcache.Set, error)
 	// Beacon returns the epoch's beacon.
 	Beacon(wire.EpochID) (wire.Beacon, error)
-	// ATX returns an ATX of the in-memory index for the target epoch.
-	ATX(wire.EpochID, wire.ATXID) (IndexedATX, error)
-}
-
-// IndexedATX is an entry of the ATX index.
-type IndexedATX struct {
-	Node   wire.NodeID
-	Weight uint64
+	// ReadATXs calls read with the table of a target epoch, or with nil. The table does not change
+	// during the call, which must be short.
+	ReadATXs(target wire.EpochID, read func(*atxcache.Epoch))
 }

@@ -26,13 +26,8 @@ type Oracle struct {
 	history History
 	verify  Prover
 	tables  *Tables
-	cache   []cachedSet // least recently used first
+	cache   []*ActiveSet // least recently used first
 	synced  bool
-}
-
-type cachedSet struct {
-	epoch wire.EpochID
-	set   *ActiveSet
 }
 
 // NewOracle returns an oracle that reads from h and verifies proofs with verify.
@@ -91,9 +86,9 @@ func (o *Oracle) prepare(s Seat) (Lottery, bool, error) {
 	if err != nil {
 		return Lottery{}, false, err
 	}
-	member, ok := set.Members[s.Node]
-	if !ok {
-		return Lottery{}, false, ErrNotActive
+	member, err := set.Member(o.history, s.Node)
+	if err != nil {
+		return Lottery{}, false, err
 	}
 	epoch := s.Layer.Epoch(o.params.LayersPerEpoch)
 	beacon, err := o.history.Beacon(epoch)
@@ -111,20 +106,16 @@ func (o *Oracle) prepare(s Seat) (Lottery, bool, error) {
 }
 
 // IsActive reports whether the identity is in the active set that applies in the layer. The errors
-// are those of BuildActiveSet.
+// are ErrEvicted and those of BuildActiveSet.
 func (o *Oracle) IsActive(node wire.NodeID, layer wire.LayerID) (bool, error) {
 	set, err := o.at(layer)
 	if err != nil {
 		return false, err
 	}
-	_, ok := set.Members[node]
-	return ok, nil
-}
-
-// ActiveSet returns the epoch's active set for the API: the one that applies after the
-// first layers of the epoch (spec 05 §2.3). The errors are those of BuildActiveSet.
-func (o *Oracle) ActiveSet(epoch wire.EpochID) (*ActiveSet, error) {
-	return o.at(epoch.FirstLayer(o.params.LayersPerEpoch) + wire.LayerID(o.params.Confidence))
+	if _, err = set.Member(o.history, node); errors.Is(err, ErrNotActive) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // SetSynced sets whether the node is synced. Becoming synced clears the cache, because
@@ -136,26 +127,40 @@ func (o *Oracle) SetSynced(synced bool) {
 	o.synced = synced
 }
 
+// Has reports whether an epoch's active set is cached.
+func (o *Oracle) Has(epoch wire.EpochID) bool { return o.position(epoch) >= 0 }
+
+func (o *Oracle) position(epoch wire.EpochID) int {
+	return slices.IndexFunc(o.cache, func(s *ActiveSet) bool { return s.Epoch == epoch })
+}
+
+// Store caches a result of BuildActiveSet, unless its epoch has one. So a caller can compute a
+// set while another goroutine uses the oracle.
+func (o *Oracle) Store(set *ActiveSet) {
+	if o.Has(set.Epoch) {
+		return
+	}
+	if len(o.cache) == cachedEpochs {
+		o.cache = slices.Delete(o.cache, 0, 1)
+	}
+	o.cache = append(o.cache, set)
+}
+
 // at returns a layer's active set from the cache, or computes it. Callers must not change it.
 func (o *Oracle) at(layer wire.LayerID) (*ActiveSet, error) {
 	epoch, err := o.params.TargetEpoch(layer)
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(o.cache, func(c cachedSet) bool { return c.epoch == epoch }); i >= 0 {
+	if i := o.position(epoch); i >= 0 {
 		hit := o.cache[i]
-		if i != len(o.cache)-1 {
-			o.cache = append(slices.Delete(o.cache, i, i+1), hit)
-		}
-		return hit.set, nil
+		o.cache = append(slices.Delete(o.cache, i, i+1), hit)
+		return hit, nil
 	}
 	set, err := BuildActiveSet(o.history, epoch)
 	if err != nil {
 		return nil, fmt.Errorf("active set of epoch %d: %w", epoch, err)
 	}
-	if len(o.cache) == cachedEpochs {
-		o.cache = slices.Delete(o.cache, 0, 1)
-	}
-	o.cache = append(o.cache, cachedSet{epoch, set})
+	o.Store(set)
 	return set, nil
 }

@@ -65,23 +65,23 @@ func TestOracle_CacheIsDroppedOnlyWhenSynced(t *testing.T) {
 	records := &eligibility.Records{
 		LayersPerEpoch: 10,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{4: {{1}}},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{{1}: {Node: wire.NodeID{1}, Weight: 7}},
+		ATXs:           map[wire.ATXID]eligibility.IndexedATX{{1}: {Node: wire.NodeID{1}}, {2}: {Node: wire.NodeID{2}}},
 	}
 	o := eligibility.NewOracle(eligibility.Params{LayersPerEpoch: 10, EffectiveGenesis: 19}, records, anyProof)
-	weight := func() uint64 {
-		set, err := o.ActiveSet(4)
+	active := func() bool {
+		ok, err := o.IsActive(wire.NodeID{1}, 45)
 		require.NoError(t, err)
-		return set.Total
+		return ok
 	}
 	o.SetSynced(true)
-	require.EqualValues(t, 7, weight())
-	records.ATXs[wire.ATXID{1}] = eligibility.IndexedATX{Node: wire.NodeID{1}, Weight: 9}
+	require.True(t, active())
+	records.Fallbacks[4] = []wire.ATXID{{2}}
 	o.SetSynced(true)
-	require.EqualValues(t, 7, weight())
+	require.True(t, active())
 	o.SetSynced(false)
-	require.EqualValues(t, 7, weight())
+	require.True(t, active())
 	o.SetSynced(true)
-	require.EqualValues(t, 9, weight())
+	require.False(t, active())
 }
 
 // brokenHistory returns another error than ErrNotFound.

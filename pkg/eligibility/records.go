@@ -1,8 +1,10 @@
 package eligibility
 
 import (
+	"maps"
 	"slices"
 
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -14,7 +16,16 @@ type Records struct {
 	Ballots        []BallotRecord
 	ActiveSets     map[wire.Hash32][]wire.ATXID
 	Beacons        map[wire.EpochID]wire.Beacon
-	ATXs           map[wire.ATXID]IndexedATX
+	// ATXs are those of every epoch. They must not change after the first call.
+	ATXs map[wire.ATXID]IndexedATX
+
+	table *atxcache.Epoch
+}
+
+// IndexedATX is an ATX of Records.
+type IndexedATX struct {
+	Node   wire.NodeID
+	Weight uint64
 }
 
 // AppliedBlock is a layer's applied block with the ATXs it rewards.
@@ -42,17 +53,45 @@ func found[K comparable, V any](m map[K]V, key K) (V, error) {
 	return v, nil
 }
 
-// Fallback implements History.
-func (r *Records) Fallback(e wire.EpochID) ([]wire.ATXID, error) { return found(r.Fallbacks, e) }
+// Fallback implements History. Unlike a stored set, the list may be unsorted, and a set has no
+// order: so the result has only the last ATX of each identity (spec 05 §2.2 step 6).
+func (r *Records) Fallback(e wire.EpochID) (*atxcache.Set, error) {
+	ids, err := found(r.Fallbacks, e)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := resolve(r, e, ids); err != nil {
+		return nil, err
+	}
+	last := make(map[wire.NodeID]wire.ATXID)
+	for _, id := range ids {
+		last[r.ATXs[id].Node] = id
+	}
+	return resolve(r, e, slices.Collect(maps.Values(last)))
+}
 
 // ActiveSet implements History.
-func (r *Records) ActiveSet(h wire.Hash32) ([]wire.ATXID, error) { return found(r.ActiveSets, h) }
+func (r *Records) ActiveSet(e wire.EpochID, hash wire.Hash32) (*atxcache.Set, error) {
+	ids, err := found(r.ActiveSets, hash)
+	if err != nil {
+		return nil, err
+	}
+	return resolve(r, e, ids)
+}
 
 // Beacon implements History.
 func (r *Records) Beacon(e wire.EpochID) (wire.Beacon, error) { return found(r.Beacons, e) }
 
-// ATX implements History. The records hold the index of one epoch.
-func (r *Records) ATX(_ wire.EpochID, id wire.ATXID) (IndexedATX, error) { return found(r.ATXs, id) }
+// ReadATXs implements History.
+func (r *Records) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
+	if r.table == nil {
+		r.table = atxcache.NewEpoch(target, 0)
+		for _, id := range slices.SortedFunc(maps.Keys(r.ATXs), wire.Compare[wire.ATXID]) {
+			r.table.Add(&atxcache.Entry{ID: id, NodeID: r.ATXs[id].Node, Weight: r.ATXs[id].Weight})
+		}
+	}
+	read(r.table)
+}
 
 // FirstRewarded implements History.
 func (r *Records) FirstRewarded(e wire.EpochID) ([]wire.ATXID, error) {

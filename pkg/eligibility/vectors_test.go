@@ -227,20 +227,27 @@ func TestActiveSet_Vectors(t *testing.T) {
 		epoch, err := p.TargetEpoch(c.Layer)
 		require.NoError(t, err)
 		require.Equal(t, c.Epoch, epoch)
-		oracle := eligibility.NewOracle(p, c.records(), anyProof)
-		set, err := oracle.ActiveSet(c.Epoch)
+		records := c.records()
+		oracle := eligibility.NewOracle(p, records, anyProof)
+		set, err := eligibility.BuildActiveSet(records, c.Epoch)
 		require.Equal(t, c.Error, errorName(err))
 		if c.Error != "" {
 			return
 		}
 		require.Equal(t, c.Total, set.Total)
-		require.Len(t, set.Members, len(c.Weights))
+		members := make(map[wire.NodeID]eligibility.Member)
+		for _, a := range c.ATXs {
+			if m, err := set.Member(records, wire.NodeID(a.Node)); err == nil {
+				members[wire.NodeID(a.Node)] = m
+			}
+		}
+		require.Len(t, members, len(c.Weights))
 		for _, w := range c.Weights {
 			var node, atx vectors.Hex
 			require.NoError(t, node.UnmarshalJSON([]byte(`"`+w[0].(string)+`"`)))
 			require.NoError(t, atx.UnmarshalJSON([]byte(`"`+w[1].(string)+`"`)))
 			want := eligibility.Member{ATX: wire.ATXID(atx), Weight: uint64(w[2].(float64))}
-			require.Equal(t, want, set.Members[wire.NodeID(node)])
+			require.Equal(t, want, members[wire.NodeID(node)])
 			active, err := oracle.IsActive(wire.NodeID(node), c.Layer)
 			require.NoError(t, err)
 			require.True(t, active)

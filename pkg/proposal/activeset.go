@@ -2,9 +2,11 @@ package proposal
 
 import (
 	"fmt"
-	"slices"
+	"iter"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -34,20 +36,14 @@ func GradeATX(received, start, proof int64, delay time.Duration) Grade {
 	return Evil
 }
 
-// Candidate is an ATX that may be part of an active set.
-type Candidate struct {
-	ID     wire.ATXID
-	Weight uint64
-	// Received and ProofReceived are nanoseconds since 1970; no proof is 0.
-	Received, ProofReceived int64
-}
-
-// ActiveSet is a set of ATXs with its hash and weight.
+// ActiveSet describes a set of ATXs.
 type ActiveSet struct {
 	Hash   wire.Hash32
 	Weight uint64
-	// Set is ascending.
-	Set []wire.ATXID
+	Size   int
+	// IDs yields the ATXs in ascending order, in pieces that are valid until the next one. It is
+	// nil for a set that is already stored.
+	IDs iter.Seq[[]wire.ATXID]
 }
 
 // ActiveSetInput is the input for selecting an active set (spec 06 §5.2).
@@ -58,12 +54,14 @@ type ActiveSetInput struct {
 	// GoodPercent is the minimum percentage of good ATXs; 0 means 90.
 	GoodPercent int
 	// Candidates are all ATXs that target the epoch.
-	Candidates []Candidate
+	Candidates atxcache.View
+	// Proofs has the times at which malfeasance proofs were received, like Start.
+	Proofs map[wire.NodeID]int64
 	// Trusted is the set from a bootstrap document, or nil.
-	Trusted []wire.ATXID
+	Trusted *ActiveSet
 	// FirstBlock is the set of the epoch's first applied block (spec 06 §5.3), or nil
 	// if it may not be used yet or there is none.
-	FirstBlock []wire.ATXID
+	FirstBlock *atxcache.Set
 }
 
 // defaultGoodPercent is used if a network configures none.
@@ -73,70 +71,65 @@ const defaultGoodPercent = 90
 // ErrNoActiveSet if there is none yet.
 func ChooseActiveSet(in ActiveSetInput) (*ActiveSet, error) {
 	if in.Trusted != nil {
-		return in.weigh(in.Trusted)
+		return usable(in.Trusted)
 	}
-	if len(in.Candidates) == 0 {
+	if in.Candidates.Len() == 0 {
 		return nil, fmt.Errorf("%w: no ATX targets the epoch", ErrNoActiveSet)
 	}
 	if set := in.good(); set != nil {
-		return in.weigh(set)
+		return usable(describe(in.Candidates, set))
 	}
 	if in.FirstBlock != nil {
-		return in.weigh(in.FirstBlock)
+		return usable(describe(in.Candidates, in.FirstBlock))
 	}
 	return nil, fmt.Errorf("%w: too few good ATXs and no applied block yet", ErrNoActiveSet)
 }
 
+// WholeActiveSet returns the set of all ATXs. The error is ErrNoActiveSet.
+func WholeActiveSet(atxs atxcache.View) (*ActiveSet, error) {
+	var set atxcache.Set
+	for number := range atxs.All {
+		set.Add(number)
+	}
+	return usable(describe(atxs, &set))
+}
+
 // good returns the set of good ATXs, or nil if there are too few.
-func (in *ActiveSetInput) good() []wire.ATXID {
-	var set []wire.ATXID
-	for i := range in.Candidates {
-		c := &in.Candidates[i]
-		if GradeATX(c.Received, in.Start, c.ProofReceived, in.Delay) == Good {
-			set = append(set, c.ID)
+func (in *ActiveSetInput) good() *atxcache.Set {
+	var set atxcache.Set
+	for number, c := range in.Candidates.All {
+		if GradeATX(c.Received, in.Start, in.Proofs[c.NodeID], in.Delay) == Good {
+			set.Add(number)
 		}
 	}
 	percent := in.GoodPercent
 	if percent == 0 {
 		percent = defaultGoodPercent
 	}
-	if len(set)*100/len(in.Candidates) <= percent {
+	if set.Len()*100/in.Candidates.Len() <= percent {
 		return nil
 	}
-	return set
+	return &set
 }
 
-func (in *ActiveSetInput) weigh(ids []wire.ATXID) (*ActiveSet, error) {
-	weights := make(map[wire.ATXID]uint64, len(in.Candidates))
-	for i := range in.Candidates {
-		weights[in.Candidates[i].ID] = in.Candidates[i].Weight
+// describe hashes a set without having all its IDs in memory.
+func describe(atxs atxcache.View, set *atxcache.Set) *ActiveSet {
+	out := &ActiveSet{Weight: atxs.Weight(set), Size: set.Len(), IDs: atxs.Sorted(set)}
+	hasher := setstream.NewHasher()
+	for piece := range out.IDs {
+		hasher.Add(piece)
 	}
-	out := &ActiveSet{Set: slices.Clone(ids)}
-	for _, id := range ids {
-		weight, ok := weights[id]
-		if !ok {
-			return nil, fmt.Errorf("%w: unknown ATX %s", ErrNoActiveSet, id)
-		}
-		out.Weight += weight
-	}
-	if out.Weight == 0 {
+	out.Hash = hasher.Sum()
+	return out
+}
+
+// usable returns the set if a ballot can name it.
+func usable(set *ActiveSet) (*ActiveSet, error) {
+	switch {
+	case set.Weight == 0:
 		return nil, fmt.Errorf("%w: its weight is zero", ErrNoActiveSet)
+	case set.Size > wire.MaxActiveSet:
+		return nil, fmt.Errorf("%w: it has %d ATXs, and peers accept %d", ErrNoActiveSet, set.Size, wire.MaxActiveSet)
 	}
-	slices.SortFunc(out.Set, wire.Compare[wire.ATXID])
-	out.Hash = wire.HashATXList(out.Set)
-	return out, nil
-}
-
-// FirstBlockSet returns the union of the ATXs of an epoch's first applied block and the
-// active sets in their first ballots (spec 06 §5.3).
-func FirstBlockSet(rewards []wire.AnyReward, named [][]wire.ATXID) []wire.ATXID {
-	union := make([]wire.ATXID, 0, len(rewards))
-	for i := range rewards {
-		union = append(union, rewards[i].AtxID)
-	}
-	for _, set := range named {
-		union = append(union, set...)
-	}
-	slices.SortFunc(union, wire.Compare[wire.ATXID])
-	return slices.Compact(union)
+	return set, nil
 }

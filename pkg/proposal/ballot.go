@@ -103,7 +103,7 @@ func (j *Validator) integrity(w World, b *wire.Ballot) (uint64, error) {
 	if uint64(b.Layer.Epoch(lpe))+1 < uint64(current.Epoch(lpe)) {
 		return 0, nil
 	}
-	weight, err := w.ActiveSetWeight(b.EpochData.ActiveSetHash)
+	weight, err := w.ActiveSetWeight(b)
 	if err != nil {
 		return 0, missing(err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -130,21 +131,29 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 	const start = int64(1_700_000_000) * int64(time.Second)
 	vectors.Run(t, "mesh/active_set_generation", func(t *testing.T, c generation) {
 		in := ActiveSetInput{Start: start, Delay: time.Duration(c.Delay) * time.Second, GoodPercent: c.GoodPercent}
+		table := atxcache.NewEpoch(c.Target, 0)
+		in.Proofs = make(map[wire.NodeID]int64)
 		for _, a := range c.ATXs {
-			candidate := Candidate{
-				ID: wire.ATXID(a.ID), Weight: a.Weight, Received: start - a.Received*int64(time.Second),
-			}
+			table.Add(&atxcache.Entry{
+				ID: wire.ATXID(a.ID), NodeID: wire.NodeID(a.ID), Weight: a.Weight,
+				Received: start - a.Received*int64(time.Second),
+			})
 			if a.Proof != nil {
-				candidate.ProofReceived = start + *a.Proof*int64(time.Second)
+				in.Proofs[wire.NodeID(a.ID)] = start + *a.Proof*int64(time.Second)
 			}
-			in.Candidates = append(in.Candidates, candidate)
 		}
+		in.Candidates = table.View()
+		var l atxcache.List
 		if c.Fallback != nil {
-			in.Trusted = ids(c.Fallback)
-		}
-		if c.FirstBlock != nil && c.Current > c.Target.FirstLayer(4) {
-			rewards := []wire.AnyReward{{AtxID: wire.ATXID(c.FirstBlock.Reward)}}
-			in.FirstBlock = FirstBlockSet(rewards, [][]wire.ATXID{ids(c.FirstBlock.Set)})
+			if table.Resolve(ids(c.Fallback), &l); len(l.Missing) > 0 {
+				require.True(t, c.Error)
+				return
+			}
+			in.Trusted = describe(in.Candidates, &l.Members)
+		} else if c.FirstBlock != nil && c.Current > c.Target.FirstLayer(4) {
+			if table.Resolve(append(ids(c.FirstBlock.Set), wire.ATXID(c.FirstBlock.Reward)), &l); l.Missing == nil {
+				in.FirstBlock = &l.Members
+			}
 		}
 		got, err := ChooseActiveSet(in)
 		if c.Error {
@@ -152,11 +161,10 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 			return
 		}
 		require.NoError(t, err)
-		require.Equal(t, ids(c.Set), got.Set)
+		require.Equal(t, [][]wire.ATXID{ids(c.Set)}, slices.Collect(got.IDs))
+		require.Len(t, c.Set, got.Size)
 		require.Equal(t, c.Weight, got.Weight)
 		require.Equal(t, wire.Hash32(c.Hash), got.Hash)
-		require.Equal(t, wire.HashATXList(got.Set), got.Hash)
-		require.True(t, slices.IsSortedFunc(got.Set, wire.Compare[wire.ATXID]))
 	})
 }
 
@@ -375,8 +383,8 @@ func (w *handlingWorld) ATX(epoch wire.EpochID, id wire.ATXID) (ATX, bool) {
 	return ATX{}, false
 }
 
-func (w *handlingWorld) ActiveSetWeight(hash wire.Hash32) (sum uint64, err error) {
-	if w.c.ATXsMissing || hash != wire.Hash32(w.env.SetHash) {
+func (w *handlingWorld) ActiveSetWeight(b *wire.Ballot) (sum uint64, err error) {
+	if w.c.ATXsMissing || b.EpochData.ActiveSetHash != wire.Hash32(w.env.SetHash) {
 		return 0, errUnavailable
 	}
 	for _, id := range ids(w.env.ActiveSet) {

@@ -46,8 +46,8 @@ type World interface {
 	// Obtain returns an error unless base and reference ballots are known and the ATX
 	// is in the cache (spec 06 §7.3 step 3). It may fetch them.
 	Obtain(b *wire.Ballot) error
-	// ActiveSetWeight returns the weight of an active set (spec 06 §7.4).
-	ActiveSetWeight(hash wire.Hash32) (uint64, error)
+	// ActiveSetWeight returns the weight of the active set that a first ballot names (spec 06 §7.4).
+	ActiveSetWeight(b *wire.Ballot) (uint64, error)
 	// DecodeVotes decodes the ballot's opinion in the tortoise, and retains the result
 	// for StoreBallot (spec 06 §7.3 step 4).
 	DecodeVotes(b *wire.Ballot) error

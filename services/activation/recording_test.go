@@ -13,6 +13,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -148,11 +149,10 @@ func compareFeed(t *testing.T, w *world, atxs []recordedATX) {
 	require.Len(t, feed, len(atxs))
 	for i := range feed {
 		want := atxs[i].row()
-		require.Equal(t, read.ATX{
-			Seq: int64(i) + 1, ID: want.ID, PublishEpoch: want.PublishEpoch, Node: want.NodeID, Coinbase: want.Coinbase,
-			Weight: want.Weight, BaseHeight: want.BaseHeight, Ticks: want.Ticks,
-			VRFNonce: want.VRFNonce, Received: want.Received,
-		}, feed[i])
+		require.Equal(t, read.Indexed{Seq: int64(i) + 1, Target: want.PublishEpoch + 1, Entry: atxcache.Entry{
+			ID: want.ID, NodeID: want.NodeID, Weight: want.Weight, BaseHeight: want.BaseHeight, Ticks: want.Ticks,
+			Nonce: want.VRFNonce, Received: want.Received, Units: want.EffectiveUnits,
+		}}, feed[i])
 	}
 }
 

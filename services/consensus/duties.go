@@ -44,6 +44,7 @@ func newDuties(r prometheus.Registerer) *duties {
 	}
 	for _, duty := range []string{
 		"lease", "identities", "follow", "beacon", "hare", "proposals", "eligibilities", "processing",
+		"anticipating",
 	} {
 		d.failed.WithLabelValues(duty)
 	}
@@ -59,6 +60,7 @@ func (t *leadership) begin(ctx context.Context) {
 	t.duty(ctx, current, "follow", t.engine.Follow)
 	t.duty(ctx, current, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, current) })
 	t.notify()
+	t.anticipate()
 }
 
 // layers does the duties of each layer at its start, and prepares epochs before they
@@ -155,6 +157,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
 	t.duty(ctx, layer, "old_proposals", func(ctx context.Context) error { return t.engine.DeleteProposals(ctx, layer) })
 	t.notify()
+	t.anticipate()
 }
 
 func (t *leadership) duty(ctx context.Context, layer wire.LayerID, name string, f func(context.Context) error) {

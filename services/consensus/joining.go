@@ -42,6 +42,7 @@ func (t *leadership) await(ctx context.Context, at time.Time) bool {
 // join does what is still possible in the current layer and epoch when the node has become synced.
 // After hare's preround a session would lack its first messages, and a proposal would earn nothing.
 func (t *leadership) join(ctx context.Context) {
+	defer t.anticipate()
 	defer t.notify()
 	layer := t.calendar.LayerAt(t.clock.Now())
 	if layer <= t.cfg.Network.EffectiveGenesis() || !t.synced.Load() || !t.term.Trusted() {

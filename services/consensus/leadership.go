@@ -72,6 +72,8 @@ type leadership struct {
 	hareLayer wire.LayerID
 	// due notifies processing of layers that may be processed.
 	due chan struct{}
+	// idle notifies anticipating that the duties of a layer are done.
+	idle chan struct{}
 	// missing has blocks to fetch.
 	missing chan []wire.BlockID
 }
@@ -88,6 +90,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
 		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
+		idle:     make(chan struct{}, 1),
 		joined:   make(chan struct{}, 1),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.notify}
@@ -114,7 +117,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	}
 	t.builder = proposing.New(l.cfg.Network, proposing.Deps{
 		DB: term.Tables, Node: e, Signer: t.signer, Log: l.deps.Log, Metrics: l.metrics.proposals, Now: t.clock.Now,
-		Standalone: l.cfg.Standalone,
+		Standalone: l.cfg.Standalone, Preparing: l.costs.PrepareSet(),
 		Accept: func(ctx context.Context, raw []byte) (validation.Result, error) {
 			return e.GossipedProposal(ctx, t.proposals, contract.PeerMessage{Body: raw})
 		},
@@ -175,6 +178,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	duties.Go(func() error { return t.layers(ctx, next) })
 	duties.Go(func() error { return t.processing(ctx) })
 	duties.Go(func() error { return t.fetching(ctx) })
+	duties.Spawn(func() { t.anticipating(ctx) })
 	duties.Spawn(func() { t.pruning(ctx) })
 	duties.Spawn(func() { t.witness.Run(ctx) })
 	t.candidate.Service.engine.Store(t.engine)

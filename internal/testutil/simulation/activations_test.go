@@ -2,11 +2,13 @@ package simulation
 
 import (
 	"context"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/malfeasance"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -172,14 +174,21 @@ func feed[Row, Out any](rows []Row, after int64, limit int, convert func(seq int
 	return out
 }
 
-func (t *activations) ATXsAfter(_ context.Context, after int64, limit int) ([]read.ATX, error) {
+func indexed(seq int64, r received) read.Indexed {
+	return read.Indexed{Seq: seq, Target: r.publish + 1, Entry: atxcache.Entry{
+		ID: r.id, NodeID: r.owner.id, Weight: r.weight, BaseHeight: r.base, Ticks: ticks, Nonce: r.nonce,
+		Received: r.at.UnixNano(), Units: r.owner.units,
+	}}
+}
+
+func (t *activations) ATXsAfter(_ context.Context, after int64, limit int) ([]read.Indexed, error) {
 	defer t.node.net.lock()()
-	return feed(t.atxs, after, limit, func(seq int64, r received) read.ATX {
-		return read.ATX{
-			Seq: seq, ID: r.id, PublishEpoch: r.publish, Node: r.owner.id, Coinbase: r.owner.coinbase,
-			Weight: r.weight, BaseHeight: r.base, Ticks: ticks, VRFNonce: r.nonce, Received: r.at.UnixNano(),
-		}
-	}), nil
+	return feed(t.atxs, after, limit, indexed), nil
+}
+
+func (t *activations) LastATXSeq(context.Context) (int64, error) {
+	defer t.node.net.lock()()
+	return int64(len(t.atxs)), nil
 }
 
 func (t *activations) MaliciousAfter(_ context.Context, after int64, limit int) ([]read.Malicious, error) {
@@ -189,22 +198,14 @@ func (t *activations) MaliciousAfter(_ context.Context, after int64, limit int) 
 	}), nil
 }
 
-func (t *activations) EpochATXs(_ context.Context, publish wire.EpochID) (out []read.EpochATX, _ error) {
-	defer t.node.net.lock()()
-	for _, r := range t.atxs {
-		if r.publish != publish {
-			continue
-		}
-		row := read.EpochATX{
-			ID: r.id, Node: r.owner.id, Weight: r.weight, Units: r.owner.units, VRFNonce: r.nonce,
-			Received: r.at.UnixNano(),
-		}
-		if p := t.proof(r.owner.id); p != nil {
-			row.Malicious, row.ProofReceived = true, p.at.UnixNano()
-		}
-		out = append(out, row)
+func (t *activations) EpochATXs(
+	ctx context.Context, publish wire.EpochID, after int64, yield func([]read.Indexed),
+) error {
+	rows, err := t.ATXsAfter(ctx, after, math.MaxInt)
+	if rows = slices.DeleteFunc(rows, func(r read.Indexed) bool { return r.Target != publish+1 }); len(rows) > 0 {
+		yield(rows)
 	}
-	return out, nil
+	return err
 }
 
 func (t *activations) RecentATXs(_ context.Context, ids []wire.NodeID, from wire.EpochID) (out []wire.ATXID, _ error) {

@@ -1,7 +1,7 @@
 package atxcache
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -9,22 +9,21 @@ import (
 
 // Cache holds the ATXs of some target epochs. Use New to create one.
 type Cache struct {
-	seed      uint64
-	epochs    []*Epoch // descending
-	evicted   wire.EpochID
-	malicious map[wire.NodeID]struct{}
+	seed   uint64
+	epochs []*Epoch
+	// malicious has the times of the proofs; 0 if a proof is not stored yet.
+	malicious map[wire.NodeID]int64
 }
 
 // New returns an empty cache. The seed should be random and secret: the position of
-// entries depends on it.
+// entries in the indexes depends on it.
 func New(seed uint64) *Cache {
-	return &Cache{seed: seed, malicious: make(map[wire.NodeID]struct{})}
+	return &Cache{seed: seed, malicious: make(map[wire.NodeID]int64)}
 }
 
-// Epoch returns the ATXs of a target epoch, nil if there are none. The result is valid
-// until the next Add or Evict.
+// Epoch returns the ATXs of a target epoch, nil if it is not open.
 func (c *Cache) Epoch(target wire.EpochID) *Epoch {
-	for _, e := range c.epochs {
+	for _, e := range slices.Backward(c.epochs) {
 		if e.target == target {
 			return e
 		}
@@ -32,44 +31,33 @@ func (c *Cache) Epoch(target wire.EpochID) *Epoch {
 	return nil
 }
 
-// Last returns the highest target epoch with ATXs, or 0.
-func (c *Cache) Last() wire.EpochID {
-	if len(c.epochs) == 0 {
-		return 0
+// Open makes a target epoch accept entries.
+func (c *Cache) Open(target wire.EpochID) {
+	if c.Epoch(target) == nil {
+		c.epochs = append(c.epochs, NewEpoch(target, c.seed))
 	}
-	return c.epochs[0].target
 }
 
-// Add adds an ATX to its target epoch. It returns false if the ATX is already there or
-// the epoch was evicted.
-func (c *Cache) Add(target wire.EpochID, entry Entry) bool {
-	if target < c.evicted {
-		return false
+// Find returns the epoch that has an ATX, or nil.
+func (c *Cache) Find(id *wire.ATXID) *Epoch {
+	for _, e := range slices.Backward(c.epochs) {
+		if e.Get(id) != nil {
+			return e
+		}
 	}
-	e := c.Epoch(target)
-	if e == nil {
-		e = newEpoch(target, c.seed)
-		at, _ := slices.BinarySearchFunc(c.epochs, target, func(e *Epoch, t wire.EpochID) int {
-			return cmp.Compare(t, e.target)
-		})
-		c.epochs = slices.Insert(c.epochs, at, e)
-	}
-	if c.Malicious(entry.NodeID) {
-		entry.climb |= 1
-	}
-	return e.add(&entry)
+	return nil
 }
 
-// SetMalicious marks an identity as malicious, with its present and future ATXs.
+// SetMalicious marks an identity as malicious.
 func (c *Cache) SetMalicious(id wire.NodeID) {
-	c.malicious[id] = struct{}{}
-	for _, e := range c.epochs {
-		e.nodes(&id, func(entry *Entry) bool {
-			entry.climb |= 1
-			return true
-		})
+	if !c.Malicious(id) {
+		c.malicious[id] = 0
 	}
 }
+
+// SetProof marks an identity as malicious by a proof that was received at a time, in
+// nanoseconds since 1970.
+func (c *Cache) SetProof(id wire.NodeID, received int64) { c.malicious[id] = received }
 
 // Malicious reports whether an identity is marked as malicious.
 func (c *Cache) Malicious(id wire.NodeID) bool {
@@ -77,8 +65,10 @@ func (c *Cache) Malicious(id wire.NodeID) bool {
 	return ok
 }
 
-// Evict drops the target epochs before first. They cannot be added again.
+// Proofs returns a copy of the malicious identities, with the times of SetProof or 0.
+func (c *Cache) Proofs() map[wire.NodeID]int64 { return maps.Clone(c.malicious) }
+
+// Evict drops the target epochs before first.
 func (c *Cache) Evict(first wire.EpochID) {
-	c.evicted = max(c.evicted, first)
 	c.epochs = slices.DeleteFunc(c.epochs, func(e *Epoch) bool { return e.target < first })
 }

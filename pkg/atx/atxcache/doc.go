@@ -1,18 +1,16 @@
-// Package atxcache caches the ATXs of some epochs for consensus: which identities are
+// Package atxcache holds the ATXs of some epochs for consensus: which identities are
 // eligible in an epoch, and with what weight (spec 04 §13).
 //
-// The ATXs of a target epoch are in 1,024 hash tables by the first bits of their IDs,
-// and in each table in buckets of sixteen by the next bits. A look-up reads a byte for
-// each slot of a bucket, and then the entry. For a set that is sorted by ID, such as an
-// active set, memory is read in order. Entries have the size of one and a half cache
-// lines. They have no pointers, so the garbage collector scans only some thousand
-// objects for any number of ATXs. Large tables grow by a sixth: a million ATXs need
-// about 145 MB.
+// The ATXs of a target epoch are one table, numbered in the order in which they were added,
+// with a hash index by ATX and one by identity. A subset, such as an active set, is a Set:
+// one bit for each number. An ATX takes 112 bytes, and 11 to 22 in the indexes. There are no
+// pointers in them, so the garbage collector does not read them.
 //
 // Invariants:
-//   - The first entry for an ATX is retained.
-//   - Entries of a malicious identity are marked, also those that are added later.
-//   - Evicted epochs accept no more entries.
+//   - The first entry for an ATX is retained. An entry never changes or moves.
+//   - Numbers are valid only for their table: they are never stored or sent.
+//   - Only open epochs accept entries.
 //
-// A Cache has no lock. Concurrent reads are allowed while there is no write.
+// A Cache has no lock. Concurrent reads are allowed while there is no write. A View may also
+// be read during writes, so that a loop over millions of ATXs needs no lock.
 package atxcache

@@ -1,164 +1,163 @@
 package atxcache
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"iter"
 
-// segmentBits is the number of bits of a place that select the segment. With 1,024
-// segments, growing one moves about a thousand of a million entries.
-const segmentBits = 10
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
-// Epoch holds the ATXs of one target epoch.
+// Epoch holds the ATXs of one target epoch. A nil Epoch has none, and accepts none.
 type Epoch struct {
-	target   wire.EpochID
-	seed     uint64
-	seeds    seeds
-	n        uint32
-	segments [1 << segmentBits]segment
-	byNode   []uint32
+	target wire.EpochID
+	hash   hasher
+	view   View
+	byID   index
+	// byNode has only the first ATX of each identity, so that one with many does not slow the index.
+	byNode index
+	// later has the other ATXs of an identity by the number of its first, and isLater has all of them.
+	later   map[uint32][]uint32
+	isLater Set
+	// prefetched keeps the compiler from removing the loads of Prefetch.
+	prefetched uint32
 }
 
-func newEpoch(target wire.EpochID, seed uint64) *Epoch {
-	return &Epoch{target: target, seed: seed, seeds: newSeeds(seed), byNode: make([]uint32, minNodeSlots)}
+// NewEpoch returns an empty table. The seed is that of New.
+func NewEpoch(target wire.EpochID, seed uint64) *Epoch {
+	return &Epoch{
+		target: target, hash: newHasher(seed), byID: make(index, minSlots), byNode: make(index, minSlots),
+		later: make(map[uint32][]uint32),
+	}
 }
 
-func (e *Epoch) segment(place uint32) *segment { return &e.segments[place>>(32-segmentBits)] }
+// Target returns the target epoch.
+func (e *Epoch) Target() wire.EpochID { return e.target }
 
-// add adds an entry unless its ATX is already there.
-func (e *Epoch) add(entry *Entry) bool {
-	k := e.seeds.key(&entry.ID)
-	s := e.segment(k.place)
-	if s.find(k, &entry.ID) != nil {
+// View returns the entries that the epoch has now.
+func (e *Epoch) View() View {
+	if e == nil {
+		return View{}
+	}
+	return e.view
+}
+
+// Add adds an entry, and reports whether its ATX is new.
+func (e *Epoch) Add(entry *Entry) bool {
+	if e == nil || e.Get(&entry.ID) != nil {
 		return false
 	}
-	s.insert(&e.seeds, k, entry, e.n)
-	e.n++
-	e.addNode(&entry.NodeID, k.place)
+	if e.byID.full(e.view.Len()) {
+		e.grow()
+	}
+	number := e.view.add(entry)
+	e.byID.insert(e.hashID(&entry.ID), number)
+	if first, ok := e.first(&entry.NodeID); ok {
+		e.later[first] = append(e.later[first], number)
+		e.isLater.Add(number)
+	} else {
+		e.byNode.insert(e.hashNode(&entry.NodeID), number)
+	}
 	return true
 }
 
-// all yields the entries with their arrival numbers, roughly in the order of their
-// places.
-func (e *Epoch) all(yield func(*Entry, uint32) bool) {
-	for i := range e.segments {
-		s := &e.segments[i]
-		for at := range s.tags {
-			b := &s.buckets[at]
-			for slot := range s.tags[at].used() {
-				if !yield(&b.entries[slot], b.arrivals[slot]) {
-					return
-				}
+// Prefetch starts to load the memory that Add reads for an entry. The time of Add is mostly memory
+// latency: calls for some hundred entries in a row wait for it at the same time. It counts as a write.
+func (e *Epoch) Prefetch(entry *Entry) {
+	if e != nil {
+		e.prefetched += e.byID.home(e.hashID(&entry.ID)) + e.byNode.home(e.hashNode(&entry.NodeID))
+	}
+}
+
+func (e *Epoch) grow() {
+	e.byID, e.byNode = make(index, 2*len(e.byID)), make(index, 2*len(e.byID))
+	for number, entry := range e.view.All {
+		if number%chunkEntries == 0 {
+			for ahead := number; ahead < min(number+chunkEntries, e.view.n); ahead++ {
+				e.Prefetch(e.view.at(ahead))
 			}
+		}
+		e.byID.insert(e.hashID(&entry.ID), number)
+		if !e.isLater.Has(number) {
+			e.byNode.insert(e.hashNode(&entry.NodeID), number)
 		}
 	}
 }
 
-// Get returns the entry of an ATX, or nil. It must not be changed, and is valid until
-// the next Add or Evict.
-//
-// The common case of a look-up is inlined here: with fewer instructions between
-// look-ups, the processor executes more of them in parallel while it waits for memory.
-func (e *Epoch) Get(id *wire.ATXID) *Entry {
+func (e *Epoch) hashID(id *wire.ATXID) uint64    { return e.hash.of((*[32]byte)(id)) }
+func (e *Epoch) hashNode(id *wire.NodeID) uint64 { return e.hash.of((*[32]byte)(id)) }
+
+// Number returns the number of an ATX.
+func (e *Epoch) Number(id *wire.ATXID) (uint32, bool) {
 	if e == nil {
+		return 0, false
+	}
+	return e.byID.search(e.hashID(id), func(n uint32) bool { return e.view.at(n).ID == *id })
+}
+
+// Get returns the entry of an ATX, or nil. It must not be changed.
+func (e *Epoch) Get(id *wire.ATXID) *Entry {
+	if number, ok := e.Number(id); ok {
+		return e.view.at(number)
+	}
+	return nil
+}
+
+func (e *Epoch) first(id *wire.NodeID) (uint32, bool) {
+	if e == nil {
+		return 0, false
+	}
+	return e.byNode.search(e.hashNode(id), func(n uint32) bool { return e.view.at(n).NodeID == *id })
+}
+
+// First returns the entry of an identity that was added first, or nil. It must not be changed.
+func (e *Epoch) First(id wire.NodeID) *Entry {
+	if number, ok := e.first(&id); ok {
+		return e.view.at(number)
+	}
+	return nil
+}
+
+// Member returns the entry of an identity in a set, or nil. Of several, it is the one with
+// the highest ID, which is the last in a list (spec 05 §2.2).
+func (e *Epoch) Member(set *Set, id wire.NodeID) (member *Entry) {
+	first, ok := e.first(&id)
+	if !ok {
 		return nil
 	}
-	k := e.seeds.key(id)
-	s := e.segment(k.place)
-	if at := uint(s.home(k.place)); at < uint(len(s.tags)) && at < uint(len(s.buckets)) {
-		if candidates := s.tags[at].candidates(k.tag); candidates != 0 {
-			if entry := &s.buckets[at].entries[first(candidates)]; same(&entry.ID, id) {
-				return entry
-			}
+	for entry := range e.twins(set, first) {
+		if member == nil || wire.Compare(entry.ID, member.ID) > 0 {
+			member = entry
 		}
 	}
-	return s.find(k, id)
+	return member
 }
 
-// OfNode yields the entries that an identity signed.
-func (e *Epoch) OfNode(id wire.NodeID) func(func(Entry) bool) {
-	return func(yield func(Entry) bool) {
-		if e != nil {
-			e.nodes(&id, func(entry *Entry) bool { return yield(*entry) })
-		}
-	}
-}
-
-// All yields the entries in the order in which they were added.
-func (e *Epoch) All(yield func(Entry) bool) {
-	if e == nil {
-		return
-	}
-	for _, entry := range e.byArrival() {
-		if !yield(*entry) {
-			return
-		}
-	}
-}
-
-// Len returns the number of ATXs.
-func (e *Epoch) Len() int {
+// Surplus returns the weight of the entries of a set that Member does not return, because
+// their identity has another one.
+func (e *Epoch) Surplus(set *Set) (weight uint64) {
 	if e == nil {
 		return 0
 	}
-	return int(e.n)
-}
-
-// Sum is the result of Weigh.
-type Sum struct {
-	// Weight is the sum of the weights of the ATXs that were found. It wraps, as in the network.
-	Weight uint64
-	Found  int
-}
-
-// Weigh returns the total weight of the ATXs of a set that are in the epoch. An ID that
-// occurs twice counts twice.
-func (e *Epoch) Weigh(ids []wire.ATXID) (sum Sum) {
-	if e != nil {
-		e.weigh(ids, &sum)
-	}
-	return sum
-}
-
-func (e *Epoch) byArrival() []*Entry {
-	sorted := make([]*Entry, e.n)
-	for entry, arrival := range e.all {
-		sorted[arrival] = entry
-	}
-	return sorted
-}
-
-// lanes is the number of parallel look-ups when a whole set is weighed: enough to hide
-// the memory latency.
-const lanes = 32
-
-// weigh adds the weights of the ATXs that are there. The first loop finds their likely
-// entries, the second starts loading them, and only the third reads their values.
-func (e *Epoch) weigh(ids []wire.ATXID, sum *Sum) {
-	var guesses [lanes]*Entry
-	none := new(Entry)
-	for len(ids) > 0 {
-		batch := ids[:min(lanes, len(ids))]
-		ids = ids[len(batch):]
-		for i := range batch {
-			k := e.seeds.key(&batch[i])
-			if guesses[i] = e.segment(k.place).guess(k); guesses[i] == nil {
-				guesses[i] = none
+	for first := range e.later {
+		member := e.Member(set, e.view.at(first).NodeID)
+		for entry := range e.twins(set, first) {
+			if entry != member {
+				weight += entry.Weight
 			}
 		}
-		var weights [lanes]uint64
-		for i := range batch {
-			weights[i] = guesses[i].Weight
+	}
+	return weight
+}
+
+// twins yields the entries of a set that have the identity of a first entry.
+func (e *Epoch) twins(set *Set, first uint32) iter.Seq[*Entry] {
+	return func(yield func(*Entry) bool) {
+		if set.Has(first) && !yield(e.view.at(first)) {
+			return
 		}
-		for i := range batch {
-			weight := weights[i]
-			if guesses[i] == none || !same(&guesses[i].ID, &batch[i]) { // the tag of another ATX, or not in its bucket
-				k := e.seeds.key(&batch[i])
-				entry := e.segment(k.place).find(k, &batch[i])
-				if entry == nil {
-					continue
-				}
-				weight = entry.Weight
+		for _, number := range e.later[first] {
+			if set.Has(number) && !yield(e.view.at(number)) {
+				return
 			}
-			sum.Found++
-			sum.Weight += weight
 		}
 	}
 }

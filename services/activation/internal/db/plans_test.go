@@ -163,7 +163,9 @@ func (h history) lookups(epoch wire.EpochID) {
 		require.EqualValues(h, (epochs-1)*10+2, a.Height)
 		return err
 	})
-	h.reads("epoch", identities+10, func() error { return failure(read.EpochATXs(ctx, h.tx, epoch)) })
+	h.reads("epoch", identities+10, func() error {
+		return read.EpochATXs(ctx, h.tx, epoch, 0, func([]read.Indexed) {})
+	})
 	h.reads("count", 0, func() error {
 		n, err := read.CountATXs(ctx, h.tx, &epoch)
 		require.EqualValues(h, identities, n)

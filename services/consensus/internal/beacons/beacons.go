@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"maps"
 	"slices"
@@ -20,7 +21,9 @@ import (
 // lock.
 type Source interface {
 	// ATXs returns those that target the epoch, in storage order.
-	ATXs(ctx context.Context, target wire.EpochID) ([]beacon.ATX, error)
+	ATXs(ctx context.Context, target wire.EpochID) (iter.Seq[beacon.ATX], error)
+	// FirstATX returns the first of them that an identity has.
+	FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX, bool)
 	// Nonce returns the VRF nonce of the identity's ATX that targets the epoch.
 	Nonce(id wire.NodeID, epoch wire.EpochID) (nonce uint64, ok bool)
 }
@@ -107,13 +110,6 @@ func (s *Service) Fallback(ctx context.Context, epoch wire.EpochID, value wire.B
 	return err
 }
 
-// Stored adds an ATX that was stored after the others of its epoch.
-func (s *Service) Stored(target wire.EpochID, a beacon.ATX) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.protocol.StoredATX(target, a)
-}
-
 // SetSync sets whether the node is synced, and whether it accepts gossip.
 func (s *Service) SetSync(synced, listening bool) {
 	s.mu.Lock()
@@ -196,8 +192,13 @@ type reader struct {
 }
 
 // ATXs implements beacon.Reader.
-func (r *reader) ATXs(target wire.EpochID) ([]beacon.ATX, error) {
+func (r *reader) ATXs(target wire.EpochID) (iter.Seq[beacon.ATX], error) {
 	return r.service.deps.Source.ATXs(r.ctx, target)
+}
+
+// FirstATX implements beacon.Reader.
+func (r *reader) FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX, bool) {
+	return r.service.deps.Source.FirstATX(id, target)
 }
 
 // Nonce implements beacon.Reader.
@@ -210,11 +211,4 @@ func (r *reader) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool, error)
 func (r *reader) Beacon(epoch wire.EpochID) (wire.Beacon, bool, error) {
 	v, ok := r.service.Beacon(epoch)
 	return v, ok, nil
-}
-
-// Follows reports whether the protocol needs ATXs that arrive late for the epoch.
-func (s *Service) Follows(target wire.EpochID) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.protocol.Follows(target)
 }

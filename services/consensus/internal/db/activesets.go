@@ -139,16 +139,3 @@ func (q queries) activeSet(ctx context.Context, sql string, key any) (*ActiveSet
 func (q queries) ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error {
 	return consensus.ActiveSetIDs(ctx, q, hash, yield)
 }
-
-// WholeSet reads all ids of a set into memory; nil for a set that is nil.
-func WholeSet(ctx context.Context, q Queries, set *ActiveSet) (all []wire.ATXID, err error) {
-	if set == nil {
-		return nil, nil
-	}
-	all = make([]wire.ATXID, 0, set.Size)
-	err = q.ActiveSetIDs(ctx, set.ID, func(ids []wire.ATXID) error {
-		all = append(all, ids...)
-		return nil
-	})
-	return all, err
-}

@@ -8,7 +8,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-func (q queries) ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.ATX, error) {
+func (q queries) ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.Indexed, error) {
 	return activation.ATXsAfter(ctx, q, seq, limit)
 }
 
@@ -16,9 +16,13 @@ func (q queries) MaliciousAfter(ctx context.Context, seq int64, limit int) ([]ac
 	return activation.MaliciousAfter(ctx, q, seq, limit)
 }
 
-func (q queries) EpochATXs(ctx context.Context, publish wire.EpochID) ([]activation.EpochATX, error) {
-	return activation.EpochATXs(ctx, q, publish)
+func (q queries) EpochATXs(
+	ctx context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed),
+) error {
+	return activation.EpochATXs(ctx, q, publish, after, yield)
 }
+
+func (q queries) LastATXSeq(ctx context.Context) (int64, error) { return activation.LastATXSeq(ctx, q) }
 
 func (q queries) RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error) {
 	return activation.RecentATXs(ctx, q, ids, from)

@@ -107,9 +107,10 @@ type EpochQueries interface {
 
 // Activation reads activation's tables, as the functions of package activation with these names do.
 type Activation interface {
-	ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.ATX, error)
+	ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.Indexed, error)
+	LastATXSeq(ctx context.Context) (int64, error)
 	MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error)
-	EpochATXs(ctx context.Context, publish wire.EpochID) ([]activation.EpochATX, error)
+	EpochATXs(ctx context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed)) error
 	RecentATXs(ctx context.Context, ids []wire.NodeID, from wire.EpochID) ([]wire.ATXID, error)
 	HeldIdentities(ctx context.Context) ([]activation.HeldIdentity, error)
 	LocalIdentities(ctx context.Context) (map[wire.NodeID]bool, error)

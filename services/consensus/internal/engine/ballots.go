@@ -39,7 +39,6 @@ type ballotCase struct {
 	// fetches enables requests for missing objects, first to the peers that sent the
 	// ballot.
 	fetches bool
-	fetched bool // the active set was requested
 	peers   []string
 	// current is the layer to validate by if it is later than the clock's.
 	current wire.LayerID
@@ -111,6 +110,9 @@ func (c *ballotCase) ATX(epoch wire.EpochID, id wire.ATXID) (proposal.ATX, bool)
 // Obtain implements proposal.World. It reads the feeds once; what is missing afterwards
 // is returned to the caller, who fetches it.
 func (c *ballotCase) Obtain(b *wire.Ballot) error {
+	if err := c.reach(b); err != nil {
+		return err
+	}
 	c.layer = b.Layer
 	c.missing = c.absent(b)
 	if len(c.missing) > 0 && c.fetches {
@@ -146,100 +148,6 @@ func (c *ballotCase) absent(b *wire.Ballot) (out []validation.Missing) {
 		out = append(out, validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(b.AtxID)})
 	}
 	return out
-}
-
-// ActiveSetWeight implements proposal.World (spec 06 §7.4).
-func (c *ballotCase) ActiveSetWeight(hash wire.Hash32) (uint64, error) {
-	e := c.engine
-	e.mu.RLock()
-	weight, ok := e.weights.get(hash)
-	e.mu.RUnlock()
-	if ok {
-		return weight, nil
-	}
-	set, err := e.wholeSet(c.ctx, hash)
-	switch {
-	case err != nil:
-		c.failure = err
-		return 0, err
-	case set == nil:
-		return c.absentActiveSet(hash)
-	case len(set.Set) == 0:
-		return 0, &proposal.RuleError{
-			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
-		}
-	}
-	weight, absent := c.weigh(set)
-	if len(absent) > 0 {
-		if err := e.Follow(c.ctx); err != nil {
-			c.failure = err
-			return 0, err
-		}
-		weight, absent = c.weigh(set)
-	}
-	if len(absent) > 0 && c.fetchATXs(absent) {
-		weight, absent = c.weigh(set)
-	}
-	if len(absent) > 0 {
-		return 0, fmt.Errorf("%d ATXs of active set %s are missing", len(absent), hash)
-	}
-	if c.failure = e.deps.DB.ConfirmActiveSet(c.ctx, hash, set.Epoch); c.failure != nil {
-		return 0, c.failure
-	}
-	c.missing = nil
-	e.mu.Lock()
-	e.weights.put(hash, weight)
-	e.mu.Unlock()
-	return weight, nil
-}
-
-// absentActiveSet fetches a set that is not stored, once, or reports it as missing.
-func (c *ballotCase) absentActiveSet(hash wire.Hash32) (uint64, error) {
-	c.missing = []validation.Missing{{Hint: wire.HintActiveSet, Hash: hash}}
-	if !c.fetches || c.fetched {
-		return 0, fmt.Errorf("active set %s is missing", hash)
-	}
-	c.fetched = true
-	if err := c.fetch(); err != nil {
-		return 0, err
-	}
-	return c.ActiveSetWeight(hash)
-}
-
-// fetchATXs reports the members of a set that are missing, and requests them if fetches
-// is set. It returns whether some may have arrived.
-func (c *ballotCase) fetchATXs(absent []wire.ATXID) bool {
-	c.missing = nil
-	for _, id := range absent {
-		c.missing = append(c.missing, validation.Missing{Hint: wire.HintATX, Hash: wire.Hash32(id)})
-	}
-	return c.fetches && c.fetch() == nil && c.engine.Follow(c.ctx) == nil
-}
-
-// weigh sums an active set and lists the ATXs that are not indexed. The hash of a set does not cover its epoch, so
-// that any peer can change it: weigh corrects it by the first ATX.
-func (c *ballotCase) weigh(set *wire.EpochActiveSet) (uint64, []wire.ATXID) {
-	e := c.engine
-	_, layer := c.Layers()
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	for epoch := max(e.params.Epoch(layer), 1) - 1; epoch <= e.params.Epoch(layer)+1; epoch++ {
-		if e.index.Epoch(epoch).Get(&set.Set[0]) != nil {
-			set.Epoch = epoch
-		}
-	}
-	known := e.index.Epoch(set.Epoch)
-	sum := known.Weigh(set.Set)
-	if sum.Found == len(set.Set) {
-		return sum.Weight, nil
-	}
-	var absent []wire.ATXID
-	for i := range set.Set {
-		if known.Get(&set.Set[i]) == nil {
-			absent = append(absent, set.Set[i])
-		}
-	}
-	return sum.Weight, absent
 }
 
 // DecodeVotes implements proposal.World.

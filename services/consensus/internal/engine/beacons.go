@@ -2,12 +2,13 @@ package engine
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/clock"
-	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
@@ -51,34 +52,42 @@ func (e *Engine) adoptBeacons(ctx context.Context, records []beacon.Record) erro
 	return nil
 }
 
-// beaconSource reads activation's rows and the index for the beacon protocol
-// (beacons.Source). The engine's lock is not held.
+// beaconSource reads the index for the beacon protocol (beacons.Source). The engine's lock is not held.
 type beaconSource struct{ engine *Engine }
 
 // ATXs implements beacons.Source.
-func (s beaconSource) ATXs(ctx context.Context, target wire.EpochID) ([]beacon.ATX, error) {
-	if target == 0 {
-		return nil, nil
-	}
-	rows, err := s.engine.deps.DB.EpochATXs(ctx, target-1)
-	if err != nil {
+func (s beaconSource) ATXs(ctx context.Context, target wire.EpochID) (iter.Seq[beacon.ATX], error) {
+	if err := s.engine.index.load(ctx, target); err != nil {
 		return nil, err
 	}
-	out := make([]beacon.ATX, len(rows))
-	s.engine.mu.RLock()
-	defer s.engine.mu.RUnlock()
-	for i := range rows {
-		out[i] = beaconATX(&rows[i])
-		out[i].Malicious = out[i].Malicious || s.engine.index.Malicious(rows[i].Node)
+	if err := s.engine.index.follow(ctx); err != nil {
+		return nil, err
 	}
-	return out, nil
+	atxs, proofs := s.engine.Candidates(target)
+	return func(yield func(beacon.ATX) bool) {
+		for _, entry := range atxs.All {
+			if _, malicious := proofs[entry.NodeID]; !yield(beaconATX(entry, malicious)) {
+				return
+			}
+		}
+	}, nil
 }
 
-func beaconATX(a *activation.EpochATX) beacon.ATX {
+func beaconATX(a *atxcache.Entry, malicious bool) beacon.ATX {
 	return beacon.ATX{
-		ID: a.ID, Node: a.Node, Weight: a.Weight, Units: a.Units,
-		Received: time.Unix(0, a.Received), Malicious: a.Malicious,
+		ID: a.ID, Node: a.NodeID, Weight: a.Weight, Units: a.Units,
+		Received: time.Unix(0, a.Received), Malicious: malicious,
 	}
+}
+
+// FirstATX implements beacons.Source.
+func (s beaconSource) FirstATX(id wire.NodeID, target wire.EpochID) (beacon.ATX, bool) {
+	s.engine.mu.RLock()
+	defer s.engine.mu.RUnlock()
+	if entry := s.engine.index.Epoch(target).First(id); entry != nil {
+		return beaconATX(entry, s.engine.index.Malicious(id)), true
+	}
+	return beacon.ATX{}, false
 }
 
 // Nonce implements beacons.Source. An identity whose messages the protocol accepts has an
@@ -86,41 +95,8 @@ func beaconATX(a *activation.EpochATX) beacon.ATX {
 func (s beaconSource) Nonce(id wire.NodeID, epoch wire.EpochID) (uint64, bool) {
 	s.engine.mu.RLock()
 	defer s.engine.mu.RUnlock()
-	for entry := range s.engine.index.Epoch(epoch).OfNode(id) {
+	if entry := s.engine.index.Epoch(epoch).First(id); entry != nil {
 		return entry.Nonce, true
 	}
 	return 0, false
-}
-
-// reportATXs adds ATXs that arrived late to the protocol, if they target the current
-// epoch or the next: it has no state of others.
-func (e *Engine) reportATXs(ctx context.Context, rows []activation.ATX) error {
-	if e.beacons == nil {
-		return nil
-	}
-	current := e.params.Epoch(e.current())
-	late := make(map[wire.ATXID]wire.EpochID)
-	for i := range rows {
-		if t := rows[i].TargetEpoch(); t == current || t == current+1 {
-			late[rows[i].ID] = t
-		}
-	}
-	if len(late) == 0 {
-		return nil
-	}
-	for _, target := range []wire.EpochID{current, current + 1} {
-		if !e.beacons.Follows(target) {
-			continue
-		}
-		all, err := e.deps.DB.EpochATXs(ctx, target-1)
-		if err != nil {
-			return err
-		}
-		for i := range all {
-			if late[all[i].ID] == target {
-				e.beacons.Stored(target, beaconATX(&all[i]))
-			}
-		}
-	}
-	return nil
 }

@@ -110,8 +110,8 @@ func (l *link) Reference(id wire.BallotID) (proposal.Reference, bool) {
 	return l.engine.reference(l.trial, id)
 }
 
-// Obtain implements proposal.World. It obtains nothing: later rules fail without the dependencies.
-func (l *link) Obtain(*wire.Ballot) error { return nil }
+// Obtain implements proposal.World. It fetches nothing: later rules fail without the dependencies.
+func (l *link) Obtain(b *wire.Ballot) error { return l.reach(b) }
 
 // DecodeVotes implements proposal.World.
 func (l *link) DecodeVotes(b *wire.Ballot) error { return l.decodeVotes(l.trial, b) }

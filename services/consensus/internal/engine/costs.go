@@ -15,7 +15,26 @@ type Costs struct {
 	LayersLost prometheus.Counter
 	// Bootstrap times the documents of the bootstrap server.
 	Bootstrap prometheus.Histogram
+	work      *prometheus.HistogramVec
 }
+
+// Work that takes seconds in a large network: the values of the label of work_seconds.
+const (
+	workRecover     = "recover"
+	workLoadATXs    = "load_atxs"
+	workWeighSet    = "weigh_set"
+	workPrepareSet  = "prepare_set"
+	workBuildOracle = "build_oracle"
+)
+
+// time starts a measurement of work; calling the result ends it.
+func (c *Costs) time(work string) func() {
+	began := time.Now()
+	return func() { c.work.WithLabelValues(work).Observe(time.Since(began).Seconds()) }
+}
+
+// PrepareSet returns the histogram for preparing the local active set.
+func (c *Costs) PrepareSet() prometheus.Observer { return c.work.WithLabelValues(workPrepareSet) }
 
 // Cost counts and times one kind of check.
 type Cost struct {
@@ -42,9 +61,16 @@ func NewCosts(r prometheus.Registerer) *Costs {
 		Name: "smeshery_consensus_bootstrap_seconds", Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
 		Help: "Time from the request for a bootstrap document until it is stored.",
 	})
-	r.MustRegister(bootstrap)
+	work := prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name: "smeshery_consensus_work_seconds", Help: "How long work took that grows with the number of ATXs.",
+		Buckets: prometheus.ExponentialBuckets(0.01, 4, 8),
+	}, []string{"work"})
+	for _, name := range []string{workRecover, workLoadATXs, workWeighSet, workPrepareSet, workBuildOracle} {
+		work.WithLabelValues(name)
+	}
+	r.MustRegister(bootstrap, work)
 	return &Costs{
-		Bootstrap: bootstrap,
+		Bootstrap: bootstrap, work: work,
 		VRF: &Cost{
 			count:   counter("vrf_verifications_total", "VRF proofs of ballots and certificates that were verified."),
 			seconds: counter("vrf_verification_seconds_total", "Time spent on verifying VRF proofs."),

@@ -5,6 +5,10 @@
 // proofs without it, in parallel; one writer stores ballots in batches, and they enter
 // the tortoise after they are stored. Layers are processed one at a time.
 //
+// The Index has the ATXs of the tortoise's window, and loads later epochs when they are
+// needed. Loops over a whole epoch or set hold the lock for one piece at a time, or read a view
+// without it.
+//
 // Open rebuilds everything from Postgres. Rows of other services arrive through feeds
 // (docs/data.md), which are read to their end before a layer is processed and whenever a
 // ballot refers to an unknown ATX.

@@ -11,7 +11,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
-	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/mesh"
@@ -42,6 +41,8 @@ type Deps struct {
 	// Seed prevents that peers choose colliding index keys.
 	Seed  uint64
 	Costs *Costs
+	// Index saves the time of loading what it has. The engine takes it over; nil is a new one.
+	Index *Index
 	// Timer is the machine's if nil.
 	Timer clock.Timer
 	// Standalone: this node is the whole network.
@@ -61,15 +62,16 @@ type Engine struct {
 	// mu guards the pure state below. It is not held across I/O.
 	mu       sync.RWMutex
 	tortoise *tortoise.Tortoise
-	index    *atxcache.Cache
+	index    *Index
 	mesh     *mesh.Mesh
-	weights  weights
 	// seen is the highest layer with ballots of which an event was published.
 	seen wire.LayerID
 	// lastBlock is the highest layer with an applied block; 0 if there was none yet.
 	lastBlock wire.LayerID
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
 	awaited map[wire.LayerID]wire.BlockID
+
+	sets *sets
 
 	// beacons has its own lock, which comes before mu.
 	beacons *beacons.Service
@@ -85,9 +87,9 @@ type Engine struct {
 	certifier  *block.Certifier
 	oracle     *Oracle
 
-	// feeding serialises the reading of feeds and guards their positions.
-	feeding   sync.Mutex
-	positions positions
+	// feeding serialises the reading of the feed of blocks, and guards the last row that was read.
+	feeding    sync.Mutex
+	blocksRead int64
 
 	processed atomic.Uint32
 	behind    atomic.Bool
@@ -96,6 +98,7 @@ type Engine struct {
 
 // Open rebuilds the state from the database. Ballots are stored only while Run runs.
 func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error) {
+	defer deps.Costs.time(workRecover)()
 	if deps.Verifier == nil {
 		id := params.Genesis.ID()
 		deps.Verifier = keys{signing.NewVerifier(id[:])}
@@ -103,8 +106,8 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 	e := &Engine{
 		params: params, genesis: params.EffectiveGenesis(), deps: deps,
 		clock:   params.Clock(),
-		index:   atxcache.New(deps.Seed),
-		weights: newWeights(),
+		index:   deps.Index,
+		sets:    newSets(),
 		awaited: make(map[wire.LayerID]wire.BlockID),
 	}
 	if err := e.claim(ctx); err != nil {
@@ -207,6 +210,6 @@ func (e *Engine) Status() Status {
 // evict drops the ATXs of epochs that the tortoise dropped. The lock is held.
 func (e *Engine) evict(effects tortoise.Effects) {
 	for _, epoch := range effects.DroppedEpochs {
-		e.index.Evict(epoch + 1)
+		e.index.drop(epoch + 1)
 	}
 }

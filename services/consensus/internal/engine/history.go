@@ -2,19 +2,28 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// lookupTimeout limits a query of the oracle.
-const lookupTimeout = 10 * time.Second
+const (
+	// lookupTimeout limits a query of the oracle.
+	lookupTimeout = 10 * time.Second
+	// bulkTimeout limits its reading of a set or of an epoch's ATXs. The next attempt resumes.
+	bulkTimeout = time.Minute
+)
 
-// history reads the database and the index for the oracle (eligibility.History). The
-// oracle's lock is held, the engine's is not.
-type history struct{ engine *Engine }
+// history reads the database and the index for active sets (eligibility.History). The engine's lock
+// is not held.
+type history struct {
+	engine *Engine
+	ctx    context.Context //nolint:containedctx // the methods of eligibility.History have none
+}
 
 // unreadError is that the database did not answer the oracle. It says nothing of the
 // message that was validated.
@@ -24,8 +33,8 @@ func (e *unreadError) Unwrap() error { return e.error }
 
 // read runs a query. Its errors are *unreadError, or eligibility.ErrNotFound if found is
 // false.
-func read[T any](query func(context.Context) (value T, found bool, err error)) (T, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
+func read[T any](h history, query func(context.Context) (value T, found bool, err error)) (T, error) {
+	ctx, cancel := context.WithTimeout(h.ctx, lookupTimeout)
 	defer cancel()
 	value, found, err := query(ctx)
 	switch {
@@ -45,28 +54,30 @@ func (h history) layers(epoch wire.EpochID) (from, to wire.LayerID) {
 // Fallback implements eligibility.History. In a standalone network the local active set
 // replaces one from bootstrap: at the start of the first epoch no block and no ballot
 // names any.
-func (h history) Fallback(epoch wire.EpochID) ([]wire.ATXID, error) {
-	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
+func (h history) Fallback(epoch wire.EpochID) (*atxcache.Set, error) {
+	hash, err := read(h, func(ctx context.Context) (hash wire.Hash32, _ bool, _ error) {
 		if !h.engine.deps.Standalone {
 			set, err := h.engine.deps.DB.BootstrapSet(ctx, epoch)
 			if set == nil {
-				return nil, false, err
+				return hash, false, err
 			}
-			ids, err := db.WholeSet(ctx, h.engine.deps.DB, set)
-			return ids, true, err
+			return set.ID, true, err
 		}
 		set, err := h.engine.deps.DB.PreparedSet(ctx, epoch)
 		if set == nil {
-			return nil, false, err
+			return hash, false, err
 		}
-		ids, err := db.WholeSet(ctx, h.engine.deps.DB, &db.ActiveSet{ID: set.Hash, Size: set.Size})
-		return ids, true, err
+		return set.Hash, true, err
 	})
+	if err != nil {
+		return nil, err
+	}
+	return h.ActiveSet(epoch, hash)
 }
 
 // FirstRewarded implements eligibility.History.
 func (h history) FirstRewarded(epoch wire.EpochID) ([]wire.ATXID, error) {
-	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
+	return read(h, func(ctx context.Context) ([]wire.ATXID, bool, error) {
 		from, to := h.layers(epoch)
 		b, err := h.engine.deps.DB.FirstAppliedBlock(ctx, from, to)
 		if b == nil {
@@ -82,7 +93,7 @@ func (h history) FirstRewarded(epoch wire.EpochID) ([]wire.ATXID, error) {
 
 // Reference implements eligibility.History.
 func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Declaration, error) {
-	return read(func(ctx context.Context) (eligibility.Declaration, bool, error) {
+	return read(h, func(ctx context.Context) (eligibility.Declaration, bool, error) {
 		from, to := h.layers(epoch)
 		b, err := h.engine.deps.DB.ReferenceBallot(ctx, id, from, to)
 		if b == nil {
@@ -94,7 +105,7 @@ func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Decla
 
 // FirstBallots implements eligibility.History.
 func (h history) FirstBallots(epoch wire.EpochID) ([]eligibility.Declaration, error) {
-	return read(func(ctx context.Context) ([]eligibility.Declaration, bool, error) {
+	return read(h, func(ctx context.Context) ([]eligibility.Declaration, bool, error) {
 		from, to := h.layers(epoch)
 		declared, err := h.engine.deps.DB.Declarations(ctx, from, to)
 		return declared, true, err
@@ -106,24 +117,41 @@ func declaration(b *wire.Ballot) eligibility.Declaration {
 }
 
 // ActiveSet implements eligibility.History.
-func (h history) ActiveSet(hash wire.Hash32) ([]wire.ATXID, error) {
-	return read(func(ctx context.Context) ([]wire.ATXID, bool, error) {
-		set, err := h.engine.wholeSet(ctx, hash)
-		if set == nil {
-			return nil, false, err
-		}
-		return set.Set, true, err
-	})
-}
-
-// wholeSet reads a set into memory; nil if it is not stored.
-func (e *Engine) wholeSet(ctx context.Context, hash wire.Hash32) (*wire.EpochActiveSet, error) {
-	set, err := e.deps.DB.ActiveSet(ctx, hash)
-	if set == nil {
+func (h history) ActiveSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Set, error) {
+	set, err := h.stored(epoch, hash)
+	if err != nil {
 		return nil, err
 	}
-	ids, err := db.WholeSet(ctx, e.deps.DB, set)
-	return &wire.EpochActiveSet{Epoch: set.Epoch, Set: ids}, err
+	return &set.Members, nil
+}
+
+// stored returns a stored set whose ATXs are all in the epoch, with the errors of eligibility.History.
+func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, error) {
+	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)
+	defer cancel()
+	set, err := h.engine.resolve(ctx, hash)
+	switch {
+	case errors.Is(err, consensus.ErrNoActiveSet):
+		return nil, eligibility.ErrNotFound
+	case err != nil:
+		return nil, &unreadError{err}
+	case !set.complete:
+		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.Missing[0]}
+	case set.Found > 0 && set.epoch != epoch:
+		return nil, &eligibility.MissingATXError{Epoch: epoch, ATX: set.sample}
+	}
+	return &set.List, nil
+}
+
+// reach is Engine.reach with the errors of read.
+func (h history) reach(epoch wire.EpochID) error {
+	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)
+	defer cancel()
+	err := h.engine.reach(ctx, epoch)
+	if err != nil && !errors.Is(err, errTooFarAhead) {
+		return &unreadError{err}
+	}
+	return err
 }
 
 // Beacon implements eligibility.History.
@@ -135,13 +163,9 @@ func (h history) Beacon(epoch wire.EpochID) (wire.Beacon, error) {
 	return b, nil
 }
 
-// ATX implements eligibility.History.
-func (h history) ATX(epoch wire.EpochID, id wire.ATXID) (eligibility.IndexedATX, error) {
+// ReadATXs implements eligibility.History.
+func (h history) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
 	h.engine.mu.RLock()
 	defer h.engine.mu.RUnlock()
-	entry := h.engine.index.Epoch(epoch).Get(&id)
-	if entry == nil {
-		return eligibility.IndexedATX{}, eligibility.ErrNotFound
-	}
-	return eligibility.IndexedATX{Node: entry.NodeID, Weight: entry.Weight}, nil
+	read(h.engine.index.Epoch(target))
 }

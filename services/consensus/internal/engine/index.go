@@ -1,76 +1,178 @@
 package engine
 
 import (
+	"context"
+	"math"
+	"sync"
+	"sync/atomic"
+
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
-	"github.com/smeshery/smeshery/pkg/proposal"
-	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// tortoiseIndex gives the tortoise access to the ATX cache. The engine's lock is held.
-type tortoiseIndex struct{ cache *atxcache.Cache }
+// Index is the part of activation's tables that consensus has in memory: all malicious identities,
+// and the ATXs of a range of target epochs (ADR 0044). It only reads the database.
+//
+// It has one user until Open gives it to an engine, whose lock then guards the cache.
+type Index struct {
+	*atxcache.Cache
+	db    db.Activation
+	costs *Costs
+	// guard is held for each change of the cache, which observer sees at once.
+	guard    sync.Locker
+	observer observer
 
-// ATX implements tortoise.ATXIndex.
-func (x tortoiseIndex) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bool) {
-	entry := x.cache.Epoch(target).Get(&id)
-	if entry == nil {
-		return tortoise.ATX{}, false
-	}
-	return countedATX(entry), true
+	// The epochs from first up to, and without, next are loaded.
+	first, next atomic.Uint32
+	// loading is a lock for loaded and for changes of next.
+	loading chan struct{}
+	// loaded is the last row that was read of epoch next, so that a caller with a short deadline
+	// does not lose its work.
+	loaded int64
+
+	// feeding serialises the reading of the feeds and guards the positions in them.
+	feeding         sync.Mutex
+	atxs, malicious int64
 }
 
-// Heights implements tortoise.ATXIndex.
-func (x tortoiseIndex) Heights(target wire.EpochID) []uint64 {
-	heights := make([]uint64, 0, x.cache.Epoch(target).Len())
-	for entry := range x.cache.Epoch(target).All {
-		if !entry.Malicious() {
-			heights = append(heights, entry.Height())
+// observer is notified of the changes of an index.
+type observer interface {
+	onATX(target wire.EpochID, entry *atxcache.Entry)
+	onMalicious(wire.NodeID)
+}
+
+// unobserved is the observer of an index without an engine.
+type unobserved struct{}
+
+func (unobserved) onATX(wire.EpochID, *atxcache.Entry) {}
+func (unobserved) onMalicious(wire.NodeID)             {}
+
+// NewIndex returns an empty index. The seed prevents that peers choose colliding keys.
+func NewIndex(ctx context.Context, tables db.Activation, seed uint64, costs *Costs) (*Index, error) {
+	// The ATXs up to here are read with their epochs.
+	end, err := tables.LastATXSeq(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return &Index{
+		Cache: atxcache.New(seed), db: tables, costs: costs, guard: new(sync.Mutex), observer: unobserved{},
+		loading: make(chan struct{}, 1), atxs: end,
+	}, nil
+}
+
+// Cover drops the epochs before first, loads those up to last, and reads the feeds to their ends.
+// It is for an index without an engine.
+func (x *Index) Cover(ctx context.Context, first, last wire.EpochID) error {
+	if uint32(first) < x.first.Load() { // a revert has moved the window back
+		x.Evict(math.MaxUint32)
+		x.first.Store(0)
+		x.next.Store(0)
+		x.loaded = 0
+	}
+	x.drop(first)
+	if err := x.load(ctx, last); err != nil {
+		return err
+	}
+	return x.follow(ctx)
+}
+
+// drop drops the epochs before first. The guard is held.
+func (x *Index) drop(first wire.EpochID) {
+	x.first.Store(max(x.first.Load(), uint32(first)))
+	x.Evict(first)
+}
+
+// end returns the first epoch that is yet to be loaded.
+func (x *Index) end() wire.EpochID { return wire.EpochID(max(x.first.Load(), x.next.Load())) }
+
+// load returns when the epochs up to last are loaded. The guard is not held.
+func (x *Index) load(ctx context.Context, last wire.EpochID) error {
+	if last < x.end() {
+		return nil
+	}
+	select {
+	case x.loading <- struct{}{}:
+		defer func() { <-x.loading }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	for target := x.end(); target <= last; target = x.end() {
+		if err := x.loadEpoch(ctx, target); err != nil {
+			return err
+		}
+		x.next.Store(uint32(target) + 1)
+	}
+	return nil
+}
+
+// loadEpoch opens an epoch before it reads it: so each row arrives here, or by the feed, or by both.
+func (x *Index) loadEpoch(ctx context.Context, target wire.EpochID) error {
+	defer x.costs.time(workLoadATXs)()
+	x.guard.Lock()
+	if x.Epoch(target) == nil && uint32(target) >= x.first.Load() {
+		x.Open(target)
+		x.loaded = 0
+	}
+	x.guard.Unlock()
+	if target == 0 {
+		return nil
+	}
+	return x.db.EpochATXs(ctx, target-1, x.loaded, func(rows []activation.Indexed) {
+		x.add(rows)
+		x.loaded = rows[len(rows)-1].Seq
+	})
+}
+
+// add adds those ATXs that are new, and whose epoch is open.
+func (x *Index) add(rows []activation.Indexed) {
+	x.guard.Lock()
+	defer x.guard.Unlock()
+	for i := range rows {
+		x.Epoch(rows[i].Target).Prefetch(&rows[i].Entry)
+	}
+	for i := range rows {
+		if row := &rows[i]; x.Epoch(row.Target).Add(&row.Entry) {
+			x.observer.onATX(row.Target, &row.Entry)
 		}
 	}
-	return heights
 }
 
-func countedATX(entry *atxcache.Entry) tortoise.ATX {
-	return tortoise.ATX{Node: entry.NodeID, Weight: entry.Weight, Height: entry.Height()}
-}
-
-func cacheEntry(a *activation.ATX) atxcache.Entry {
-	entry := atxcache.Entry{ID: a.ID, NodeID: a.Node, Weight: a.Weight, BaseHeight: a.BaseHeight, Nonce: a.VRFNonce}
-	entry.SetHeight(a.Height())
-	return entry
-}
-
-// votingATX is what the validation of a ballot needs of an ATX.
-func votingATX(entry *atxcache.Entry) proposal.ATX {
-	return proposal.ATX{Node: entry.NodeID, Weight: entry.Weight, Nonce: entry.Nonce}
-}
-
-// weights caches the weights of active sets. The oldest is evicted first, so that peers
-// cannot fill the memory.
-type weights struct {
-	known map[wire.Hash32]uint64
-	order []wire.Hash32
-}
-
-// maxWeights is defined in spec 06 §7.4.
-const maxWeights = 10_000
-
-func newWeights() weights { return weights{known: make(map[wire.Hash32]uint64)} }
-
-func (w *weights) get(hash wire.Hash32) (uint64, bool) {
-	weight, ok := w.known[hash]
-	return weight, ok
-}
-
-func (w *weights) put(hash wire.Hash32, weight uint64) {
-	if _, known := w.known[hash]; known {
-		return
+// follow reads the feeds to their ends. The guard is not held.
+func (x *Index) follow(ctx context.Context) error {
+	x.feeding.Lock()
+	defer x.feeding.Unlock()
+	if err := x.followMalicious(ctx); err != nil {
+		return err
 	}
-	if len(w.order) == maxWeights {
-		delete(w.known, w.order[0])
-		w.order = w.order[1:]
+	for {
+		rows, err := x.db.ATXsAfter(ctx, x.atxs, feedBatch)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		x.add(rows)
+		if x.atxs = rows[len(rows)-1].Seq; len(rows) < feedBatch {
+			return nil
+		}
 	}
-	w.known[hash] = weight
-	w.order = append(w.order, hash)
+}
+
+func (x *Index) followMalicious(ctx context.Context) error {
+	for {
+		rows, err := x.db.MaliciousAfter(ctx, x.malicious, feedBatch)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		x.guard.Lock()
+		for _, m := range rows {
+			x.malicious = m.Seq
+			x.SetProof(m.Node, m.Received)
+			x.observer.onMalicious(m.Node)
+		}
+		x.guard.Unlock()
+		if len(rows) < feedBatch {
+			return nil
+		}
+	}
 }

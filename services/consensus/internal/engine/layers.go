@@ -38,6 +38,9 @@ func (e *Engine) ProcessAll(ctx context.Context, first, last wire.LayerID) (cont
 func (e *Engine) Behind() bool { return e.behind.Load() }
 
 func (e *Engine) process(ctx context.Context, first, last wire.LayerID) (contract.ProcessReply, error) {
+	if err := e.index.load(ctx, e.params.Epoch(last)); err != nil {
+		return contract.ProcessReply{}, err
+	}
 	if err := e.Follow(ctx); err != nil {
 		return contract.ProcessReply{}, err
 	}

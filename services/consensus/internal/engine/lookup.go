@@ -10,8 +10,7 @@ import (
 
 // BeaconOf returns an epoch's beacon, if it is known.
 func (e *Engine) BeaconOf(epoch wire.EpochID) (wire.Beacon, bool) {
-	b, err := history{e}.Beacon(epoch)
-	return b, err == nil
+	return e.beacons.Beacon(epoch)
 }
 
 // VerifyHare reports whether a signature in hare's domain is valid.
@@ -42,9 +41,8 @@ func (e *Engine) Heights(target wire.EpochID, identities []wire.NodeID) (out []u
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	for _, id := range identities {
-		for entry := range e.index.Epoch(target).OfNode(id) {
+		if entry := e.index.Epoch(target).First(id); entry != nil {
 			out = append(out, entry.Height())
-			break
 		}
 	}
 	return out

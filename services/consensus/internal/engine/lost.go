@@ -97,7 +97,7 @@ func (e *Engine) applyLost(ctx context.Context) (missing []wire.BlockID, err err
 func (e *Engine) rereadBlocks() {
 	e.feeding.Lock()
 	defer e.feeding.Unlock()
-	e.positions.blocks = 0
+	e.blocksRead = 0
 }
 
 // decided returns what is stored about a layer's blocks, with the tortoise's decisions.

@@ -1,8 +1,12 @@
 package engine
 
 import (
+	"context"
+	"fmt"
 	"sync"
+	"time"
 
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -10,38 +14,67 @@ import (
 // Oracle is the process's eligibility oracle, for hare and for certificates. It is safe
 // for concurrent use. Call it without the engine's lock, which it takes.
 type Oracle struct {
+	engine *Engine
+	params eligibility.Params
+
+	// building serialises the computing of active sets, which callers with a cached set do not wait
+	// for, and guards failed. Lock it before mu.
+	building sync.Mutex
+	failed   failure
+
 	mu     sync.Mutex
 	oracle *eligibility.Oracle
 }
+
+// failure is why the active set of an epoch could not be computed.
+type failure struct {
+	epoch wire.EpochID
+	err   error
+	// until is when the next attempt may start.
+	until time.Time
+}
+
+const (
+	// Each message would repeat a failed attempt. In an epoch with costlyATXs that takes thousands of
+	// queries, so the error is repeated for failurePause times as long as the attempt took.
+	costlyATXs, failurePause = 1 << 16, 4
+)
 
 // Oracle returns the engine's oracle.
 func (e *Engine) Oracle() *Oracle { return e.oracle }
 
 func (e *Engine) newOracle() *Oracle {
-	known := newProofCache(e.verifyVRF)
-	return &Oracle{oracle: eligibility.NewOracle(eligibility.Params{
+	params := eligibility.Params{
 		LayersPerEpoch: e.params.LayersPerEpoch,
 		Confidence:     e.params.EligibilityConfidence, EffectiveGenesis: e.genesis,
-	}, history{e}, known.verify)}
+	}
+	h, known := history{e, context.Background()}, newProofCache(e.verifyVRF)
+	return &Oracle{engine: e, params: params, oracle: eligibility.NewOracle(params, h, known.verify)}
 }
 
 // Count returns how many seats a proof wins (spec 05 §2.5).
 func (o *Oracle) Count(s eligibility.Seat) (uint16, error) {
-	o.mu.Lock()
+	if err := o.lock(s.Layer); err != nil {
+		return 0, err
+	}
 	defer o.mu.Unlock()
 	return o.oracle.Count(s)
 }
 
 // Validate reports whether a proof wins the claimed number of seats.
 func (o *Oracle) Validate(s eligibility.Seat, claimed uint16) (bool, error) {
-	o.mu.Lock()
+	if err := o.lock(s.Layer); err != nil {
+		return false, err
+	}
 	defer o.mu.Unlock()
 	return o.oracle.Validate(s, claimed)
 }
 
 // Known returns why the committees of a layer are not known; nil if they are.
 func (o *Oracle) Known(layer wire.LayerID) error {
-	o.mu.Lock()
+	if err := o.lock(layer); err != nil {
+		return err
+	}
 	defer o.mu.Unlock()
 	_, err := o.oracle.IsActive(wire.NodeID{}, layer)
 	return err
@@ -49,16 +82,71 @@ func (o *Oracle) Known(layer wire.LayerID) error {
 
 // SetSynced sets whether the node is synced (spec 05 §2.3).
 func (o *Oracle) SetSynced(synced bool) {
+	o.building.Lock()
+	defer o.building.Unlock()
+	o.failed = failure{}
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.oracle.SetSynced(synced)
 }
 
-// ActiveSet returns the epoch's active set.
-func (o *Oracle) ActiveSet(epoch wire.EpochID) (*eligibility.ActiveSet, error) {
+// lock locks mu when a layer's active set is cached. After an error it is not locked.
+func (o *Oracle) lock(layer wire.LayerID) error {
+	epoch, err := o.params.TargetEpoch(layer)
+	for err == nil {
+		if o.mu.Lock(); o.oracle.Has(epoch) {
+			return nil
+		}
+		o.mu.Unlock()
+		err = o.build(epoch)
+	}
+	return err
+}
+
+func (o *Oracle) has(epoch wire.EpochID) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.oracle.ActiveSet(epoch)
+	return o.oracle.Has(epoch)
+}
+
+// build computes and caches an epoch's active set, unless another caller did meanwhile.
+func (o *Oracle) build(epoch wire.EpochID) error {
+	o.building.Lock()
+	defer o.building.Unlock()
+	began, h := time.Now(), history{o.engine, context.Background()}
+	switch {
+	case o.has(epoch):
+		return nil
+	case o.failed.epoch == epoch && began.Before(o.failed.until):
+		return o.failed.err
+	}
+	if err := h.reach(epoch); err != nil {
+		return err
+	}
+	done := o.engine.deps.Costs.time(workBuildOracle)
+	set, err := eligibility.BuildActiveSet(h, epoch)
+	if err != nil {
+		err = fmt.Errorf("active set of epoch %d: %w", epoch, err)
+		h.ReadATXs(epoch, func(atxs *atxcache.Epoch) {
+			if atxs.View().Len() >= costlyATXs {
+				o.failed = failure{epoch, err, time.Now().Add(failurePause * time.Since(began))}
+			}
+		})
+		return err
+	}
+	done()
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.oracle.Store(set)
+	return nil
+}
+
+// anticipate reads the stored sets that a later layer's active set will probably be made of. The
+// result is dropped: all nodes must choose by what they know in that layer.
+func (o *Oracle) anticipate(ctx context.Context, layer wire.LayerID) {
+	if epoch, err := o.params.TargetEpoch(layer); err == nil && epoch < o.engine.index.end() && !o.has(epoch) {
+		_, _ = eligibility.SettledATXs(history{o.engine, ctx}, epoch) // the layer reports an error
+	}
 }
 
 // proofCache has the proofs that were verified. Local ones are verified twice: when their

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -40,8 +41,7 @@ func (e *Engine) restore(ctx context.Context) error {
 func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	malicious, err := e.skipTo(ctx)
-	if err != nil {
+	if err := e.skipBlocks(ctx); err != nil {
 		return nil, err
 	}
 	params := tortoise.ParamsOf(&e.params, e.genesis)
@@ -50,11 +50,14 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.malicious = malicious
-	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index}, r)
+	if err := e.coverIndex(ctx, r.start, r.LastCounted()); err != nil {
+		return nil, err
+	}
+	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index.Cache}, r)
 	if err != nil {
 		return nil, fmt.Errorf("tortoise: %w", err)
 	}
+	e.attachIndex()
 	e.mesh = mesh.Restore(r.processed, r.applied, r.lastBallot)
 	e.processed.Store(uint32(r.processed))
 	e.seen, e.lastBlock = r.lastBallot, r.lastBlock
@@ -115,16 +118,18 @@ type storedHistory struct {
 	ctx    context.Context //nolint:containedctx // of Open, which the reader does not outlive
 	err    error
 
+	// start is the first layer that is read.
+	start wire.LayerID
+
 	lastBallot, lastLayer, processed, applied, lastBlock, lastValid wire.LayerID
 	// followed is the last layer that the state had applied, which it may have lost.
 	followed wire.LayerID
 
-	layers    map[wire.LayerID]db.Layer
-	blocks    map[wire.LayerID][]tortoise.RecoveredBlock
-	outputs   map[wire.LayerID][]block.Row
-	beacons   map[wire.EpochID]wire.Beacon
-	malicious []wire.NodeID
-	digests   *db.DigestReader
+	layers  map[wire.LayerID]db.Layer
+	blocks  map[wire.LayerID][]tortoise.RecoveredBlock
+	outputs map[wire.LayerID][]block.Row
+	beacons map[wire.EpochID]wire.Beacon
+	digests *db.DigestReader
 }
 
 func (e *Engine) readStored(ctx context.Context, params *tortoise.Params) (_ *storedHistory, err error) {
@@ -161,6 +166,7 @@ func (r *storedHistory) readFrom(start wire.LayerID) error {
 		r.engine.deps.Log.Warn("aggregated hash missing; recovering from genesis", telemetry.KeyLayer, start)
 		return r.readFrom(first)
 	}
+	r.start = start
 	return r.readBlocks(start)
 }
 
@@ -242,7 +248,7 @@ func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
 // LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
 // the network paused.
 func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.engine.index.Last()
+	last := r.engine.index.end() - 1
 	for epoch := range r.beacons {
 		last = max(last, epoch)
 	}
@@ -250,13 +256,15 @@ func (r *storedHistory) LastEpoch() wire.EpochID {
 }
 
 // Malicious implements tortoise.Reader.
-func (r *storedHistory) Malicious() []wire.NodeID { return r.malicious }
+func (r *storedHistory) Malicious() []wire.NodeID {
+	return slices.SortedFunc(maps.Keys(r.engine.index.Proofs()), wire.Compare[wire.NodeID])
+}
 
-// ATXs implements tortoise.Reader.
+// ATXs implements tortoise.Reader. Those of later epochs are counted when they are loaded.
 func (r *storedHistory) ATXs(target wire.EpochID) iter.Seq[tortoise.ATX] {
 	return func(yield func(tortoise.ATX) bool) {
-		for entry := range r.engine.index.Epoch(target).All {
-			if !yield(countedATX(&entry)) {
+		for _, entry := range r.engine.index.Epoch(target).View().All {
+			if !yield(countedATX(entry)) {
 				return
 			}
 		}

@@ -138,9 +138,7 @@ func (n *node) IsMalicious(id wire.NodeID) bool {
 func (n *node) ATX(_ wire.EpochID, atx wire.ATXID) (atxcache.Entry, bool) {
 	for _, id := range n.c.ids {
 		if id.atx == atx {
-			entry := atxcache.Entry{ID: atx, NodeID: id.node, Weight: 1000}
-			entry.SetHeight(10)
-			return entry, true
+			return atxcache.Entry{ID: atx, NodeID: id.node, Weight: 1000, Ticks: 10}, true
 		}
 	}
 	return atxcache.Entry{}, false

@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/proposal"
-	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -19,59 +19,67 @@ func (b *Builder) activeSet(ctx context.Context, id wire.EpochID, layer wire.Lay
 	if err != nil || prepared != nil {
 		return prepared, err
 	}
-	rows, err := b.deps.DB.EpochATXs(ctx, id-1)
+	began := time.Now()
+	set, err := b.choose(ctx, id, layer)
+	if err != nil {
+		return nil, fmt.Errorf("active set of epoch %d: %w", id, err)
+	}
+	if set.IDs != nil {
+		stored := db.ActiveSet{ID: set.Hash, Epoch: id, Size: set.Size}
+		if err := b.deps.DB.InsertActiveSet(ctx, stored, "", set.IDs); err != nil {
+			return nil, err
+		}
+	}
+	prepared = &db.PreparedSet{Epoch: id, Hash: set.Hash, Weight: set.Weight, Size: set.Size}
+	err = b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertPreparedSet(ctx, prepared) })
+	if err != nil {
+		return nil, err
+	}
+	b.deps.Preparing.Observe(time.Since(began).Seconds())
+	b.deps.Log.Info("active set prepared", telemetry.KeyEpoch, id, "activations", set.Size, "weight", set.Weight)
+	return prepared, nil
+}
+
+// choose reads the set of the first block only if there is no other, because it may take many
+// stored sets.
+func (b *Builder) choose(ctx context.Context, id wire.EpochID, layer wire.LayerID) (*proposal.ActiveSet, error) {
+	trusted, err := b.trusted(ctx, id)
 	if err != nil {
 		return nil, err
 	}
 	in := proposal.ActiveSetInput{
 		Start: b.clock.Start(b.params.FirstLayer(id)).UnixNano(),
-		Delay: b.params.ATXGradeDelay, GoodPercent: b.params.MinerGoodATXsPercent,
+		Delay: b.params.ATXGradeDelay, GoodPercent: b.params.MinerGoodATXsPercent, Trusted: trusted,
 	}
-	for i := range rows {
-		in.Candidates = append(in.Candidates, proposal.Candidate{
-			ID: rows[i].ID, Weight: rows[i].Weight, Received: rows[i].Received, ProofReceived: rows[i].ProofReceived,
-		})
-	}
-	trusted, err := b.deps.DB.BootstrapSet(ctx, id)
-	if err != nil {
-		return nil, err
-	}
-	if in.Trusted, err = db.WholeSet(ctx, b.deps.DB, trusted); err != nil {
-		return nil, err
-	}
-	if layer > b.params.FirstLayer(id) {
+	in.Candidates, in.Proofs = b.deps.Node.Candidates(id)
+	set, err := proposal.ChooseActiveSet(in)
+	if err != nil && trusted == nil && layer > b.params.FirstLayer(id) {
 		if in.FirstBlock, err = b.deps.Node.FirstBlockSet(ctx, id); err != nil {
-			b.deps.Log.Warn("reading the active set of the epoch's first block failed", telemetry.KeyEpoch, id,
+			b.deps.Log.Warn("active set of the epoch's first block not available", telemetry.KeyEpoch, id,
 				telemetry.KeyErr, err)
 		}
-	}
-	set, err := proposal.ChooseActiveSet(in)
-	if errors.Is(err, proposal.ErrNoActiveSet) && b.deps.Standalone && len(in.Candidates) > 0 && b.started(id) {
-		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
-			telemetry.KeyEpoch, id, "activations", len(in.Candidates))
-		for i := range in.Candidates {
-			in.Trusted = append(in.Trusted, in.Candidates[i].ID)
-		}
+		in.Candidates, in.Proofs = b.deps.Node.Candidates(id) // the set may have newer ATXs
 		set, err = proposal.ChooseActiveSet(in)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("active set of epoch %d: %w", id, err)
+	if errors.Is(err, proposal.ErrNoActiveSet) && b.deps.Standalone && in.Candidates.Len() > 0 && b.started(id) {
+		b.deps.Log.Warn("too few ATXs arrived in time; the standalone network counts all of them",
+			telemetry.KeyEpoch, id, "activations", in.Candidates.Len())
+		return proposal.WholeActiveSet(in.Candidates)
 	}
-	if set.Weight == 0 {
-		return nil, fmt.Errorf("active set of epoch %d: %w", id, proposal.ErrZeroTotalWeight)
-	}
-	prepared = &db.PreparedSet{Epoch: id, Hash: set.Hash, Weight: set.Weight, Size: len(set.Set)}
-	stored := db.ActiveSet{ID: set.Hash, Epoch: id, Size: len(set.Set)}
-	if err := b.deps.DB.InsertActiveSet(ctx, stored, "", setstream.Of(set.Set)); err != nil {
+	return set, err
+}
+
+// trusted returns the set of the epoch's bootstrap document, or nil.
+func (b *Builder) trusted(ctx context.Context, id wire.EpochID) (*proposal.ActiveSet, error) {
+	stored, err := b.deps.DB.BootstrapSet(ctx, id)
+	if stored == nil {
 		return nil, err
 	}
-	err = b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.InsertPreparedSet(ctx, prepared) })
+	weight, err := b.deps.Node.SetWeight(ctx, id, stored.ID)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: of the bootstrap document: %w", proposal.ErrNoActiveSet, err)
 	}
-	b.deps.Log.Info("active set prepared", telemetry.KeyEpoch, id, "activations", len(set.Set), "of", len(rows),
-		"weight", set.Weight)
-	return prepared, nil
+	return &proposal.ActiveSet{Hash: stored.ID, Weight: weight, Size: stored.Size}, nil
 }
 
 func (b *Builder) started(id wire.EpochID) bool {

@@ -7,7 +7,10 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -26,12 +29,17 @@ var ErrNotSigned = errors.New("no proposal was signed")
 type Node interface {
 	// BeaconOf returns an epoch's beacon, if it is known.
 	BeaconOf(wire.EpochID) (wire.Beacon, bool)
-	// LocalATXs returns the ATXs of identities that target an epoch.
-	LocalATXs(wire.EpochID, []wire.NodeID) map[wire.NodeID]atxcache.Entry
+	// LocalATXs returns the ATXs of identities that target an epoch. It is called before the other
+	// methods for that epoch.
+	LocalATXs(context.Context, wire.EpochID, []wire.NodeID) (map[wire.NodeID]atxcache.Entry, error)
+	// Candidates returns all ATXs that target an epoch, and the times of malfeasance proofs.
+	Candidates(wire.EpochID) (atxcache.View, map[wire.NodeID]int64)
+	// SetWeight returns the weight of a stored set of an epoch.
+	SetWeight(context.Context, wire.EpochID, wire.Hash32) (uint64, error)
 	// Opinion returns the node's votes for a ballot in a layer, and the mesh hash.
 	Opinion(context.Context, wire.LayerID) (*wire.Opinion, wire.Hash32, error)
-	// FirstBlockSet returns the active set from an epoch's first block, or nil.
-	FirstBlockSet(context.Context, wire.EpochID) ([]wire.ATXID, error)
+	// FirstBlockSet returns the active set from an epoch's first block; nil after an error.
+	FirstBlockSet(context.Context, wire.EpochID) (*atxcache.Set, error)
 }
 
 // Signer signs for local identities; *signer.Signer implements it.
@@ -55,7 +63,9 @@ type Deps struct {
 	Accept  func(ctx context.Context, raw []byte) (validation.Result, error)
 	Log     *slog.Logger
 	Metrics *Metrics
-	Now     func() time.Time
+	// Preparing observes the seconds in which an active set was chosen and stored.
+	Preparing prometheus.Observer
+	Now       func() time.Time
 	// Standalone: this node is the whole network. If too few ATXs arrived in time for an
 	// active set, all of them count.
 	Standalone bool
@@ -137,9 +147,9 @@ func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID)
 		}
 	}
 	ids := b.deps.Signer.Identities()
-	entries := b.deps.Node.LocalATXs(id, ids)
+	entries, err := b.deps.Node.LocalATXs(ctx, id, ids)
 	if len(entries) == 0 {
-		return nil, nil
+		return nil, err
 	}
 	e := b.epochs[id]
 	if e == nil {
@@ -150,6 +160,10 @@ func (b *Builder) open(ctx context.Context, id wire.EpochID, layer wire.LayerID)
 		set, err := b.activeSet(ctx, id, layer)
 		if err != nil {
 			return nil, err
+		}
+		// Otherwise the validation of the first local proposal would do this, within acceptLimit.
+		if _, err := b.deps.Node.SetWeight(ctx, id, set.Hash); err != nil {
+			b.deps.Log.Warn("weighing the local active set failed", telemetry.KeyEpoch, id, telemetry.KeyErr, err)
 		}
 		e = &epoch{id: id, set: set, beacon: beacon, members: make(map[wire.NodeID]*member)}
 		b.epochs[id] = e

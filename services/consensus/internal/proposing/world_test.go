@@ -8,7 +8,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/fstest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,24 +26,17 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
-// activationSchema is the part of activation's tables that is read.
-var activationSchema = store.Schema{Name: "activation", Parts: []store.Part{{Name: "atxs", Files: fstest.MapFS{
-	"0001_init.up.sql": {Data: []byte(`
-		CREATE TABLE atxs (seq bigint NOT NULL, id bytea PRIMARY KEY, publish_epoch bigint NOT NULL,
-		node_id bytea NOT NULL,
-			weight bigint NOT NULL, effective_units bigint NOT NULL, vrf_nonce bigint NOT NULL,
-		received bigint NOT NULL);
-		CREATE TABLE malicious (node_id bytea PRIMARY KEY, received bigint NOT NULL)`)},
-}}}}
-
 // world is a node with identities that hold an ATX for each of the first epochs
 // (Node, Signer).
 type world struct {
 	tb     testing.TB
 	params network.Params
 	db     *store.DB
-	root   *store.DB // may write everything
-	now    time.Time
+	atxs   *atxcache.Epoch
+	// firstBlock is the set of the first block, and firstBlocks is how often it was read.
+	firstBlock  *atxcache.Set
+	firstBlocks int
+	now         time.Time
 
 	ids    []wire.NodeID
 	seeds  map[wire.NodeID][32]byte
@@ -61,9 +53,9 @@ type world struct {
 func newWorld(tb testing.TB, params network.Params, identities int) *world {
 	tb.Helper()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
-	url := storetest.URL(tb, db.Schema(), activationSchema)
+	url := storetest.URL(tb, db.Schema())
 	w := &world{
-		tb: tb, params: params, db: storetest.Open(tb, url, "consensus"), root: storetest.Open(tb, url, ""),
+		tb: tb, params: params, db: storetest.Open(tb, url, "consensus"), atxs: atxcache.NewEpoch(2, 0),
 		seeds: make(map[wire.NodeID][32]byte), refuse: make(map[wire.NodeID]bool), beacon: &wire.Beacon{1, 2, 3, 4},
 	}
 	w.at(params.FirstLayer(2))
@@ -87,13 +79,10 @@ func atxOf(id wire.NodeID, target wire.EpochID) wire.ATXID {
 
 // activate stores an ATX that arrived at a time relative to the epoch's start.
 func (w *world) activate(id wire.NodeID, target wire.EpochID, received time.Duration) {
-	w.tb.Helper()
-	atx := atxOf(id, target)
 	start := w.params.Genesis.Time.Add(time.Duration(w.params.FirstLayer(target)) * w.params.LayerDuration)
-	_, err := w.root.Exec(w.tb.Context(),
-		"INSERT INTO activation.atxs SELECT count(*), $1, $2, $3, 100, 4, 3, $4 FROM activation.atxs",
-		atx[:], int64(target-1), id[:], start.Add(received).UnixNano())
-	require.NoError(w.tb, err)
+	w.atxs.Add(&atxcache.Entry{
+		ID: atxOf(id, target), NodeID: id, Weight: 100, Nonce: 3, Received: start.Add(received).UnixNano(),
+	})
 }
 
 func (w *world) builder(standalone bool) *Builder {
@@ -101,6 +90,7 @@ func (w *world) builder(standalone bool) *Builder {
 		DB: db.Postgres(w.db, nil, func() {}), Node: w, Signer: w,
 		Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
 		Now: func() time.Time { return w.now }, Standalone: standalone,
+		Preparing: prometheus.ObserverFunc(func(float64) {}),
 		Accept: func(context.Context, []byte) (validation.Result, error) {
 			return validation.Result{Action: validation.Accept}, nil
 		},
@@ -122,14 +112,26 @@ func (w *world) BeaconOf(wire.EpochID) (b wire.Beacon, ok bool) {
 }
 
 // LocalATXs implements Node.
-func (w *world) LocalATXs(target wire.EpochID, ids []wire.NodeID) map[wire.NodeID]atxcache.Entry {
+func (w *world) LocalATXs(
+	_ context.Context, target wire.EpochID, ids []wire.NodeID,
+) (map[wire.NodeID]atxcache.Entry, error) {
 	out := make(map[wire.NodeID]atxcache.Entry)
 	if target == 2 {
 		for _, id := range ids {
 			out[id] = atxcache.Entry{ID: atxOf(id, target), NodeID: id, Weight: 100, Nonce: 3}
 		}
 	}
-	return out
+	return out, nil
+}
+
+// Candidates implements Node.
+func (w *world) Candidates(wire.EpochID) (atxcache.View, map[wire.NodeID]int64) {
+	return w.atxs.View(), nil
+}
+
+// SetWeight implements Node.
+func (w *world) SetWeight(context.Context, wire.EpochID, wire.Hash32) (uint64, error) {
+	return 777, nil
 }
 
 // Opinion implements Node.
@@ -138,7 +140,10 @@ func (w *world) Opinion(context.Context, wire.LayerID) (*wire.Opinion, wire.Hash
 }
 
 // FirstBlockSet implements Node.
-func (w *world) FirstBlockSet(context.Context, wire.EpochID) ([]wire.ATXID, error) { return nil, nil }
+func (w *world) FirstBlockSet(context.Context, wire.EpochID) (*atxcache.Set, error) {
+	w.firstBlocks++
+	return w.firstBlock, nil
+}
 
 // Identities implements Signer.
 func (w *world) Identities() []wire.NodeID { return slices.Clone(w.ids) }

@@ -12,7 +12,6 @@ import (
 
 // SQL of this package's queries.
 var (
-	atxsAfterSQL      = statement("atxs_after")
 	atxsByIDSQL       = statement("atxs_by_id")
 	maliciousAfterSQL = statement("malicious_after")
 )
@@ -38,19 +37,10 @@ func (a *ATX) TargetEpoch() wire.EpochID { return a.PublishEpoch + 1 }
 // Height returns the tick height of the ATX.
 func (a *ATX) Height() uint64 { return a.BaseHeight + a.Ticks }
 
-// ATXsAfter reads the feed of ATXs.
-func ATXsAfter(ctx context.Context, q store.Querier, seq int64, limit int) ([]ATX, error) {
-	return atxs(ctx, q, atxsAfterSQL, seq, limit)
-}
-
 // ATXsByID reads ATXs by id, in any order. Unknown ones are omitted.
 func ATXsByID(ctx context.Context, q store.Querier, ids []wire.ATXID) ([]ATX, error) {
 	keys := store.Column(ids, func(id *wire.ATXID) []byte { return id[:] })
-	return atxs(ctx, q, atxsByIDSQL, keys)
-}
-
-func atxs(ctx context.Context, q store.Querier, sql string, args ...any) ([]ATX, error) {
-	rows, err := q.Query(ctx, sql, args...)
+	rows, err := q.Query(ctx, atxsByIDSQL, keys)
 	if err != nil {
 		return nil, fmt.Errorf("read atxs: %w", err)
 	}

@@ -2,49 +2,100 @@ package activation
 
 import (
 	"context"
+	"encoding/binary"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-var epochATXsSQL = statement("epoch_atxs")
+var (
+	atxsAfterSQL  = statement("atxs_after")
+	epochATXsSQL  = statement("epoch_atxs")
+	lastATXSeqSQL = statement("last_atx_seq")
+)
 
-// EpochATX has the fields of an ATX for the beacon and for active sets.
-type EpochATX struct {
-	ID       wire.ATXID
-	Node     wire.NodeID
-	Weight   uint64
-	Units    uint32
-	VRFNonce uint64
-	// Received and ProofReceived are in nanoseconds since 1970.
-	Received      int64
-	ProofReceived int64
-	// Malicious is set if there is a malfeasance proof of the identity.
-	Malicious bool
+// Indexed has the fields of an ATX that consensus holds in memory.
+type Indexed struct {
+	Seq    int64
+	Target wire.EpochID
+	atxcache.Entry
 }
 
-// EpochATXs reads all ATXs published in an epoch, in the order of the feed.
-func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID) ([]EpochATX, error) {
-	rows, err := q.Query(ctx, epochATXsSQL, int64(publish))
-	if err != nil {
-		return nil, fmt.Errorf("read atxs of epoch %d: %w", publish, err)
+// indexedBatch is so small that Postgres fills the socket while the caller works on a batch.
+const indexedBatch = 512
+
+// LastATXSeq reads the end of the feed of ATXs.
+func LastATXSeq(ctx context.Context, q store.Querier) (seq int64, err error) {
+	if err := q.QueryRow(ctx, lastATXSeqSQL).Scan(&seq); err != nil {
+		return 0, fmt.Errorf("read the end of the feed of atxs: %w", err)
 	}
-	out, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (a EpochATX, err error) {
-		var id, node []byte
-		var weight, units, nonce int64
-		if err = row.Scan(&id, &node, &weight, &units, &nonce, &a.Received, &a.ProofReceived,
-			&a.Malicious); err != nil {
-			return a, err
-		}
-		a.ID, a.Node = wire.ATXID(id), wire.NodeID(node)
-		a.Weight, a.Units, a.VRFNonce = uint64(weight), uint32(units), uint64(nonce)
-		return a, nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("read atxs of epoch %d: %w", publish, err)
+	return seq, nil
+}
+
+// ATXsAfter reads the feed of ATXs.
+func ATXsAfter(ctx context.Context, q store.Querier, seq int64, limit int) (out []Indexed, _ error) {
+	add := func(row *Indexed) { out = append(out, *row) }
+	if err := indexed(ctx, q, add, atxsAfterSQL, seq, limit); err != nil {
+		return nil, fmt.Errorf("read atxs: %w", err)
 	}
 	return out, nil
+}
+
+// EpochATXs reads the ATXs of a publish epoch after a place in the feed, in the feed's order. A batch is
+// not empty, and is valid only during the call.
+func EpochATXs(ctx context.Context, q store.Querier, publish wire.EpochID, after int64, yield func([]Indexed)) error {
+	var batch []Indexed
+	err := indexed(ctx, q, func(row *Indexed) {
+		if batch = append(batch, *row); len(batch) == indexedBatch {
+			yield(batch)
+			batch = batch[:0]
+		}
+	}, epochATXsSQL, int64(publish), after)
+	if err != nil {
+		return fmt.Errorf("read atxs of epoch %d: %w", publish, err)
+	}
+	if len(batch) > 0 {
+		yield(batch)
+	}
+	return nil
+}
+
+// indexed decodes the rows itself: a start reads ten million, and Scan takes several times as long.
+func indexed(ctx context.Context, q store.Querier, yield func(*Indexed), sql string, args ...any) error {
+	rows, err := q.Query(ctx, sql, append([]any{pgx.QueryResultFormats{pgx.BinaryFormatCode}}, args...)...)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+	var row Indexed
+	for rows.Next() {
+		if err := row.decode(rows.RawValues()); err != nil {
+			return err
+		}
+		yield(&row)
+	}
+	return rows.Err()
+}
+
+// decode reads two IDs and eight bigints.
+func (a *Indexed) decode(columns [][]byte) error {
+	var numbers [8]uint64
+	for i, column := range columns[2:] {
+		if len(column) != 8 {
+			return fmt.Errorf("column %d: expected a bigint, got %d bytes", i+3, len(column))
+		}
+		numbers[i] = binary.BigEndian.Uint64(column)
+	}
+	if len(columns[0]) != len(a.ID) || len(columns[1]) != len(a.NodeID) {
+		return fmt.Errorf("expected IDs of %d bytes, got %d and %d", len(a.ID), len(columns[0]), len(columns[1]))
+	}
+	a.ID, a.NodeID = wire.ATXID(columns[0]), wire.NodeID(columns[1])
+	a.Seq, a.Target = int64(numbers[0]), wire.EpochID(numbers[1])+1
+	a.Weight, a.BaseHeight, a.Ticks, a.Nonce = numbers[2], numbers[3], numbers[4], numbers[5]
+	a.Received, a.Units = int64(numbers[6]), uint32(numbers[7])
+	return nil
 }

@@ -4,6 +4,8 @@ CREATE TABLE atxs (
 	coinbase bytea NOT NULL, weight bigint NOT NULL, base_height bigint NOT NULL, tick_count bigint NOT NULL,
 	vrf_nonce bigint NOT NULL, received bigint NOT NULL, effective_units bigint NOT NULL DEFAULT 1
 );
+CREATE FUNCTION atxs_of(node bytea) RETURNS SETOF atxs LANGUAGE sql STABLE
+BEGIN ATOMIC SELECT * FROM atxs WHERE node_id = node; END;
 CREATE TABLE lease (name text PRIMARY KEY, holder text NOT NULL, expires_at timestamptz NOT NULL);
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
 CREATE TABLE members (identities bytea NOT NULL, expires_at timestamptz NOT NULL);

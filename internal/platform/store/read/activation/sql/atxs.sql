@@ -4,7 +4,7 @@ FROM activation.atxs JOIN activation.atx_blobs USING (seq)
 WHERE id = ANY ($1::bytea[])
 
 -- name: atxs_after
-SELECT seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, vrf_nonce, received
+SELECT id, node_id, seq, publish_epoch::bigint, weight, base_height, tick_count, vrf_nonce, received, effective_units::bigint
 FROM activation.atxs
 WHERE seq > $1
 ORDER BY seq
@@ -19,10 +19,11 @@ WHERE id = ANY ($1::bytea[])
 SELECT coalesce(sum(atxs), 0)::bigint FROM activation.atx_epochs WHERE $1::bigint IS NULL OR publish_epoch = $1
 
 -- name: epoch_atxs
-SELECT a.id, a.node_id, a.weight, a.effective_units, a.vrf_nonce, a.received, coalesce(m.received, 0), m.node_id IS NOT NULL
-FROM activation.atxs AS a LEFT JOIN activation.malicious AS m USING (node_id)
-WHERE a.publish_epoch BETWEEN $1::bigint AND $1::bigint -- with =, the planner could scan the whole feed
-ORDER BY a.publish_epoch, a.seq
+-- With publish_epoch = $1, the planner could scan the whole feed.
+SELECT id, node_id, seq, publish_epoch::bigint, weight, base_height, tick_count, vrf_nonce, received, effective_units::bigint
+FROM activation.atxs
+WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN $1::bigint AND $1::bigint
+ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_ids
 -- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
@@ -65,6 +66,9 @@ SELECT coalesce((
 	FROM activation.atxs
 	WHERE seq = (SELECT max(last_seq) FROM activation.atx_epochs WHERE publish_epoch BETWEEN $1::bigint AND $2::bigint)
 ), 0)
+
+-- name: last_atx_seq
+SELECT coalesce(max(seq), 0) FROM activation.atxs
 
 -- name: list_atxs
 -- The offset is skipped in the index alone.

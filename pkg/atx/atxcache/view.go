@@ -1,0 +1,93 @@
+package atxcache
+
+import (
+	"encoding/binary"
+	"iter"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// chunkEntries is the number of entries that are allocated together. They fill a size class of
+// Go's allocator exactly, and an epoch of a small network wastes little.
+const chunkEntries = 256
+
+// View has the entries that an epoch had at some time. It may be read while the epoch grows.
+// The sets that are passed to it must not have later entries.
+type View struct {
+	chunks []*[chunkEntries]Entry
+	n      uint32
+}
+
+func (v *View) add(entry *Entry) (number uint32) {
+	if v.n%chunkEntries == 0 {
+		v.chunks = append(v.chunks, new([chunkEntries]Entry))
+	}
+	*v.at(v.n) = *entry
+	v.n++
+	return v.n - 1
+}
+
+func (v View) at(number uint32) *Entry { return &v.chunks[number/chunkEntries][number%chunkEntries] }
+
+// Len returns the number of entries.
+func (v View) Len() int { return int(v.n) }
+
+// All yields the entries with their numbers, in the order in which they were added. They must
+// not be changed.
+func (v View) All(yield func(uint32, *Entry) bool) {
+	for number := range v.n {
+		if !yield(number, v.at(number)) {
+			return
+		}
+	}
+}
+
+// Weight returns the weight of a set. It wraps, as in the network.
+func (v View) Weight(set *Set) (weight uint64) {
+	for number := range set.all {
+		weight += v.at(number).Weight
+	}
+	return weight
+}
+
+// pieceIDs is the number of IDs in a piece of Sorted: 1 MiB.
+const pieceIDs = 1 << 15
+
+// Sorted returns the IDs of a set in ascending order, in pieces that are valid until the next
+// one. The result holds 8 bytes for each ID, and may be used several times.
+func (v View) Sorted(set *Set) iter.Seq[[]wire.ATXID] {
+	keys := v.sortedKeys(set)
+	return func(yield func([]wire.ATXID) bool) {
+		ids := make([]wire.ATXID, min(len(keys), pieceIDs))
+		for piece := range slices.Chunk(keys, pieceIDs) {
+			for i, key := range piece {
+				ids[i] = v.at(uint32(key)).ID
+			}
+			if !yield(ids[:len(piece)]) {
+				return
+			}
+		}
+	}
+}
+
+// sortedKeys returns the numbers of a set below the first four bytes of their IDs, so that
+// sorting reads an entry only where those are equal.
+func (v View) sortedKeys(set *Set) []uint64 {
+	keys := make([]uint64, 0, set.Len())
+	for number := range set.all {
+		keys = append(keys, uint64(binary.BigEndian.Uint32(v.at(number).ID[:]))<<32|uint64(number))
+	}
+	slices.Sort(keys)
+	for start, end := 0, 1; start < len(keys); start, end = end, end+1 {
+		for end < len(keys) && keys[end]>>32 == keys[start]>>32 {
+			end++
+		}
+		if end > start+1 {
+			slices.SortFunc(keys[start:end], func(a, b uint64) int {
+				return wire.Compare(v.at(uint32(a)).ID, v.at(uint32(b)).ID)
+			})
+		}
+	}
+	return keys
+}

@@ -1,0 +1,105 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/tortoise"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// coverIndex loads the ATXs for the ballots of a range of layers, which may be empty.
+func (e *Engine) coverIndex(ctx context.Context, first, last wire.LayerID) (err error) {
+	if e.index == nil {
+		if e.index, err = NewIndex(ctx, e.deps.DB, e.deps.Seed, e.deps.Costs); err != nil {
+			return err
+		}
+	}
+	return e.index.Cover(ctx, e.params.Epoch(first), e.params.Epoch(max(first, last)))
+}
+
+// attachIndex makes the engine's lock guard the index, and the restored tortoise count its changes.
+// The lock is held.
+func (e *Engine) attachIndex() {
+	e.index.guard, e.index.observer = &e.mu, e
+	e.index.drop(e.params.Epoch(e.tortoise.Status().Evicted + 1))
+}
+
+// onATX implements observer.
+func (e *Engine) onATX(target wire.EpochID, entry *atxcache.Entry) {
+	if err := e.tortoise.OnATX(target, countedATX(entry)); err != nil {
+		e.deps.Log.Warn("ATX weight not counted", telemetry.KeyATX, entry.ID, telemetry.KeyErr, err)
+	}
+}
+
+// onMalicious implements observer.
+func (e *Engine) onMalicious(node wire.NodeID) { e.tortoise.OnMalfeasance(node) }
+
+// errTooFarAhead is that an object is for an epoch that a node, which syncs, has yet to come near.
+var errTooFarAhead = errors.New("the epoch is too far after the processed layer")
+
+// minReach is how many layers after the processed one ballots are accepted at least. Syncing is
+// ahead by up to 128.
+const minReach = 256
+
+// reach loads the ATXs up to an epoch that a peer names. It refuses epochs that are far ahead, or
+// the peers of a node that syncs could make it load the whole history at once.
+func (e *Engine) reach(ctx context.Context, epoch wire.EpochID) error {
+	if epoch < e.index.end() {
+		return nil
+	}
+	ahead := max(e.params.Tortoise.WindowSize, e.params.LayersPerEpoch, minReach)
+	if uint64(epoch) > (uint64(e.processed.Load())+uint64(ahead))/uint64(e.params.LayersPerEpoch) {
+		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)
+	}
+	return e.index.load(ctx, epoch)
+}
+
+// Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
+// before they are needed, and reads the active sets of the next layer's committees.
+func (e *Engine) Anticipate(ctx context.Context) error {
+	lead := max(e.params.ActiveSet.Window, e.params.Beacon.GracePeriod) + 2*e.params.LayerDuration
+	err := e.reach(ctx, e.params.Epoch(e.clock.LayerAt(e.deps.Now().Add(lead))))
+	if err != nil && !errors.Is(err, errTooFarAhead) {
+		return err
+	}
+	e.oracle.anticipate(ctx, e.current()+1)
+	return nil
+}
+
+// tortoiseIndex gives the tortoise access to the ATX cache. The engine's lock is held.
+type tortoiseIndex struct{ cache *atxcache.Cache }
+
+// ATX implements tortoise.ATXIndex.
+func (x tortoiseIndex) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bool) {
+	entry := x.cache.Epoch(target).Get(&id)
+	if entry == nil {
+		return tortoise.ATX{}, false
+	}
+	return countedATX(entry), true
+}
+
+// Heights implements tortoise.ATXIndex.
+func (x tortoiseIndex) Heights(target wire.EpochID) []uint64 {
+	atxs := x.cache.Epoch(target).View()
+	heights := make([]uint64, 0, atxs.Len())
+	for _, entry := range atxs.All {
+		if !x.cache.Malicious(entry.NodeID) {
+			heights = append(heights, entry.Height())
+		}
+	}
+	return heights
+}
+
+func countedATX(entry *atxcache.Entry) tortoise.ATX {
+	return tortoise.ATX{Node: entry.NodeID, Weight: entry.Weight, Height: entry.Height()}
+}
+
+// votingATX is what the validation of a ballot needs of an ATX.
+func votingATX(entry *atxcache.Entry) proposal.ATX {
+	return proposal.ATX{Node: entry.NodeID, Weight: entry.Weight, Nonce: entry.Nonce}
+}

@@ -1,0 +1,216 @@
+package engine
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"runtime"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/eligibility"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
+)
+
+const (
+	testEpoch = 5
+	// rewards is the size of mainnet's blocks, whose ballots name blockSets sets.
+	rewards, blockSets = 1340, 3
+)
+
+// generated are tables with the same ATXs in each epoch. The set with the hash {i} lacks ATX i.
+type generated struct {
+	db.Tables
+	atxs int
+	// failAt is the row before which the next reading of an epoch fails, unless it is 0.
+	failAt int
+	// rows and sets count what was read.
+	rows, sets int
+}
+
+func generatedID(i int) (id wire.ATXID) {
+	binary.BigEndian.PutUint32(id[:], uint32(i))
+	return id
+}
+
+func (g *generated) LastATXSeq(context.Context) (int64, error) { return 0, nil }
+
+func (g *generated) ATXsAfter(context.Context, int64, int) ([]activation.Indexed, error) {
+	return nil, nil
+}
+
+func (g *generated) MaliciousAfter(context.Context, int64, int) ([]activation.Malicious, error) {
+	return nil, nil
+}
+
+func (g *generated) EpochATXs(
+	_ context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed),
+) error {
+	var batch []activation.Indexed
+	for i := int(after); i < g.atxs; i++ {
+		if i > 0 && i == g.failAt {
+			g.failAt = 0
+			return errors.New("connection lost")
+		}
+		id := generatedID(i)
+		batch = append(batch, activation.Indexed{
+			Seq: int64(i) + 1, Target: publish + 1, Entry: atxcache.Entry{ID: id, NodeID: wire.NodeID(id), Weight: 1},
+		})
+		if len(batch) == 500 || i == g.atxs-1 {
+			yield(batch)
+			g.rows, batch = g.rows+len(batch), batch[:0]
+		}
+	}
+	return nil
+}
+
+func (g *generated) BootstrapSet(context.Context, wire.EpochID) (*db.ActiveSet, error) {
+	return nil, nil
+}
+
+func (g *generated) ConfirmActiveSet(context.Context, wire.Hash32, wire.EpochID) error { return nil }
+
+func (g *generated) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {
+	return &db.ActiveSet{ID: hash, Size: g.atxs - 1}, nil
+}
+
+func (g *generated) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]wire.ATXID) error) error {
+	g.sets++
+	var piece []wire.ATXID
+	for i := range g.atxs {
+		// In another order than the rows, as in a real set.
+		if scattered := i * 7919 % g.atxs; scattered != int(hash[0]) {
+			piece = append(piece, generatedID(scattered))
+		}
+		if len(piece) == 1<<15 || i == g.atxs-1 {
+			if err := yield(piece); err != nil {
+				return err
+			}
+			piece = piece[:0]
+		}
+	}
+	return nil
+}
+
+func (g *generated) FirstAppliedBlock(context.Context, wire.LayerID, wire.LayerID) (*wire.Block, error) {
+	b := new(wire.Block)
+	for i := range rewards {
+		b.Rewards = append(b.Rewards, wire.AnyReward{AtxID: generatedID(i)})
+	}
+	return b, nil
+}
+
+func (g *generated) ReferenceBallot(_ context.Context, atx wire.ATXID, _, _ wire.LayerID) (*wire.Ballot, error) {
+	b := new(wire.Ballot)
+	b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{atx[3] % blockSets}}
+	return b, nil
+}
+
+// indexOnly returns an engine without a tortoise, which has the ATXs of testEpoch.
+func indexOnly(tb testing.TB, g *generated) *Engine {
+	params := network.Mainnet()
+	e := &Engine{params: params, sets: newSets(), deps: Deps{DB: g, Costs: NewCosts(prometheus.NewRegistry())}}
+	require.NoError(tb, e.coverIndex(tb.Context(), params.FirstLayer(testEpoch), 0))
+	e.oracle = e.newOracle()
+	return e
+}
+
+func (e *Engine) lastLayerOfTestEpoch() wire.LayerID { return e.params.FirstLayer(testEpoch+1) - 1 }
+
+// checkFirstBlockSet requires that the first block's set costs less than one copy of the IDs.
+func checkFirstBlockSet(t *testing.T, atxs int) {
+	g := &generated{atxs: atxs}
+	e := indexOnly(t, g)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	set, err := e.FirstBlockSet(t.Context(), testEpoch)
+	require.NoError(t, err)
+	require.Equal(t, atxs, set.Len())
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	weight, err := e.SetWeight(t.Context(), testEpoch, wire.Hash32{1})
+	require.NoError(t, err)
+	require.EqualValues(t, atxs-1, weight)
+	runtime.ReadMemStats(&after)
+	require.Equal(t, blockSets, g.sets, "each set is read once")
+	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(32<<20+atxs))
+}
+
+func TestFirstBlockSet_ReadsEachSetOnce(t *testing.T) { checkFirstBlockSet(t, 50_000) }
+
+func TestFirstBlockSet_Largest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs more than 1 GB of memory")
+	}
+	checkFirstBlockSet(t, wire.MaxActiveSet+1)
+}
+
+func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
+	g := &generated{atxs: 2000}
+	e := indexOnly(t, g)
+	e.oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
+	require.Equal(t, blockSets, g.sets)
+	require.False(t, e.oracle.has(testEpoch))
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.Equal(t, blockSets, g.sets)
+}
+
+func TestOracle_AnswersWhileAnotherSetIsComputed(t *testing.T) {
+	e := indexOnly(t, &generated{atxs: 2000})
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	e.oracle.building.Lock()
+	defer e.oracle.building.Unlock()
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+}
+
+// Otherwise a valid certificate would count against its peer.
+func TestOracle_EvictedEpochIsUnknown(t *testing.T) {
+	e := indexOnly(t, &generated{atxs: 2000})
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	e.index.drop(testEpoch + 1)
+	require.ErrorIs(t, e.oracle.Known(e.lastLayerOfTestEpoch()), eligibility.ErrEvicted)
+}
+
+func TestIndex_LoadingResumes(t *testing.T) {
+	g := &generated{atxs: 2000}
+	x := indexOnly(t, g).index
+	g.rows, g.failAt = 0, 1200
+	require.Error(t, x.load(t.Context(), testEpoch+1))
+	require.NoError(t, x.load(t.Context(), testEpoch+1))
+	require.Equal(t, g.atxs, x.Epoch(testEpoch+1).View().Len())
+	require.Equal(t, g.atxs, g.rows)
+}
+
+func TestIndex_CoverMovesBothWays(t *testing.T) {
+	g := &generated{atxs: 10}
+	x := indexOnly(t, g).index
+	for _, first := range []wire.EpochID{testEpoch, testEpoch + 1, testEpoch + 9, testEpoch - 1} {
+		require.NoError(t, x.Cover(t.Context(), first, first+1))
+		for epoch := range wire.EpochID(20) {
+			require.Equal(t, epoch == first || epoch == first+1, x.Epoch(epoch).View().Len() == g.atxs)
+		}
+	}
+}
+
+// BenchmarkMainnet measures the work for mainnet's largest epoch, without Postgres.
+func BenchmarkMainnet(b *testing.B) {
+	e := indexOnly(b, &generated{atxs: 5_400_000})
+	b.Run("weigh", func(b *testing.B) {
+		for b.Loop() {
+			e.sets = newSets()
+			_, err := e.SetWeight(b.Context(), testEpoch, wire.Hash32{})
+			require.NoError(b, err)
+		}
+	})
+	b.Run("oracle", func(b *testing.B) {
+		e.oracle.anticipate(b.Context(), e.lastLayerOfTestEpoch())
+		for b.Loop() {
+			require.NoError(b, e.newOracle().Known(e.lastLayerOfTestEpoch()))
+		}
+	})
+}
