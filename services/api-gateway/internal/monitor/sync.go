@@ -69,8 +69,8 @@ func (v *vitals) syncStep(epoch wire.EpochID) *pb.Sync {
 		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all)}}
 	default:
 		size, later := int64(g.ListedATXs), max(int64(epoch)-int64(g.ListedEpoch)-1, 0)
-		left := max(size-v.atxs.listed, 0) + size*later
-		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all), Total: uint64(v.atxs.all + left)}}
+		total := v.atxs.all + max(size-v.atxs.listed, 0) + size*later
+		return &pb.Sync{Step: stepATXs, Progress: &pb.Progress{Done: uint64(v.atxs.all), Total: uint64(total)}}
 	}
 }
 
