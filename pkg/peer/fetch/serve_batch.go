@@ -10,8 +10,11 @@ import (
 
 var errActiveSetRequest = fmt.Errorf("%w: not one active set", errUndecodable)
 
-// pieceSize is the number of bytes that are read at once, whatever is requested.
-const pieceSize = 64 << 10
+// The number of bytes that are read at once, however much is requested. An active set has a thousand pieces even so.
+const (
+	pieceSize    = 64 << 10
+	setPieceSize = 256 << 10
+)
 
 // item is a requested object that exists, with its first bytes.
 type item struct {
@@ -100,8 +103,12 @@ func (s *Server) writeItem(r *response, it item) error {
 	r.bytes(it.hash[:])
 	r.compact(it.Size)
 	r.bytes(it.Data)
+	length := pieceSize
+	if it.hint == wire.HintActiveSet {
+		length = setPieceSize
+	}
 	for sent := len(it.Data); sent < it.Size && r.err == nil; {
-		parts, err := s.Store.Parts(it.hint, []wire.Hash32{it.key}, sent, pieceSize)
+		parts, err := s.Store.Parts(it.hint, []wire.Hash32{it.key}, sent, length)
 		if err != nil {
 			return storeFailed(err)
 		}
