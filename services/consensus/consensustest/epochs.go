@@ -51,11 +51,11 @@ func (t *Tables) InsertActiveSet(
 	if unlock(); peer != "" {
 		return nil
 	}
-	return t.ConfirmActiveSet(ctx, set.ID, set.Epoch)
+	return t.CorrectActiveSet(ctx, set.ID, set.Epoch)
 }
 
-// ConfirmActiveSet implements db.Queries.
-func (t *Tables) ConfirmActiveSet(_ context.Context, hash wire.Hash32, epoch wire.EpochID) error {
+// CorrectActiveSet implements db.Queries.
+func (t *Tables) CorrectActiveSet(_ context.Context, hash wire.Hash32, epoch wire.EpochID) error {
 	defer t.lock()()
 	if set, ok := t.sets[hash]; ok {
 		t.sets[hash] = wire.EpochActiveSet{Epoch: epoch, Set: set.Set}
@@ -64,7 +64,10 @@ func (t *Tables) ConfirmActiveSet(_ context.Context, hash wire.Hash32, epoch wir
 }
 
 // RetainActiveSets implements db.Queries.
-func (*Tables) RetainActiveSets(context.Context, []wire.Hash32) error { return nil }
+func (t *Tables) RetainActiveSets(_ context.Context, hashes []wire.Hash32) ([]wire.Hash32, error) {
+	defer t.lock()()
+	return slices.DeleteFunc(slices.Clone(hashes), func(h wire.Hash32) bool { return t.activeSet(h) != nil }), nil
+}
 
 // ActiveSet implements db.Queries.
 func (t *Tables) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {

@@ -79,7 +79,7 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 			stored := db.ActiveSet{ID: set.Hash(), Epoch: epoch, Size: len(set.Set)}
 			return q.InsertActiveSet(ctx, stored, []string{"", "peer"}[d.IntN(2)], setstream.Of(set.Set))
 		},
-		func() error { return q.ConfirmActiveSet(ctx, set.Hash(), epoch) },
+		func() error { return q.CorrectActiveSet(ctx, set.Hash(), epoch) },
 		func() error {
 			return q.InsertPreparedSet(ctx, &db.PreparedSet{Epoch: epoch, Hash: set.Hash(), Weight: 1})
 		},

@@ -60,7 +60,8 @@ func (q queries) InsertActiveSet(ctx context.Context, set ActiveSet, peer string
 	case err != nil:
 		return fmt.Errorf("store active set %s: %w", set.ID, err)
 	case peer == "":
-		return errors.Join(q.ConfirmActiveSet(ctx, set.ID, set.Epoch), q.RetainActiveSets(ctx, []wire.Hash32{set.ID}))
+		_, err = q.RetainActiveSets(ctx, []wire.Hash32{set.ID})
+		return errors.Join(err, q.CorrectActiveSet(ctx, set.ID, set.Epoch))
 	}
 	return q.evictActiveSets(ctx)
 }
@@ -101,18 +102,28 @@ func (q queries) deleteUnusedPieces(ctx context.Context) error {
 	return exec(ctx, q, "delete pieces of active sets", deleteUnusedPiecesSQL)
 }
 
-// RetainActiveSets retains sets until their epoch is pruned.
-func (q queries) RetainActiveSets(ctx context.Context, hashes []wire.Hash32) error {
+// RetainActiveSets retains sets until their epoch is pruned, and returns those that are not stored.
+func (q queries) RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (absent []wire.Hash32, err error) {
 	if len(hashes) == 0 {
-		return nil
+		return nil, nil
 	}
-	return exec(ctx, q, "retain active sets", retainActiveSetsSQL,
-		store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }))
+	var hash []byte
+	rows, err := q.Query(ctx, retainActiveSetsSQL, store.Column(hashes, func(h *wire.Hash32) []byte { return h[:] }))
+	if err == nil {
+		_, err = pgx.ForEachRow(rows, []any{&hash}, func() error {
+			absent = append(absent, wire.Hash32(hash))
+			return nil
+		})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("retain active sets: %w", err)
+	}
+	return absent, nil
 }
 
-// ConfirmActiveSet stores the target epoch of a set's ATXs. The hash of a set does not cover its epoch, so that a peer
+// CorrectActiveSet stores the target epoch of a set's ATXs. The hash of a set does not cover its epoch, so that a peer
 // can have sent a false one.
-func (q queries) ConfirmActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error {
+func (q queries) CorrectActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error {
 	return exec(ctx, q, "correct active set", correctActiveSetSQL, hash[:], int64(epoch))
 }
 

@@ -99,8 +99,10 @@ func TestActiveSets_StreamThatEndsEarlyStoresNothing(t *testing.T) {
 func TestActiveSets_PeerEvictsOnlyItsOwnUnusedSets(t *testing.T) {
 	s, ids := newSets(t), settest.IDs(5)
 	honest, retained, invented := s.insert(3, "a", ids[:1]), s.insert(9, "b", ids[1:2]), s.insert(9, "b", ids[2:3])
-	require.NoError(t, s.RetainActiveSets(t.Context(), []wire.Hash32{retained}))
-	_, err := s.pool.Exec(t.Context(), fmt.Sprintf(`INSERT INTO activesets (id, epoch, size, peer)
+	absent, err := s.RetainActiveSets(t.Context(), []wire.Hash32{retained, {1}})
+	require.NoError(t, err)
+	require.Equal(t, []wire.Hash32{{1}}, absent)
+	_, err = s.pool.Exec(t.Context(), fmt.Sprintf(`INSERT INTO activesets (id, epoch, size, peer)
 		SELECT sha256(int8send(n)), 9, %d, 'b' FROM generate_series(1, 4) AS n`, wire.MaxActiveSet))
 	require.NoError(t, err)
 	newest := s.insert(9, "b", ids[3:4])

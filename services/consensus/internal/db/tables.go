@@ -90,8 +90,8 @@ type EpochQueries interface {
 	InsertBeacon(ctx context.Context, epoch wire.EpochID, beacon wire.Beacon, overwrite bool) error
 	Beacons(ctx context.Context) (map[wire.EpochID]wire.Beacon, error)
 	InsertActiveSet(ctx context.Context, set ActiveSet, peer string, ids iter.Seq[[]wire.ATXID]) error
-	ConfirmActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error
-	RetainActiveSets(ctx context.Context, hashes []wire.Hash32) error
+	CorrectActiveSet(ctx context.Context, hash wire.Hash32, epoch wire.EpochID) error
+	RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (absent []wire.Hash32, _ error)
 	ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error)
 	ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error
 	InsertPreparedSet(ctx context.Context, p *PreparedSet) error

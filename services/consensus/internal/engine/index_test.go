@@ -74,7 +74,7 @@ func (g *generated) BootstrapSet(context.Context, wire.EpochID) (*db.ActiveSet, 
 	return nil, nil
 }
 
-func (g *generated) ConfirmActiveSet(context.Context, wire.Hash32, wire.EpochID) error { return nil }
+func (g *generated) CorrectActiveSet(context.Context, wire.Hash32, wire.EpochID) error { return nil }
 
 func (g *generated) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {
 	return &db.ActiveSet{ID: hash, Size: g.atxs - 1}, nil

@@ -57,6 +57,17 @@ func (s *sets) weight(hash wire.Hash32) (uint64, bool) {
 	return weight, ok
 }
 
+// forget drops what is known of sets that were deleted while no ballot named them, so that the next ballot fetches
+// them again.
+func (s *sets) forget(hashes []wire.Hash32) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, hash := range hashes {
+		delete(s.weights.values, hash)
+		delete(s.resolved.values, hash)
+	}
+}
+
 // acquire waits until no other caller reads a set, and returns what is known of it.
 func (s *sets) acquire(ctx context.Context, hash wire.Hash32) (resolved, error) {
 	for {
@@ -118,7 +129,7 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 		}
 	}
 	if r.Found > 0 {
-		err = e.deps.DB.ConfirmActiveSet(ctx, hash, r.epoch)
+		err = e.deps.DB.CorrectActiveSet(ctx, hash, r.epoch)
 	}
 	r.complete = err == nil
 	return r, err

@@ -12,7 +12,7 @@ func (e *Engine) UnknownATXs(epoch wire.EpochID, ids []wire.ATXID) ([]wire.ATXID
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	known := e.index.Epoch(epoch)
-	if known == nil {
+	if known == nil || epoch >= e.index.end() { // it may be loading
 		return nil, fmt.Errorf("the ATXs for epoch %d are not in memory", epoch)
 	}
 	return slices.DeleteFunc(slices.Clone(ids), func(id wire.ATXID) bool { return known.Get(&id) != nil }), nil

@@ -178,9 +178,11 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) err
 			}
 		}
 	}
-	if err := tx.RetainActiveSets(ctx, namedSets(batch, seen)); err != nil {
+	absent, err := tx.RetainActiveSets(ctx, namedSets(batch, seen))
+	if err != nil {
 		return err
 	}
+	w.engine.sets.forget(absent)
 	return tx.InsertBallots(ctx, rows)
 }
 
