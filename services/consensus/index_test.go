@@ -123,6 +123,23 @@ func TestActiveSet_MissingATXsAreReportedInPieces(t *testing.T) {
 	require.Equal(t, len(ids)-100, reported)
 }
 
+// Sets that no stored ballot names are evicted when others arrive.
+func TestActiveSet_EvictedOneIsRequestedAgain(t *testing.T) {
+	n, ids := indexWorld(t).namer(), settest.IDs(3)
+	n.addATX(n.atx)
+	n.addATXs(2, ids)
+	n.start()
+	defer n.stopService()
+	hash := n.storeSet(ids)
+	require.True(t, weighed(n.name(n.genesis+1, hash)))
+	n.exec("DELETE FROM consensus.activesets")
+	n.storeSet(ids[1:])
+	require.Equal(t, []validation.Missing{{Hint: wire.HintActiveSet, Hash: hash}}, n.name(n.genesis+1, hash).Missing)
+	n.storeSet(ids)
+	require.True(t, weighed(n.name(n.genesis+1, hash)))
+	require.Equal(t, 1, n.works("weigh_set"))
+}
+
 // Keys cost nothing, and a set may have 256 MB.
 func TestActiveSet_IsRequestedOnlyForAnIdentityWithAnATX(t *testing.T) {
 	n, invented := indexWorld(t).namer(), wire.Hash32{7}

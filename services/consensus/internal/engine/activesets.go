@@ -27,6 +27,7 @@ func (e *Engine) SyncedActiveSet(
 		return validation.Result{}, err
 	}
 	set := db.ActiveSet{ID: hash, Epoch: r.Epoch, Size: int(r.Size)}
+	defer e.sets.arrived()
 	if err := e.deps.DB.InsertActiveSet(ctx, set, peer, r.All); err != nil {
 		return validation.Result{}, cmp.Or(r.Err(), err)
 	}

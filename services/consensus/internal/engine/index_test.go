@@ -77,7 +77,7 @@ func (g *generated) BootstrapSet(context.Context, wire.EpochID) (*db.ActiveSet, 
 func (g *generated) CorrectActiveSet(context.Context, wire.Hash32, wire.EpochID) error { return nil }
 
 func (g *generated) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSet, error) {
-	return &db.ActiveSet{ID: hash, Size: g.atxs - 1}, nil
+	return &db.ActiveSet{ID: hash, Epoch: testEpoch, Size: g.atxs - 1}, nil
 }
 
 func (g *generated) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]wire.ATXID) error) error {

@@ -30,14 +30,19 @@ type resolved struct {
 	epoch wire.EpochID
 	// sample is that ATX.
 	sample wire.ATXID
-	// complete is set when all ATXs were found. Nothing changes afterwards.
+	// complete is set when all ATXs were found. The list does not change afterwards.
 	complete bool
 }
 
+// weight is that of a set which was stored after a number of arrivals.
+type weight struct{ value, arrivals uint64 }
+
 // sets caches what is known of stored active sets.
 type sets struct {
-	mu       sync.Mutex
-	weights  recent[uint64]
+	mu      sync.Mutex
+	weights recent[weight]
+	// arrivals counts the sets that were stored for peers. Each may have evicted others.
+	arrivals uint64
 	resolved recent[resolved]
 	// busy has the sets that are being read; the channel is closed afterwards.
 	busy map[wire.Hash32]chan struct{}
@@ -45,16 +50,35 @@ type sets struct {
 
 func newSets() *sets {
 	return &sets{
-		weights: newRecent[uint64](maxWeights), resolved: newRecent[resolved](maxResolved),
+		weights: newRecent[weight](maxWeights), resolved: newRecent[resolved](maxResolved),
 		busy: make(map[wire.Hash32]chan struct{}),
 	}
 }
 
-func (s *sets) weight(hash wire.Hash32) (uint64, bool) {
+func (s *sets) arrived() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	weight, ok := s.weights.values[hash]
-	return weight, ok
+	s.arrivals++
+}
+
+// cachedWeight returns the weight of a set that was weighed and is still stored. A ballot must not be
+// accepted without its set, which peers and the oracle will ask for.
+func (e *Engine) cachedWeight(ctx context.Context, hash wire.Hash32) (_ uint64, ok bool, _ error) {
+	s := e.sets
+	s.mu.Lock()
+	w, ok := s.weights.values[hash]
+	arrivals := s.arrivals
+	s.mu.Unlock()
+	if !ok || w.arrivals == arrivals {
+		return w.value, ok, nil
+	}
+	if stored, err := e.deps.DB.ActiveSet(ctx, hash); stored == nil {
+		return 0, false, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.weights.put(hash, weight{w.value, arrivals})
+	return w.value, true, nil
 }
 
 // forget drops what is known of sets that were deleted while no ballot named them, so that the next ballot fetches
@@ -94,8 +118,8 @@ func (s *sets) release(hash wire.Hash32, r *resolved) {
 	if r.Found > 0 {
 		s.resolved.put(hash, *r)
 	}
-	if r.Found > 0 && r.complete {
-		s.weights.put(hash, r.Weight)
+	if _, known := s.weights.values[hash]; !known && r.Found > 0 && r.complete {
+		s.weights.put(hash, weight{value: r.Weight})
 	}
 	close(s.busy[hash])
 	delete(s.busy, hash)
@@ -108,15 +132,14 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 		return r, err
 	}
 	defer e.sets.release(hash, &r)
-	if r.complete {
-		return r, nil
-	}
 	stored, err := e.deps.DB.ActiveSet(ctx, hash)
 	switch {
 	case err != nil:
 		return r, err
 	case stored == nil:
 		return r, consensus.ErrNoActiveSet
+	case r.complete && stored.Epoch == r.epoch:
+		return r, nil
 	}
 	for r.Found < stored.Size {
 		if len(r.Missing) == 0 {

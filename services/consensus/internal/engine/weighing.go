@@ -14,8 +14,9 @@ import (
 // ActiveSetWeight implements proposal.World (spec 06 §7.4).
 func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	hash := b.EpochData.ActiveSetHash
-	if weight, ok := c.engine.sets.weight(hash); ok {
-		return weight, nil
+	if weight, ok, err := c.engine.cachedWeight(c.ctx, hash); ok || err != nil {
+		c.failure = err
+		return weight, err
 	}
 	if err := c.requireOwnATX(b); err != nil {
 		return 0, err
