@@ -71,7 +71,9 @@ func (h *history) activate(publish wire.EpochID) {
 	}
 	tree := poet.NewMembershipTree(members)
 	statement, _ := tree.Root()
-	round := poet.NewMessage(h.proveTime(statement[:]), make([]byte, 32), publish.String(), members)
+	proof, err := poet.Prove(statement, historyTicks*h.params.TickSize)
+	require.NoError(h.t, err)
+	round := poet.NewMessage(proof, make([]byte, 32), publish.String(), members)
 	ref := wire.Hash32(round.Ref())
 	h.objects[ref] = codec.MustEncode(round)
 	for i, s := range h.smeshers {
@@ -98,19 +100,4 @@ func (h *history) proveSpace(s *smesher, challenge wire.Hash32) *wire.PostV1 {
 	require.True(h.t, found)
 	proof := post.Finish(nonce, indices, 0, p.LabelsPerUnit)
 	return &wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}
-}
-
-func (h *history) proveTime(statement []byte) wire.PoetProof {
-	work, err := poet.NewWork(statement, poet.DefaultStoredLayer)
-	require.NoError(h.t, err)
-	nodes := work.Advance(historyTicks*h.params.TickSize, nil)
-	opening, err := poet.NewOpening(work.Checkpoint(), poet.SecurityParam)
-	require.NoError(h.t, err)
-	require.NoError(h.t, opening.AddNodes(nodes))
-	subtrees, err := opening.Subtrees()
-	require.NoError(h.t, err)
-	for i := range subtrees {
-		require.NoError(h.t, subtrees[i].Recompute())
-	}
-	return opening.Proof()
 }

@@ -2,46 +2,26 @@ package test
 
 import (
 	"context"
-	"io"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
-	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
+	"github.com/smeshery/smeshery/services/gossip/peerhost"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
 )
 
 // serve serves the history through a peer until stop is called, and returns the peer's address.
 func (h *history) serve(p *peertest.Peer) (address string, stop func()) {
 	p.Store = h
-	cfg := p2p.DefaultConfig(h.params)
-	cfg.Dir, cfg.Listen = h.t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}
-	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT = true, true, true
-	cfg.Requests.Servers = make(map[string]peer.Rate)
-	for _, protocol := range fetch.Protocols() { // the limits are those of p
-		cfg.Requests.Servers[protocol] = peer.Rate{Queue: 10_000, Requests: 10_000, Interval: time.Second}
-	}
-	host, err := p2p.Listen(cfg, p2p.Deps{})
+	host, err := peerhost.Listen(h.params, h.t.TempDir())
 	require.NoError(h.t, err)
-	handlers := gossip.Handlers{
-		Validate: func(context.Context, string, contract.GossipTopic, []byte) validation.Result {
-			return validation.Result{Action: validation.Ignore}
-		},
-		Serve: make(map[string]gossip.ServeFunc),
-	}
-	for _, protocol := range fetch.Protocols() {
-		handlers.Serve[protocol] = func(ctx context.Context, _ string, request []byte, response io.Writer) error {
-			return p.Serve(ctx, protocol, request, response)
-		}
-	}
+	handlers := peerhost.Handlers(p, func(contract.GossipTopic, []byte) {})
 	return host.Addrs()[0], runHost(h.t, host, handlers)
 }
 
