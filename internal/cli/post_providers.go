@@ -116,7 +116,7 @@ func postBench(e *env) *cobra.Command {
 		}
 		results := make([]speed, 0, len(all))
 		for _, p := range all {
-			labels, err := bench(ctx, e, p.ID, *threads, *n, *duration)
+			labels, err := labelRate(ctx, e, p.ID, *threads, *n, *duration)
 			if err != nil {
 				return exitError, err
 			}
@@ -132,7 +132,7 @@ func postBench(e *env) *cobra.Command {
 	})
 }
 
-func bench(ctx context.Context, e *env, id uint32, threads int, n uint64, duration time.Duration) (float64, error) {
+func labelRate(ctx context.Context, e *env, id uint32, threads int, n uint64, duration time.Duration) (float64, error) {
 	pool, err := openProviders(e, []uint{uint(id)}, threads, 0)
 	if err != nil {
 		return 0, err

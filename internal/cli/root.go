@@ -36,7 +36,7 @@ func rootCommand(e *env) *cobra.Command {
 		{
 			operation, []*cobra.Command{
 				nodeCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e), natsAccountsCommand(e),
-				natsServerCommand(e), waitCommand(e), versionCommand(e),
+				natsServerCommand(e), waitCommand(e), benchCommand(e), versionCommand(e),
 			},
 		},
 	} {

@@ -1,0 +1,105 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/smeshery/smeshery/internal/tools/bench"
+)
+
+const benchText = `Generates a history with mainnet's parameters, runs a node on it beside a peer on loopback, and
+prints what it measures as a table in Markdown. Exits with 1 if a row could not be measured.
+
+The size small has three epochs of 1.1 million ATXs. The size full has 5.4 million in an epoch,
+and as many older epochs as fit into 35 GB. The other flags for sizes change the named size.
+
+The history is removed afterwards. With --retain it stays, and a later run with the same
+--data-dir uses it again.`
+
+func benchCommand(e *env) *cobra.Command {
+	return e.parent("bench", "measure a node", "Measures Smeshery on this machine.", benchNetwork(e))
+}
+
+func benchNetwork(e *env) *cobra.Command {
+	c := &cobra.Command{Use: "network", Short: "measure a node in a network of mainnet's size", Long: benchText}
+	fs := c.Flags()
+	var o bench.Options
+	size := sizeFlags(fs)
+	fs.StringVar(&o.Dir, "data-dir", "", "`directory` of the history; default is a temporary one")
+	fs.BoolVar(&o.Retain, "retain", false, "leave a new history and the logs in the directory")
+	fs.StringSliceVar(&o.Rows, "rows", nil, "measure only these `names`: "+strings.Join(bench.RowNames(), ", "))
+	state := fs.String("state-sql", "", "measure nothing; write the history to this `file` in go-spacemesh's format")
+	return e.withRun(c, func(ctx context.Context, args []string) (_ int, err error) {
+		if err := noArguments(args); err != nil {
+			return exitError, err
+		}
+		if o.Size, err = size(); err != nil {
+			return exitError, err
+		}
+		code, err := runBench(ctx, e, o, *state)
+		if ctx.Err() != nil {
+			fmt.Fprintf(e.stderr, "%s: interrupted\n", c.CommandPath())
+			return exitInterrupted, nil
+		}
+		return code, err
+	})
+}
+
+// sizeFlags adds the flags for sizes. Without any of them the size is zero.
+func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
+	fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+	name := fs.String("size", "small", "`name` of the size: small or full")
+	atxs := fs.Int("atxs", 0, "`number` of ATXs in an epoch")
+	epochs := fs.Int("epochs", 0, "`number` of epochs with ATXs, including the current and the next one")
+	disk := fs.Float64("disk", 0, "`gigabytes` of the database, which limit the older epochs")
+	identities := fs.Int("identities", 0, "`number` of local identities")
+	layers := fs.Uint32("layers-per-epoch", 0, "`number` of layers in an epoch, instead of mainnet's")
+	duration := fs.Duration("layer-duration", 0, "`length` of a layer, instead of 30s")
+	to.AddFlagSet(fs)
+	return func() (s bench.Size, _ error) {
+		given := false
+		if fs.VisitAll(func(f *pflag.Flag) { given = given || f.Changed }); !given {
+			return s, nil
+		}
+		s, ok := bench.Sizes()[*name]
+		if !ok {
+			return s, usagef("--size: %q, expected small or full", *name)
+		}
+		if *disk != 0 || *epochs != 0 {
+			s.Disk, s.Epochs = int64(*disk*1e9), *epochs
+		}
+		s.ATXs, s.Identities = cmp.Or(*atxs, s.ATXs), cmp.Or(*identities, s.Identities)
+		s.LayersPerEpoch, s.LayerDuration = cmp.Or(*layers, s.LayersPerEpoch), cmp.Or(*duration, s.LayerDuration)
+		return s, nil
+	}
+}
+
+func runBench(ctx context.Context, e *env, o bench.Options, state string) (_ int, err error) {
+	began := time.Now()
+	o.Progress = func(format string, args ...any) {
+		fmt.Fprintf(e.stderr, "%7.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
+	}
+	if o.Program, err = os.Executable(); err == nil && o.Dir != "" {
+		o.Dir, err = filepath.Abs(o.Dir)
+	}
+	if err != nil {
+		return exitError, err
+	}
+	if state != "" {
+		return exitOK, bench.WriteState(ctx, o, state)
+	}
+	report, err := bench.Run(ctx, o)
+	if report == nil {
+		return exitError, err
+	}
+	fmt.Fprint(e.stdout, report.Markdown())
+	return exitDifferent * bit(report.Failed()), err
+}

@@ -1,0 +1,114 @@
+package bench
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func (r *run) measureLoad(context.Context) (string, error) {
+	objects := r.history.Count(source.ATXs) + r.history.Count(source.Ballots)
+	return fmt.Sprintf("%s: %s in %s", rateText(objects, r.plan.Loaded), countText(objects),
+		durationText(r.plan.Loaded)), nil
+}
+
+func (r *run) number(ctx context.Context, name string, args ...any) (n float64, err error) {
+	if err = r.db.QueryRow(ctx, statement(name), args...).Scan(&n); err != nil {
+		err = fmt.Errorf("%s: %w", name, err)
+	}
+	return n, err
+}
+
+// measureDisk divides whole schemas, with their indexes and active sets.
+func (r *run) measureDisk(ctx context.Context) (_ string, err error) {
+	var sizes [3]float64
+	for i, schema := range []string{"activation", "consensus", "state"} {
+		if sizes[i], err = r.number(ctx, "schema_bytes", schema); err != nil {
+			return "", err
+		}
+	}
+	ballots := float64(r.history.Count(source.Ballots))
+	atx, ballot := sizes[0]/float64(r.history.Count(source.ATXs)+r.plan.Offered), sizes[1]/ballots
+	return fmt.Sprintf("%s (ATX %s, ballot %s), and %s for its reward, block and account; %s in all",
+		bytesText(atx+ballot), bytesText(atx), bytesText(ballot), bytesText(sizes[2]/ballots),
+		bytesText(sizes[0]+sizes[1]+sizes[2])), nil
+}
+
+func (r *run) measureIntake(ctx context.Context) (string, error) {
+	count, _ := r.plan.Size.intake()
+	return r.intake(ctx, count, false)
+}
+
+func (r *run) measurePost(ctx context.Context) (string, error) {
+	_, count := r.plan.Size.intake()
+	return r.intake(ctx, count, true)
+}
+
+// intake has the node sync new ATXs. It begins right after a checkpoint of Postgres, when changes cost the most WAL:
+// in mainnet's cycle gap about 100,000 ATXs arrive between two checkpoints.
+func (r *run) intake(ctx context.Context, count int, withPost bool) (string, error) {
+	r.endSession()
+	in, err := r.history.Intake(ctx, r.plan.Offered, count, withPost)
+	if err != nil {
+		return "", err
+	}
+	s, err := r.session(ctx, func(p *network.Params) settings {
+		return settings{
+			"smeshing.smeshing-verifying-opts.smeshing-opts-verifying-disable": !withPost,
+			"syncer.atx-sync.epoch-info-request-interval":                      p.LayerDuration / 2,
+		}
+	})
+	if err != nil {
+		return "", err
+	}
+	if _, err := s.awaitLayers(ctx, 0, 1); err != nil { // the work of the start is over
+		return "", err
+	}
+	if _, err := r.db.Exec(ctx, statement("checkpoint")); err != nil {
+		return "", err
+	}
+	wal, err := r.number(ctx, "wal_bytes")
+	if err != nil {
+		return "", err
+	}
+	if err := s.player.change(func(p *plan) { p.Offered += count }); err != nil {
+		return "", err
+	}
+	s.peer.offer(in)
+	text, err := s.awaitIntake(ctx, count)
+	if err != nil {
+		return "", err
+	}
+	written, err := r.number(ctx, "wal_bytes")
+	return fmt.Sprintf("%s; %s of WAL each", text, bytesText((written-wal)/float64(count))), err
+}
+
+// awaitIntake describes the rate from the node's first request on, and that of the last third.
+func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
+	var early int
+	var earlyAt time.Time
+	err := s.await(ctx, "the ATXs", func() (bool, error) {
+		m := s.services.metrics(ctx)
+		if m.sum("activation_objects_total", `object="atx"`, `result="reject"`) > 0 {
+			return false, errors.New("the node rejected an ATX")
+		}
+		accepted := int(m.sum("activation_objects_total", `object="atx"`, `result="accept"`))
+		if accepted <= count*2/3 {
+			early, earlyAt = accepted, time.Now()
+		}
+		return accepted >= count, nil
+	})
+	if err != nil {
+		return "", err
+	}
+	began, _ := s.peer.requests(wire.Hash32{})
+	all, last := rateText(count, time.Since(began)), rateText(count-early, min(time.Since(earlyAt), time.Since(began)))
+	_, peak := s.memory.since(began)
+	return fmt.Sprintf("%s for %s ATXs (%s in the last third), with %s of memory", all, countText(count), last,
+		bytesText(peak.all)), nil
+}

@@ -1,0 +1,92 @@
+package bench
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+)
+
+// children returns all processes below this one: those of the node, and of Postgres.
+func children() (found []procfs.ProcStat) {
+	all, _ := procfs.AllProcs() // Run has checked that this is Linux
+	byParent := make(map[int][]procfs.ProcStat)
+	for _, p := range all {
+		if s, err := p.Stat(); err == nil {
+			byParent[s.PPID] = append(byParent[s.PPID], s)
+		}
+	}
+	found = byParent[os.Getpid()]
+	for i := 0; i < len(found); i++ {
+		found = append(found, byParent[found[i].PID]...)
+	}
+	return found
+}
+
+// processorTime returns that of the children, with the sessions of Postgres that have ended.
+func processorTime() (sum time.Duration) {
+	const tick = 10 * time.Millisecond
+	for _, s := range children() {
+		sum += time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
+	}
+	return sum
+}
+
+// pss returns the proportional set size of a process in bytes, in which shared pages count once.
+func pss(pid int) float64 {
+	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/smaps_rollup", pid)) // it may have exited
+	_, value, _ := strings.Cut(string(text), "\nPss:")
+	var kib float64
+	_, _ = fmt.Sscan(value, &kib)
+	return kib * 1024
+}
+
+// sample is the memory of the children at a time.
+type sample struct {
+	at            time.Time
+	all, postgres float64
+}
+
+// meter records samples.
+type meter struct {
+	mu      sync.Mutex
+	samples []sample
+}
+
+// run adds a sample each second, until ctx ends.
+func (m *meter) run(ctx context.Context) {
+	for actor.Sleep(ctx, time.Second) == nil {
+		m.add()
+	}
+}
+
+func (m *meter) add() sample {
+	s := sample{at: time.Now()}
+	for _, p := range children() {
+		size := pss(p.PID)
+		if s.all += size; p.Comm == "postgres" {
+			s.postgres += size
+		}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.samples = append(m.samples, s)
+	return s
+}
+
+// since returns the median and the largest sample from a time until now.
+func (m *meter) since(from time.Time) (median, peak sample) {
+	m.add()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	samples := slices.DeleteFunc(slices.Clone(m.samples), func(s sample) bool { return s.at.Before(from) })
+	slices.SortFunc(samples, func(a, b sample) int { return int(a.all - b.all) })
+	return samples[len(samples)/2], samples[len(samples)-1]
+}
