@@ -10,8 +10,18 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// atxsAtOnce is the number of ATXs in a request to gossip.
-const atxsAtOnce = 1024
+const (
+	// atxsAtOnce is the number of ATXs in a request to gossip.
+	atxsAtOnce = 1024
+	// maxLacking is the number of unavailable ATXs that are cached. With more, each poll reads the set.
+	maxLacking = 1 << 18
+)
+
+// lack has all ATXs of a set that may still be unknown.
+type lack struct {
+	set wire.Hash32
+	ids []wire.ATXID
+}
 
 var errUnavailable = errors.New("some ATXs are not available")
 
@@ -35,25 +45,51 @@ func (u *Updater) fetch(ctx context.Context) {
 // fetchEpoch continues after ATXs that no peer has, so that they do not hide the others.
 func (u *Updater) fetchEpoch(ctx context.Context, epoch wire.EpochID) error {
 	set, err := u.deps.DB.BootstrapSet(ctx, epoch)
-	if set == nil {
+	if err != nil {
 		return err
 	}
-	var unavailable error
-	err = u.deps.DB.ActiveSetIDs(ctx, set.ID, func(ids []wire.ATXID) error {
-		unknown, err := u.deps.Unknown(epoch, ids)
-		if err != nil {
-			return err
-		}
-		for part := range slices.Chunk(unknown, atxsAtOnce) {
-			stored, err := u.deps.Fetch(ctx, part)
-			if err != nil {
-				return err
-			}
-			if !stored {
-				unavailable = errUnavailable
-			}
-		}
+	last := u.lacking[epoch]
+	var lacking []wire.ATXID
+	fetch := func(ids []wire.ATXID) (err error) {
+		lacking, err = u.fetchUnknown(ctx, epoch, ids, lacking)
+		return err
+	}
+	switch {
+	case set == nil:
+	case set.ID == last.set:
+		err = fetch(last.ids)
+	default:
+		err = u.deps.DB.ActiveSetIDs(ctx, set.ID, fetch)
+	}
+	if err != nil {
+		return err
+	}
+	if delete(u.lacking, epoch); len(lacking) == 0 {
 		return nil
-	})
-	return errors.Join(err, unavailable)
+	}
+	if len(lacking) <= maxLacking {
+		u.lacking[epoch] = lack{set.ID, lacking}
+	}
+	return errUnavailable
+}
+
+// fetchUnknown appends the ids of requests that failed to lacking, until that has more than maxLacking. From then on a
+// request without a reply is an error.
+func (u *Updater) fetchUnknown(
+	ctx context.Context, epoch wire.EpochID, ids, lacking []wire.ATXID,
+) ([]wire.ATXID, error) {
+	unknown, err := u.deps.Unknown(epoch, ids)
+	if err != nil {
+		return nil, err
+	}
+	for part := range slices.Chunk(unknown, atxsAtOnce) {
+		stored, err := u.deps.Fetch(ctx, part)
+		switch full := len(lacking) > maxLacking; {
+		case full && err != nil:
+			return nil, err
+		case !full && (err != nil || !stored):
+			lacking = append(lacking, part...)
+		}
+	}
+	return lacking, nil
 }

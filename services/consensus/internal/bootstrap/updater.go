@@ -52,6 +52,8 @@ type Updater struct {
 	working  actor.Group
 	// jobs has the results of the jobs that a poll has left running, by name.
 	jobs map[string]chan error
+	// lacking has, by epoch, what the last pass over a set could not fetch. Only the job for ATXs uses it.
+	lacking map[wire.EpochID]lack
 
 	mu sync.Mutex
 	// applied are the documents that this updater has applied, and beacons what it has set.
@@ -70,7 +72,7 @@ func New(cfg Config, params network.Params, deps Deps) *Updater {
 		cfg: cfg, params: params, deps: deps, patience: min(15*time.Second, params.LayerDuration),
 		jobs: make(map[string]chan error), applied: make(map[string]bool),
 		beacons: make(map[wire.EpochID]wire.Beacon), failures: make(map[string]failure),
-		missing: make(map[wire.EpochID]bool),
+		missing: make(map[wire.EpochID]bool), lacking: make(map[wire.EpochID]lack),
 	}
 }
 

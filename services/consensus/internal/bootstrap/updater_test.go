@@ -112,6 +112,23 @@ func TestUpdater_AppliesDocuments(t *testing.T) {
 	require.Empty(t, w.fetched)
 }
 
+func TestUpdater_RetriesOnlyWhatItLacks(t *testing.T) {
+	w := newWorld(t)
+	w.documents["epoch-2-update-bs"] = document(2, "01020304", "0a", "0b", "0c")
+	u, lacking := w.updater(), []wire.ATXID{{31: 0x0b}}
+	var looked []int
+	u.deps.Unknown = func(_ wire.EpochID, ids []wire.ATXID) ([]wire.ATXID, error) {
+		looked = append(looked, len(ids))
+		return lacking, nil
+	}
+	u.deps.Fetch = func(context.Context, []wire.ATXID) (bool, error) { return len(looked) == 3, nil }
+	for range 4 {
+		require.NoError(t, u.Poll(t.Context()))
+	}
+	require.Equal(t, []int{3, 1, 1}, looked)
+	require.Empty(t, u.lacking)
+}
+
 // After a restart, stored documents are used although the server is unavailable.
 func TestUpdater_Restarts(t *testing.T) {
 	w := newWorld(t)
