@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -86,18 +88,27 @@ func FirstBlockATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	u := newUnion(h, epoch)
-	u.add(resolve(h, epoch, rewarded))
-	for _, atx := range rewarded {
+	hashes := make([]wire.Hash32, len(rewarded))
+	for i, atx := range rewarded {
 		reference, err := h.Reference(epoch, atx)
 		if err != nil {
 			return nil, err
 		}
-		if err := u.addStored(reference.ActiveSet); err != nil {
-			return nil, err
-		}
+		hashes[i] = reference.ActiveSet
 	}
-	return u.result()
+	members, missing := resolve(h, epoch, rewarded)
+	h.Union(epoch, func(u *Union) {
+		if err = u.join(h, epoch, hashes, false); err == nil && missing == nil {
+			members.Union(&u.members)
+		}
+	})
+	if err != nil && !errors.As(err, new(*MissingATXError)) {
+		return nil, err
+	}
+	if err = cmp.Or(missing, err); err != nil {
+		return nil, err
+	}
+	return members, nil
 }
 
 // ballotATXs is step 3c.
@@ -113,16 +124,17 @@ func ballotATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return nil, wrap("first ballots", err)
 	}
-	u := newUnion(h, epoch)
+	var hashes []wire.Hash32
 	for _, d := range declared {
-		if d.Beacon != beacon {
-			continue
-		}
-		if err := u.addStored(d.ActiveSet); err != nil && !errors.Is(err, ErrNotFound) {
-			return nil, wrap("active set", err)
+		if d.Beacon == beacon {
+			hashes = append(hashes, d.ActiveSet)
 		}
 	}
-	return u.result()
+	var u Union
+	if err := u.join(h, epoch, hashes, true); err != nil {
+		return nil, wrap("active set", err)
+	}
+	return &u.members, nil
 }
 
 // resolve returns the set of a short list of ATXs. The error is a *MissingATXError.
@@ -135,44 +147,43 @@ func resolve(h History, epoch wire.EpochID, ids []wire.ATXID) (*atxcache.Set, er
 	return &l.Members, nil
 }
 
-// union joins sets of an epoch.
-type union struct {
-	history History
+// Union is the union of some stored sets of an epoch. The zero value is empty.
+type Union struct {
 	epoch   wire.EpochID
+	joined  map[wire.Hash32]bool
 	members atxcache.Set
-	// stored has the outcomes of addStored, because most ballots declare the same set.
-	stored map[wire.Hash32]error
-	// missing fails the result only at the end: a set that is not stored leads to the next step.
-	missing error
 }
 
-func newUnion(h History, epoch wire.EpochID) *union {
-	return &union{history: h, epoch: epoch, stored: make(map[wire.Hash32]error)}
+// join makes u the union of the given sets, and reads only those that it lacks. Sets that are not stored fail it
+// unless they are optional. A missing ATX fails it only at the end: a set that is not stored leads to the next step.
+func (u *Union) join(h History, epoch wire.EpochID, hashes []wire.Hash32, optional bool) (missing error) {
+	u.restrict(epoch, hashes)
+	tried := maps.Clone(u.joined) // most ballots declare the same set
+	for _, hash := range hashes {
+		if tried[hash] {
+			continue
+		}
+		tried[hash] = true
+		switch set, err := h.ActiveSet(epoch, hash); {
+		case err == nil:
+			u.members.Union(set)
+			u.joined[hash] = true
+		case errors.As(err, new(*MissingATXError)):
+			missing = cmp.Or(missing, err)
+		case !optional || !errors.Is(err, ErrNotFound):
+			return err
+		}
+	}
+	return missing
 }
 
-// add adds a set, or notes that it has a missing ATX.
-func (u *union) add(set *atxcache.Set, missing error) {
-	if u.missing = cmp.Or(u.missing, missing); missing == nil {
-		u.members.Union(set)
+// restrict empties u if it has any other set than the given ones, as after a revert.
+func (u *Union) restrict(epoch wire.EpochID, hashes []wire.Hash32) {
+	valid := u.joined != nil && u.epoch == epoch
+	for hash := range u.joined {
+		valid = valid && slices.Contains(hashes, hash)
 	}
-}
-
-func (u *union) addStored(hash wire.Hash32) error {
-	if err, done := u.stored[hash]; done {
-		return err
+	if !valid {
+		*u = Union{epoch: epoch, joined: make(map[wire.Hash32]bool)}
 	}
-	set, err := u.history.ActiveSet(u.epoch, hash)
-	if err == nil || errors.As(err, new(*MissingATXError)) {
-		u.add(set, err)
-		err = nil
-	}
-	u.stored[hash] = err
-	return err
-}
-
-func (u *union) result() (*atxcache.Set, error) {
-	if u.missing != nil {
-		return nil, u.missing
-	}
-	return &u.members, nil
 }

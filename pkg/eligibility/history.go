@@ -34,4 +34,7 @@ type History interface {
 	// ReadATXs calls read with the table of a target epoch, or with nil. The table does not change
 	// during the call, which must be short.
 	ReadATXs(target wire.EpochID, read func(*atxcache.Epoch))
+	// Union calls use, one call at a time, with the union that earlier calls for the epoch have left,
+	// or with any other. So the sets of the first block are read once, however many they are.
+	Union(epoch wire.EpochID, use func(*Union))
 }

@@ -82,6 +82,9 @@ func (r *Records) ActiveSet(e wire.EpochID, hash wire.Hash32) (*atxcache.Set, er
 // Beacon implements History.
 func (r *Records) Beacon(e wire.EpochID) (wire.Beacon, error) { return found(r.Beacons, e) }
 
+// Union implements History.
+func (*Records) Union(_ wire.EpochID, use func(*Union)) { use(new(Union)) }
+
 // ReadATXs implements History.
 func (r *Records) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
 	if r.table == nil {

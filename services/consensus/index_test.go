@@ -17,12 +17,14 @@ import (
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // indexWorld is a world in the first layer with ballots, whose window is one epoch.
-func indexWorld(t testing.TB) *world {
-	params := network.Fastnet()
+func indexWorld(t testing.TB) *world { return indexWorldOf(t, network.Fastnet()) }
+
+func indexWorldOf(t testing.TB, params network.Params) *world {
 	params.Genesis.Time, params.Tortoise.WindowSize = time.Unix(1_700_000_000, 0), params.LayersPerEpoch
 	w := newWorld(t, params)
 	w.at(w.genesis + 1)
@@ -51,7 +53,7 @@ func (w *world) addATXs(target wire.EpochID, ids []wire.ATXID) {
 	w.seq += int64(len(ids))
 }
 
-// namer is an identity whose first ballots name active sets. They are signed, and otherwise invalid.
+// namer is an identity whose first ballots name active sets. They have a signature and a proof, but no votes.
 type namer struct {
 	*world
 	key ed25519.PrivateKey
@@ -66,9 +68,24 @@ func (w *world) namer() *namer {
 }
 
 func (n *namer) name(layer wire.LayerID, set wire.Hash32) validation.Result {
+	return n.send(n.ballot(layer, set))
+}
+
+func (n *namer) ballot(layer wire.LayerID, set wire.Hash32) *wire.Ballot {
 	b := &wire.Ballot{SmesherID: n.atx.Node}
 	b.Layer, b.AtxID = layer, n.atx.ID
 	b.EpochData = &wire.EpochData{ActiveSetHash: set, Beacon: wire.Beacon{1}, EligibilityCount: 1}
+	epoch := n.params.Epoch(layer)
+	for j := uint32(0); b.EligibilityProofs == nil; j++ {
+		proof := vrf.Prove([32]byte(n.key.Seed()), proposal.SlotMessage(b.EpochData.Beacon, epoch, 0, j))
+		if proposal.EligibleLayer(&proof, epoch, n.params.LayersPerEpoch) == layer {
+			b.EligibilityProofs = []wire.VotingEligibility{{J: j, Sig: proof}}
+		}
+	}
+	return b
+}
+
+func (n *namer) send(b *wire.Ballot) validation.Result {
 	genesis := n.params.Genesis.ID()
 	message := slices.Concat(genesis[:], []byte{byte(signing.Ballot)}, b.SignedBytes())
 	b.Signature = wire.EdSignature(ed25519.Sign(n.key, message))
@@ -153,6 +170,67 @@ func TestActiveSet_IsRequestedOnlyForAnIdentityWithAnATX(t *testing.T) {
 	n.atx.ID = wire.ATXID{2}
 	n.addATXs(2, []wire.ATXID{n.atx.ID})
 	require.Equal(t, string(proposal.RuleForeignATX), n.name(n.genesis+1, invented).Rule)
+}
+
+func TestActiveSet_IsRequestedOnlyWithAProofForTheLayer(t *testing.T) {
+	n := indexWorld(t).namer()
+	n.addATX(n.atx)
+	n.start()
+	defer n.stopService()
+	for _, change := range []func(*wire.Ballot){
+		func(b *wire.Ballot) { b.EligibilityProofs = nil },
+		func(b *wire.Ballot) { b.EligibilityProofs[0].J++ },
+		func(b *wire.Ballot) { b.Layer++ },
+	} {
+		b := n.ballot(n.genesis+1, wire.Hash32{7})
+		change(b)
+		r := n.send(b)
+		require.Equal(t, validation.Ignore, r.Action)
+		require.Empty(t, r.Missing)
+	}
+}
+
+func TestActiveSet_FurtherOnesOfAnATXAreDelayed(t *testing.T) {
+	n := indexWorld(t).namer()
+	honest, layer := *n, n.genesis+1
+	honest.key = ed25519.NewKeyFromSeed(slices.Repeat([]byte{1}, ed25519.SeedSize))
+	honest.atx.ID, honest.atx.Node = wire.ATXID{2}, wire.NodeID(honest.key.Public().(ed25519.PublicKey))
+	n.addATX(n.atx)
+	n.addATX(honest.atx)
+	n.start()
+	defer n.stopService()
+	requested := func(set byte) bool {
+		r := n.name(layer, wire.Hash32{set})
+		require.Equal(t, validation.Ignore, r.Action)
+		return len(r.Missing) > 0
+	}
+	require.True(t, requested(1) && requested(2) && requested(1))
+	require.False(t, requested(3) || requested(4))
+
+	b := honest.ballot(layer+1, n.storeSet([]wire.ATXID{honest.atx.ID}))
+	b.Votes.Base = n.ballot(layer, wire.Hash32{3}).ID()
+	require.Equal(t, []validation.Missing{{Hint: wire.HintBallot, Hash: wire.Pad32(b.Votes.Base)}},
+		honest.send(b).Missing)
+	require.True(t, requested(3), "another identity's ballot builds on it")
+	require.False(t, requested(4))
+
+	n.at(layer + 1)
+	require.True(t, requested(4))
+}
+
+func TestIndex_InventedObjectsDoNotLoadTheNextEpoch(t *testing.T) {
+	params := network.Fastnet()
+	params.LayersPerEpoch = 20 // the next epoch is not near
+	n := indexWorldOf(t, params).namer()
+	n.addATX(n.atx)
+	n.start()
+	defer n.stopService()
+	require.NotEmpty(t, n.name(n.genesis+1, n.storeSet(settest.IDs(1))).Missing)
+	b := n.ballot(n.params.FirstLayer(3), wire.Hash32{7})
+	require.Equal(t, validation.Ignore, n.send(b).Action)
+	b.EpochData, b.RefBallot = nil, wire.BallotID{1}
+	require.Equal(t, validation.Ignore, n.send(b).Action)
+	require.Equal(t, 1, n.works("load_atxs"))
 }
 
 // The network does not compare the epoch of a set with that of its ballot (spec 06 §7.4).

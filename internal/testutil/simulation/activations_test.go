@@ -186,6 +186,16 @@ func (t *activations) ATXsAfter(_ context.Context, after int64, limit int) ([]re
 	return feed(t.atxs, after, limit, indexed), nil
 }
 
+func (t *activations) ATXsByID(_ context.Context, ids []wire.ATXID) (out []read.ATX, _ error) {
+	defer t.node.net.lock()()
+	for _, id := range ids {
+		if a := t.stored[id]; a != nil {
+			out = append(out, read.ATX{ID: id, PublishEpoch: a.publish})
+		}
+	}
+	return out, nil
+}
+
 func (t *activations) LastATXSeq(context.Context) (int64, error) {
 	defer t.node.net.lock()()
 	return int64(len(t.atxs)), nil

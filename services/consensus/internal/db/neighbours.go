@@ -12,6 +12,10 @@ func (q queries) ATXsAfter(ctx context.Context, seq int64, limit int) ([]activat
 	return activation.ATXsAfter(ctx, q, seq, limit)
 }
 
+func (q queries) ATXsByID(ctx context.Context, ids []wire.ATXID) ([]activation.ATX, error) {
+	return activation.ATXsByID(ctx, q, ids)
+}
+
 func (q queries) MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error) {
 	return activation.MaliciousAfter(ctx, q, seq, limit)
 }

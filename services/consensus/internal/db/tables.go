@@ -108,6 +108,7 @@ type EpochQueries interface {
 // Activation reads activation's tables, as the functions of package activation with these names do.
 type Activation interface {
 	ATXsAfter(ctx context.Context, seq int64, limit int) ([]activation.Indexed, error)
+	ATXsByID(ctx context.Context, ids []wire.ATXID) ([]activation.ATX, error)
 	LastATXSeq(ctx context.Context) (int64, error)
 	MaliciousAfter(ctx context.Context, seq int64, limit int) ([]activation.Malicious, error)
 	EpochATXs(ctx context.Context, publish wire.EpochID, after int64, yield func([]activation.Indexed)) error

@@ -39,8 +39,8 @@ func (e *Engine) onATX(target wire.EpochID, entry *atxcache.Entry) {
 // onMalicious implements observer.
 func (e *Engine) onMalicious(node wire.NodeID) { e.tortoise.OnMalfeasance(node) }
 
-// errTooFarAhead is that an object is for an epoch that a node, which syncs, has yet to come near.
-var errTooFarAhead = errors.New("the epoch is too far after the processed layer")
+// errTooFarAhead is that an object is for an epoch that the node has yet to come near.
+var errTooFarAhead = errors.New("the epoch is too far ahead")
 
 // minReach is how many layers after the processed one ballots are accepted at least. Syncing is
 // ahead by up to 128.
@@ -59,15 +59,21 @@ func (e *Engine) reach(ctx context.Context, epoch wire.EpochID) error {
 	return e.index.load(ctx, epoch)
 }
 
-// Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
-// before they are needed, and reads the active sets of the next layer's committees.
-func (e *Engine) Anticipate(ctx context.Context) error {
+// upcoming returns the clock's epoch, or the next one from shortly before its ATXs are needed.
+func (e *Engine) upcoming() wire.EpochID {
 	lead := max(e.params.ActiveSet.Window, e.params.Beacon.GracePeriod) + 2*e.params.LayerDuration
-	err := e.reach(ctx, e.params.Epoch(e.clock.LayerAt(e.deps.Now().Add(lead))))
+	return e.params.Epoch(e.clock.LayerAt(e.deps.Now().Add(lead)))
+}
+
+// Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
+// before they are needed, and reads the active sets of the committees up to the end of the epoch.
+func (e *Engine) Anticipate(ctx context.Context) error {
+	err := e.reach(ctx, e.upcoming())
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		return err
 	}
 	e.oracle.anticipate(ctx, e.current()+1)
+	e.oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
 	return nil
 }
 

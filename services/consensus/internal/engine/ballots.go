@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -44,6 +45,8 @@ type ballotCase struct {
 	current wire.LayerID
 	// layer of the ballot, once it is decoded.
 	layer wire.LayerID
+	// setWeight is that of the ballot's set, unless none was needed or the set is known to be retained.
+	setWeight *uint64
 	// failure is internal, and does not count against the peer.
 	failure error
 }
@@ -115,6 +118,7 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 	}
 	c.layer = b.Layer
 	c.missing = c.absent(b)
+	c.sponsorBase(b)
 	if len(c.missing) > 0 && c.fetches {
 		if err := c.fetch(); err != nil {
 			return err
@@ -175,6 +179,12 @@ func (c *ballotCase) VerifyVRF(node wire.NodeID, message []byte, proof *wire.Vrf
 func (c *ballotCase) StoreBallot(v *proposal.Valid) (proposal.Stored, error) {
 	en := c.entry(v)
 	err := c.engine.writer.put(c.ctx, en)
+	if errors.Is(err, errSetEvicted) {
+		c.missing = []validation.Missing{{Hint: wire.HintActiveSet, Hash: v.Ballot.EpochData.ActiveSetHash}}
+		return proposal.Stored{}, &proposal.RuleError{
+			Rule: proposal.RuleDependencyMissing, Action: validation.Ignore, Detail: err.Error(),
+		}
+	}
 	if err == nil {
 		err = en.err
 	}
@@ -190,5 +200,5 @@ func (c *ballotCase) entry(v *proposal.Valid) *entry {
 	if row.Blob == nil {
 		row.Blob = codec.MustEncode(v.Ballot)
 	}
-	return &entry{row: row, valid: v, decoded: c.decoded}
+	return &entry{row: row, valid: v, decoded: c.decoded, setWeight: c.setWeight}
 }

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -29,7 +30,10 @@ func (e *Engine) ImportBallots(ctx context.Context, r contract.BallotChain) (rep
 	for i, l := range links {
 		entries[i] = l.accepted
 	}
-	if err := e.writer.put(ctx, entries...); err != nil {
+	switch err := e.writer.put(ctx, entries...); {
+	case errors.Is(err, errSetEvicted): // the ballots report it when they come one by one
+		return reply, nil
+	case err != nil:
 		return reply, fmt.Errorf("store %d ballots: %w", len(entries), err)
 	}
 	for _, en := range entries {

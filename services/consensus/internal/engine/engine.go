@@ -71,7 +71,8 @@ type Engine struct {
 	// awaited are the certified blocks that are not stored yet. Only a committee can add one.
 	awaited map[wire.LayerID]wire.BlockID
 
-	sets *sets
+	sets   *sets
+	budget budget
 
 	// beacons has its own lock, which comes before mu.
 	beacons *beacons.Service

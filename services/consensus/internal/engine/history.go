@@ -125,6 +125,13 @@ func (h history) ActiveSet(epoch wire.EpochID, hash wire.Hash32) (*atxcache.Set,
 	return &set.Members, nil
 }
 
+// Union implements eligibility.History.
+func (h history) Union(epoch wire.EpochID, use func(*eligibility.Union)) {
+	h.engine.sets.joining.Lock()
+	defer h.engine.sets.joining.Unlock()
+	use(&h.engine.sets.unions[epoch%2])
+}
+
 // stored returns a stored set whose ATXs are all in the epoch, with the errors of eligibility.History.
 func (h history) stored(epoch wire.EpochID, hash wire.Hash32) (*atxcache.List, error) {
 	ctx, cancel := context.WithTimeout(h.ctx, bulkTimeout)

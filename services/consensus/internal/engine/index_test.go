@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -32,6 +33,10 @@ type generated struct {
 	failAt int
 	// rows and sets count what was read.
 	rows, sets int
+	// named is the number of sets that the first block's ballots name; blockSets if 0.
+	named byte
+	// unrewarded is the number of ATXs before the first that the block rewards.
+	unrewarded int
 }
 
 func generatedID(i int) (id wire.ATXID) {
@@ -101,14 +106,14 @@ func (g *generated) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func
 func (g *generated) FirstAppliedBlock(context.Context, wire.LayerID, wire.LayerID) (*wire.Block, error) {
 	b := new(wire.Block)
 	for i := range rewards {
-		b.Rewards = append(b.Rewards, wire.AnyReward{AtxID: generatedID(i)})
+		b.Rewards = append(b.Rewards, wire.AnyReward{AtxID: generatedID(g.unrewarded + i)})
 	}
 	return b, nil
 }
 
 func (g *generated) ReferenceBallot(_ context.Context, atx wire.ATXID, _, _ wire.LayerID) (*wire.Ballot, error) {
 	b := new(wire.Ballot)
-	b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{atx[3] % blockSets}}
+	b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{atx[3] % cmp.Or(g.named, blockSets)}}
 	return b, nil
 }
 
@@ -158,6 +163,20 @@ func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
 	require.False(t, e.oracle.has(testEpoch))
 	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
 	require.Equal(t, blockSets, g.sets)
+}
+
+func TestOracle_ReadsMoreSetsThanAreCachedOnce(t *testing.T) {
+	g := &generated{atxs: 2000, named: 2 * maxResolved}
+	e := indexOnly(t, g)
+	e.oracle.anticipate(t.Context(), e.lastLayerOfTestEpoch())
+	require.NoError(t, e.oracle.Known(e.lastLayerOfTestEpoch()))
+	require.Equal(t, 2*maxResolved, g.sets)
+
+	g.named = 1 // another block, whose ballots all name the set without ATX 0
+	g.unrewarded = 1
+	set, err := e.FirstBlockSet(t.Context(), testEpoch)
+	require.NoError(t, err)
+	require.Equal(t, g.atxs-1, set.Len())
 }
 
 func TestOracle_AnswersWhileAnotherSetIsComputed(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -34,62 +35,39 @@ type resolved struct {
 	complete bool
 }
 
-// weight is that of a set which was stored after a number of arrivals.
-type weight struct{ value, arrivals uint64 }
-
 // sets caches what is known of stored active sets.
 type sets struct {
-	mu      sync.Mutex
-	weights recent[weight]
-	// arrivals counts the sets that were stored for peers. Each may have evicted others.
-	arrivals uint64
+	mu sync.Mutex
+	// weights are those of retained sets. Any other may be evicted from the database.
+	weights  recent[uint64]
 	resolved recent[resolved]
 	// busy has the sets that are being read; the channel is closed afterwards.
 	busy map[wire.Hash32]chan struct{}
+
+	// joining guards unions, which are those of the first blocks of an even and an odd epoch. Lock it before mu.
+	joining sync.Mutex
+	unions  [2]eligibility.Union
 }
 
 func newSets() *sets {
 	return &sets{
-		weights: newRecent[weight](maxWeights), resolved: newRecent[resolved](maxResolved),
+		weights: newRecent[uint64](maxWeights), resolved: newRecent[resolved](maxResolved),
 		busy: make(map[wire.Hash32]chan struct{}),
 	}
 }
 
-func (s *sets) arrived() {
+func (s *sets) weight(hash wire.Hash32) (uint64, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.arrivals++
+	weight, ok := s.weights.values[hash]
+	return weight, ok
 }
 
-// cachedWeight returns the weight of a set that was weighed and is still stored. A ballot must not be
-// accepted without its set, which peers and the oracle will ask for.
-func (e *Engine) cachedWeight(ctx context.Context, hash wire.Hash32) (_ uint64, ok bool, _ error) {
-	s := e.sets
-	s.mu.Lock()
-	w, ok := s.weights.values[hash]
-	arrivals := s.arrivals
-	s.mu.Unlock()
-	if !ok || w.arrivals == arrivals {
-		return w.value, ok, nil
-	}
-	if stored, err := e.deps.DB.ActiveSet(ctx, hash); stored == nil {
-		return 0, false, err
-	}
+// retained caches the weight of a set that stays in the database.
+func (s *sets) retained(hash wire.Hash32, weight uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.weights.put(hash, weight{w.value, arrivals})
-	return w.value, true, nil
-}
-
-// forget drops what is known of sets that were deleted while no ballot named them, so that the next ballot fetches
-// them again.
-func (s *sets) forget(hashes []wire.Hash32) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, hash := range hashes {
-		delete(s.weights.values, hash)
-		delete(s.resolved.values, hash)
-	}
+	s.weights.put(hash, weight)
 }
 
 // acquire waits until no other caller reads a set, and returns what is known of it.
@@ -117,9 +95,6 @@ func (s *sets) release(hash wire.Hash32, r *resolved) {
 	defer s.mu.Unlock()
 	if r.Found > 0 {
 		s.resolved.put(hash, *r)
-	}
-	if _, known := s.weights.values[hash]; !known && r.Found > 0 && r.complete {
-		s.weights.put(hash, weight{value: r.Weight})
 	}
 	close(s.busy[hash])
 	delete(s.busy, hash)
@@ -186,8 +161,8 @@ func (e *Engine) readSet(ctx context.Context, hash wire.Hash32, r *resolved) err
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
 func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
-	if r.Found == 0 { // other nodes also accept a set of the next epoch's ATXs (spec 06 §7.4)
-		if err := e.reach(ctx, e.params.Epoch(e.current())+1); err != nil && !errors.Is(err, errTooFarAhead) {
+	if r.Found == 0 {
+		if err := e.reachATX(ctx, r.Missing[0]); err != nil && !errors.Is(err, errTooFarAhead) {
 			return err
 		}
 	}
@@ -198,6 +173,15 @@ func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
 	r.Missing = nil // earlier callers still read the old slice
 	e.lookUp(missing, r)
 	return nil
+}
+
+// reachATX loads the epoch of a stored ATX: other nodes also accept a set of the next epoch's ATXs (spec 06 §7.4).
+func (e *Engine) reachATX(ctx context.Context, id wire.ATXID) error {
+	found, err := e.deps.DB.ATXsByID(ctx, []wire.ATXID{id})
+	if err != nil || len(found) == 0 || found[0].PublishEpoch > e.params.Epoch(e.current()) {
+		return err
+	}
+	return e.reach(ctx, found[0].TargetEpoch())
 }
 
 func (e *Engine) lookUp(ids []wire.ATXID, r *resolved) {

@@ -14,15 +14,17 @@ import (
 // ActiveSetWeight implements proposal.World (spec 06 §7.4).
 func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 	hash := b.EpochData.ActiveSetHash
-	if weight, ok, err := c.engine.cachedWeight(c.ctx, hash); ok || err != nil {
-		c.failure = err
-		return weight, err
+	if weight, ok := c.engine.sets.weight(hash); ok {
+		return weight, nil
 	}
 	if err := c.requireOwnATX(b); err != nil {
 		return 0, err
 	}
+	if !c.engine.budget.spend(c.engine.current(), b) {
+		return 0, fmt.Errorf("active set %s: %w", hash, errOverBudget)
+	}
 	set, err := c.resolve(hash)
-	if errors.Is(err, consensus.ErrNoActiveSet) && c.request(wire.HintActiveSet, hash) {
+	if errors.Is(err, consensus.ErrNoActiveSet) && c.eligible(b) && c.request(wire.HintActiveSet, hash) {
 		set, err = c.resolve(hash)
 	}
 	for found := -1; err == nil && !set.complete; {
@@ -41,8 +43,31 @@ func (c *ballotCase) ActiveSetWeight(b *wire.Ballot) (uint64, error) {
 			Rule: proposal.RuleActiveSetEmpty, Action: validation.Reject, Detail: hash.String(),
 		}
 	}
-	c.missing = nil
+	c.missing, c.setWeight = nil, new(set.Weight)
 	return set.Weight, nil
+}
+
+// eligible reports whether the first proof of a first ballot is valid for its layer. Only the number of slots
+// depends on the set.
+func (c *ballotCase) eligible(b *wire.Ballot) bool {
+	epoch := c.engine.params.Epoch(b.Layer)
+	atx, ok := c.ATX(epoch, b.AtxID)
+	if !ok || len(b.EligibilityProofs) == 0 {
+		return false
+	}
+	p := &b.EligibilityProofs[0]
+	return proposal.EligibleLayer(&p.Sig, epoch, c.engine.params.LayersPerEpoch) == b.Layer &&
+		c.VerifyVRF(b.SmesherID, proposal.SlotMessage(b.EpochData.Beacon, epoch, atx.Nonce, p.J), &p.Sig)
+}
+
+// sponsorBase lets the ATX of a ballot pay for the set of its base ballot, if that is missing.
+func (c *ballotCase) sponsorBase(b *wire.Ballot) {
+	if wire.IsZero(b.Votes.Base) || c.BallotKnown(b.Votes.Base) {
+		return
+	}
+	if atx, ok := c.ATX(c.engine.params.Epoch(b.Layer), b.AtxID); ok && atx.Node == b.SmesherID {
+		c.engine.budget.sponsor(c.engine.current(), b.AtxID, b.Votes.Base)
+	}
 }
 
 // requireOwnATX fails unless the ballot's signer has its ATX, which a later rule requires anyway. So a
@@ -71,9 +96,14 @@ func (c *ballotCase) requireOwnATX(b *wire.Ballot) error {
 	return nil
 }
 
-// reach loads the ATXs of a ballot's epoch.
+// reach loads the ATXs of a ballot's epoch, but not before its time: no honest ballot is that early, or builds on one
+// that is.
 func (c *ballotCase) reach(b *wire.Ballot) error {
-	err := c.engine.reach(c.ctx, c.engine.params.Epoch(b.Layer))
+	epoch := c.engine.params.Epoch(b.Layer)
+	if epoch >= c.engine.index.end() && epoch > max(c.engine.upcoming(), c.engine.params.Epoch(c.current)) {
+		return fmt.Errorf("epoch %d: %w", epoch, errTooFarAhead)
+	}
+	err := c.engine.reach(c.ctx, epoch)
 	if err != nil && !errors.Is(err, errTooFarAhead) {
 		c.failure = err
 	}

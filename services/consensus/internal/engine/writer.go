@@ -30,6 +30,8 @@ type entry struct {
 	valid *proposal.Valid
 	// decoded is nil if the ballot builds on others of its batch.
 	decoded *tortoise.Decoded
+	// setWeight is that of the ballot's set if that must be stored, and may have been evicted since it was weighed.
+	setWeight *uint64
 	// proof is set when storing the ballot showed an equivocation.
 	proof *wire.MalfeasanceProof
 	known bool
@@ -86,36 +88,51 @@ func (w *writer) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case first := <-w.queue:
-			batch, callers := w.gather(first)
-			err := w.write(ctx, batch)
-			for _, done := range callers {
-				done <- err
-			}
+			w.serve(ctx, w.gather(first))
 		}
 	}
 }
 
-func (w *writer) gather(s submission) (batch []*entry, callers []chan error) {
-	for {
-		batch, callers = append(batch, s.entries...), append(callers, s.done)
-		if len(batch) >= writeBatch || len(w.queue) == 0 {
-			return batch, callers
+func (w *writer) gather(first submission) []submission {
+	all := []submission{first}
+	for size := len(first.entries); size < writeBatch && len(w.queue) > 0; {
+		s := <-w.queue
+		all, size = append(all, s), size+len(s.entries)
+	}
+	return all
+}
+
+// serve writes submissions together, or one by one if the set of one is gone.
+func (w *writer) serve(ctx context.Context, all []submission) {
+	var batch []*entry
+	for _, s := range all {
+		batch = append(batch, s.entries...)
+	}
+	err := w.write(ctx, batch)
+	for _, s := range all {
+		if errors.Is(err, errSetEvicted) && len(all) > 1 {
+			s.done <- w.write(ctx, s.entries)
+		} else {
+			s.done <- err
 		}
-		s = <-w.queue
 	}
 }
 
 // write stores a batch, and gives it to the tortoise and to the beacon protocol.
 func (w *writer) write(ctx context.Context, batch []*entry) error {
 	e := w.engine
-	err := e.deps.DB.Write(ctx, func(tx db.Queries) error {
-		if err := w.storeTx(ctx, tx, batch); err != nil {
+	var retained map[wire.Hash32]uint64
+	err := e.deps.DB.Write(ctx, func(tx db.Queries) (err error) {
+		if retained, err = w.storeTx(ctx, tx, batch); err != nil {
 			return err
 		}
 		return e.emitTx(ctx, tx, e.newLayers(batch)...)
 	})
 	if err != nil {
 		return err
+	}
+	for hash, weight := range retained {
+		e.sets.retained(hash, weight)
 	}
 	reports := make([]beacons.Report, 0, len(batch))
 	for _, en := range batch {
@@ -147,8 +164,8 @@ func (e *Engine) newLayers(batch []*entry) (out []events.Body) {
 }
 
 // storeTx inserts the batch and finds the equivocations in it (spec 06 §7.7). One proof
-// is enough: further ballots of the identity are stored without.
-func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) error {
+// is enough: further ballots of the identity are stored without. It returns what retainTx does.
+func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) (map[wire.Hash32]uint64, error) {
 	rows := make([]db.Ballot, len(batch))
 	for i, en := range batch {
 		en.proof, en.known = nil, false
@@ -156,7 +173,7 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) err
 	}
 	stored, err := tx.BallotsOfSlots(ctx, rows)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	malicious := w.malicious(rows)
 	seen := make(map[slot]*wire.Ballot, len(stored)+len(rows))
@@ -174,16 +191,15 @@ func (w *writer) storeTx(ctx context.Context, tx db.Queries, batch []*entry) err
 		case !malicious[b.SmesherID]:
 			en.proof, malicious[b.SmesherID] = equivocation(other, b), true
 			if err := tx.InsertEquivocation(ctx, en.proof); err != nil {
-				return err
+				return nil, err
 			}
 		}
 	}
-	absent, err := tx.RetainActiveSets(ctx, namedSets(batch, seen))
+	retained, err := w.engine.retainTx(ctx, tx, batch, seen)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	w.engine.sets.forget(absent)
-	return tx.InsertBallots(ctx, rows)
+	return retained, tx.InsertBallots(ctx, rows)
 }
 
 // malicious returns the authors of ballots that are known to be malicious.

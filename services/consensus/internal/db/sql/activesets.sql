@@ -28,8 +28,11 @@ INSERT INTO activeset_pieces (activeset, start, piece) VALUES ($1, $2, $3)
 UPDATE activesets SET epoch = $2 WHERE id = $1 AND epoch <> $2
 
 -- name: retain_activesets
-WITH retained AS (UPDATE activesets SET peer = NULL WHERE id = ANY ($1::bytea[]) AND peer IS NOT NULL)
-SELECT unnest($1::bytea[]) EXCEPT SELECT id FROM activesets WHERE id = ANY ($1::bytea[])
+-- An unused set that the snapshot shows may be gone by the time of the update.
+WITH retained AS (UPDATE activesets SET peer = NULL WHERE id = ANY ($1::bytea[]) AND peer IS NOT NULL RETURNING id)
+SELECT unnest($1::bytea[])
+EXCEPT SELECT id FROM retained
+EXCEPT SELECT id FROM activesets WHERE id = ANY ($1::bytea[]) AND peer IS NULL
 
 -- name: evict_activesets
 -- Deletes the oldest unused sets above $1 ids of a peer, or $2 of all. A set counts as at least $3 ids.

@@ -1,0 +1,66 @@
+package engine
+
+import (
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// setsPerLayer is how many sets without a cached weight are fetched and weighed for an ATX in a layer of the
+	// clock. An honest identity names one in an epoch.
+	setsPerLayer = 2
+	// maxSponsored is the number of missing base ballots whose sponsor is cached.
+	maxSponsored = 10_000
+)
+
+var errOverBudget = errors.New("the ATX has named too many new sets in this layer")
+
+// budget limits the work for sets that identities invent (ADR 0047). It only delays: other nodes accept any number.
+type budget struct {
+	mu    sync.Mutex
+	layer wire.LayerID
+	spent map[wire.ATXID][]wire.Hash32
+	// sponsors has, for a missing ballot, an ATX whose ballot builds on it. Without them an identity could exhaust its
+	// budget in each layer, and this node would never accept the honest ballots that build on one of its own.
+	sponsors recent[wire.ATXID]
+}
+
+// advance renews the budget in a new layer. The lock is held.
+func (b *budget) advance(now wire.LayerID) {
+	if b.spent == nil || now > b.layer {
+		b.layer, b.spent = now, make(map[wire.ATXID][]wire.Hash32)
+		b.sponsors = newRecent[wire.ATXID](maxSponsored)
+	}
+}
+
+// spend reports whether the set of a first ballot fits into the budget of its ATX, or of its sponsor.
+func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
+	id, set := wire.Pad32(ballot.ID()), ballot.EpochData.ActiveSetHash
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.advance(now)
+	if b.charge(ballot.AtxID, set) {
+		return true
+	}
+	sponsor, ok := b.sponsors.values[id]
+	return ok && b.charge(sponsor, set)
+}
+
+func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
+	if !slices.Contains(b.spent[atx], set) && len(b.spent[atx]) < setsPerLayer {
+		b.spent[atx] = append(b.spent[atx], set)
+	}
+	return slices.Contains(b.spent[atx], set)
+}
+
+// sponsor offers the rest of an ATX's budget for the set of a base ballot.
+func (b *budget) sponsor(now wire.LayerID, atx wire.ATXID, base wire.BallotID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.advance(now); len(b.spent[atx]) < setsPerLayer {
+		b.sponsors.put(wire.Pad32(base), atx)
+	}
+}
