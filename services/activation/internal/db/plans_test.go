@@ -64,6 +64,9 @@ func historic(i, epoch uint32) ATX {
 		ID: hashOf(i, epoch), NodeID: hashOf(i), PublishEpoch: wire.EpochID(epoch),
 		Coinbase: wire.Address{23: byte(i % 3)}, BaseHeight: uint64(epoch) * 10, Ticks: uint64(i % 3), Received: 1,
 	}
+	if i == 0 {
+		row.Validity = atx.ValidityValid
+	}
 	post := atx.Post{NodeID: row.NodeID, Units: 4, Previous: hashOf(i, epoch-1)}
 	if epoch == 0 {
 		row.Commitment, post.Previous = &wire.ATXID{1}, wire.ATXID{}
@@ -147,6 +150,32 @@ func (h history) validation(epoch wire.EpochID) {
 			found()
 		})
 	})
+}
+
+func TestCandidates_ValidOnesAreFoundWithoutReadingTheEpoch(t *testing.T) {
+	h := newHistory(t)
+	for _, epoch := range []wire.EpochID{2, epochs - 1} {
+		h.loads("valid candidates", 5, func(l *Loader, found func()) {
+			l.Candidates(epoch, 10, true, func(c atx.Candidate, _ bool) {
+				require.EqualValues(t, hashOf(0, uint32(epoch)), c.ID)
+				found()
+			})
+		})
+	}
+}
+
+// An attacker can find a key that starts like a victim's, and a malicious identity can have any number of ATXs.
+func TestATXsOf_DoesNotReadThoseOfSimilarIdentity(t *testing.T) {
+	h := newHistory(t)
+	flood := make([]ATX, 100)
+	for i := range flood {
+		flood[i] = historic(identities+uint32(i), epochs-1)
+		flood[i].Row.NodeID = hashOf(700)
+		flood[i].Row.NodeID[7]++
+		flood[i].Posts[0].NodeID = flood[i].Row.NodeID
+	}
+	require.NoError(t, CopyATXsTx(t.Context(), h.tx, flood))
+	h.validation(epochs - 1)
 }
 
 func (h history) lookups(epoch wire.EpochID) {

@@ -27,9 +27,10 @@ var (
 func CheckpointATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX, error] {
 	return func(yield func(checkpoint.ATX, error) bool) {
 		for from, size := uint64(0), uint64(1<<20); from < 1<<32; from, size = from+size, min(from+size, 1<<29) {
-			// The keys are the first bytes of identities, as signed numbers. No range has both signs.
+			// The keys are the first bytes of identities, as signed numbers; from is their upper half.
+			// No range has both signs.
 			for a, err := range checkpointATXs(ctx, q, checkpointATXsSQL, pgx.QueryExecModeCacheDescribe,
-				int32(from), int32(from+size-1)) {
+				int64(from<<32), int64((from+size)<<32-1)) {
 				if !yield(a, err) || err != nil {
 					return
 				}

@@ -43,8 +43,9 @@ COMMENT ON COLUMN atxs.seq IS 'Place in the feed; commits become visible in this
 COMMENT ON COLUMN atxs.validity IS 'All labels looked at? 0 unknown, 1 and good, 2 and bad.';
 
 -- Short keys for indexes. They are not unique, so queries also compare the whole values.
-CREATE FUNCTION node_key(node bytea) RETURNS integer LANGUAGE sql IMMUTABLE PARALLEL SAFE
-RETURN ('x' || encode(substr(node, 1, 4), 'hex'))::bit(32)::integer;
+-- With fewer bytes, anybody could find a key that collides with a victim's, and store any number of ATXs under it.
+CREATE FUNCTION node_key(node bytea) RETURNS bigint LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN ('x' || encode(substr(node, 1, 8), 'hex'))::bit(64)::bigint;
 -- It is hashed because any identity can choose a coinbase.
 CREATE FUNCTION coinbase_key(coinbase bytea) RETURNS bytea LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN substr(sha256(coinbase), 1, 7);
@@ -62,6 +63,7 @@ CREATE INDEX atxs_by_height ON atxs (publish_epoch, height_key(base_height, tick
 -- statistics do not know yet.
 CREATE INDEX atxs_by_node ON atxs (node_key(node_id), (publish_epoch + 0));
 CREATE INDEX atxs_commitment ON atxs (node_key(node_id), (publish_epoch + 0)) WHERE commitment IS NOT NULL;
+CREATE INDEX atxs_valid ON atxs ((publish_epoch + 0), height_key(base_height, tick_count) DESC) WHERE validity = 1 OR received = 0;
 CREATE INDEX atxs_by_coinbase ON atxs (coinbase_key(coinbase), (publish_epoch + 0), substr(id, 1, 3));
 CREATE INDEX atxs_merged ON atxs (marriage_atx, (publish_epoch + 0)) WHERE marriage_atx IS NOT NULL;
 

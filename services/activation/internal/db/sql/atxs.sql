@@ -1,8 +1,9 @@
 -- name: candidates
 -- Equal heights are in no particular order, because an epoch has millions of them.
+-- If only valid ones are wanted ($3), the condition on the epoch fits no index but atxs_valid.
 SELECT id, base_height, tick_count, validity = 1 OR received = 0
 FROM atxs AS a
-WHERE publish_epoch = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1::bigint)
+WHERE CASE WHEN $3 THEN publish_epoch + 0 ELSE publish_epoch END = (SELECT max(publish_epoch) FROM atxs WHERE publish_epoch <= $1::bigint)
 	AND (validity = 1 OR received = 0 OR validity = 0 AND NOT $3)
 	AND NOT EXISTS (SELECT FROM malicious AS m WHERE m.node_id = a.node_id)
 	AND NOT EXISTS (SELECT FROM malfeasance_v2 AS m WHERE m.node_id = a.node_id)

@@ -83,6 +83,7 @@ COMMENT ON TABLE rewards IS 'At most one row for an identity and layer.';
 CREATE INDEX rewards_layer ON rewards (layer);
 CREATE INDEX rewards_coinbase ON rewards (coinbase, layer);
 -- Three bytes of a key tell 16 million identities apart. Queries compare this expression, and then the whole id.
+-- Anybody can find a key that collides, but only space earns it rows, and only the API reads them by identity.
 CREATE INDEX rewards_node ON rewards (substr(node_id, 1, 3), layer);
 
 CREATE TABLE results (
