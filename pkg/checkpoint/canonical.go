@@ -9,7 +9,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// canonicalATX decodes valid JSON that has an ATX exactly as nodes write it; ok is false for all other notations.
+// canonicalATX decodes an ATX that is exactly as nodes write it; ok is false for all other texts.
 // It has the result of anyATX, which is too slow for millions of ATXs.
 func canonicalATX(raw []byte) (a ATX, ok bool) {
 	c := cursor{rest: raw, ok: true}
@@ -73,6 +73,6 @@ func (c *cursor) number(before string, limit uint64) uint64 {
 		size++
 	}
 	n, err := strconv.ParseUint(string(c.rest[:size]), 10, 64)
-	c.rest, c.ok = c.rest[size:], c.ok && err == nil && n <= limit
+	c.rest, c.ok = c.rest[size:], c.ok && err == nil && n <= limit && (size == 1 || c.rest[0] != '0')
 	return n
 }

@@ -37,7 +37,7 @@ func FuzzCanonicalATX(f *testing.F) {
 		f.Add(raw)
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		if fast, ok := canonicalATX(raw); ok && json.Valid(raw) {
+		if fast, ok := canonicalATX(raw); ok {
 			general, err := anyATX(raw, "atx")
 			check.NoError(t, err)
 			check.Equal(t, general, fast)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
@@ -184,9 +185,12 @@ func TestRead_AcceptsOtherNotations(t *testing.T) {
 	require.NoError(t, err)
 	var indented bytes.Buffer
 	require.NoError(t, json.Indent(&indented, raw, "", " "))
-	got, err := checkpointtest.Read(indented.Bytes(), 24)
-	require.NoError(t, err)
-	require.Equal(t, expected, got)
+	file := strings.Replace(indented.String(), "{", `{"more\"}": [{"\\": "]"}, null],`, 1)
+	require.NoError(t, checkpoint.Read(iotest.OneByteReader(strings.NewReader(file)), 24,
+		func(got *checkpoint.Batch) error {
+			require.Equal(t, expected, got)
+			return nil
+		}))
 }
 
 func TestRead_RejectsDamagedEnds(t *testing.T) {
@@ -220,6 +224,7 @@ func FuzzRead(f *testing.F) {
 			}
 			return
 		}
+		require.True(t, json.Valid(raw))
 		seen := map[string]bool{}
 		for _, a := range got.Accounts {
 			key := fmt.Sprint("account", a.Address)

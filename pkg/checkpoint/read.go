@@ -35,7 +35,8 @@ const batchBytes = 4 << 20
 func Read(in io.Reader, restore wire.LayerID, store func(*Batch) error) error {
 	r := &reader{stream: newStream(in), layer: EffectiveGenesis(restore), store: store, batch: new(Batch)}
 	err := r.object("root", ErrSchema, map[string]func() error{
-		"command": func() error { _, err := r.text("command"); return err }, "version": r.version, "data": r.data,
+		"command": func() error { _, err := r.text("command", ErrSchema); return err },
+		"version": r.version, "data": r.data,
 	}, "command", "version", "data")
 	if err != nil {
 		return err
@@ -58,7 +59,7 @@ type reader struct {
 }
 
 func (r *reader) version() error {
-	version, err := r.text("version")
+	version, err := r.text("version", ErrSchema)
 	if err == nil && version != Version {
 		err = fmt.Errorf("%w: %.100q", ErrVersion, version)
 	}
@@ -68,7 +69,7 @@ func (r *reader) version() error {
 // data reads the objects. The published schema only requires that accounts are present, and does not have marriages.
 func (r *reader) data() error {
 	return r.object("data", ErrSchema, map[string]func() error{
-		"id":       func() error { _, err := r.text("id"); return err },
+		"id":       func() error { _, err := r.text("id", ErrSchema); return err },
 		"atxs":     func() error { return r.array("atxs", ErrSchema, r.item(r.atx)) },
 		"accounts": func() error { return r.array("accounts", ErrJSON, r.item(r.account)) },
 		"marriages": func() error {
@@ -83,10 +84,11 @@ func (r *reader) data() error {
 	}, "id", "atxs", "accounts")
 }
 
-// item returns a function that adds the next value to the batch with add, and stores a full batch.
+// item returns a function that adds the next value to the batch with add, and stores a full batch. add must
+// validate the JSON.
 func (r *reader) item(add func(raw []byte) error) func() error {
 	return func() error {
-		raw, err := r.value()
+		raw, err := r.next()
 		if err != nil {
 			return err
 		}
@@ -95,11 +97,11 @@ func (r *reader) item(add func(raw []byte) error) func() error {
 		}
 		// An empty object is short in the file, but not in memory.
 		items := len(r.batch.ATXs) + len(r.batch.Accounts) + len(r.batch.Marriages)
-		if r.offset()-r.stored < batchBytes && items < batchBytes/100 {
+		if r.offset-r.stored < batchBytes && items < batchBytes/100 {
 			return nil
 		}
 		full := r.batch
-		r.batch, r.stored = new(Batch), r.offset()
+		r.batch, r.stored = new(Batch), r.offset
 		return r.store(full)
 	}
 }
@@ -119,6 +121,9 @@ func (r *reader) atx(raw []byte) error {
 
 // anyATX decodes an ATX in any notation.
 func anyATX(raw []byte, where string) (ATX, error) {
+	if !json.Valid(raw) {
+		return ATX{}, fmt.Errorf("%w: %s", ErrJSON, where)
+	}
 	if err := checkATX(raw, where); err != nil {
 		return ATX{}, err
 	}

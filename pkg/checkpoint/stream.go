@@ -1,6 +1,8 @@
 package checkpoint
 
 import (
+	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -8,106 +10,155 @@ import (
 )
 
 // maxValue is the most bytes of a value that is read as a whole. An ATX with the most identities has 60 kB.
-const maxValue = 4 << 20
+const maxValue = 1 << 20
 
-// stream reads a JSON text value by value, in bounded memory.
+// stream reads a JSON text value by value, in bounded memory. json.Decoder would take longer than Postgres needs to
+// store the values, and has no limit.
 type stream struct {
-	in      io.Reader
-	decoder *json.Decoder
-	// read is the number of bytes that the decoder has received; failed is the error of in.
-	read   int64
-	failed error
-	raw    json.RawMessage
+	in *bufio.Reader
+	// offset is the number of bytes that are read.
+	offset int64
 }
 
-func newStream(in io.Reader) *stream {
-	s := &stream{in: in}
-	s.decoder = json.NewDecoder(s)
-	s.decoder.UseNumber()
-	return s
+func newStream(in io.Reader) *stream { return &stream{in: bufio.NewReaderSize(in, maxValue)} }
+
+func (s *stream) invalid(text string) error {
+	return fmt.Errorf("%w: %s at byte %d", ErrJSON, text, s.offset)
 }
 
-// Read implements io.Reader for the decoder, which buffers a whole value.
-func (s *stream) Read(p []byte) (int, error) {
-	if s.failed == nil && s.read-s.offset() > maxValue {
-		s.failed = fmt.Errorf("%w: the value at byte %d has more than %d bytes", ErrJSON, s.offset(), maxValue)
-	}
-	if s.failed != nil {
-		return 0, s.failed
-	}
-	n, err := s.in.Read(p)
-	if s.read += int64(n); !errors.Is(err, io.EOF) {
-		s.failed = err
-	}
-	return n, err
+func (s *stream) skip(n int) {
+	_, _ = s.in.Discard(n) // they are buffered
+	s.offset += int64(n)
 }
 
-// offset returns the number of bytes that are decoded.
-func (s *stream) offset() int64 { return s.decoder.InputOffset() }
-
-// failure returns the error for one of the decoder.
-func (s *stream) failure(err error) error {
-	if s.failed != nil {
-		return s.failed
+// buffered returns the next bytes: at least n.
+func (s *stream) buffered(n int) ([]byte, error) {
+	switch _, err := s.in.Peek(n); {
+	case errors.Is(err, io.EOF):
+		return nil, fmt.Errorf("%w: %w", ErrJSON, io.EOF)
+	case errors.Is(err, bufio.ErrBufferFull):
+		return nil, s.invalid("value of more than 1 MiB")
+	case err != nil:
+		return nil, err
 	}
-	return fmt.Errorf("%w: at byte %d: %w", ErrJSON, s.offset(), err)
+	return s.in.Peek(s.in.Buffered())
 }
 
-func (s *stream) token() (json.Token, error) {
-	t, err := s.decoder.Token()
-	if err != nil {
-		return nil, s.failure(err)
+// peek returns the next byte that is no white space.
+func (s *stream) peek() (byte, error) {
+	for ; ; s.skip(1) {
+		b, err := s.buffered(1)
+		if err != nil {
+			return 0, err
+		}
+		if c := b[0]; c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+			return c, nil
+		}
 	}
-	return t, nil
 }
 
-// value returns the text of the next value, which is valid until the next call.
+func (s *stream) expect(c byte) error {
+	got, err := s.peek()
+	if err == nil && got != c {
+		return s.invalid("expected " + string(c))
+	}
+	if err == nil {
+		s.skip(1)
+	}
+	return err
+}
+
+// next returns the text up to the separator after the next value, which is usable until the next call. It only
+// counts brackets, so the caller must validate the text.
+func (s *stream) next() ([]byte, error) {
+	if _, err := s.peek(); err != nil {
+		return nil, err
+	}
+	for i, depth, quoted := 0, 0, false; ; {
+		b, err := s.buffered(i + 1)
+		if err != nil {
+			return nil, err
+		}
+		for ; i < len(b); i++ {
+			switch c := b[i]; {
+			case c == '"':
+				quoted = !quoted
+			case quoted:
+				if c == '\\' {
+					i++
+				}
+			case c == '{' || c == '[':
+				depth++
+			case depth == 0 && (c == ',' || c == ':' || c == '}' || c == ']'):
+				s.skip(i)
+				return b[:i], nil
+			case c == '}' || c == ']':
+				depth--
+			}
+		}
+	}
+}
+
+// value is next for a text that is validated here.
 func (s *stream) value() ([]byte, error) {
-	if err := s.decoder.Decode(&s.raw); err != nil {
-		return nil, s.failure(err)
+	raw, err := s.next()
+	if err == nil && !json.Valid(raw) {
+		err = s.invalid("invalid value")
 	}
-	return s.raw, nil
+	return raw, err
 }
 
-// text reads a value that the schema requires to be a string.
-func (s *stream) text(name string) (string, error) {
-	t, err := s.token()
-	text, ok := t.(string)
-	if err == nil && !ok {
-		err = violation(name, "type")
+// text reads a string. class is the error for a value of another type.
+func (s *stream) text(name string, class error) (text string, err error) {
+	raw, err := s.value()
+	if err == nil && (raw[0] != '"' || json.Unmarshal(raw, &text) != nil) {
+		err = fmt.Errorf("%w: type of %s", class, name)
 	}
 	return text, err
 }
 
 // elements calls next until an array or object ends. class is the error for a value of another type. Where the
 // schema does not apply, null is like an empty value.
-func (s *stream) elements(open json.Delim, name string, class error, next func() error) error {
-	t, err := s.token()
-	switch {
-	case err != nil:
+func (s *stream) elements(open, closing byte, name string, class error, next func() error) error {
+	if c, err := s.peek(); err != nil {
 		return err
-	case t == nil && !errors.Is(class, ErrSchema):
-		return nil
-	case t != open:
+	} else if c != open {
+		raw, err := s.value()
+		if err != nil || raw[0] == 'n' && !errors.Is(class, ErrSchema) {
+			return err
+		}
 		return fmt.Errorf("%w: type of %s", class, name)
 	}
-	for s.decoder.More() {
-		if err := next(); err != nil {
+	s.skip(1)
+	for first := true; ; first = false {
+		c, err := s.peek()
+		if err == nil && c == closing {
+			s.skip(1)
+			return nil
+		}
+		if err == nil && !first {
+			err = s.expect(',')
+		}
+		if err == nil {
+			err = next()
+		}
+		if err != nil {
 			return err
 		}
 	}
-	_, err = s.token()
-	return err
 }
 
 func (s *stream) array(name string, class error, item func() error) error {
-	return s.elements('[', name, class, item)
+	return s.elements('[', ']', name, class, item)
 }
 
 // members calls member with each key of an object, and member must read the value.
 func (s *stream) members(name string, class error, member func(key string) error) error {
-	return s.elements('{', name, class, func() error {
-		key, err := s.text(name)
+	return s.elements('{', '}', name, class, func() error {
+		key, err := s.text("a key", ErrJSON)
+		if err == nil {
+			err = s.expect(':')
+		}
 		if err != nil {
 			return err
 		}
@@ -139,8 +190,9 @@ func (s *stream) object(name string, class error, known map[string]func() error,
 
 // end requires the end of the text.
 func (s *stream) end() error {
-	if _, err := s.decoder.Token(); !errors.Is(err, io.EOF) {
-		return s.failure(errors.New("expected the end of the file"))
+	_, err := s.peek()
+	if errors.Is(err, io.EOF) {
+		return nil
 	}
-	return nil
+	return cmp.Or(err, s.invalid("expected the end of the file"))
 }
