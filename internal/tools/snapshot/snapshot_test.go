@@ -23,12 +23,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/tools/source"
+	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 )
 
 func TestImport_RealNode(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	before := w.structure()
+	// The ATXs are spread over a large table, and most blobs have other rowids.
+	sourcetest.Exec(t, w.file, "UPDATE atxs SET rowid = rowid * 1024 - rowid % 2 WHERE rowid > 9")
 	w.o.Sample, w.o.DatabaseDir = 300, t.TempDir()
 	report := w.mustImport(w.file)
 	require.EqualValues(t, 125, report.Tip)

@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"iter"
 	"os"
@@ -31,15 +30,13 @@ func OpenSnapshot(ctx context.Context, path string, params network.Params) (*Sna
 // ATXs implements Rows.
 func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	return func(yield func(ATX, error) bool) {
-		for epoch := (sql.NullInt64{Int64: -1}); ; {
-			if err := s.db.QueryRowContext(ctx, statement("next_epoch"), epoch.Int64).Scan(&epoch); err != nil {
-				yield(ATX{}, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", ATXs, err)})
-				return
-			}
-			if !epoch.Valid {
-				return
-			}
-			for a, err := range s.atxsWhere(ctx, statement("in_epoch"), epoch.Int64) {
+		ranges, err := s.atxRanges(ctx)
+		if err != nil {
+			yield(ATX{}, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", ATXs, err)})
+			return
+		}
+		for _, r := range ranges {
+			for a, err := range s.atxsWhere(ctx, statement("in_range"), r[0], r[1]) {
 				if !yield(a, err) || err != nil {
 					return
 				}
@@ -48,7 +45,24 @@ func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	}
 }
 
-func (s *Snapshot) atxsWhere(ctx context.Context, condition string, arg any) iter.Seq2[ATX, error] {
+// atxRanges returns pairs of an epoch and the first rowid of a range.
+func (s *Snapshot) atxRanges(ctx context.Context) (ranges [][2]int64, err error) {
+	rows, err := s.db.QueryContext(ctx, statement("atx_ranges"))
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var r [2]int64
+		if err := rows.Scan(&r[0], &r[1]); err != nil {
+			return nil, err
+		}
+		ranges = append(ranges, r)
+	}
+	return ranges, rows.Err()
+}
+
+func (s *Snapshot) atxsWhere(ctx context.Context, condition string, args ...any) iter.Seq2[ATX, error] {
 	read := func(f *fields) ATX {
 		a := readDerived(f)
 		a.Version = int(s.params.ATXVersionAt(a.PublishEpoch))
@@ -58,7 +72,7 @@ func (s *Snapshot) atxsWhere(ctx context.Context, condition string, arg any) ite
 		return a
 	}
 	return func(yield func(ATX, error) bool) {
-		for a, err := range scanQuery(ctx, s.database, ATXs, read, statement("atxs_where")+"\n"+condition, arg) {
+		for a, err := range scanQuery(ctx, s.database, ATXs, read, statement("atxs_where")+"\n"+condition, args...) {
 			if err == nil && (a.Blob == nil || a.Marriage != nil) {
 				if a.Posts, err = s.posts(ctx, a.ID); err != nil {
 					err = &Error{Path: s.path, Err: fmt.Errorf("posts of ATX %s: %w", a.ID, err)}

@@ -1,7 +1,8 @@
 -- Queries of a state.sql that is read in bulk.
 
--- name: next_epoch
-SELECT min(epoch) FROM atxs WHERE epoch > ?
+-- name: atx_ranges
+-- The ranges of 4,096 rowids in which each epoch has ATXs. An index has both columns.
+SELECT DISTINCT epoch, rowid >> 12 << 12 FROM atxs ORDER BY 1, 2
 
 -- name: atxs_where
 -- A node writes both tables together, so the blob usually has the same rowid. That saves a search in an index with
@@ -13,9 +14,9 @@ SELECT t.id, t.epoch, t.pubkey, t.received, t.effective_num_units,
 FROM atxs t
 WHERE
 
--- name: in_epoch
+-- name: in_range
 -- The rows are read in the order of the file, and no blob is sorted.
-t.rowid IN (SELECT rowid FROM atxs WHERE epoch = ?) ORDER BY t.rowid
++t.epoch = ?1 AND t.rowid BETWEEN ?2 AND ?2 + 4095 ORDER BY t.rowid
 
 -- name: posts_of
 SELECT pubkey, prev_atxid, coalesce(prev_atx_index, 0), units FROM posts WHERE atxid = ? ORDER BY rowid
