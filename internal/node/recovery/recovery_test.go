@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -311,6 +312,37 @@ func TestRecover_WaitsForServices(t *testing.T) {
 	_, err = Recover(t.Context(), w.cfg, w.deps)
 	require.NoError(t, err)
 	w.checkNew()
+}
+
+// A file of several batches, with identities at the edges of all ranges in which they are read, is written again
+// with the same bytes.
+func TestRecover_InBatches(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	layer := w.cfg.Layer - 1
+	atxs := func(yield func(checkpoint.ATX, error) bool) {
+		for i := range uint32(3 << 12) {
+			a := checkpoint.ATX{PublishEpoch: 3, Commitment: wire.ATXID{1}, VRFNonce: 1 << 63, NumUnits: i}
+			binary.BigEndian.PutUint32(a.Smesher[:], i/3<<20+[]uint32{0, 1, 1<<20 - 1}[i%3])
+			a.ID, a.Units = wire.ATXID(wire.Sum(a.Smesher[:])), map[wire.NodeID]uint32{a.Smesher: 4}
+			if i%100 == 0 {
+				a.Units[wire.NodeID{31: 1}] = 5
+			}
+			if !yield(a, nil) {
+				return
+			}
+		}
+	}
+	var file bytes.Buffer
+	require.NoError(t, checkpoint.Write(&file, layer, 4, checkpoint.Source{
+		ATXs: atxs, Versions: state.CheckpointVersions(t.Context(), w.admin, layer),
+		Malicious: func(wire.NodeID) bool { return false },
+	}))
+	w.file = file.Bytes()
+	require.Greater(t, len(w.file), 4<<20)
+	_, err := Recover(t.Context(), w.cfg, w.deps)
+	require.NoError(t, err)
+	require.True(t, bytes.Equal(w.file, w.snapshot(layer)))
 }
 
 // Duplicates are found by the database, with the results that the vectors of checkpoint.Read require.
