@@ -4,6 +4,8 @@ SET idle_in_transaction_session_timeout = 0;
 SET statement_timeout = 0;
 SET maintenance_work_mem = '256MB';
 SET work_mem = '64MB';
+-- Each page of a new index is written to the log, and random keys do not compress.
+SELECT set_config('wal_compression', 'off', false) WHERE current_setting('is_superuser')::boolean;
 SELECT set_config(name, '2s', false) FROM pg_settings WHERE name = 'client_connection_check_interval'
 
 -- name: indexes
