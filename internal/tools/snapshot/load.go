@@ -58,6 +58,9 @@ func (s *session) load(ctx context.Context, src source.Rows) (*Report, error) {
 			return nil, fmt.Errorf("%w\nthe node does not start until an import finishes, or is discarded", err)
 		}
 	}
+	// Otherwise the stop of a private Postgres could time out, and its next start would replay the log. The owner of
+	// an external one may lack the permission, and does not need it.
+	_, _ = s.Exec(ctx, "CHECKPOINT")
 	return report, nil
 }
 
