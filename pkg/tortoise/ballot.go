@@ -57,7 +57,10 @@ type Reference struct {
 }
 
 // Knows reports whether a ballot is in the state.
-func (t *Tortoise) Knows(id wire.BallotID) bool { return t.ballots[id] != nil }
+func (t *Tortoise) Knows(id wire.BallotID) bool {
+	l, _ := t.find(&id)
+	return l != nil
+}
 
 // Reference returns the values that a known ballot declares or inherits; ok is false for an unknown
 // ballot.
@@ -65,26 +68,26 @@ func (t *Tortoise) Reference(id wire.BallotID) (Reference, bool) { return (&Tria
 
 // Reference is Tortoise.Reference with the added ballots.
 func (r *Trial) Reference(id wire.BallotID) (Reference, bool) {
-	b := r.ballot(id)
-	if b == nil {
+	b, ok := r.ballot(&id)
+	if !ok {
 		return Reference{}, false
 	}
-	return Reference{
-		Layer: b.layer, Smesher: b.ref.smesher, ATX: b.ref.atx, Beacon: b.ref.beacon, Slots: b.ref.slots,
-	}, true
+	// A ballot is valid only with an ATX of its own identity, so that it need not store both.
+	atx, _ := r.t.index.ATX(r.t.epochOf(b.layer), b.atx)
+	return Reference{Layer: b.layer, Smesher: atx.Node, ATX: b.atx, Beacon: b.beacon, Slots: b.slots}, true
 }
 
 // Decoded is a ballot with decoded votes that is not stored yet. It can be stored only
 // in the Tortoise that decoded it.
 type Decoded struct {
-	ballot *ballot
+	ballot ballot
 	// votes is nil if the ballot shares a known opinion.
 	votes *decoded
 	known bool
 }
 
 // Weight returns the weight of the ballot.
-func (d *Decoded) Weight() fixed.Num { return d.ballot.weight }
+func (d *Decoded) Weight() fixed.Num { return d.ballot.weight() }
 
 // Known reports whether the ballot is already stored.
 func (d *Decoded) Known() bool { return d.known }
@@ -95,39 +98,45 @@ func (t *Tortoise) Decode(b *Ballot) (*Decoded, error) { return (&Trial{t: t}).D
 
 // Decode is Tortoise.Decode with the added ballots.
 func (r *Trial) Decode(b *Ballot) (*Decoded, error) {
+	d := new(Decoded)
+	if err := r.decode(b, d); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+func (r *Trial) decode(b *Ballot, d *Decoded) (err error) {
 	t := r.t
 	if b.Layer <= t.evicted {
-		return nil, refuse(RuleCannotDecode, "layer %d is evicted", b.Layer)
+		return refuse(RuleCannotDecode, "layer %d is evicted", b.Layer)
 	}
-	if known := r.ballot(b.ID); known != nil {
-		if known.opinion.hash != b.Opinion {
-			return nil, refuse(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
+	if d.ballot, d.known = r.ballot(&b.ID); d.known {
+		if d.ballot.opinion.hash != b.Opinion {
+			return refuse(RuleOpinionMismatch, "ballot %s is known with another", b.ID)
 		}
-		return &Decoded{ballot: known, known: true}, nil
+		return nil
 	}
-	base, baseErr := t.base(b, r.ballot(b.Votes.Base))
+	base, baseErr := r.base(b)
 	if baseErr != nil && base == nil {
-		return nil, baseErr
+		return baseErr
 	}
-	ref, err := t.reference(b, r.ballot(b.Ref))
-	if err != nil {
-		return nil, err
+	fresh := &d.ballot
+	if err := r.reference(b, fresh); err != nil {
+		return err
 	}
-	fresh := &ballot{id: b.ID, layer: b.Layer, ref: ref, malicious: b.Malicious || t.IsMalicious(b.Smesher)}
-	if fresh.weight, err = ballotWeight(ref, b.Proofs, fresh.malicious); err != nil {
-		return nil, err
+	malicious := b.Malicious || t.IsMalicious(b.Smesher)
+	fresh.id, fresh.layer, fresh.proofs = b.ID, b.Layer, uint32(b.Proofs)
+	fresh.weightless, fresh.malicious = malicious, malicious
+	if _, fits := fresh.checkedWeight(); !fits {
+		return refuse(RuleWeightOverflow, "%d proofs of %d/%d", b.Proofs, fresh.atxWeight, fresh.slots)
 	}
 	if baseErr != nil && !t.recovering {
-		return nil, baseErr
+		return baseErr
 	}
-	if fresh.opinion = r.opinion(b.Layer, b.Opinion); fresh.opinion != nil {
-		return &Decoded{ballot: fresh}, nil
+	if fresh.opinion = r.opinion(b.Layer, b.Opinion); fresh.opinion == nil {
+		d.votes, err = t.decodeChecked(b, base)
 	}
-	votes, err := t.decodeChecked(b, base)
-	if err != nil {
-		return nil, err
-	}
-	return &Decoded{ballot: fresh, votes: votes}, nil
+	return err
 }
 
 // decodeChecked decodes votes and compares the opinion. Ballots from the local database
@@ -156,13 +165,14 @@ func (t *Tortoise) decodeChecked(b *Ballot, base *opinion) (*decoded, error) {
 
 // base returns the opinion of the base ballot. For an unknown base it returns an error
 // and an empty opinion, with which a recovery continues.
-func (t *Tortoise) base(b *Ballot, known *ballot) (*opinion, error) {
+func (r *Trial) base(b *Ballot) (*opinion, error) {
+	t := r.t
 	var missing error
 	var base *opinion
-	switch {
+	switch known, ok := r.ballot(&b.Votes.Base); {
 	case b.Votes.Base == wire.BallotID{}:
 		base = emptyOpinion(t.params.EffectiveGenesis)
-	case known != nil:
+	case ok:
 		base = known.opinion
 	default:
 		base, missing = emptyOpinion(t.evicted), refuse(RuleBaseMissing, "%s", b.Votes.Base)
@@ -178,43 +188,26 @@ func emptyOpinion(end wire.LayerID) *opinion {
 	return &opinion{chain: chain{end: end}, abstainLow: 1}
 }
 
-func (t *Tortoise) reference(b *Ballot, known *ballot) (*reference, error) {
+// reference sets the values that a ballot declares or inherits.
+func (r *Trial) reference(b *Ballot, fresh *ballot) error {
 	if b.EpochData == nil {
-		if known == nil {
-			return nil, refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
+		ref, ok := r.ballot(&b.Ref)
+		if !ok {
+			return refuse(RuleCannotDecode, "reference ballot %s is unknown", b.Ref)
 		}
-		return known.ref, nil
+		fresh.atx, fresh.atxWeight, fresh.height = ref.atx, ref.atxWeight, ref.height
+		fresh.beacon, fresh.slots = ref.beacon, ref.slots
+		return nil
 	}
 	if b.EpochData.Slots == 0 {
-		return nil, refuse(RuleNoEligibility, "ballot %s", b.ID)
+		return refuse(RuleNoEligibility, "ballot %s", b.ID)
 	}
-	target := t.epochOf(b.Layer)
-	atx, ok := t.index.ATX(target, b.ATX)
+	target := r.t.epochOf(b.Layer)
+	atx, ok := r.t.index.ATX(target, b.ATX)
 	if !ok {
-		return nil, refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
+		return refuse(RuleATXMissing, "%s in epoch %d", b.ATX, target)
 	}
-	divisor := gcd(atx.Weight, uint64(b.EpochData.Slots))
-	return &reference{
-		smesher: b.Smesher, atx: b.ATX, beacon: b.EpochData.Beacon, slots: b.EpochData.Slots,
-		height: atx.Height, num: atx.Weight / divisor, den: uint64(b.EpochData.Slots) / divisor,
-	}, nil
-}
-
-func gcd(a, b uint64) uint64 {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
-}
-
-// ballotWeight divides before it multiplies, as in the whole network (spec 06 §9.5).
-func ballotWeight(ref *reference, proofs int, malicious bool) (fixed.Num, error) {
-	if malicious {
-		return fixed.Num{}, nil
-	}
-	weight, fits := fixed.FromUint64(ref.num).Div(fixed.FromUint64(ref.den)).MulChecked(fixed.Int(int64(proofs)))
-	if !fits {
-		return weight, refuse(RuleWeightOverflow, "%d proofs of %d/%d", proofs, ref.num, ref.den)
-	}
-	return weight, nil
+	fresh.atx, fresh.atxWeight, fresh.height = b.ATX, atx.Weight, atx.Height
+	fresh.beacon, fresh.slots = b.EpochData.Beacon, b.EpochData.Slots
+	return nil
 }

@@ -138,7 +138,7 @@ func BenchmarkDecodeDeep(b *testing.B) {
 
 // deepBallot withdraws the vote of the newest ballot on an old layer.
 func (s *sim) deepBallot(layer wire.LayerID, m *smesher, old wire.LayerID) *Ballot {
-	base := s.t.layers.get(layer - 1).ballots[0]
+	base := s.t.layers.get(layer - 1).ballot(0)
 	votes := wire.Votes{Base: base.id}
 	for _, b := range s.t.layers.get(old).blocks {
 		votes.Against = append(votes.Against, b.header())
@@ -182,34 +182,13 @@ func BenchmarkWindowHostile(b *testing.B) {
 	runtime.KeepAlive(s)
 }
 
-func BenchmarkSnapshot(b *testing.B) {
-	s := window(b)
-	snapshot := s.t.AppendSnapshot(nil)
-	b.Run("take", func(b *testing.B) {
-		b.ReportAllocs()
-		b.SetBytes(int64(len(snapshot)))
-		for b.Loop() {
-			s.t.AppendSnapshot(snapshot[:0])
-		}
-	})
-	b.Run("restore", func(b *testing.B) {
-		b.ReportAllocs()
-		b.SetBytes(int64(len(snapshot)))
-		for b.Loop() {
-			if _, err := fromSnapshot(s.params, s.index, snapshot); err != nil {
-				b.Fatal(err)
-			}
-		}
-	})
-}
-
 // BenchmarkUnknownBlocks stores a ballot that supports the maximum number of unknown
 // blocks in old layers, in full mode.
 func BenchmarkUnknownBlocks(b *testing.B) {
 	s := window(b)
 	s.t.becomeFull()
 	layer := s.t.last
-	base := s.t.layers.get(layer - 1).ballots[0]
+	base := s.t.layers.get(layer - 1).ballot(0)
 	for b.Loop() {
 		b.StopTimer()
 		votes := wire.Votes{Base: base.id}

@@ -26,8 +26,9 @@
 //   - Time and memory for a ballot are proportional to its layers and exceptions, which
 //     Decode limits. No input causes a panic.
 //
-// After a crash, Restore continues exactly from a snapshot; without one it rebuilds the
-// state from stored objects (spec 06 §9.14).
+// A window of mainnet has 5.4 million ballots. Each takes about 100 bytes, without pointers
+// (see row). Restore rebuilds the state from stored objects (spec 06 §9.14), with digests in
+// place of the ballots (EncodeDigest).
 //
 // A Tortoise is not safe for concurrent use.
 package tortoise

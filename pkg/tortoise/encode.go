@@ -55,7 +55,8 @@ func (e *encoder) tryLayer(id wire.LayerID) (*wire.Opinion, error) {
 		return nil, err
 	}
 	failed := make(map[*opinion]error)
-	for _, b := range l.ballots {
+	for i := range l.ballots {
+		b := l.ballot(i)
 		if b.malicious {
 			continue
 		}

@@ -1,6 +1,11 @@
 package tortoise
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"maps"
+	"slices"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // evict drops the layers before the window of the verified layer, except those with
 // results that are not applied yet (spec 06 §9.13).
@@ -17,6 +22,7 @@ func (t *Tortoise) evict() {
 	if start <= t.evicted || t.pending != 0 && t.pending < start {
 		return
 	}
+	t.dropPlaces(start)
 	for id := t.evicted + 1; id < start; id++ {
 		t.dropLayer(t.layers.get(id))
 	}
@@ -30,10 +36,26 @@ func (t *Tortoise) evict() {
 	t.cutChains()
 }
 
-func (t *Tortoise) dropLayer(l *layer) {
-	for _, b := range l.ballots {
-		delete(t.ballots, b.id)
+// dropPlaces removes the IDs of the ballots before a layer. A map does not shrink, so the others get
+// a new one if many are removed, as after a start.
+func (t *Tortoise) dropPlaces(start wire.LayerID) {
+	n, dropped := start-t.layers.first, 0
+	for _, l := range t.layers.row[:n] {
+		dropped += len(l.ballots)
 	}
+	layers, change := t.layers.row[:n], t.places.remove
+	if dropped > t.places.len()/4 {
+		t.places = newPlaces(t.places.len() - dropped)
+		layers, change = slices.AppendSeq(slices.Clone(t.layers.row[n:]), maps.Values(t.layers.ahead)), t.places.add
+	}
+	for _, l := range layers {
+		for i := range l.ballots {
+			change(&l.ballots[i].id, l.place(i))
+		}
+	}
+}
+
+func (t *Tortoise) dropLayer(l *layer) {
 	t.before = l.opinion
 	if (l.id + 1).FirstInEpoch(t.params.LayersPerEpoch) {
 		id := t.epochOf(l.id)

@@ -16,7 +16,7 @@ type heightWeight struct {
 
 // heightWeights computes how much of a group's weight may vote on a block.
 type heightWeights struct {
-	// list is ascending by height.
+	// list is ascending by height after sum, with each height once.
 	list []heightWeight
 	// rest[i] is the weight of list[i:].
 	rest []fixed.Num
@@ -24,6 +24,15 @@ type heightWeights struct {
 
 func (w *heightWeights) sum() {
 	slices.SortFunc(w.list, func(a, b heightWeight) int { return cmp.Compare(a.height, b.height) })
+	distinct := w.list[:0]
+	for _, e := range w.list {
+		if n := len(distinct); n > 0 && distinct[n-1].height == e.height {
+			distinct[n-1].weight = distinct[n-1].weight.Add(e.weight)
+		} else {
+			distinct = append(distinct, e)
+		}
+	}
+	w.list = distinct
 	w.rest = slices.Grow(w.rest[:0], len(w.list)+1)[:len(w.list)+1]
 	w.rest[len(w.list)] = fixed.Num{}
 	for i := len(w.list) - 1; i >= 0; i-- {
@@ -53,7 +62,7 @@ type walker struct {
 
 // countFull counts ballots of one layer for and against every block (spec 06 §9.8.2).
 // Ballots with a common part of their chains are counted together.
-func (t *Tortoise) countFull(ballots []*ballot) {
+func (t *Tortoise) countFull(ballots []place) {
 	walkers := t.startWalkers(ballots)
 	for len(walkers) > 0 {
 		// The walker with the newest layers is first, so that others can be joined with it.
@@ -73,16 +82,21 @@ func (t *Tortoise) countFull(ballots []*ballot) {
 	}
 }
 
-func (t *Tortoise) startWalkers(ballots []*ballot) []*walker {
+func (t *Tortoise) startWalkers(ballots []place) []*walker {
 	var walkers []*walker
 	byOpinion := make(map[*opinion]*walker)
-	for _, b := range ballots {
-		if b.badBeacon && uint64(b.layer)+uint64(t.params.BadBeaconDelay) > uint64(t.last) {
-			at := b.layer + wire.LayerID(t.params.BadBeaconDelay)
-			t.delayed[at] = append(t.delayed[at], b)
+	for _, p := range ballots {
+		if p.layer <= t.evicted { // it was delayed for longer than the window
 			continue
 		}
-		if b.malicious || b.weight.IsZero() || b.opinion.tail == nil {
+		b := t.layers.get(p.layer).ballot(int(p.at))
+		if b.badBeacon && uint64(b.layer)+uint64(t.params.BadBeaconDelay) > uint64(t.last) {
+			at := b.layer + wire.LayerID(t.params.BadBeaconDelay)
+			t.delayed[at] = append(t.delayed[at], p)
+			continue
+		}
+		weight := b.weight()
+		if b.malicious || weight.IsZero() || b.opinion.tail == nil {
 			continue
 		}
 		w := byOpinion[b.opinion]
@@ -91,7 +105,7 @@ func (t *Tortoise) startWalkers(ballots []*ballot) []*walker {
 			byOpinion[b.opinion] = w
 			walkers = append(walkers, w)
 		}
-		w.weights.list = append(w.weights.list, heightWeight{b.ref.height, b.weight})
+		w.weights.list = append(w.weights.list, heightWeight{b.height, weight})
 	}
 	for _, w := range walkers {
 		w.weights.sum()
@@ -148,9 +162,9 @@ func (t *Tortoise) countLateBlock(b *block) {
 			if !o.abstainsOn(b.layer) {
 				continue
 			}
-			for _, abstained := range l.ballots {
-				if abstained.opinion == o && abstained.ref.height >= b.height {
-					b.margin = b.margin.Add(abstained.weight)
+			for i := range l.ballots {
+				if abstained := l.ballot(i); abstained.opinion == o && abstained.height >= b.height {
+					b.margin = b.margin.Add(abstained.weight())
 				}
 			}
 		}
@@ -161,10 +175,12 @@ func (t *Tortoise) countLateBlock(b *block) {
 func (l *layer) allWeights() *heightWeights {
 	if l.weights == nil {
 		l.weights = new(heightWeights)
-		for _, b := range l.ballots {
-			l.weights.list = append(l.weights.list, heightWeight{b.ref.height, b.weight})
+		for i := range l.ballots {
+			b := l.ballot(i)
+			l.weights.list = append(l.weights.list, heightWeight{b.height, b.weight()})
 		}
 		l.weights.sum()
+		l.weights.list = slices.Clone(l.weights.list) // without the room of repeated heights
 	}
 	return l.weights
 }

@@ -36,11 +36,11 @@ func (s *sim) honest(t testing.TB, m int) *Ballot {
 func TestDecode_RejectsZeroEligibilityCount(t *testing.T) {
 	s := played(t, 8)
 	b := s.honest(t, 0)
-	before := s.t.AppendSnapshot(nil)
+	before := s.t.fingerprint()
 	b.EpochData, b.Ref = &EpochData{Beacon: s.beacon}, wire.BallotID{}
 	_, err := s.t.Decode(b)
 	require.ErrorIs(t, err, &RuleError{Rule: RuleNoEligibility})
-	require.Equal(t, before, s.t.AppendSnapshot(nil))
+	require.Equal(t, before, s.t.fingerprint())
 }
 
 func TestEvict_MostLayersAtOnce(t *testing.T) {
@@ -66,13 +66,10 @@ func TestEvict_MostLayersAtOnce(t *testing.T) {
 	for i, l := range s.t.layers.row {
 		require.Equal(t, s.t.evicted+1+wire.LayerID(i), l.id)
 	}
-	restored := s.reloaded(t)
 	for layer := g + 61; layer <= g+80; layer++ {
 		s.layer(layer)
-		restored.Tally(layer)
 	}
 	require.GreaterOrEqual(t, s.t.verified, g+75)
-	require.Equal(t, g+80, restored.processed)
 }
 
 func TestLayer_SortsManyBlocks(t *testing.T) {
@@ -124,7 +121,6 @@ func TestTortoise_FarObjectsNeedNoMemory(t *testing.T) {
 	_, err := s.t.EncodeVotes(math.MaxUint32)
 	require.Error(t, err)
 	require.Less(t, time.Since(start), time.Second)
-	s.reloaded(t)
 	before := s.t.verified
 	for range 4 {
 		s.layer(s.t.last + 1)
@@ -204,14 +200,14 @@ func FuzzDecode(f *testing.F) {
 		f.Add(codec.MustEncode(&deep.Votes), uint32(deep.Layer), deep.Opinion[:], false)
 	}
 	f.Add([]byte{}, uint32(0), []byte{}, true)
-	snapshot := s.t.AppendSnapshot(nil)
 	f.Fuzz(func(t *testing.T, raw []byte, layer uint32, opinion []byte, first bool) {
 		var votes wire.Votes
 		if codec.Decode(raw, &votes) != nil {
 			return
 		}
-		state, err := fromSnapshot(s.params, s.index, snapshot)
-		require.NoError(t, err)
+		s := played(t, 30)
+		state := s.t
+		before := state.fingerprint()
 		b := Ballot{
 			ID: wire.BallotID{1}, Smesher: s.smeshers[0].node, ATX: s.smeshers[0].atx, Layer: wire.LayerID(layer),
 			Proofs: 1, Votes: votes,
@@ -223,27 +219,15 @@ func FuzzDecode(f *testing.F) {
 			b.Ref = state.layers.get(state.last).ballots[0].id
 		}
 		d, err := state.Decode(&b)
-		require.Equal(t, snapshot, state.AppendSnapshot(nil))
+		require.Equal(t, before, state.fingerprint())
 		if err != nil {
 			require.NotEmpty(t, class(err))
 			return
 		}
 		require.NoError(t, state.Store(d, false))
-		require.Equal(t, b.Opinion, state.ballots[b.ID].opinion.hash)
+		require.Equal(t, b.Opinion, state.stored(b.ID).opinion.hash)
 		if b.Layer < 1000 {
 			state.Tally(max(b.Layer, state.last) + 1)
 		}
-		_, err = fromSnapshot(s.params, s.index, state.AppendSnapshot(nil))
-		require.NoError(t, err)
-	})
-}
-
-// FuzzSnapshot restores from arbitrary bytes.
-func FuzzSnapshot(f *testing.F) {
-	s := played(f, 20)
-	f.Add(s.t.AppendSnapshot(nil)[32:])
-	f.Fuzz(func(t *testing.T, raw []byte) {
-		sum := wire.Sum(raw)
-		_, _ = fromSnapshot(s.params, s.index, append(sum[:], raw...))
 	})
 }

@@ -1,6 +1,7 @@
 package tortoise
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -77,17 +78,34 @@ func (x *ATXTable) Heights(target wire.EpochID) []uint64 {
 }
 
 // MedianHeight returns the median: the mean of the two middle heights is rounded down,
-// and 0 is the result for none (spec 06 §9.10). It sorts heights.
+// and 0 is the result for none (spec 06 §9.10).
 func MedianHeight(heights []uint64) uint64 {
-	slices.Sort(heights)
 	n := len(heights)
 	switch {
 	case n == 0:
 		return 0
 	case n%2 == 1:
-		return heights[n/2]
+		return nth(heights, n/2)
 	}
-	a, b := heights[n/2-1], heights[n/2]
 	// go-spacemesh adds first, so a sum of more than 64 bits wraps.
-	return (a + b) / 2
+	return (nth(heights, n/2-1) + nth(heights, n/2)) / 2
+}
+
+// nth returns the value that would have index n after sorting. It finds one byte of it in each pass:
+// sorting millions would hold up the first layer of an epoch.
+func nth(values []uint64, n int) (found uint64) {
+	for shift := bits.Len64(slices.Max(values)) / 8 * 8; shift >= 0; shift -= 8 {
+		var counts [256]int
+		for _, v := range values {
+			if v>>shift>>8 == found {
+				counts[byte(v>>shift)]++
+			}
+		}
+		digit := 0
+		for ; n >= counts[digit]; digit++ {
+			n -= counts[digit]
+		}
+		found = found<<8 | uint64(digit)
+	}
+	return found
 }

@@ -12,21 +12,22 @@ import (
 // index, and OnATX must be called once, before its ballots. It fails with
 // RuleWeightOverflow if the weight is too large.
 func (t *Tortoise) OnATX(target wire.EpochID, atx ATX) error {
-	e := t.epochAt(target)
-	if _, malicious := t.malicious[atx.Node]; !malicious {
-		if atx.Weight > math.MaxInt64 {
-			return refuse(RuleWeightOverflow, "atx of %s weighs %d", atx.Node, atx.Weight)
-		}
-		sum, ok := e.weight.AddChecked(fixed.FromUint64(atx.Weight))
-		if !ok {
-			return refuse(RuleWeightOverflow, "epoch %d", target)
-		}
-		e.weight = sum
-		t.expected.stale = true
-	}
-	if target == t.epochOf(t.last) {
+	err := t.addWeight(t.epochAt(target), &atx)
+	if err == nil && target == t.epochOf(t.last) {
 		t.updateLocalThreshold()
 	}
+	return err
+}
+
+func (t *Tortoise) addWeight(e *epoch, atx *ATX) error {
+	if t.IsMalicious(atx.Node) {
+		return nil
+	}
+	sum, ok := e.weight.AddChecked(fixed.FromUint64(atx.Weight))
+	if !ok || atx.Weight > math.MaxInt64 {
+		return refuse(RuleWeightOverflow, "ATX of %s weighs %d", atx.Node, atx.Weight)
+	}
+	e.weight, t.expected.stale = sum, true
 	return nil
 }
 

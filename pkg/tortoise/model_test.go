@@ -56,6 +56,12 @@ type modelVote struct {
 	hash    wire.Hash32
 }
 
+// reference has the values of a first ballot; num/den is the weight of one slot in lowest terms.
+type reference struct {
+	beacon           wire.Beacon
+	height, num, den uint64
+}
+
 type modelBallot struct {
 	id        wire.BallotID
 	layer     wire.LayerID

@@ -252,7 +252,7 @@ func (w *wild) vote(t *rapid.T, layer wire.LayerID) {
 			break
 		}
 	}
-	stored := &plainBallot{id: b.ID, layer: layer, votes: plain, height: d.ballot.ref.height, weight: d.Weight()}
+	stored := &plainBallot{id: b.ID, layer: layer, votes: plain, height: d.ballot.height, weight: d.Weight()}
 	w.plain = append(w.plain, stored)
 	w.known[b.ID] = stored
 }
@@ -273,12 +273,12 @@ func TestVotes_MatchPlainRules(t *testing.T) {
 		}
 		require.Equal(t, Verifying, w.t.mode)
 		for _, b := range w.plain {
-			require.Equal(t, plainHash(b.votes), w.t.ballots[b.id].opinion.hash)
+			require.Equal(t, plainHash(b.votes), w.t.stored(b.id).opinion.hash)
 			for l, vote := range b.votes {
-				got := w.t.ballots[b.id].opinion.vote(l)
+				got := w.t.stored(b.id).opinion.vote(l)
 				require.Equal(t, vote.abstain, got.abstain)
 				require.Len(t, got.support, len(vote.support))
-				require.Equal(t, vote.abstain, w.t.ballots[b.id].opinion.abstainsOn(l))
+				require.Equal(t, vote.abstain, w.t.stored(b.id).opinion.abstainsOn(l))
 			}
 		}
 		w.t.becomeFull()
@@ -308,7 +308,7 @@ func (w *wild) play(t *rapid.T, layer wire.LayerID) {
 }
 
 // TestTortoise_RandomBallotsKeepInvariants adds random ballots to an honest network with
-// eviction, changes of mode, missing hare outputs and restarts.
+// eviction, changes of mode and missing hare outputs.
 func TestTortoise_RandomBallotsKeepInvariants(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := small8()
@@ -322,13 +322,6 @@ func TestTortoise_RandomBallotsKeepInvariants(t *testing.T) {
 			}
 			w.mixed(t, layer)
 			w.check(t, before)
-			if rapid.IntRange(0, 9).Draw(t, "restart") == 0 {
-				snapshot := w.t.AppendSnapshot(nil)
-				restored, err := fromSnapshot(w.params, w.index, snapshot)
-				require.NoError(t, err)
-				require.Equal(t, snapshot, restored.AppendSnapshot(nil))
-				w.t = restored
-			}
 		}
 	})
 }
@@ -373,10 +366,15 @@ func (w *wild) check(t *rapid.T, before Status) {
 	stored := 0
 	for _, l := range w.t.layers.row {
 		stored += len(l.ballots)
+		for i := range l.ballots {
+			if found, at := w.t.find(&l.ballots[i].id); found != l || at != i {
+				t.Fatalf("ballot %d of layer %d is not found", i, l.id)
+			}
+		}
 		require.True(t, slices.IsSortedFunc(l.blocks, compareBlocks))
 		require.Equal(t, l.opinion, w.t.localOpinion(l), "layer %d", l.id)
 	}
-	require.Len(t, w.t.ballots, stored)
+	require.Equal(t, stored, w.t.places.len())
 	for run := range w.t.retained {
 		require.Greater(t, run+segmentSize, s.Evicted)
 	}

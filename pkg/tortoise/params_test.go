@@ -42,7 +42,6 @@ func TestEvict_ShrinkingWindow(t *testing.T) {
 			require.Equal(t, top-window-1, s.t.evicted, "verified %d", top)
 		}
 		seen[s.t.evicted] = true
-		s.t = s.reloaded(t)
 	}
 	require.True(t, seen[19])
 	require.False(t, seen[30], "the layers between the windows go in one step")

@@ -15,11 +15,6 @@ type RecoveredBlock struct {
 // Reader provides the stored objects of a node. For layers and epochs without an entry
 // the result is empty, zero or not ok.
 type Reader interface {
-	// Snapshot returns the last snapshot, nil if there is none. Inputs returns the
-	// calls that changed the state after it, in order.
-	Snapshot() []byte
-	Inputs() iter.Seq[Input]
-
 	// LastCounted returns the highest layer that has a ballot or was processed,
 	// LastApplied the last applied one, and LastValid the highest one with a valid
 	// block.
@@ -47,20 +42,9 @@ type Reader interface {
 	Err() error
 }
 
-// Restore returns the state before the node stopped. With a valid snapshot and the
-// later inputs, it is exactly the same; otherwise it is rebuilt from the stored objects
-// (spec 06 §9.14), and Updates may return results that were already applied. The error
-// is that of r.
+// Restore rebuilds the state from the stored objects (spec 06 §9.14). Updates may then return
+// results that were already applied. The error is that of r.
 func Restore(params Params, index ATXIndex, r Reader) (*Tortoise, error) {
-	if snapshot := r.Snapshot(); snapshot != nil && r.Err() == nil {
-		if t, err := fromSnapshot(params, index, snapshot); err == nil {
-			for in := range r.Inputs() {
-				// Inputs that were rejected are rejected again.
-				_, _ = t.Apply(in)
-			}
-			return t, r.Err()
-		}
-	}
 	t := New(params, index)
 	t.rebuild(r)
 	return t, r.Err()
@@ -70,7 +54,7 @@ func Restore(params Params, index ATXIndex, r Reader) (*Tortoise, error) {
 // ballot and hare's outputs of old layers, so that after a restart a node votes and applies as
 // without one.
 func (t *Tortoise) rebuild(r Reader) {
-	start := t.startOfRecovery(r)
+	start, references := t.startOfRecovery(r)
 	for _, node := range r.Malicious() {
 		t.OnMalfeasance(node)
 	}
@@ -82,11 +66,14 @@ func (t *Tortoise) rebuild(r Reader) {
 	for e := t.epochOf(start); e <= r.LastEpoch() && r.Err() == nil; e++ {
 		t.recoverEpoch(r, e)
 	}
-	for id := start; id <= r.LastLayer() && r.Err() == nil; id++ {
-		t.recoverLayer(r, id)
+	for id, end := start, r.LastLayer(); id <= end && r.Err() == nil; id++ {
+		t.recoverLayer(r, id, references)
 	}
 	if last < start || r.Err() != nil {
 		return
+	}
+	if epoch := t.epochOf(start); start > t.params.RecoveryStart(r.LastApplied()) {
+		t.epochAt(epoch).height = MedianHeight(t.index.Heights(epoch)) // its first layer is not processed
 	}
 	t.Tally(last)
 	for id := r.LastValid(); id >= start; id-- {
@@ -108,32 +95,68 @@ func (p *Params) RecoveryStart(applied wire.LayerID) wire.LayerID {
 	return max(p.EffectiveGenesis+1, first.Epoch(p.LayersPerEpoch).FirstLayer(p.LayersPerEpoch))
 }
 
-// startOfRecovery returns RecoveryStart, or the layer after genesis if the opinions there are unknown.
-func (t *Tortoise) startOfRecovery(r Reader) wire.LayerID {
-	start, x := t.params.EffectiveGenesis+1, t.params.RecoveryStart(r.LastApplied())
-	if x == start {
-		return start
+// references has the epoch data that ballots in evicted layers declare or inherit.
+type references map[wire.BallotID]*EpochData
+
+// startOfRecovery returns the first layer to retain; the one after genesis if the opinions for a later
+// one are unknown.
+//
+// The specification counts all layers from RecoveryStart on, and then evicts those before the window
+// of the verified layer: up to an epoch, which doubles time and memory. Their votes are only on
+// layers that are evicted, too. So they are read just for the ballots that later ones can refer to.
+func (t *Tortoise) startOfRecovery(r Reader) (wire.LayerID, references) {
+	genesis, first := t.params.EffectiveGenesis, t.params.RecoveryStart(r.LastApplied())
+	verified := min(r.LastValid(), r.LastApplied())
+	start := verified - min(verified, wire.LayerID(max(t.params.WindowAt(verified), t.params.Hdist)))
+	for _, x := range []wire.LayerID{max(start, first), first} {
+		prev, ok := r.Opinion(x - 1)
+		if opinion, also := r.Opinion(x); x > genesis+1 && ok && also {
+			t.recoverFrom(x, opinion, prev)
+			return x, readReferences(r, first, x)
+		}
 	}
-	prev, ok := r.Opinion(x - 1)
-	opinion, also := r.Opinion(x)
-	if !ok || !also {
-		return start
+	return genesis + 1, nil
+}
+
+// readReferences reads the layers from first to before end. It omits ballots of identities with one
+// slot, which have none in a later layer.
+func readReferences(r Reader, first, end wire.LayerID) references {
+	found := make(references)
+	for id := first; id < end && r.Err() == nil; id++ {
+		ballots := r.Ballots(id)
+		for i := range ballots {
+			if b := &ballots[i]; found.resolve(b) && b.EpochData.Slots > 1 {
+				found[b.ID] = b.EpochData
+			}
+		}
 	}
-	t.recoverFrom(x, opinion, prev)
-	return x
+	return found
+}
+
+// resolve gives a ballot the epoch data of its reference, and reports whether it has any then.
+func (x references) resolve(b *Ballot) bool {
+	if b.EpochData == nil {
+		b.EpochData = x[b.Ref]
+	}
+	return b.EpochData != nil
 }
 
 func (t *Tortoise) recoverEpoch(r Reader, id wire.EpochID) {
+	var e *epoch
 	for atx := range r.ATXs(id) {
+		if e == nil {
+			e = t.epochAt(id)
+		}
 		// A weight that is too large was also rejected before.
-		_ = t.OnATX(id, atx)
+		_ = t.addWeight(e, &atx)
 	}
+	t.updateLocalThreshold()
 	if beacon, ok := r.Beacon(id); ok {
 		t.OnBeacon(id, beacon)
 	}
 }
 
-func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
+func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID, evicted references) {
 	blocks := r.Blocks(id)
 	var hare *wire.BlockID
 	// Hare's output counts however old it is: an undecided block is applied by it, and a standalone
@@ -144,7 +167,7 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
 		}
 	}
 	t.recoverBlocks(id, blocks, hare)
-	t.recoverBallots(r.Ballots(id))
+	t.recoverBallots(id, r.Ballots(id), evicted)
 	if coin, known := r.Coin(id); known {
 		t.OnWeakCoin(id, coin)
 	}
@@ -152,15 +175,18 @@ func (t *Tortoise) recoverLayer(r Reader, id wire.LayerID) {
 
 // recoverBallots adds the ballots of a layer in their order, except that a ballot waits for a
 // reference that comes after it.
-func (t *Tortoise) recoverBallots(ballots []Ballot) {
-	var waiting []*Ballot
+func (t *Tortoise) recoverBallots(id wire.LayerID, ballots []Ballot, evicted references) {
+	if len(ballots) == 0 {
+		return
+	}
+	t.layers.at(id).ballots = make([]row, 0, len(ballots))
 	for i := range ballots {
-		// In a loop of their own, the look-ups wait for memory in parallel.
-		atx, _ := t.index.ATX(t.epochOf(ballots[i].Layer), ballots[i].ATX)
+		atx, _ := t.index.ATX(t.epochOf(id), ballots[i].ATX)
 		ballots[i].Smesher = atx.Node
 	}
+	var waiting []*Ballot
 	for i := range ballots {
-		if b := &ballots[i]; b.EpochData == nil && !t.Knows(b.Ref) {
+		if b := &ballots[i]; !evicted.resolve(b) && !t.Knows(b.Ref) {
 			waiting = append(waiting, b)
 		} else {
 			t.recoverBallot(b)

@@ -2,20 +2,19 @@ package tortoise
 
 import (
 	"errors"
+	"fmt"
 	"iter"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // disk is a Reader with the stored objects of a run.
 type disk struct {
-	snapshot []byte
-	inputs   []Input
 	applied  wire.LayerID
 	counted  wire.LayerID
 	valid    map[wire.BlockID]bool
@@ -40,8 +39,6 @@ func newDisk() *disk {
 	}
 }
 
-func (d *disk) Snapshot() []byte                  { return d.snapshot }
-func (d *disk) Inputs() iter.Seq[Input]           { return slices.Values(d.inputs) }
 func (d *disk) LastApplied() wire.LayerID         { return d.applied }
 func (d *disk) Malicious() []wire.NodeID          { return d.nodes }
 func (d *disk) Err() error                        { return d.err }
@@ -129,77 +126,32 @@ func (d *disk) store(in Input) {
 	}
 }
 
-// reloaded returns the state after a restart.
-func (w *world) reloaded(t testing.TB) *Tortoise {
-	snapshot := w.t.AppendSnapshot(nil)
-	restored, err := Restore(w.params, w.index, &disk{snapshot: snapshot})
-	require.NoError(t, err)
-	require.Equal(t, snapshot, restored.AppendSnapshot(nil))
-	require.Equal(t, w.t.Status(), restored.Status())
-	return restored
-}
-
-// TestRestore_AfterEveryStep replays the vectors and restores the state after each step.
-func TestRestore_AfterEveryStep(t *testing.T) {
-	for _, name := range scenarioFiles {
-		vectors.Run(t, "tortoise/"+name, func(t *testing.T, c scenario) {
-			w := newWorld(c.Config)
-			for i, s := range c.Steps {
-				w.step(t, i, s)
-				w.t = w.reloaded(t)
+// fingerprint differs if a ballot has changed the state, or votes that stored ballots share.
+func (t *Tortoise) fingerprint() string {
+	var out strings.Builder
+	fmt.Fprintln(&out, t.Status(), t.totalGood, t.places, t.retry, t.delayed, t.retained, t.layers.ahead)
+	for id := t.layers.first; id < t.layers.end()+128; id++ {
+		l := t.layers.get(id)
+		if l == nil {
+			continue
+		}
+		fmt.Fprintln(&out, *l)
+		for _, b := range l.blocks {
+			fmt.Fprintln(&out, *b)
+		}
+		for _, o := range l.opinions {
+			for s := o.tail; s != nil; s = s.prev {
+				fmt.Fprintln(&out, *s, *s.slots)
 			}
-		})
+		}
 	}
+	return out.String()
 }
 
-// TestRestore_ReplaysInputs restores from the first snapshot and the later inputs, and
-// compares with the original state.
-func TestRestore_ReplaysInputs(t *testing.T) {
-	for _, name := range scenarioFiles {
-		vectors.Run(t, "tortoise/"+name, func(t *testing.T, c scenario) {
-			w := newWorld(c.Config)
-			d := &disk{snapshot: w.t.AppendSnapshot(nil)}
-			for i, s := range c.Steps {
-				in, ok := (recorder{t}).input(&s)
-				if !ok {
-					if w.step(t, i, s); s.Op != "updates" && s.Op != "encode" && s.Op != "dump" {
-						d.snapshot, d.inputs = w.t.AppendSnapshot(nil), nil
-					}
-					continue
-				}
-				d.inputs = append(d.inputs, in)
-				w.step(t, i, s)
-				if in.Tally != nil {
-					// A tally drops epochs from the index, so take a snapshot.
-					d.snapshot, d.inputs = w.t.AppendSnapshot(nil), nil
-				}
-				restored, err := Restore(w.params, w.index, d)
-				require.NoError(t, err)
-				require.Equal(t, w.t.AppendSnapshot(nil), restored.AppendSnapshot(nil), "step %d %s", i, s.Op)
-			}
-		})
-	}
-}
-
-func TestRestore_IgnoresDamagedSnapshot(t *testing.T) {
-	s := newSim(small8(), 8, 4, 1)
-	for layer := s.params.EffectiveGenesis + 1; layer < 40; layer++ {
-		s.layer(layer)
-	}
-	snapshot := s.t.AppendSnapshot(nil)
-	for i := 0; i < len(snapshot); i += 7 {
-		bad := slices.Clone(snapshot)
-		bad[i] ^= 1
-		_, err := fromSnapshot(s.params, s.index, bad)
-		require.Error(t, err)
-		// With a valid checksum it is rejected or read, without a panic.
-		sum := wire.Sum(bad[32:])
-		copy(bad, sum[:])
-		_, _ = fromSnapshot(s.params, s.index, bad)
-	}
-	restored, err := Restore(s.params, s.index, &disk{snapshot: snapshot[:100]})
-	require.NoError(t, err)
-	require.Equal(t, s.params.EffectiveGenesis, restored.Status().Last)
+// stored returns a ballot that must be known.
+func (t *Tortoise) stored(id wire.BallotID) ballot {
+	l, at := t.find(&id)
+	return l.ballot(at)
 }
 
 func TestRestore_ReportsReadErrors(t *testing.T) {
@@ -220,6 +172,9 @@ func TestRestore_RebuildMatchesOriginal(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, s.t.verified, rebuilt.verified)
 		require.Equal(t, s.t.mode, rebuilt.mode)
+		for id := max(rebuilt.evicted, s.params.EffectiveGenesis) + 1; id <= layer; id++ {
+			require.Len(t, rebuilt.layers.get(id).ballots, s.perLayer, "with those that refer to evicted ones")
+		}
 		for id := max(s.t.evicted, rebuilt.evicted) + 1; id <= layer; id++ {
 			require.Equal(t, s.t.layers.get(id).opinion, rebuilt.layers.get(id).opinion, "layer %d at %d", id, layer)
 		}

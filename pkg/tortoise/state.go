@@ -42,29 +42,6 @@ func compareBlocks(a, b *block) int {
 	return bytes.Compare(a.id[:], b.id[:])
 }
 
-// reference has the values that the first ballot of an identity in an epoch declares
-// for all that refer to it.
-type reference struct {
-	smesher wire.NodeID
-	atx     wire.ATXID
-	beacon  wire.Beacon
-	slots   uint32
-	height  uint64
-	// num/den is the weight of one slot in lowest terms.
-	num, den uint64
-}
-
-// ballot is a counted or countable ballot.
-type ballot struct {
-	id        wire.BallotID
-	layer     wire.LayerID
-	malicious bool
-	badBeacon bool
-	weight    fixed.Num
-	ref       *reference
-	opinion   *opinion
-}
-
 // layer is the state of one layer.
 type layer struct {
 	id         wire.LayerID
@@ -80,7 +57,10 @@ type layer struct {
 	emptyMargin   fixed.Num
 	goodUncounted fixed.Num
 	blocks        []*block
-	ballots       []*ballot
+	// ballots are in the order of arrival. kindAt finds a kind in kinds.
+	ballots []row
+	kinds   []kind
+	kindAt  map[kind]uint32
 	// opinions has the opinions of the layer's ballots, sorted by hash.
 	opinions []*opinion
 	// weights has the weights of all ballots by ATX height; nil after new ballots.

@@ -7,11 +7,11 @@ import "github.com/smeshery/smeshery/pkg/wire"
 // RuleBallotExists if the ballot is already stored, but not if the layer was evicted
 // since Decode.
 func (t *Tortoise) Store(d *Decoded, malicious bool) error {
-	b := d.ballot
+	b := &d.ballot
 	if b.layer <= t.evicted {
 		return nil
 	}
-	if t.ballots[b.id] != nil {
+	if t.Knows(b.id) {
 		return refuse(RuleBallotExists, "%s", b.id)
 	}
 	if malicious {
@@ -19,22 +19,21 @@ func (t *Tortoise) Store(d *Decoded, malicious bool) error {
 	}
 	l := t.layers.at(b.layer)
 	t.adoptOpinion(l, d)
-	l.ballots = append(l.ballots, b)
-	l.weights = nil
-	t.ballots[b.id] = b
-	if b.layer <= t.processed && !t.count(b) {
-		t.retry = append(t.retry, b)
+	p := l.add(b)
+	t.places.add(&b.id, p)
+	if b.layer <= t.processed && !t.count(p) {
+		t.retry = append(t.retry, p)
 	}
 	return nil
 }
 
 // OnBallot calls Decode and Store.
 func (t *Tortoise) OnBallot(b *Ballot) error {
-	d, err := t.Decode(b)
-	if err != nil {
+	var d Decoded
+	if err := (&Trial{t: t}).decode(b, &d); err != nil {
 		return err
 	}
-	return t.Store(d, false)
+	return t.Store(&d, false)
 }
 
 // adoptOpinion sets the ballot's opinion, which is shared with other ballots of the layer.
@@ -46,7 +45,7 @@ func (t *Tortoise) adoptOpinion(l *layer, d *Decoded) {
 		d.ballot.opinion = known
 		return
 	}
-	d.ballot.opinion = t.newOpinion(d.ballot, d.votes)
+	d.ballot.opinion = t.newOpinion(&d.ballot, d.votes)
 	l.addOpinion(d.ballot.opinion)
 }
 
@@ -93,8 +92,8 @@ func (t *Tortoise) adoptBlocks(owner *ballot, vote *layerVote) {
 			b.hare, b.validity = against, against
 		}
 		t.register(l, b)
-		if owner.layer <= t.counted && !vote.abstain && b.height <= owner.ref.height {
-			b.margin = b.margin.Sub(owner.weight)
+		if owner.layer <= t.counted && !vote.abstain && b.height <= owner.height {
+			b.margin = b.margin.Sub(owner.weight())
 		}
 	}
 }

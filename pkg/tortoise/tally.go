@@ -18,7 +18,6 @@ func (t *Tortoise) Tally(id wire.LayerID) Effects {
 // drainRetries counts ballots whose beacon is now known, in order of arrival.
 func (t *Tortoise) drainRetries() {
 	for len(t.retry) > 0 && t.count(t.retry[0]) {
-		t.retry[0] = nil
 		t.retry = t.retry[1:]
 	}
 }
@@ -48,27 +47,20 @@ func (t *Tortoise) process(p wire.LayerID) {
 	}
 	t.terminateHare(p)
 	if hdist := wire.LayerID(t.params.Hdist); p > hdist && p-hdist > t.evicted {
+		t.layers.get(p - hdist).shrink()
 		t.recomputeOpinions(p-hdist, true)
 	}
 }
 
 // countLayer counts all ballots of a layer.
 func (t *Tortoise) countLayer(l *layer) {
-	var full []*ballot
-	for _, b := range l.ballots {
-		if b.layer-1 <= t.evicted {
-			continue
-		}
-		if !t.checkBeacon(b) {
-			t.retry = append(t.retry, b)
-			continue
-		}
-		t.countVerifying(b)
-		if b.layer <= t.counted {
-			full = append(full, b)
-		}
+	switch {
+	case l.id-1 <= t.evicted:
+	case !t.countVerifying(l, 0, len(l.ballots)):
+		t.retry = append(t.retry, l.places()...)
+	case l.id <= t.counted:
+		t.countFull(l.places())
 	}
-	t.countFull(full)
 }
 
 // terminateHare marks the layer zdist before as terminated, without waiting for hare any longer

@@ -38,16 +38,16 @@ type Tortoise struct {
 	// counted is the last layer of full counting.
 	counted wire.LayerID
 
-	epochs  map[wire.EpochID]*epoch
-	layers  layers
-	ballots map[wire.BallotID]*ballot
+	epochs map[wire.EpochID]*epoch
+	layers layers
+	places places
 	// before is the opinion of layer evicted, on which that of the first retained layer is based.
 	before    wire.Hash32
 	malicious map[wire.NodeID]struct{}
 	// retry has ballots that arrived before their epoch's beacon.
-	retry []*ballot
+	retry []place
 	// delayed has ballots with another beacon, by the layer in which they are counted.
-	delayed map[wire.LayerID][]*ballot
+	delayed map[wire.LayerID][]place
 	// dropped has the epochs that were evicted since the last Effects.
 	dropped []wire.EpochID
 
@@ -68,9 +68,9 @@ func New(params Params, index ATXIndex) *Tortoise {
 		last: g, processed: g, pending: g, counted: g, evicted: g - 1,
 		epochs:    make(map[wire.EpochID]*epoch),
 		layers:    newLayers(g),
-		ballots:   make(map[wire.BallotID]*ballot),
+		places:    newPlaces(0),
 		malicious: make(map[wire.NodeID]struct{}),
-		delayed:   make(map[wire.LayerID][]*ballot),
+		delayed:   make(map[wire.LayerID][]place),
 		retained:  make(map[wire.LayerID][]*segment),
 	}
 	t.layers.extend(g)

@@ -7,7 +7,7 @@ import "github.com/smeshery/smeshery/pkg/wire"
 // that. It must not be used concurrently with the Tortoise.
 type Trial struct {
 	t        *Tortoise
-	ballots  map[wire.BallotID]*ballot
+	ballots  map[wire.BallotID]ballot
 	opinions map[opinionKey]*opinion
 }
 
@@ -18,7 +18,7 @@ type opinionKey struct {
 
 // Trial returns a trial without ballots of its own.
 func (t *Tortoise) Trial() *Trial {
-	return &Trial{t: t, ballots: make(map[wire.BallotID]*ballot), opinions: make(map[opinionKey]*opinion)}
+	return &Trial{t: t, ballots: make(map[wire.BallotID]ballot), opinions: make(map[opinionKey]*opinion)}
 }
 
 // Add adds a ballot that this trial decoded. To be stored, it must be decoded again by the Tortoise.
@@ -30,12 +30,13 @@ func (r *Trial) Add(d *Decoded) {
 	r.ballots[d.ballot.id] = d.ballot
 }
 
-// ballot returns a stored or added ballot, or nil.
-func (r *Trial) ballot(id wire.BallotID) *ballot {
-	if b := r.t.ballots[id]; b != nil {
-		return b
+// ballot returns a stored or added ballot.
+func (r *Trial) ballot(id *wire.BallotID) (ballot, bool) {
+	if l, at := r.t.find(id); l != nil {
+		return l.ballot(at), true
 	}
-	return r.ballots[id]
+	b, ok := r.ballots[*id]
+	return b, ok
 }
 
 // opinion returns the opinion that a stored or added ballot of a layer has, or nil.

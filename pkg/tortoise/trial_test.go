@@ -24,7 +24,7 @@ func TestTrial_MatchesStoring(t *testing.T) {
 		for _, o := range w.offered[:stored] {
 			require.Equal(t, o.err, other.OnBallot(o.ballot))
 		}
-		before, trial := other.AppendSnapshot(nil), other.Trial()
+		before, trial := other.fingerprint(), other.Trial()
 		for _, o := range w.offered[stored:] {
 			d, err := trial.Decode(o.ballot)
 			require.Equal(t, o.err, err)
@@ -33,6 +33,6 @@ func TestTrial_MatchesStoring(t *testing.T) {
 				require.False(t, other.Knows(o.ballot.ID))
 			}
 		}
-		require.Equal(t, before, other.AppendSnapshot(nil))
+		require.Equal(t, before, other.fingerprint())
 	})
 }

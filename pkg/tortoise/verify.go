@@ -74,7 +74,7 @@ func (t *Tortoise) becomeVerifying() { t.mode = Verifying }
 func (t *Tortoise) becomeFull() {
 	t.mode = Full
 	for id := max(t.counted, t.evicted) + 1; id <= t.processed; id++ {
-		t.countFull(t.layers.get(id).ballots)
+		t.countFull(t.layers.get(id).places())
 		t.countDelayed(id)
 		t.counted = id
 	}

@@ -1,50 +1,60 @@
 package tortoise
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"github.com/smeshery/smeshery/pkg/fixed"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // count counts a ballot in both modes. It returns false while its epoch has no beacon
 // (spec 06 §9.8).
-func (t *Tortoise) count(b *ballot) bool {
-	if b.layer-1 <= t.evicted {
+func (t *Tortoise) count(p place) bool {
+	if p.layer-1 <= t.evicted {
 		return true
 	}
-	if !t.checkBeacon(b) {
+	if !t.countVerifying(t.layers.get(p.layer), int(p.at), int(p.at)+1) {
 		return false
 	}
-	t.countVerifying(b)
-	if b.layer <= t.counted {
-		t.countFull([]*ballot{b})
+	if p.layer <= t.counted {
+		t.countFull([]place{p})
 	}
 	return true
 }
 
-func (t *Tortoise) checkBeacon(b *ballot) bool {
-	e := t.epochs[t.epochOf(b.layer)]
+// countVerifying compares the beacons of a layer's ballots from first to before end, and adds the
+// weight of the good ones. It returns false while their epoch has no beacon.
+func (t *Tortoise) countVerifying(l *layer, first, end int) bool {
+	e := t.epochs[t.epochOf(l.id)]
 	if e == nil || !e.hasBeacon {
 		return false
 	}
-	b.badBeacon = b.ref.beacon != e.beacon
+	for i := first; i < end; i++ {
+		if k := l.kinds[l.ballots[i].kind]; k.badBeacon != (k.beacon != e.beacon) {
+			k.badBeacon = !k.badBeacon
+			l.ballots[i].kind = l.intern(k)
+		}
+	}
+	good := t.goodWeight(l, first, end)
+	if good.IsZero() {
+		return true
+	}
+	t.totalGood = t.totalGood.Add(good)
+	for id := l.id; id <= t.processed; id++ {
+		later := t.layers.get(id)
+		later.goodUncounted = later.goodUncounted.Add(good)
+	}
 	return true
 }
 
-// isGood reports whether a ballot counts in verifying mode (spec 06 §9.8.1).
-func (t *Tortoise) isGood(b *ballot) bool {
-	if b.badBeacon {
-		return false
+// goodWeight returns the weight of those of a layer's ballots from first to before end that count in
+// verifying mode (spec 06 §9.8.1).
+func (t *Tortoise) goodWeight(l *layer, first, end int) (good fixed.Num) {
+	voted := t.layers.get(l.id - 1)
+	for i := first; i < end; i++ {
+		if b := l.ballot(i); !b.badBeacon && b.opinion.hash == voted.opinion && voted.refHeight <= b.height {
+			good = good.Add(b.weight())
+		}
 	}
-	voted := t.layers.get(b.layer - 1)
-	return b.opinion.hash == voted.opinion && voted.refHeight <= b.ref.height
-}
-
-func (t *Tortoise) countVerifying(b *ballot) {
-	if b.weight.IsZero() || !t.isGood(b) {
-		return
-	}
-	t.totalGood = t.totalGood.Add(b.weight)
-	for id := b.layer; id <= t.processed; id++ {
-		l := t.layers.get(id)
-		l.goodUncounted = l.goodUncounted.Add(b.weight)
-	}
+	return good
 }
 
 // recountVerifying counts the ballots after a layer again (spec 06 §9.11).
@@ -52,11 +62,7 @@ func (t *Tortoise) recountVerifying(from wire.LayerID) {
 	good := t.layers.get(from).goodUncounted
 	for id := from + 1; id <= t.processed; id++ {
 		l := t.layers.get(id)
-		for _, b := range l.ballots {
-			if b.layer-1 > t.evicted && t.isGood(b) {
-				good = good.Add(b.weight)
-			}
-		}
+		good = good.Add(t.goodWeight(l, 0, len(l.ballots)))
 		l.goodUncounted = good
 	}
 	t.totalGood = good

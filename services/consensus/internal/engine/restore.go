@@ -227,12 +227,6 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 	return err
 }
 
-// Snapshot implements tortoise.Reader: the state is rebuilt from objects.
-func (r *storedHistory) Snapshot() []byte { return nil }
-
-// Inputs implements tortoise.Reader.
-func (r *storedHistory) Inputs() iter.Seq[tortoise.Input] { return func(func(tortoise.Input) bool) {} }
-
 // LastCounted implements tortoise.Reader.
 func (r *storedHistory) LastCounted() wire.LayerID { return max(r.lastBallot, r.processed) }
 

@@ -2,8 +2,8 @@ package tortoise
 
 import "github.com/smeshery/smeshery/pkg/wire"
 
-// Input represents one call that changes the state, so that calls can be stored and
-// replayed. Exactly one field is set.
+// Input represents one call that changes the state, so that a test can give it to
+// several receivers. Exactly one field is set.
 type Input struct {
 	ATX         *ATXInput
 	Malfeasance *wire.NodeID
@@ -46,8 +46,7 @@ type AppliedInput struct {
 	Opinion wire.Hash32
 }
 
-// Apply executes the call. The error is that of OnATX or OnBallot; on a replay it
-// occurs again and can be ignored.
+// Apply executes the call. The error is that of OnATX or OnBallot.
 func (t *Tortoise) Apply(in Input) (Effects, error) {
 	switch {
 	case in.ATX != nil:

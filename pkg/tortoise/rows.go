@@ -1,0 +1,166 @@
+package tortoise
+
+import (
+	"encoding/binary"
+
+	"github.com/smeshery/smeshery/pkg/fixed"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// row is how a layer stores a ballot: 72 bytes without a pointer, because a window has millions.
+type row struct {
+	id  wire.BallotID
+	atx wire.ATXID
+	// kind is an index in the layer's kinds.
+	kind uint32
+	// atxWeight and height are those of the ATX.
+	atxWeight, height uint64
+}
+
+// kind has the values in which most ballots of a layer agree.
+type kind struct {
+	opinion *opinion
+	// beacon and slots are declared by the first ballot of an identity in an epoch, for all that refer to it.
+	beacon        wire.Beacon
+	slots, proofs uint32
+	// weightless: the identity was known to be malicious when the ballot was decoded. It may
+	// become malicious later, by that ballot.
+	weightless, malicious bool
+	badBeacon             bool
+}
+
+// ballot is a counted or countable ballot. For a stored one it is a copy.
+type ballot struct {
+	id                wire.BallotID
+	layer             wire.LayerID
+	atx               wire.ATXID
+	atxWeight, height uint64
+	kind
+}
+
+// checkedWeight divides before it multiplies, as in the whole network (spec 06 §9.5).
+func (b *ballot) checkedWeight() (weight fixed.Num, fits bool) {
+	if b.weightless {
+		return weight, true
+	}
+	if weight = fixed.FromUint64(b.atxWeight); b.slots > 1 {
+		divisor := gcd(b.atxWeight, uint64(b.slots))
+		weight = fixed.FromUint64(b.atxWeight / divisor).Div(fixed.FromUint64(uint64(b.slots) / divisor))
+	}
+	if b.proofs == 1 {
+		return weight, true
+	}
+	return weight.MulChecked(fixed.FromUint64(uint64(b.proofs)))
+}
+
+func (b *ballot) weight() fixed.Num {
+	weight, _ := b.checkedWeight()
+	return weight
+}
+
+func gcd(a, b uint64) uint64 {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
+}
+
+// ballot returns the ballot at an index.
+func (l *layer) ballot(at int) ballot {
+	r := &l.ballots[at]
+	return ballot{id: r.id, layer: l.id, atx: r.atx, atxWeight: r.atxWeight, height: r.height, kind: l.kinds[r.kind]}
+}
+
+// add stores a ballot and returns its place.
+func (l *layer) add(b *ballot) place {
+	l.ballots = append(l.ballots, row{
+		id: b.id, atx: b.atx, kind: l.intern(b.kind), atxWeight: b.atxWeight, height: b.height,
+	})
+	l.weights = nil
+	return l.place(len(l.ballots) - 1)
+}
+
+func (l *layer) place(at int) place { return place{l.id, uint32(at)} }
+
+// places returns those of all ballots of the layer.
+func (l *layer) places() []place {
+	all := make([]place, len(l.ballots))
+	for i := range all {
+		all[i] = l.place(i)
+	}
+	return all
+}
+
+// intern returns the index of a kind, which it adds if it is new.
+func (l *layer) intern(k kind) uint32 {
+	if n := len(l.ballots); n > 0 && l.kinds[l.ballots[n-1].kind] == k {
+		return l.ballots[n-1].kind
+	}
+	at, known := l.kindAt[k]
+	if !known {
+		if l.kindAt == nil {
+			l.kindAt = make(map[kind]uint32)
+		}
+		at = uint32(len(l.kinds))
+		l.kinds, l.kindAt[k] = append(l.kinds, k), at
+	}
+	return at
+}
+
+// shrink releases the room for further ballots.
+func (l *layer) shrink() {
+	if n := len(l.ballots); cap(l.ballots) > n+n/16 {
+		l.ballots = append(make([]row, 0, n), l.ballots...)
+	}
+}
+
+// place is where a ballot is stored.
+type place struct {
+	layer wire.LayerID
+	at    uint32
+}
+
+// places finds ballots by their IDs. Most are found by the first four bytes, which takes less than
+// half the memory; only those that share these bytes with an earlier one have their whole ID as key.
+type places struct {
+	short map[uint32]place
+	long  map[wire.BallotID]place
+}
+
+func newPlaces(size int) places {
+	return places{short: make(map[uint32]place, size), long: make(map[wire.BallotID]place)}
+}
+
+func shortID(id *wire.BallotID) uint32 { return binary.LittleEndian.Uint32(id[:]) }
+
+func (x *places) len() int { return len(x.short) + len(x.long) }
+
+// add adds an ID that is new.
+func (x *places) add(id *wire.BallotID, p place) {
+	if _, used := x.short[shortID(id)]; used {
+		x.long[*id] = p
+	} else {
+		x.short[shortID(id)] = p
+	}
+}
+
+func (x *places) remove(id *wire.BallotID, p place) {
+	if x.short[shortID(id)] == p {
+		delete(x.short, shortID(id))
+	} else {
+		delete(x.long, *id)
+	}
+}
+
+// find returns the layer of a stored ballot and its index there; nil for an unknown one.
+func (t *Tortoise) find(id *wire.BallotID) (*layer, int) {
+	if p, ok := t.places.short[shortID(id)]; ok {
+		if l := t.layers.get(p.layer); l.ballots[p.at].id == *id {
+			return l, int(p.at)
+		}
+	}
+	if p, ok := t.places.long[*id]; ok {
+		return t.layers.get(p.layer), int(p.at)
+	}
+	return nil, 0
+}
