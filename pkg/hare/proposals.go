@@ -31,7 +31,8 @@ type StoredProposal struct {
 type Proposals struct {
 	retained uint32
 	evicted  wire.LayerID // this layer and all below
-	layers   map[wire.LayerID]map[wire.ProposalID]StoredProposal
+	// layers are ascending by ID: each compact message needs them in that order.
+	layers map[wire.LayerID][]StoredProposal
 }
 
 // NewProposals returns a store for zdist+1 layers. All layers up to the current one are
@@ -40,7 +41,7 @@ func NewProposals(zdist uint32, current wire.LayerID) *Proposals {
 	return &Proposals{
 		retained: zdist,
 		evicted:  current,
-		layers:   make(map[wire.LayerID]map[wire.ProposalID]StoredProposal),
+		layers:   make(map[wire.LayerID][]StoredProposal),
 	}
 }
 
@@ -62,40 +63,31 @@ func (s *Proposals) Add(p StoredProposal) error {
 	if p.Layer <= s.evicted {
 		return ErrLayerEvicted
 	}
-	if s.Has(p.Layer, p.ID) {
+	at, known := s.find(p.Layer, p.ID)
+	if known {
 		return ErrProposalKnown
 	}
-	if s.layers[p.Layer] == nil {
-		s.layers[p.Layer] = make(map[wire.ProposalID]StoredProposal)
-	}
-	s.layers[p.Layer][p.ID] = p
+	s.layers[p.Layer] = slices.Insert(s.layers[p.Layer], at, p)
 	return nil
 }
 
-// Has reports whether the proposal is stored.
-func (s *Proposals) Has(layer wire.LayerID, id wire.ProposalID) bool {
-	_, ok := s.layers[layer][id]
-	return ok
+func (s *Proposals) find(layer wire.LayerID, id wire.ProposalID) (int, bool) {
+	return slices.BinarySearchFunc(s.layers[layer], id, func(p StoredProposal, id wire.ProposalID) int {
+		return wire.Compare20(p.ID, id)
+	})
 }
 
 // Layer returns the layer's proposals, ascending by ID.
-func (s *Proposals) Layer(layer wire.LayerID) []StoredProposal {
-	out := make([]StoredProposal, 0, len(s.layers[layer]))
-	for _, p := range s.layers[layer] {
-		out = append(out, p)
-	}
-	slices.SortFunc(out, func(a, b StoredProposal) int { return wire.Compare20(a.ID, b.ID) })
-	return out
-}
+func (s *Proposals) Layer(layer wire.LayerID) []StoredProposal { return slices.Clone(s.layers[layer]) }
 
 // Local returns the layer's proposals with their compact ids (spec 05 §10).
 func (s *Proposals) Local(layer wire.LayerID) []LocalProposal {
-	stored := s.Layer(layer)
+	stored := s.layers[layer]
 	out := make([]LocalProposal, len(stored))
 	for i, p := range stored {
 		out[i].ID = p.ID
 		if p.FirstProof != nil {
-			out[i].Compact = new(wire.CompactProposalID(p.FirstProof[:4]))
+			out[i].Compact = (*wire.CompactProposalID)(p.FirstProof[:4])
 		}
 	}
 	return out

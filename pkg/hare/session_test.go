@@ -147,8 +147,8 @@ func TestProposals_Store(t *testing.T) {
 	require.ErrorIs(t, s.Add(hare.StoredProposal{Layer: 6}), hare.ErrProposalKnown)
 	s.OnLayer(1)
 	s.OnLayer(9)
-	require.False(t, s.Has(6, wire.ProposalID{}))
-	require.True(t, s.Has(7, wire.ProposalID{}))
+	require.Empty(t, s.Layer(6))
+	require.NotEmpty(t, s.Layer(7))
 	require.ErrorIs(t, s.Add(hare.StoredProposal{Layer: 6, ID: wire.ProposalID{1}}), hare.ErrLayerEvicted)
 	require.Nil(t, s.Local(7)[0].Compact)
 }

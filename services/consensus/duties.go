@@ -53,12 +53,17 @@ func newDuties(r prometheus.Registerer) *duties {
 }
 
 // begin does the duties with which a term can start in the middle of a layer. Hare and
-// proposals start with the next one.
+// proposals start with the next one, unless its preround is still to come.
 func (t *leadership) begin(ctx context.Context) {
 	current := t.calendar.LayerAt(t.clock.Now())
 	t.duty(ctx, current, "identities", t.refresh)
 	t.duty(ctx, current, "follow", t.engine.Follow)
 	t.duty(ctx, current, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, current) })
+	if current == t.first {
+		t.duty(ctx, current, "stored_proposals", func(ctx context.Context) error {
+			return t.engine.RestoreProposals(ctx, t.proposals, current)
+		})
+	}
 	t.notify()
 	t.anticipate()
 }
@@ -89,11 +94,10 @@ func (t *leadership) layers(ctx context.Context, next wire.LayerID) error {
 
 // next is the first layer with duties.
 func (t *leadership) next() wire.LayerID {
-	now := t.clock.Now()
-	if now.Before(t.calendar.Genesis) {
+	if t.clock.Now().Before(t.calendar.Genesis) {
 		return 0
 	}
-	return t.calendar.LayerAt(now) + 1
+	return t.first
 }
 
 // preparation returns when to prepare the epoch that begins with layer next; the start of

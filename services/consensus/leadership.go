@@ -66,6 +66,8 @@ type leadership struct {
 	listening atomic.Bool
 	// joined notifies the duties that the node has become synced.
 	joined chan struct{}
+	// first is the first layer in which this term takes part.
+	first wire.LayerID
 	// started is the last layer whose duties were done in this term; 0 if there is none.
 	started wire.LayerID
 	// hareLayer is the last layer that hare was started for.
@@ -96,9 +98,9 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.hareLayers = &hare.Layers{Removed: t.notify}
 	t.witness = witness.New(l.cfg.Network,
 		witness.Deps{DB: term.Tables, Bus: l.deps.Bus, Log: l.deps.Log, Now: t.clock.Now})
-	current := t.calendar.LayerAt(t.clock.Now())
-	t.hareLayer = current
-	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, current)
+	t.first = hare.FirstLayer(&l.cfg.Network, t.clock.Now())
+	t.hareLayer = t.first - 1
+	t.proposals = hare.NewProposals(l.cfg.Network.Tortoise.Zdist, t.first-1)
 	t.worker = blocks.New(l.cfg.Network, blocks.Deps{
 		DB: term.Tables, Bus: l.deps.Bus, Engine: e, Keys: t.signer, Proposals: t.proposals, HareLayers: t.hareLayers,
 		Log: l.deps.Log, Listening: t.listening.Load, Missing: t.lacks, Metrics: l.metrics.blocks,

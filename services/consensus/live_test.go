@@ -28,10 +28,16 @@ var hareTimes = []time.Duration{
 // certificate.
 func (n *liveNet) through(layer wire.LayerID, p *process) {
 	n.t.Helper()
-	proposals, hare := n.count(contract.TopicProposal), n.count(contract.TopicHare3)
-	start := n.start(layer)
-	n.move(start, p)
+	proposals := n.count(contract.TopicProposal)
+	n.move(n.start(layer), p)
 	n.await("proposal", func() bool { return n.count(contract.TopicProposal) == proposals+1 })
+	n.agree(layer, p)
+}
+
+// agree runs a layer from hare's preround to its certificate.
+func (n *liveNet) agree(layer wire.LayerID, p *process) {
+	n.t.Helper()
+	start, hare := n.start(layer), n.count(contract.TopicHare3)
 	for i, after := range hareTimes {
 		n.move(start.Add(after), p)
 		n.await("hare", func() bool { return n.count(contract.TopicHare3) >= hare+i+1 })
@@ -158,7 +164,7 @@ func TestLive_ProcessesLayerWhenHareFails(t *testing.T) {
 	params.Hare3.RoundDuration = time.Second
 	n := newLiveNet(t, params, 0)
 	layer := n.genesis + 2
-	n.clock.Set(n.start(layer - 1))
+	n.clock.Set(n.start(layer).Add(-time.Second))
 	p := n.run("a")
 	defer n.end(p)
 	n.awaitLeader(p)
@@ -195,7 +201,7 @@ func (n *liveNet) awaitLeader(p *process) {
 }
 
 // A second process takes over from one that dies in the middle of a layer, and the first
-// returns as the standby of the second.
+// returns as the standby of the second. Before the preround, that costs no layer.
 func TestLeader_StandbyTakesOver(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)
 	n.leaseTTL = 2 * time.Second
@@ -215,13 +221,13 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 	n.crash(a)
 	n.silence(2) // its beacon died with the first process
 	n.awaitLeader(b)
+	n.await("the last duty", func() bool { return n.dutiesDone("old_proposals") > 0 })
+	n.agree(first+2, b)
+	n.awaitRewards(first+2, 1)
 	for layer := first + 3; layer < first+wire.LayerID(n.params.LayersPerEpoch)+3; layer++ {
 		n.through(layer, b)
-		if layer > first+4 { // that the layer in between is empty shows after zdist
-			n.awaitApplied(layer)
-		}
+		n.awaitApplied(layer)
 	}
-	n.awaitApplied(first + 3)
 
 	a = n.run("a")
 	n.await("standby", func() bool { return a.Ready() == nil })
@@ -234,6 +240,20 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 	n.awaitApplied(n.params.FirstLayer(next) + 4)
 	require.Zero(t, n.refused)
 	n.end(a)
+}
+
+// A process that becomes the leader after the start of a layer, and before its preround, proposes in it.
+func TestLeader_JoinsBeforeThePreround(t *testing.T) {
+	n := newLiveNet(t, liveParams(), 1)
+	n.activate(2)
+	n.silence(2)
+	layer := n.genesis + 1
+	n.clock.Set(n.start(layer).Add(n.params.Preround(layer) / 2))
+	p := n.run("a")
+	defer n.end(p)
+	n.await("proposal", func() bool { return n.count(contract.TopicProposal) == 1 })
+	n.agree(layer, p)
+	n.awaitRewards(layer, 1)
 }
 
 // What was built before a restart is not built again.

@@ -44,6 +44,8 @@ type liveNet struct {
 	ctx      context.Context //nolint:containedctx // of the test
 
 	unsynced atomic.Bool
+	// linked counts the transactions of proposals that state was asked for.
+	linked atomic.Int64
 
 	mu      sync.Mutex
 	seeds   map[wire.NodeID][32]byte
@@ -207,7 +209,8 @@ func (n *liveNet) state() {
 			return contract.OptimisticReply{ID: id, Body: body}, err
 		}))
 	serve(bus.Serve(n.ctx, conn, contract.LinkProposal(), q,
-		func(context.Context, contract.ProposedTransactions) (contract.SelectReply, error) {
+		func(_ context.Context, r contract.ProposedTransactions) (contract.SelectReply, error) {
+			n.linked.Add(int64(len(r.Transactions)))
 			return contract.SelectReply{}, nil
 		}))
 	serve(bus.Serve(n.ctx, conn, contract.Select(), q,

@@ -206,6 +206,17 @@ func (t *Tables) InsertProposal(_ context.Context, id wire.ProposalID, layer wir
 	return nil
 }
 
+// Proposals implements db.Queries.
+func (t *Tables) Proposals(_ context.Context, layer wire.LayerID) (out [][]byte, _ error) {
+	defer t.lock()()
+	for _, id := range slices.SortedFunc(maps.Keys(t.proposals), wire.Compare20[wire.ProposalID]) {
+		if p := t.proposals[id]; p.layer == layer {
+			out = append(out, p.blob)
+		}
+	}
+	return out, nil
+}
+
 // DeleteProposals implements db.Queries.
 func (t *Tables) DeleteProposals(_ context.Context, layer wire.LayerID) error {
 	defer t.lock()()

@@ -59,6 +59,8 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.InsertBallots(ctx, []db.Ballot{d.ballot(), d.ballot(), d.ballot()}) },
 		func() error { return q.MergeDigests(ctx, layer, d.layer()) },
 		func() error { return q.InsertEquivocation(ctx, d.proof()) },
+		func() error { return q.InsertProposal(ctx, wire.ProposalID{n}, layer, []byte{n}) },
+		func() error { return q.DeleteProposals(ctx, layer) },
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
 		func() error { return q.SetHashes(ctx, steps...) },
@@ -121,6 +123,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(store.Column(slots, func(b **wire.Ballot) wire.ATXID { return (*b).AtxID }), err)
 	r.add(q.Equivocations(ctx))
 	r.add(db.NewDigestReader(q).Layer(ctx, from))
+	r.add(q.Proposals(ctx, from))
 	r.add(q.Declarations(ctx, from, to))
 	r.add(q.ReferenceBallot(ctx, atxOf(n), from, to))
 	r.add(q.References(ctx, []wire.ATXID{atxOf(n), atxOf(d.small())}, from, to))

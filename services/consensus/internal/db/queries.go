@@ -65,6 +65,7 @@ var (
 	markBuiltSQL         = statement("mark_built")
 	aggregatedHashSQL    = statement("aggregated_hash")
 	insertProposalSQL    = statement("insert_proposal")
+	proposalsSQL         = statement("proposals")
 	deleteProposalsSQL   = statement("delete_proposals")
 	pruneBallotsSQL      = statement("prune_ballots")
 	pruneCertificatesSQL = statement("prune_certificates")

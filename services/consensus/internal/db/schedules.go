@@ -128,7 +128,7 @@ func (q queries) Schedules(ctx context.Context, epoch wire.EpochID, nodes []wire
 	return out, nil
 }
 
-// MarkBuilt records that ballots for the layer will be published, and returns the
+// MarkBuilt records that ballots for the layer will be signed, and returns the
 // identities that may have one. The others have one in the layer or above.
 func (q queries) MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error) {
 	rows, err := q.Query(ctx, markBuiltSQL, store.Column(nodes, func(n *wire.NodeID) []byte { return n[:] }),

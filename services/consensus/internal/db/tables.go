@@ -52,6 +52,7 @@ type BallotQueries interface {
 	SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error)
 	MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error)
 	InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error
+	Proposals(ctx context.Context, layer wire.LayerID) ([][]byte, error)
 	DeleteProposals(ctx context.Context, layer wire.LayerID) error
 	InsertAttempt(ctx context.Context, layer wire.LayerID, outcome consensus.Attempt) error
 	PruneAttempts(ctx context.Context, oldest wire.LayerID) error

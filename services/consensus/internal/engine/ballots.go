@@ -43,8 +43,6 @@ type ballotCase struct {
 	peers   []string
 	// current is the layer to validate by if it is later than the clock's.
 	current wire.LayerID
-	// layer of the ballot, once it is decoded.
-	layer wire.LayerID
 	// setWeight is that of the ballot's set, unless none was needed or the set is known to be retained.
 	setWeight *uint64
 	// failure is internal, and does not count against the peer.
@@ -116,7 +114,6 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 	if err := c.reach(b); err != nil {
 		return err
 	}
-	c.layer = b.Layer
 	c.missing = c.absent(b)
 	c.sponsorBase(b)
 	if len(c.missing) > 0 && c.fetches {
@@ -200,5 +197,5 @@ func (c *ballotCase) entry(v *proposal.Valid) *entry {
 	if row.Blob == nil {
 		row.Blob = codec.MustEncode(v.Ballot)
 	}
-	return &entry{row: row, valid: v, decoded: c.decoded, setWeight: c.setWeight}
+	return &entry{row: row, valid: v, decoded: c.decoded, setWeight: c.setWeight, proposed: c.blob == nil}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/codec"
 	protocol "github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -21,6 +22,7 @@ import (
 type ProposalStore interface {
 	Find(wire.ProposalID) (*wire.Proposal, bool)
 	Add(hare.Accepted) error
+	Unlisted(wire.LayerID, []wire.TransactionID) []wire.TransactionID
 }
 
 // GossipedProposal validates and stores a proposal, from gossip or local (spec 06 §7.1).
@@ -42,15 +44,27 @@ func (e *Engine) SyncedProposal(
 	return c.result(err)
 }
 
+// RestoreProposals validates and stores those proposals of a layer again that an earlier leader had
+// accepted: gossip does not deliver them twice.
+func (e *Engine) RestoreProposals(ctx context.Context, proposals ProposalStore, layer wire.LayerID) error {
+	blobs, err := e.deps.DB.Proposals(ctx, layer)
+	for i := 0; i < len(blobs) && err == nil; i++ {
+		_, err = e.GossipedProposal(ctx, proposals, contract.PeerMessage{Body: blobs[i]})
+	}
+	return err
+}
+
 // proposalCase implements proposal.ProposalStore for one proposal.
 type proposalCase struct {
 	ballotCase
 	proposals ProposalStore
 	raw       []byte // the proposal as it arrived
+	layer     wire.LayerID
 }
 
 func newProposalCase(ctx context.Context, e *Engine, proposals ProposalStore, peer string, raw []byte) *proposalCase {
 	c := &proposalCase{ballotCase: ballotCase{engine: e, ctx: ctx, fetches: true}, proposals: proposals, raw: raw}
+	_, _ = codec.DecodePrefix(raw, &c.layer) // the first field; the validation rejects what has none
 	if peer != "" {
 		c.peers = []string{peer}
 	}
@@ -64,9 +78,10 @@ func (c *proposalCase) ProposalKnown(id wire.ProposalID) bool {
 }
 
 // ObtainTxs implements proposal.ProposalStore: state links the transactions that it has,
-// and returns those to fetch.
+// and returns those to fetch. The proposals of a layer list much the same ones, a million in all,
+// so it gets only those that no stored proposal has.
 func (c *proposalCase) ObtainTxs(ids []wire.TransactionID) error {
-	if len(ids) == 0 {
+	if ids = c.proposals.Unlisted(c.layer, ids); len(ids) == 0 {
 		return nil
 	}
 	missing, err := c.link(ids)

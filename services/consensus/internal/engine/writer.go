@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/beacon"
@@ -20,6 +22,10 @@ import (
 
 // writeBatch is the number of ballots from which on a transaction accepts no further callers.
 const writeBatch = 512
+
+// proposalPause is the least time between two transactions for ballots of proposals. They arrive
+// one by one, and a transaction for each would cost as much as all their signatures and proofs.
+const proposalPause = 10 * time.Millisecond
 
 // errStopped is returned to callers that wait when the writer ends.
 var errStopped = errors.New("consensus is stopping")
@@ -35,6 +41,8 @@ type entry struct {
 	// proof is set when storing the ballot showed an equivocation.
 	proof *wire.MalfeasanceProof
 	known bool
+	// proposed: the ballot is part of a proposal.
+	proposed bool
 	// err is set if the ballot is stored and could not be counted.
 	err error
 }
@@ -83,11 +91,16 @@ func (w *writer) put(ctx context.Context, entries ...*entry) error {
 // run stores batches until ctx ends.
 func (w *writer) run(ctx context.Context) error {
 	defer close(w.ended)
+	var last time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case first := <-w.queue:
+			if first.entries[0].proposed {
+				_ = actor.Sleep(ctx, proposalPause-time.Since(last)) // the transaction fails if ctx has ended
+			}
+			last = time.Now()
 			w.serve(ctx, w.gather(first))
 		}
 	}

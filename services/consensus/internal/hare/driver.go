@@ -135,12 +135,23 @@ type delivery struct {
 	done    chan validation.Result
 }
 
-// New returns a driver. It takes no part in the current layer.
+// FirstLayer returns the first layer in which a process that has become the leader by now takes part.
+// Until a layer's preround, no earlier leader can have sent a message for it.
+func FirstLayer(params *network.Params, now time.Time) wire.LayerID {
+	layers := params.Clock()
+	current := layers.LayerAt(now)
+	if current > params.EffectiveGenesis() && now.Before(layers.Start(current).Add(params.Preround(current))) {
+		return current
+	}
+	return current + 1
+}
+
+// New returns a driver. It takes part from FirstLayer on.
 func New(params network.Params, deps Deps) (*Driver, error) {
 	layers := params.Clock()
 	d := &Driver{
 		deps: deps, layers: layers, epoch: params.Epoch,
-		first: layers.LayerAt(deps.Now()) + 1,
+		first: FirstLayer(&params, deps.Now()),
 		seats: eligibility.Params{
 			LayersPerEpoch: params.LayersPerEpoch, Confidence: params.EligibilityConfidence,
 			EffectiveGenesis: params.EffectiveGenesis(),
@@ -248,7 +259,7 @@ func (d *Driver) Notify() {
 }
 
 // OnLayer starts a layer: it drops proposals of old layers, and starts a session of the
-// version that decides the layer, unless the layer had started before the driver, the
+// version that decides the layer, unless the layer is before FirstLayer, the
 // node is not synced, or the epoch has no beacon. Call it for every layer in order, also
 // for missed ones, and again if the node becomes synced before the preround.
 // It blocks until the driver accepts the call or ctx ends.

@@ -109,5 +109,9 @@ func (s surroundings) Selection(layer wire.LayerID, identities []wire.NodeID) pr
 			Beacon: p.Beacon, Indexed: indexed, BaseHeight: entry.BaseHeight,
 		})
 	}
+	if len(out.Candidates) > wire.MaxHareProposals {
+		s.deps.Log.Warn("proposals exceed a hare message; local identities may send none", telemetry.KeyLayer, layer,
+			"count", len(out.Candidates), "limit", wire.MaxHareProposals)
+	}
 	return out
 }

@@ -23,15 +23,18 @@ type Proposals struct {
 	mu     sync.RWMutex
 	known  *protocol.Proposals
 	bodies map[wire.LayerID]map[wire.ProposalID]Accepted
+	// listed has the transactions of the bodies.
+	listed map[wire.LayerID]map[wire.TransactionID]struct{}
 	keep   uint32
 }
 
-// NewProposals returns a store for zdist+1 layers. Proposals of the current layer and
+// NewProposals returns a store for zdist+1 layers. Proposals of the given layer and
 // below are too late (spec 05 §6.1).
-func NewProposals(zdist uint32, current wire.LayerID) *Proposals {
+func NewProposals(zdist uint32, passed wire.LayerID) *Proposals {
 	return &Proposals{
-		known:  protocol.NewProposals(zdist, current),
+		known:  protocol.NewProposals(zdist, passed),
 		bodies: make(map[wire.LayerID]map[wire.ProposalID]Accepted),
+		listed: make(map[wire.LayerID]map[wire.TransactionID]struct{}),
 		keep:   zdist,
 	}
 }
@@ -52,9 +55,27 @@ func (s *Proposals) Add(a Accepted) error {
 	}
 	if s.bodies[p.Layer] == nil {
 		s.bodies[p.Layer] = make(map[wire.ProposalID]Accepted)
+		s.listed[p.Layer] = make(map[wire.TransactionID]struct{})
 	}
 	s.bodies[p.Layer][stored.ID] = a
+	listed := s.listed[p.Layer]
+	for _, id := range p.TxIDs {
+		listed[id] = struct{}{}
+	}
 	return nil
+}
+
+// Unlisted returns those of the transactions that no stored proposal of the layer lists.
+func (s *Proposals) Unlisted(layer wire.LayerID, ids []wire.TransactionID) (out []wire.TransactionID) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	listed := s.listed[layer]
+	for _, id := range ids {
+		if _, ok := listed[id]; !ok {
+			out = append(out, id)
+		}
+	}
+	return out
 }
 
 // Get returns the stored proposals of a layer in the order of ids, and the ids of missing
@@ -92,6 +113,7 @@ func (s *Proposals) OnLayer(layer wire.LayerID) {
 	for l := range s.bodies {
 		if uint64(l)+uint64(s.keep) < uint64(layer) {
 			delete(s.bodies, l)
+			delete(s.listed, l)
 		}
 	}
 }

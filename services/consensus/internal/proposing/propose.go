@@ -5,11 +5,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/proposal"
@@ -37,6 +39,9 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 	if err != nil {
 		return 0, err
 	}
+	if due, err = b.reserve(ctx, layer, due); err != nil || len(due) == 0 {
+		return 0, err
+	}
 	txs := b.transactions(ctx, layer, due)
 	works := make([]*work, len(due))
 	for i, m := range due {
@@ -61,12 +66,25 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 	if works = b.accept(ctx, works); len(works) == 0 {
 		return 0, errors.New("this node accepted none of its proposals")
 	}
-	n, err := b.publish(ctx, layer, works)
-	if err != nil {
+	if err := b.publish(ctx, layer, works); err != nil {
 		return 0, err
 	}
-	b.observe(layer, n)
-	return n, nil
+	b.observe(layer, len(works))
+	return len(works), nil
+}
+
+// reserve records that the members' ballots for the layer are about to be signed, and returns those
+// for which no process has done so before. The guard would refuse a second ballot, and raise an alarm.
+func (b *Builder) reserve(ctx context.Context, layer wire.LayerID, due []*member) ([]*member, error) {
+	var fresh map[wire.NodeID]bool
+	err := b.deps.DB.Write(ctx, func(tx db.Queries) (err error) {
+		fresh, err = tx.MarkBuilt(ctx, layer, store.Column(due, func(m **member) wire.NodeID { return (*m).node }))
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("reserve layer %d: %w", layer, err)
+	}
+	return slices.DeleteFunc(due, func(m *member) bool { return !fresh[m.node] }), nil
 }
 
 // sign requests all signatures in one batch, and returns the works that were signed.
@@ -145,47 +163,23 @@ func (b *Builder) acceptOne(ctx context.Context, w *work) (err error) {
 	}
 }
 
-// publish adds proposals to the outbox, together with the rows that prevent a second
-// proposal of an identity in the layer. It skips identities that have one.
-func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work) (n int, err error) {
-	nodes := make([]wire.NodeID, len(works))
-	out := make([][2]contract.Outgoing, len(works))
+// publish adds proposals to the outbox, and then their events.
+func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work) error {
+	out := make([]contract.Outgoing, 2*len(works))
 	for i, w := range works {
-		nodes[i] = w.member.node
 		var e1, e2 error
-		out[i][0], e1 = contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
+		out[i], e1 = contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
 		id := w.proposal.ID()
-		out[i][1], e2 = events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created", &events.Proposal{
-			Status: events.ProposalCreated, ID: id, Node: w.member.node, Layer: layer, Body: w.raw,
-		})
+		out[len(works)+i], e2 = events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created",
+			&events.Proposal{Status: events.ProposalCreated, ID: id, Node: w.member.node, Layer: layer, Body: w.raw})
 		if err := errors.Join(e1, e2); err != nil {
-			return 0, err
-		}
-	}
-	err = b.deps.DB.Write(ctx, func(tx db.Queries) error {
-		fresh, err := tx.MarkBuilt(ctx, layer, nodes)
-		if err != nil {
 			return err
 		}
-		n = 0
-		messages := make([]contract.Outgoing, 0, 2*len(works))
-		for i := range works {
-			if fresh[nodes[i]] {
-				messages = append(messages, out[i][0])
-				n++
-			}
-		}
-		for i := range works {
-			if fresh[nodes[i]] {
-				messages = append(messages, out[i][1])
-			}
-		}
-		return tx.Emit(ctx, messages...)
-	})
-	if err != nil {
-		return 0, fmt.Errorf("publish proposals of layer %d: %w", layer, err)
 	}
-	return n, nil
+	if err := b.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.Emit(ctx, out...) }); err != nil {
+		return fmt.Errorf("publish proposals of layer %d: %w", layer, err)
+	}
+	return nil
 }
 
 // transactions selects the transactions of each proposal. While each of them can list the

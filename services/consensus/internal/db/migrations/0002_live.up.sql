@@ -20,7 +20,7 @@ CREATE TABLE built (
 	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	layer   bigint NOT NULL
 );
-COMMENT ON TABLE built IS 'The last layer for which an identity''s ballot was signed to be published; it only grows.';
+COMMENT ON TABLE built IS 'The last layer for which an identity''s ballot was sent for signing; it only grows.';
 
 CREATE TABLE attempts (
 	layer   bigint PRIMARY KEY,

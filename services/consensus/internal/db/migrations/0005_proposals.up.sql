@@ -4,4 +4,5 @@ CREATE UNLOGGED TABLE proposals (
 	layer bigint NOT NULL,
 	blob  bytea NOT NULL
 );
-COMMENT ON TABLE proposals IS 'Proposals of the last layers, as the bytes that arrived, for peers that request them.';
+ALTER TABLE proposals ALTER COLUMN blob SET STORAGE EXTERNAL; -- ids do not compress
+COMMENT ON TABLE proposals IS 'Proposals of the last layers, as the bytes that arrived, for peers that request them and for the next leader.';

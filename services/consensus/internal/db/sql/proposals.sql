@@ -1,6 +1,9 @@
 -- name: delete_proposals
 DELETE FROM proposals WHERE layer < $1
 
+-- name: proposals
+SELECT blob FROM proposals WHERE layer = $1 ORDER BY id
+
 -- name: insert_proposal
 INSERT INTO proposals (id, layer, blob)
 VALUES ($1, $2, $3)
