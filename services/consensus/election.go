@@ -67,8 +67,13 @@ func (l *candidate) runElection(ctx context.Context) error {
 	if err := store.Check(ctx, l.deps.DB, Schema()); err != nil {
 		return err
 	}
-	return l.election.Run(ctx, func(ctx context.Context, term lease.Leadership) error {
-		err := l.leadAndRelay(ctx, term)
+	warm := &standby{candidate: l}
+	warm.start(ctx)
+	defer warm.stop()
+	return l.election.Run(ctx, func(leading context.Context, term lease.Leadership) error {
+		index := warm.stop()
+		defer warm.start(ctx)
+		err := l.leadAndRelay(leading, term, index)
 		if fatal(err) {
 			return lease.Permanent(err)
 		}
@@ -77,13 +82,13 @@ func (l *candidate) runElection(ctx context.Context) error {
 }
 
 // leadAndRelay leads for a term of the lease, and relays the outbox until the last request is answered.
-func (l *candidate) leadAndRelay(ctx context.Context, term lease.Leadership) error {
+func (l *candidate) leadAndRelay(ctx context.Context, term lease.Leadership, index *engine.Index) error {
 	background, work, ctx := actor.NewBackground(ctx)
 	defer background.Stop()
 	background.Go(func() error { return l.relay.Run(work) })
 	err := l.lead(ctx, Term{
 		Number: term.Term, Tables: db.Postgres(l.deps.DB, term.Fence, l.relay.Notify),
-		Trusted: term.Trusted, Serving: func(*engine.Engine) { term.Serving() },
+		Trusted: term.Trusted, Serving: func(*engine.Engine) { term.Serving() }, Index: index,
 	})
 	background.Stop()
 	err = errors.Join(err, background.Wait())

@@ -41,6 +41,8 @@ type Term struct {
 	Serving func(*engine.Engine)
 	// Verifier is optional.
 	Verifier engine.Verifier
+	// Index is what the process has loaded as a standby; optional.
+	Index *engine.Index
 }
 
 // leadership is everything that runs during one term of this process as the leader.
@@ -81,7 +83,9 @@ type leadership struct {
 }
 
 func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error) {
-	e, err := l.open(ctx, engine.Deps{DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier})
+	e, err := l.open(ctx, engine.Deps{
+		DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier, Index: term.Index,
+	})
 	if err != nil {
 		return nil, err
 	}

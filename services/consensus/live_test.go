@@ -242,6 +242,23 @@ func TestLeader_StandbyTakesOver(t *testing.T) {
 	n.end(a)
 }
 
+// A standby loads the ATXs before it leads, and does not load them again.
+func TestLeader_StandbyHasTheATXs(t *testing.T) {
+	n := newLiveNet(t, liveParams(), 1)
+	n.leaseTTL = 2 * time.Second
+	n.activate(2)
+	a := n.run("a")
+	n.awaitLeader(a)
+	b := n.run("b")
+	defer n.end(b)
+	n.await("ATXs in the standby", func() bool { return n.works("load_atxs") > 0 })
+	n.end(a)
+	n.awaitLeader(b)
+	require.Equal(t, 1, n.works("load_atxs"))
+	n.through(n.genesis+1, b)
+	n.awaitApplied(n.genesis + 1)
+}
+
 // A process that becomes the leader after the start of a layer, and before its preround, proposes in it.
 func TestLeader_JoinsBeforeThePreround(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // coverIndex loads the ATXs for the ballots of a range of layers, which may be empty.
@@ -60,9 +63,11 @@ func (e *Engine) reach(ctx context.Context, epoch wire.EpochID) error {
 }
 
 // upcoming returns the clock's epoch, or the next one from shortly before its ATXs are needed.
-func (e *Engine) upcoming() wire.EpochID {
-	lead := max(e.params.ActiveSet.Window, e.params.Beacon.GracePeriod) + 2*e.params.LayerDuration
-	return e.params.Epoch(e.clock.LayerAt(e.deps.Now().Add(lead)))
+func (e *Engine) upcoming() wire.EpochID { return upcomingAt(&e.params, e.deps.Now()) }
+
+func upcomingAt(params *network.Params, now time.Time) wire.EpochID {
+	lead := max(params.ActiveSet.Window, params.Beacon.GracePeriod) + 2*params.LayerDuration
+	return params.Epoch(params.Clock().LayerAt(now.Add(lead)))
 }
 
 // Anticipate does the slow work of later layers in advance: it loads the next epoch's ATXs shortly
@@ -75,6 +80,18 @@ func (e *Engine) Anticipate(ctx context.Context) error {
 	e.oracle.anticipate(ctx, e.current()+1)
 	e.oracle.anticipate(ctx, e.params.FirstLayer(e.params.Epoch(e.current())+1)-1)
 	return nil
+}
+
+// CoverStart is Cover for the epochs that an engine would need if it was opened now.
+func (x *Index) CoverStart(ctx context.Context, tables db.Queries, params *network.Params, now time.Time) error {
+	followed, err := tables.LastFollowed(ctx)
+	if err != nil {
+		return err
+	}
+	counting := tortoise.ParamsOf(params, params.EffectiveGenesis())
+	start := counting.RecoveryStart(followed)
+	// While the leader syncs, the clock is far ahead.
+	return x.Cover(ctx, params.Epoch(start), min(upcomingAt(params, now), params.Epoch(max(start, followed))+1))
 }
 
 // tortoiseIndex gives the tortoise access to the ATX cache. The engine's lock is held.

@@ -242,7 +242,7 @@ func (r *storedHistory) LastLayer() wire.LayerID { return r.lastLayer }
 // LastEpoch implements tortoise.Reader. Epochs without any data may lie in between, if
 // the network paused.
 func (r *storedHistory) LastEpoch() wire.EpochID {
-	last := r.engine.index.end() - 1
+	last := r.engine.index.end() // a standby may have loaded a part of that epoch
 	for epoch := range r.beacons {
 		last = max(last, epoch)
 	}
