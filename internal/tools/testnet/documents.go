@@ -34,7 +34,10 @@ type documents struct {
 	activations func(ctx context.Context, publish wire.EpochID) ([]wire.ATXID, error)
 	// applied returns the last layer in the state of any node.
 	applied func(ctx context.Context) wire.LayerID
-	mu      sync.Mutex
+
+	mu sync.Mutex
+	// reached is the highest result of applied.
+	reached wire.LayerID
 }
 
 func (n *Network) newDocuments() (*documents, error) {
@@ -100,7 +103,7 @@ func (d *documents) document(ctx context.Context, epoch wire.EpochID, kind boots
 	if time.Now().Before(d.params.Clock().Start(d.params.FirstLayer(epoch) - 1)) {
 		return nil, errNone
 	}
-	if kind == bootstrap.ActiveSetOnly && d.applied(ctx) >= d.params.FirstLayer(epoch-1) {
+	if kind == bootstrap.ActiveSetOnly && d.hasApplied(ctx, d.params.FirstLayer(epoch-1)) {
 		return nil, errNone
 	}
 	set, err := d.activations(ctx, epoch-1)
@@ -120,6 +123,15 @@ func (d *documents) document(ctx context.Context, epoch wire.EpochID, kind boots
 		return nil, err
 	}
 	return raw, atomicfile.Create(path, raw, 0o600)
+}
+
+// hasApplied reports whether a node has applied a layer. It asks the nodes only until one has: each of them polls
+// for documents all the time.
+func (d *documents) hasApplied(ctx context.Context, layer wire.LayerID) bool {
+	if d.reached < layer {
+		d.reached = max(d.reached, d.applied(ctx))
+	}
+	return d.reached >= layer
 }
 
 // applied returns the last layer in the state of the nodes that reply.

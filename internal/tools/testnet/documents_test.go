@@ -57,6 +57,9 @@ func TestDocuments_AfterAnEpochWithoutBlocks(t *testing.T) {
 	}
 	d.applied = func(context.Context) wire.LayerID { return d.params.FirstLayer(8) }
 	require.Equal(t, http.StatusNotFound, get("/epoch-9-update-as").Code)
+	d.applied = nil // the nodes are not asked again
+	require.Equal(t, http.StatusNotFound, get("/epoch-9-update-as").Code)
+	d.reached = 0
 	d.applied = func(context.Context) wire.LayerID { return d.params.FirstLayer(8) - 1 }
 	u, err := bootstrap.Parse(get("/epoch-9-update-as").Body.Bytes(), bootstrap.Version)
 	require.NoError(t, err)

@@ -64,8 +64,10 @@ func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
 	founders, from, to := n.members(), params.FirstLayer(first), params.FirstLayer(end)-1
 
 	_ = actor.Sleep(ctx, time.Until(start(first))) // if ctx ends, the checks fail
+	before := sampleTimes(founders)
 	check("transactions", start(end-1), func(ctx context.Context) (string, error) { return n.transact(ctx, founders) })
 	_ = actor.Sleep(ctx, time.Until(start(end-2)))
+	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before)})
 	check("sync", start(end+2), func(ctx context.Context) (string, error) { return n.syncNewNodes(ctx, founders) })
 	check("agreement", start(end+3), func(ctx context.Context) (string, error) { return n.agree(ctx, from, to) })
 	soon := time.Now().Add(time.Minute)

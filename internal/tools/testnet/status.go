@@ -1,11 +1,9 @@
 package testnet
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -105,7 +103,8 @@ func (m *member) status(ctx context.Context) Status {
 		return s
 	}
 	s.State = "starting"
-	s.Memory, s.CPU = usage(m.process.PID())
+	used := readStat(m.process.PID())
+	s.Memory, s.CPU = used.memory, used.cpu
 	conn, err := m.dial()
 	if err != nil {
 		return s
@@ -155,26 +154,6 @@ func compare(all []Status) {
 				a.Root != other.Root
 		}
 	}
-}
-
-// usage returns the memory in bytes and the processor time in seconds of a process; 0 if it
-// is gone.
-func usage(pid int) (memory int64, cpu float64) {
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return 0, 0
-	}
-	_, rest, _ := bytes.Cut(raw, []byte(") "))
-	fields := strings.Fields(string(rest))
-	if len(fields) < 22 {
-		return 0, 0
-	}
-	number := func(i int) int64 {
-		v, _ := strconv.ParseInt(fields[i], 10, 64)
-		return v
-	}
-	const ticks = 100 // per second, on all Linux systems
-	return number(21) * int64(os.Getpagesize()), float64(number(11)+number(12)) / ticks
 }
 
 // Table returns one line for each node.
