@@ -161,7 +161,7 @@ func (p peers) Info(context.Context) (*v1.NetworkInfoResponse, error) {
 	return proto.Clone(&p.network).(*v1.NetworkInfoResponse), nil
 }
 
-func (p peers) ActiveSet(_ context.Context, epoch wire.EpochID) (set []wire.ATXID, err error) {
+func (p peers) ActiveSet(_ context.Context, epoch wire.EpochID, _ int) (set []wire.ATXID, err error) {
 	if p.sets[epoch] == nil {
 		return nil, errors.New("no active set")
 	}

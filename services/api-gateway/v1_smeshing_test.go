@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/seedtest"
 	"github.com/smeshery/smeshery/pkg/wire"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
@@ -70,6 +71,20 @@ func TestSmesherService_WithoutASupervisedIdentity(t *testing.T) {
 	require.Equal(t, codes.Internal, status.Code(err))
 	_, err = v1.NewAdminServiceClient(g.conn).Recover(ctx, &v1.RecoverRequest{})
 	require.Equal(t, codes.FailedPrecondition, status.Code(err))
+}
+
+func TestDebugService_RefusesAnActiveSetLargerThanAMessage(t *testing.T) {
+	g := startWithRequests(t)
+	// Only the first 10 MiB of the set exist, so that reading all of it would fail in another way.
+	_, err := storetest.Open(t, g.URL, "consensus").Exec(t.Context(), `
+		INSERT INTO pieces (hash, ids) VALUES (sha256(''), decode(repeat('00', 1 << 20), 'hex'));
+		INSERT INTO activesets (id, epoch, size) VALUES (sha256(''), 3, 5400000);
+		INSERT INTO activeset_pieces (activeset, start, piece)
+		SELECT sha256(''), i << 15, sha256('') FROM generate_series(0, 9) AS i;
+		INSERT INTO prepared_sets (epoch, hash, weight) VALUES (3, sha256(''), 1)`)
+	require.NoError(t, err)
+	_, err = v1.NewDebugServiceClient(g.conn).ActiveSet(within(t), &v1.ActiveSetRequest{Epoch: 3})
+	require.Equal(t, codes.ResourceExhausted, status.Code(err))
 }
 
 // activation simulates an activation service with the identity local, whose key is

@@ -2,6 +2,7 @@ package v1
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -11,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -66,11 +68,17 @@ func (s *debugService) NetworkInfo(ctx context.Context, _ *emptypb.Empty) (*pb.N
 	return info, nil
 }
 
+// activationIDSize is the size of an id in a response, in bytes.
+const activationIDSize = 36
+
 // ActiveSet returns the active set of an epoch.
 func (s *debugService) ActiveSet(ctx context.Context, in *pb.ActiveSetRequest) (*pb.ActiveSetResponse, error) {
 	ctx, cancel := s.Node.Bound(ctx)
 	defer cancel()
-	set, err := s.Network.ActiveSet(ctx, wire.EpochID(in.GetEpoch()))
+	set, err := s.Network.ActiveSet(ctx, wire.EpochID(in.GetEpoch()), s.SendSize/activationIDSize)
+	if errors.Is(err, consensus.ErrActiveSetTooLarge) {
+		return nil, s.tooLarge()
+	}
 	if err != nil {
 		return nil, internal(fmt.Sprintf("active set for epoch %d: %v", in.GetEpoch(), err))
 	}

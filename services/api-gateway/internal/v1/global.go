@@ -155,8 +155,8 @@ func (s *globalService) rewardItems(
 	if to-from > int64(s.SendSize/minRewardSize) {
 		return nil, s.tooLarge()
 	}
-	rewards, err := state.ListRewards(ctx, s.Node.DB,
-		state.RewardFilter{Layers: state.Everything(), Coinbase: address[:]}, state.Page{Limit: to - from, Offset: from})
+	paid := state.RewardFilter{Layers: state.Everything(), Coinbase: address[:]}
+	rewards, err := state.ListRewards(ctx, s.Node.DB, paid, state.Page{Limit: to - from, Offset: from})
 	if err != nil {
 		return nil, node.Failed(err)
 	}

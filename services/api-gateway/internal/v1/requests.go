@@ -178,8 +178,8 @@ func (r Requests) host(ctx context.Context) (contract.HostReply, error) {
 var errNoActiveSet = errors.New("no active set")
 
 // ActiveSet implements Network. It returns the set that ballots of this node refer to.
-func (r Requests) ActiveSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error) {
-	set, ok, err := consensus.PreparedSet(ctx, r.DB, epoch)
+func (r Requests) ActiveSet(ctx context.Context, epoch wire.EpochID, limit int) ([]wire.ATXID, error) {
+	set, ok, err := consensus.PreparedSet(ctx, r.DB, epoch, limit)
 	if err == nil && !ok {
 		err = errNoActiveSet
 	}

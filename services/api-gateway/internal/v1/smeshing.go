@@ -49,5 +49,6 @@ type Network interface {
 	ConnectedPeers(ctx context.Context) ([]*pb.PeerInfo, error)
 	Info(ctx context.Context) (*pb.NetworkInfoResponse, error)
 	// ActiveSet returns the active set of an epoch, or an error if there is none.
-	ActiveSet(ctx context.Context, epoch wire.EpochID) ([]wire.ATXID, error)
+	// Above a limit of ids the error is consensus.ErrActiveSetTooLarge.
+	ActiveSet(ctx context.Context, epoch wire.EpochID, limit int) ([]wire.ATXID, error)
 }

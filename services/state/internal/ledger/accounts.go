@@ -1,7 +1,9 @@
 package ledger
 
 import (
+	"bytes"
 	"context"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -44,6 +46,9 @@ func (l *Ledger) readAccounts(ctx context.Context, addresses []wire.Address, out
 	if len(missing) == 0 {
 		return nil
 	}
+	// Transactions share accounts, and an index is read fastest in its order.
+	slices.SortFunc(missing, func(a, b wire.Address) int { return bytes.Compare(a[:], b[:]) })
+	missing = slices.Compact(missing)
 	found, err := state.AccountsAt(ctx, l.db, missing, state.Latest)
 	if err != nil {
 		return err

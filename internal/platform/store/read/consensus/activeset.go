@@ -90,8 +90,14 @@ func activeSetError(hash []byte, err error) error {
 	return nil
 }
 
-// PreparedSet reads the active set that this node has prepared for an epoch; false if there is none.
-func PreparedSet(ctx context.Context, q store.Querier, epoch wire.EpochID) (all []wire.ATXID, _ bool, _ error) {
+// ErrActiveSetTooLarge is that a set has more ids than the caller can hold.
+var ErrActiveSetTooLarge = errors.New("active set is too large")
+
+// PreparedSet reads the active set that this node has prepared for an epoch; false if there is none. Above a limit of
+// ids the error is ErrActiveSetTooLarge.
+func PreparedSet(
+	ctx context.Context, q store.Querier, epoch wire.EpochID, limit int,
+) (all []wire.ATXID, _ bool, _ error) {
 	var hash []byte
 	err := q.QueryRow(ctx, preparedSetSQL, int64(epoch)).Scan(&hash)
 	if store.NotFound(err) {
@@ -101,8 +107,13 @@ func PreparedSet(ctx context.Context, q store.Querier, epoch wire.EpochID) (all 
 		return nil, false, fmt.Errorf("read active set of epoch %d: %w", epoch, err)
 	}
 	err = ActiveSetIDs(ctx, q, wire.Hash32(hash), func(ids []wire.ATXID) error {
-		all = append(all, ids...)
+		if all = append(all, ids...); len(all) > limit {
+			return ErrActiveSetTooLarge
+		}
 		return nil
 	})
-	return all, err == nil, err
+	if err != nil {
+		return nil, false, err
+	}
+	return all, true, nil
 }

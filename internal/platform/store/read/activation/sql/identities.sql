@@ -50,16 +50,25 @@ WHERE expires_at > clock_timestamp()
 ORDER BY instance
 
 -- name: without_key
+-- The keys are split once and hashed: a search in their bytes for each identity would take quadratic time.
 SELECT node_id
 FROM unnest($1::bytea[]) AS n (node_id)
-WHERE NOT EXISTS (SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(n.node_id IN m.identities) > 0)
+WHERE node_id NOT IN (
+	SELECT substr(m.ids, i, 32)
+	FROM (SELECT identities || '' AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+		generate_series(1, length(m.ids), 32) AS i
+)
 
 -- name: unknown
 -- Connected post-services of identities whose key no running activation has.
 SELECT p.node_id, p.units
 FROM activation.post_services AS p
 WHERE p.seen > clock_timestamp() - interval '15 seconds'
-	AND NOT EXISTS (SELECT FROM activation.members AS m WHERE m.expires_at > clock_timestamp() AND position(p.node_id IN m.identities) > 0)
+	AND p.node_id NOT IN (
+		SELECT substr(m.ids, i, 32)
+		FROM (SELECT identities || '' AS ids FROM activation.members WHERE expires_at > clock_timestamp() OFFSET 0) AS m,
+			generate_series(1, length(m.ids), 32) AS i
+	)
 ORDER BY p.node_id
 LIMIT 10000
 
