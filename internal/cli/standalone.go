@@ -96,10 +96,11 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 		return startFailed(ctx, err)
 	}
 	printAddresses(ctx, e, n, &nc)
-	view := liveview.New(e.screen())
+	screen := e.screen()
+	view := liveview.New(screen)
 	err = runNode(ctx, n, func(ctx context.Context) error {
 		defer view.Close()
-		return n.WatchStatus(ctx, view.Show)
+		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
 	})
 	if err == nil {
 		fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")

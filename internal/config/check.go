@@ -226,8 +226,8 @@ func (c *checker) servers() {
 	if n := c.Smeshery.NATSReplicas; n < 1 || n > 5 {
 		c.add("smeshery.nats-replicas", "%d, expected 1 to 5, and no more than the cluster has servers", n)
 	}
-	if ttl := c.Smeshery.LeaseTTL; ttl < time.Second || ttl > time.Minute {
-		c.add("smeshery.lease-ttl", "%s, expected 1s to 1m", ttl)
+	if ttl := c.Smeshery.LeaseTTL; ttl != 0 && ttl < time.Second || ttl > time.Minute {
+		c.add("smeshery.lease-ttl", "%s, expected 1s to 1m, or 0", ttl)
 	}
 	c.natsFiles()
 }

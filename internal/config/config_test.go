@@ -95,7 +95,7 @@ func TestCheck_NamesInvalidSettings(t *testing.T) {
 		"p2p.p2p-reachability":             resolve(t, `{"p2p":{"p2p-reachability":"yes"}}`),
 		"smeshery.api-cores":               standalone("--api-cores", "-1"),
 		"smeshery.api-streams":             standalone("--api-streams", "0"),
-		"smeshery.lease-ttl":               standalone("--lease-ttl", "0s"),
+		"smeshery.lease-ttl":               standalone("--lease-ttl", "10ms"),
 		"smeshery.nats-replicas":           standalone("--nats-replicas", "0"),
 		"post.post-labels-per-unit":        standalone("--post-labels-per-unit", "0"),
 		"smeshing.smeshing-coinbase": standalone("--coinbase",

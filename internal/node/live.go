@@ -159,8 +159,8 @@ func (n *Node) ready(name string) error {
 }
 
 // WatchStatus calls show with each status of the node, until ctx ends or show fails. It requires the gateway in this
-// process, and waits while that restarts.
-func (n *Node) WatchStatus(ctx context.Context, show func(*pb.Status) error) error {
+// process, and waits while that restarts. With live, the status is read every second.
+func (n *Node) WatchStatus(ctx context.Context, live bool, show func(*pb.Status) error) error {
 	var status *pb.Status
 	for ctx.Err() == nil {
 		gateway := n.api()
@@ -168,7 +168,7 @@ func (n *Node) WatchStatus(ctx context.Context, show func(*pb.Status) error) err
 			_ = actor.Sleep(ctx, time.Second) // the loop checks ctx
 			continue
 		}
-		status = gateway.NextStatus(ctx, status)
+		status = gateway.NextStatus(ctx, status, live)
 		if err := show(status); err != nil {
 			return err
 		}

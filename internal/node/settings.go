@@ -91,6 +91,24 @@ func (c *Config) exclusiveID() string {
 	return ""
 }
 
+// The defaults of lease-ttl. The short one is for standbys. A sole process has none, and after a restart it does not
+// wait for its old leases.
+const (
+	sharedLeaseTTL = 3 * time.Second
+	soleLeaseTTL   = 15 * time.Second
+)
+
+// leaseTTL returns the TTL of all leases, which also paces what a process reads in case another one has changed it.
+func (c *Config) leaseTTL() time.Duration {
+	switch set := c.Settings.Smeshery.LeaseTTL; {
+	case set != 0:
+		return set
+	case c.exclusiveID() != "":
+		return soleLeaseTTL
+	}
+	return sharedLeaseTTL
+}
+
 // replica is the name of this process among the replicas of a service. It must be valid as
 // a token of NATS subjects.
 func (c *Config) replica(service string) string {
@@ -113,14 +131,14 @@ func (c *Config) poet() poet.Config {
 		Network: c.Network, Listen: own.PoetListener, ListenRPC: own.PoetRPCListener,
 		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10,
 		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, ConnLimits: c.connectionLimits(),
-		Replica: c.replica(contract.PoetService), ExclusiveID: c.exclusiveID(), LeaseTTL: own.LeaseTTL,
+		Replica: c.replica(contract.PoetService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
 	}
 }
 
 func (c *Config) state() state.Config {
 	return state.Config{
 		Network: c.Network, Replica: c.replica(contract.StateService), ExclusiveID: c.exclusiveID(),
-		LeaseTTL: c.Settings.Smeshery.LeaseTTL,
+		LeaseTTL: c.leaseTTL(),
 	}
 }
 
@@ -132,7 +150,7 @@ func (c *Config) consensus() consensus.Config {
 			Interval: s.Main.DBPruneInterval, ActiveSetsFrom: wire.EpochID(s.Main.PruneActiveSetsFrom),
 			RetainEpochs: s.Smeshery.RetainEpochs,
 		},
-		Replica: c.replica(contract.ConsensusService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
+		Replica: c.replica(contract.ConsensusService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
 	}
 	if !s.Main.Standalone {
 		out.Bootstrap = consensus.BootstrapConfig{URL: s.Bootstrap.URL, Version: s.Bootstrap.Version}

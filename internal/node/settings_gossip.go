@@ -15,7 +15,7 @@ func (c *Config) gossip() gossip.Config {
 	s := c.Settings
 	out := gossip.Config{
 		Standalone: s.Main.Standalone, Hare4: c.Network.Hare4.Enable,
-		Replica: c.replica(contract.GossipService), ExclusiveID: c.exclusiveID(), LeaseTTL: s.Smeshery.LeaseTTL,
+		Replica: c.replica(contract.GossipService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
 	}
 	if !s.Main.Standalone {
 		f := &s.Fetch

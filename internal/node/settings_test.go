@@ -232,3 +232,11 @@ func TestSettings_OfARestoredNetwork(t *testing.T) {
 	require.Equal(t, cfg.Network, cfg.host().Network)
 	require.Equal(t, cfg.Network, cfg.gossip().Sync.Network)
 }
+
+func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
+	cfg := configure(t, config.Input{})
+	require.Equal(t, soleLeaseTTL, cfg.consensus().LeaseTTL)
+	cfg.DatabaseURL = "postgres://db.example/smeshery"
+	require.Equal(t, sharedLeaseTTL, cfg.consensus().LeaseTTL)
+	require.Equal(t, 2*time.Second, configure(t, file{"smeshery.lease-ttl": "2s"}.input(t)).activation().LeaseTTL)
+}

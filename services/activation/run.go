@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -28,7 +27,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, s.drain(stop, group)) }()
 	if s.cfg.Live {
 		s.gossip, err = bus.Watch(background, s.deps.Bus, contract.GossipStatus(), contract.GossipChanged(),
-			time.Second, func(contract.GossipReply) {})
+			func(contract.GossipReply) {})
 		if err != nil {
 			return fmt.Errorf("activation: %w", err)
 		}

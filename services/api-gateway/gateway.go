@@ -150,13 +150,9 @@ func (s *Service) Ready() error {
 func (s *Service) Log(next slog.Handler) slog.Handler { return s.hub.Log(next) }
 
 // NextStatus is NodeService.WatchStatus for this process. It returns the first status that differs from last, or
-// last again after some seconds.
-func (s *Service) NextStatus(ctx context.Context, last *pb.Status) *pb.Status {
-	now := s.monitor.Current(ctx)
-	if now.Status == last {
-		now = s.monitor.Next(ctx, now)
-	}
-	return now.Status
+// last again after some seconds. With live, there is a new one every second; otherwise it causes no queries.
+func (s *Service) NextStatus(ctx context.Context, last *pb.Status, live bool) *pb.Status {
+	return s.monitor.NextStatus(ctx, last, live)
 }
 
 // Addr returns the address of a listener ("public", "private", "post", "tls", JSON, Console); nil

@@ -131,8 +131,7 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 			return bus.Request(ctx, l.deps.Bus, contract.Select(), r)
 		},
 	})
-	t.gossip, err = bus.Watch(ctx, l.deps.Bus, contract.GossipStatus(), contract.GossipChanged(), time.Second,
-		t.setSync)
+	t.gossip, err = bus.Watch(ctx, l.deps.Bus, contract.GossipStatus(), contract.GossipChanged(), t.setSync)
 	return t, err
 }
 

@@ -94,5 +94,6 @@ func (s *Service) serveStatus(ctx context.Context, synced func() contract.Gossip
 			reply.Peers = uint32(len(s.deps.Network.Peers()))
 			return reply, nil
 		})
+	s.notifyChange() // the last reply may be that of another replica
 	return err
 }

@@ -32,8 +32,14 @@ func (p *Polled[Rep]) Wait(ctx context.Context) {
 	}
 }
 
-// firstPolls is the interval until the first reply, for which the caller may wait.
-const firstPolls = 100 * time.Millisecond
+const (
+	// firstPolls is the interval until the first reply, for which the caller may wait.
+	firstPolls = 100 * time.Millisecond
+	// pollTimeout bounds a request, and the pause after one that failed.
+	pollTimeout = time.Second
+	// watchInterval is that of the polls that repair lost notifications.
+	watchInterval = 5 * time.Second
+)
 
 // Poll polls an endpoint, immediately and then every interval, until ctx ends. While the
 // service is unavailable, the latest reply stays.
@@ -49,7 +55,7 @@ func Poll[Rep any](
 // before it polls again. The polls in between repair lost notifications.
 func Watch[Rep any](
 	ctx context.Context, c *Conn, e contract.Endpoint[contract.None, Rep], changes contract.Topic[contract.None],
-	interval time.Duration, replied func(Rep),
+	replied func(Rep),
 ) (*Polled[Rep], error) {
 	p := newPolled[Rep]()
 	_, err := Subscribe(ctx, c, changes, false, Queue{Length: 16, Full: actor.DropOldest},
@@ -62,7 +68,7 @@ func Watch[Rep any](
 	if err != nil {
 		return nil, err
 	}
-	p.start(ctx, c, e, interval, replied)
+	p.start(ctx, c, e, watchInterval, replied)
 	return p, nil
 }
 
@@ -75,7 +81,7 @@ func (p *Polled[Rep]) start(
 ) {
 	_ = actor.NewSupervisor(actor.DefaultBackoff(), c.log, nil).Go(ctx, "poll", func(ctx context.Context) error {
 		for ctx.Err() == nil {
-			request, cancel := context.WithTimeout(ctx, max(interval, time.Second))
+			request, cancel := context.WithTimeout(ctx, pollTimeout)
 			rep, err := Request(request, c, e, contract.None{})
 			cancel()
 			known := p.latest.Load() != nil
@@ -89,6 +95,8 @@ func (p *Polled[Rep]) start(
 				close(p.first)
 			case !known:
 				wait = min(interval, firstPolls)
+			case err != nil:
+				wait = min(interval, pollTimeout)
 			}
 			timer := time.NewTimer(wait)
 			select {

@@ -15,6 +15,8 @@ import (
 const (
 	// serverTTL is how long the metrics of the server are cached.
 	serverTTL = 10 * time.Second
+	// sizesTTL is longer, because Postgres looks at every file of the database to compute its size.
+	sizesTTL = 5 * time.Minute
 	// serverTimeout is how long a scrape waits for the server.
 	serverTimeout = time.Second
 )
@@ -31,9 +33,9 @@ type metrics struct {
 	up, size, schemaSize, server, serverLimit, oldest     *prometheus.Desc
 	asynchronous                                          *prometheus.Desc
 
-	mu     sync.Mutex
-	read   time.Time
-	cached server
+	mu          sync.Mutex
+	read, sized time.Time
+	cached      server
 }
 
 // server has the metrics of Postgres.
@@ -129,13 +131,15 @@ func (m *metrics) readServer() server {
 	if now := time.Now(); m.read.IsZero() || now.Sub(m.read) >= serverTTL {
 		ctx, cancel := context.WithTimeout(context.Background(), serverTimeout)
 		defer cancel()
-		var s server
-		err := m.pool.QueryRow(ctx, statement("load"), m.schema).Scan(&s.size, &s.schema, &s.connections, &s.limit,
-			&s.oldestTransaction)
+		s := m.cached
+		err := m.pool.QueryRow(ctx, statement("load")).Scan(&s.connections, &s.limit, &s.oldestTransaction)
 		if err == nil {
 			err = m.pool.QueryRow(ctx, statement("asynchronous_standbys")).Scan(&s.asynchronous)
 		}
-		s.up = err == nil
+		if s.up = err == nil; s.up && (m.sized.IsZero() || now.Sub(m.sized) >= sizesTTL) &&
+			m.pool.QueryRow(ctx, statement("sizes"), m.schema).Scan(&s.size, &s.schema) == nil {
+			m.sized = now
+		}
 		m.read, m.cached = now, s
 	}
 	return m.cached

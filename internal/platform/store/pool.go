@@ -68,6 +68,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
 	}
 	detectDead(pc.ConnConfig)
+	pc.ShouldPing = shouldPing
 	cfg.setParams(role, pc.ConnConfig.RuntimeParams)
 	failures := new(writeFailures)
 	failures.watch(&pc.ConnConfig.Config)

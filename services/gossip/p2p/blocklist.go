@@ -20,7 +20,7 @@ const (
 	// BlockFile lists the peers that are disconnected, and neither dialled nor accepted.
 	BlockFile = "blocked-peers"
 	// blockInterval is the time between checks whether the file changed.
-	blockInterval = time.Second / 2
+	blockInterval = time.Second
 )
 
 // blocklist has the peers of BlockFile.

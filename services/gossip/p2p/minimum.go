@@ -14,7 +14,7 @@ import (
 
 const (
 	// checkInterval is the time between checks whether a dial or a search is needed.
-	checkInterval = time.Second / 4
+	checkInterval = time.Second
 	// searchTime bounds a dial, and a search in the DHT.
 	searchTime = 30 * time.Second
 	// punchTime is for how long a relayed connection may try to become a direct one.
@@ -65,7 +65,8 @@ func (h *Host) tooFew() bool { return len(h.Peers()) < h.cfg.MinPeers }
 func retry(ctx context.Context, b actor.Backoff, needed func() bool, attempt func(ctx context.Context, n int)) {
 	for n, pause := 0, time.Duration(0); actor.Sleep(ctx, pause) == nil; {
 		if !needed() {
-			n, pause = 0, checkInterval
+			// All tasks check at the same moment, so that an idle process wakes up once for them.
+			n, pause = 0, time.Until(time.Now().Truncate(checkInterval).Add(checkInterval))
 			continue
 		}
 		n++

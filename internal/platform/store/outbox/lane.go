@@ -39,8 +39,6 @@ func (r *Relay) newLanes() []*lane {
 
 // run relays until ctx ends.
 func (l *lane) run(ctx context.Context) {
-	poll := time.NewTicker(l.cfg.Poll)
-	defer poll.Stop()
 	for {
 		if _, err := l.flush(ctx); err != nil && ctx.Err() == nil {
 			l.log.Warn("publishing the outbox failed; retrying", telemetry.KeySchema, l.db.Schema(),
@@ -50,7 +48,6 @@ func (l *lane) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-l.notify:
-		case <-poll.C:
 		}
 	}
 }
@@ -67,7 +64,7 @@ func (l *lane) flush(ctx context.Context) (int, error) {
 		after = rows[len(rows)-1].id
 		n, err := l.publish(ctx, rows)
 		sent += n
-		if err != nil {
+		if err != nil || len(rows) < l.cfg.Batch {
 			return sent, err
 		}
 	}

@@ -5,12 +5,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
-
-// countInterval is how often pending rows are counted. An alert on their age must be
-// longer.
-const countInterval = 10 * time.Second
 
 // pending counts the rows that are not published yet, for metrics.
 type pending struct {
@@ -18,16 +15,28 @@ type pending struct {
 	oldest atomic.Int64 // created_at in unix microseconds, 0 without rows
 }
 
-// run counts until ctx ends. If Postgres is unavailable, the last values stay.
-func (p *pending) run(ctx context.Context, db *store.DB) {
-	tick := time.NewTicker(countInterval)
-	defer tick.Stop()
+// Counting a large backlog uses one part in pollShare of the time, with pauses of at most maxPause. An alert on
+// the age of rows must be longer.
+const (
+	pollShare = 20
+	maxPause  = 10 * time.Second
+)
+
+// poll counts the pending rows until ctx ends, and notifies the lanes if there are any. So an empty
+// outbox costs one statement. If Postgres is unavailable, the last values stay.
+func (r *Relay) poll(ctx context.Context) {
 	for {
-		_ = p.count(ctx, db)
-		select {
-		case <-ctx.Done():
+		began := time.Now()
+		err := r.pending.count(ctx, r.db)
+		if err == nil && r.pending.rows.Load() > 0 {
+			r.Notify()
+		}
+		pause := r.cfg.Poll
+		if r.pending.rows.Load() > int64(r.cfg.Batch) {
+			pause = min(max(pause, pollShare*time.Since(began)), maxPause)
+		}
+		if actor.Sleep(ctx, pause) != nil {
 			return
-		case <-tick.C:
 		}
 	}
 }

@@ -24,7 +24,7 @@ type Publisher interface {
 
 // Config of a relay. Zero values are the defaults.
 type Config struct {
-	// Poll is the interval between reads of the table without Notify; default 2 s.
+	// Poll is the interval between checks for rows that no Notify announced; default 2 s.
 	Poll time.Duration
 	// Batch is how many rows are published at a time; default 256.
 	Batch int
@@ -110,7 +110,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	for _, l := range r.lanes {
 		running.Spawn(func() { l.run(ctx) })
 	}
-	running.Spawn(func() { r.pending.run(ctx, r.db) })
+	running.Spawn(func() { r.poll(ctx) })
 	for {
 		if err := r.prune(ctx); err != nil && ctx.Err() == nil {
 			r.log.Warn("deleting sent outbox rows failed", telemetry.KeySchema, r.db.Schema(), telemetry.KeyErr, err)

@@ -23,15 +23,17 @@ func (h *Holder) audit(ctx context.Context, r contract.AuditRequest) (contract.A
 	return contract.AuditReply{ID: id}, err
 }
 
-// auditLeaseChanges writes changes of leases to the audit table.
+// auditLeaseChanges reports changes of leases to the scheduler, and writes them to the audit table.
 func (h *Holder) auditLeaseChanges(ctx context.Context) error {
-	tick := time.NewTicker(time.Second)
+	tick := time.NewTicker(h.cfg.LeaseTTL / 5)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-tick.C: // retries, and notices leases that are no longer trusted
+		case <-h.changes.added:
+			h.scheduler.NotifyLeases()
 		}
 		h.deps.Metrics.Held.Set(float64(len(h.guard.Terms())))
 		changes := h.changes.drain()
@@ -47,6 +49,8 @@ func (h *Holder) auditLeaseChanges(ctx context.Context) error {
 // leaseChanges are changes that are not in the audit table yet. There are few, because no lease
 // changes while Postgres is unavailable.
 type leaseChanges struct {
+	added chan struct{} // notified of changes that the lease holder adds
+
 	mu   sync.Mutex
 	list []lease.Change
 }

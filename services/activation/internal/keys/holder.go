@@ -18,6 +18,8 @@ type Scheduler interface {
 	CheckOptions(*contract.IdentityOptions) error
 	// SaveOptions stores the options of an identity. It changes nothing if they are nil.
 	SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error
+	// NotifyLeases reports that leases were acquired or have ended. It does not block.
+	NotifyLeases()
 	// StopWorkers returns when the workers of identities have ended.
 	StopWorkers([]wire.NodeID)
 	// CancelTasks cancels the PoST tasks of an identity that has left the node.

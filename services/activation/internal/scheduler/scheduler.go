@@ -117,7 +117,7 @@ func (s *Scheduler) newSmesher() error {
 	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
-		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir,
+		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir, Reconcile: cfg.SettingsInterval,
 	}, smeshing.Deps{
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: servers,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
@@ -178,6 +178,13 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	return errors.Join(e1, e2, e3, s.tasks.Serve(ctx))
+}
+
+// NotifyLeases implements keys.Scheduler.
+func (s *Scheduler) NotifyLeases() {
+	if s.smesher != nil {
+		s.smesher.Notify()
+	}
 }
 
 // StopWorkers implements keys.Scheduler.

@@ -9,8 +9,8 @@
 //	inventory  steps, tasks, workers, incidents       1 s, and 1 s more for 1,000 identities
 //	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
 //
-// Without an open page or a stream the intervals are five times as long. Unary calls over gRPC and
-// actions read all parts at once.
+// Without an open page or a stream the intervals are up to ten times as long. Actions read all parts
+// at once. So do unary calls over gRPC, except the earnings of more than 32 identities.
 //
 // A part that cannot be read retains its last values, and the status names the service that is
 // unavailable. The status has the problems that the monitor finds in these parts, and those that

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
@@ -18,9 +19,9 @@ import (
 const (
 	// interval is how often the status is read while a page is open.
 	interval = time.Second
-	// idleFactor stretches all intervals once no page was shown for idleAfter.
-	idleFactor = 5
-	idleAfter  = time.Minute
+	// maxIdleFactor stretches all intervals while no client uses the snapshots. It is less where that is needed for
+	// two snapshots in a layer.
+	maxIdleFactor = 10
 	// Each identity stretches the intervals of the parts that grow with their number.
 	inventoryPause = time.Millisecond
 	earningsPause  = 6 * time.Millisecond
@@ -48,7 +49,8 @@ type Monitor struct {
 	reports  reports
 	calendar atx.Calendar
 	current  atomic.Pointer[Snapshot]
-	watched  atomic.Int64 // Unix seconds
+	// used is notified by each client of a snapshot.
+	used chan struct{}
 
 	// reading guards the fields below.
 	reading                 sync.Mutex
@@ -68,6 +70,7 @@ func New(n *node.Node, starting func() map[string]string) *Monitor {
 	m := &Monitor{
 		node: n, starting: starting, calendar: atx.CalendarOf(&n.Network), earnings: new(earnings),
 		unavailable: make(map[string]time.Time), tracker: problems.NewTracker(problems.NodeMetric),
+		used: make(chan struct{}, 1),
 	}
 	m.inventory = newInventory(&facts{network: &n.Network, calendar: m.calendar, earnings: m.earnings})
 	return m
@@ -78,56 +81,100 @@ func (m *Monitor) Run(ctx context.Context) error {
 	if err := m.reports.subscribe(ctx, m.node); err != nil {
 		return err
 	}
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for n := 0; ; n++ {
-		if time.Since(time.Unix(m.watched.Load(), 0)) < idleAfter {
-			m.refresh(ctx, 1)
-		} else if n%idleFactor == 0 {
-			m.refresh(ctx, idleFactor)
+	idleFactor := min(max(m.node.Network.LayerDuration/2/interval, 1), maxIdleFactor)
+	for factor := time.Duration(1); ; {
+		next := time.Now().Add(interval)
+		if m.refresh(ctx, stretch{factor, factor}).starting > 0 {
+			m.notify()
 		}
+		_ = actor.Sleep(ctx, time.Until(next)) // select checks ctx
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-tick.C:
+		case <-m.used:
+			factor = 1
+		case <-time.After((idleFactor - 1) * interval):
+			factor = idleFactor
 		}
 	}
 }
 
 // Current returns the last snapshot. It waits only for the first one, and for the first after a service has started.
 func (m *Monitor) Current(ctx context.Context) *Snapshot {
-	m.watched.Store(time.Now().Unix())
+	m.notify()
+	return m.last(ctx)
+}
+
+func (m *Monitor) last(ctx context.Context) *Snapshot {
 	if s := m.current.Load(); s != nil && (s.starting == 0 || s.starting == len(m.starting())) {
 		return s
 	}
 	return m.Fresh(ctx)
 }
 
+// notify makes Run read the next snapshot after the short interval.
+func (m *Monitor) notify() {
+	select {
+	case m.used <- struct{}{}:
+	default:
+	}
+}
+
 // Next waits for a newer snapshot than last, and returns the newest. It returns last again after
 // heartbeat, or when ctx ends.
 func (m *Monitor) Next(ctx context.Context, last *Snapshot) *Snapshot {
+	m.notify()
+	return m.next(ctx, last)
+}
+
+// NextStatus is Next for a status, which may be nil. Unless the client is live, it does not shorten the interval.
+func (m *Monitor) NextStatus(ctx context.Context, last *pb.Status, live bool) *pb.Status {
+	if live {
+		m.notify()
+	}
+	now := m.last(ctx)
+	if now.Status == last {
+		now = m.next(ctx, now)
+	}
+	return now.Status
+}
+
+func (m *Monitor) next(ctx context.Context, last *Snapshot) *Snapshot {
 	wait, cancel := context.WithTimeout(ctx, heartbeat)
 	defer cancel()
 	select {
 	case <-last.replaced:
 	case <-wait.Done():
 	}
-	return m.Current(ctx)
+	return m.last(ctx)
 }
 
 // Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.
 func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
-	return m.refresh(context.WithoutCancel(ctx), 0)
+	return m.refresh(context.WithoutCancel(ctx), stretch{})
 }
 
-// refresh reads the status, and the parts that are older than factor times their interval.
-func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
+// Recent is Fresh for calls that only read. With many identities it leaves their earnings to Run, since reading these
+// takes longer than the rest of a call.
+func (m *Monitor) Recent(ctx context.Context) *Snapshot {
+	if last := m.current.Load(); last == nil || len(last.identities) <= fewIdentities {
+		return m.Fresh(ctx)
+	}
+	m.notify()
+	return m.refresh(context.WithoutCancel(ctx), stretch{earnings: 2 * maxIdleFactor})
+}
+
+// stretch has the factors for the intervals of the parts; a part with 0 is always read.
+type stretch struct{ inventory, earnings time.Duration }
+
+// refresh reads the status, and the parts that are older than their stretched intervals.
+func (m *Monitor) refresh(ctx context.Context, by stretch) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
 	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
-		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, factor))
+		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, by))
 	}
 	s := &Snapshot{
 		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),
@@ -139,22 +186,22 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	return s
 }
 
-func (m *Monitor) readParts(ctx context.Context, factor int) error {
+func (m *Monitor) readParts(ctx context.Context, by stretch) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	identities := len(m.inventory.identities)
-	due := func(last time.Time, least, each time.Duration) bool {
-		return time.Since(last) >= time.Duration(factor)*(least+time.Duration(identities)*each)-interval/2
+	due := func(last time.Time, factor, least, each time.Duration) bool {
+		return time.Since(last) >= factor*(least+time.Duration(identities)*each)-interval/2
 	}
 	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
-	if !newEpoch && !due(m.inventoryAt, interval, inventoryPause) {
+	if !newEpoch && !due(m.inventoryAt, by.inventory, interval, inventoryPause) {
 		return nil
 	}
 	f := &facts{network: &m.node.Network, calendar: m.calendar, now: m.node.Now()}
 	if err := f.read(ctx, m.node.DB); err != nil {
 		return err
 	}
-	if newEpoch || due(m.earningsAt, 2*interval, earningsPause) {
+	if newEpoch || len(f.steps) != identities || due(m.earningsAt, by.earnings, 2*interval, earningsPause) {
 		next, err := readEarnings(ctx, m.node, m.earnings, len(f.steps))
 		if err != nil {
 			return err

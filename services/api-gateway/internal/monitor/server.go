@@ -11,15 +11,16 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
-// Server implements smeshery.v1.NodeService with fresh snapshots.
+// Server implements smeshery.v1.NodeService with recent snapshots.
 type Server struct {
 	pb.UnimplementedNodeServiceServer
 	Monitor *Monitor
 }
 
 // Complete is Fresh for callers that cannot use outdated rows. The error is Unavailable.
-func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) {
-	s := m.Fresh(ctx)
+func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) { return complete(m.Fresh(ctx)) }
+
+func complete(s *Snapshot) (*Snapshot, error) {
 	if !s.Available(Postgres) {
 		return nil, status.Error(codes.Unavailable, "the database is unavailable; the node's status has the reason")
 	}
@@ -30,7 +31,7 @@ func (m *Monitor) Complete(ctx context.Context) (*Snapshot, error) {
 func withSnapshot[T any](
 	ctx context.Context, m *Monitor, call func(context.Context, *Snapshot) (*T, error),
 ) (*T, error) {
-	s, err := m.Complete(ctx)
+	s, err := complete(m.Recent(ctx))
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +43,7 @@ func withSnapshot[T any](
 
 // GetStatus implements NodeService.
 func (s Server) GetStatus(ctx context.Context, _ *pb.GetStatusRequest) (*pb.Status, error) {
-	return s.Monitor.Fresh(ctx).Status, nil
+	return s.Monitor.Recent(ctx).Status, nil
 }
 
 // WatchStatus implements NodeService.

@@ -16,7 +16,7 @@ func (s Server) WatchIdentities(
 	_ *pb.WatchIdentitiesRequest, stream grpc.ServerStreamingServer[pb.IdentityChanges],
 ) error {
 	ctx := stream.Context()
-	now, err := s.Monitor.Complete(ctx)
+	now, err := complete(s.Monitor.Recent(ctx))
 	if err != nil {
 		return err
 	}

@@ -109,9 +109,11 @@ func (w *Worker) Run(ctx context.Context) error {
 	certifying, ctx := actor.NewGroup(ctx)
 	defer certifying.Stop()
 	certifying.Spawn(func() { w.certifyAll(ctx) })
-	poll := time.NewTicker(pollEvery)
-	defer poll.Stop()
 	for {
+		var poll <-chan time.Time
+		if len(w.waiting) > 0 {
+			poll = time.After(pollEvery)
+		}
 		select {
 		case <-ctx.Done():
 			return nil
@@ -120,7 +122,7 @@ func (w *Worker) Run(ctx context.Context) error {
 				w.deps.Log.Warn("making a block of hare's output failed", telemetry.KeyLayer, out.layer,
 					telemetry.KeyErr, err)
 			}
-		case <-poll.C:
+		case <-poll:
 		case <-w.notify:
 		}
 		if err := w.executeWaiting(ctx); err != nil && ctx.Err() == nil {

@@ -32,6 +32,9 @@ type Config struct {
 	Units    uint32
 	// RetryInterval is the pause after all PoETs failed; default 25 s.
 	RetryInterval time.Duration
+	// Reconcile is how often workers are compared with leases without a Notify, since the end of a
+	// trust window causes none; default 100 ms.
+	Reconcile time.Duration
 	// Keys is the directory of the keys. It retains the progress that a restored database may lack.
 	Keys string
 }
@@ -64,6 +67,9 @@ type Deps struct {
 }
 
 func (c *Config) setDefaults() {
+	if c.Reconcile <= 0 {
+		c.Reconcile = 100 * time.Millisecond
+	}
 	if c.RetryInterval <= 0 {
 		c.RetryInterval = 25 * time.Second
 	}

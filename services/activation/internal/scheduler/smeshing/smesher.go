@@ -140,6 +140,11 @@ func (s *Smesher) mustWait(id wire.NodeID) bool { return s.waiting.Load() && s.i
 func (s *Smesher) SetSmeshing(on bool) {
 	s.waiting.Store(false)
 	s.running.Store(on)
+	s.Notify()
+}
+
+// Notify makes Run compare workers with leases. It never blocks.
+func (s *Smesher) Notify() {
 	select {
 	case s.updates <- struct{}{}:
 	default:
@@ -156,16 +161,17 @@ func (s *Smesher) Stop() []wire.NodeID {
 	return ids
 }
 
-// Run compares workers with leases every reconcileInterval, or less often if they are thousands: each costs time.
-const reconcileInterval, reconcileIntervalEach = 100 * time.Millisecond, 100 * time.Microsecond
+// Run pauses for reconcilePause after each comparison, or longer if workers are thousands: each costs time.
+const reconcilePause, reconcilePauseEach = 100 * time.Millisecond, 100 * time.Microsecond
 
 // Run runs workers until ctx ends, and returns when all have stopped. It is called once.
 func (s *Smesher) Run(ctx context.Context) error {
-	tick := time.NewTicker(reconcileInterval)
+	tick := time.NewTicker(s.cfg.Reconcile)
 	defer tick.Stop()
 	defer s.endAll()
 	for {
-		tick.Reset(max(reconcileInterval, time.Duration(s.reconcile(ctx))*reconcileIntervalEach))
+		held := time.Duration(s.reconcile(ctx))
+		_ = actor.Sleep(ctx, max(reconcilePause, held*reconcilePauseEach)) // select checks ctx
 		select {
 		case <-ctx.Done():
 			return nil
@@ -207,6 +213,7 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 		r := &handle{term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position])}
 		s.workers[id] = r
 		s.goroutines.Spawn(func() {
+			defer s.Notify() // its successor waits for its end
 			defer close(r.done)
 			defer cancel()
 			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {

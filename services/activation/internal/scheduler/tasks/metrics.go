@@ -99,6 +99,7 @@ func (q *Queue) count(ctx context.Context) error {
 	if err := rows.Err(); err != nil {
 		return fmt.Errorf("count tasks: %w", err)
 	}
+	q.empty.Store(len(open) == 0)
 	var lost float64
 	if err := q.db.QueryRow(ctx, unavailableSQL).Scan(&lost); err != nil {
 		return fmt.Errorf("count unavailable PoST data: %w", err)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -67,6 +68,8 @@ type Queue struct {
 	waiters *waiters
 
 	verifier Verifier
+	// empty reports whether the last count found no open task.
+	empty atomic.Bool
 }
 
 // Status is the present state of a task.

@@ -53,17 +53,16 @@ func (q *Queue) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// reap calls Reap until ctx ends.
+// reap calls Reap until ctx ends. Without open tasks it pauses for a whole WorkerTimeout, since no
+// worker of a new task can be lost sooner.
 func (q *Queue) reap(ctx context.Context) {
-	tick := time.NewTicker(max(q.cfg.WorkerTimeout/10, 10*time.Millisecond))
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if err := q.Reap(ctx); err != nil && ctx.Err() == nil {
+	busy := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
+	for pause := busy; actor.Sleep(ctx, pause) == nil; {
+		pause = busy
+		switch err := q.Reap(ctx); {
+		case err == nil && q.empty.Load():
+			pause = q.cfg.WorkerTimeout
+		case err != nil && ctx.Err() == nil:
 			q.log.Warn("requeueing expired tasks failed", "err", err)
 		}
 	}

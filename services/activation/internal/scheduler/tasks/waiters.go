@@ -93,13 +93,15 @@ func (q *Queue) notifyWaiters() {
 
 // deliver passes results to waiters until ctx ends.
 func (q *Queue) deliver(ctx context.Context) {
-	tick := time.NewTicker(q.cfg.Poll)
-	defer tick.Stop()
 	for {
+		var poll <-chan time.Time
+		if len(q.waiters.ids()) > 0 { // a new waiter notifies
+			poll = time.After(q.cfg.Poll)
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-poll:
 		case <-q.waiters.notified:
 		}
 		if err := q.deliverOnce(ctx); err != nil && ctx.Err() == nil {
