@@ -81,7 +81,7 @@ func (c *Chain) verifyFresh(row *Row) (bool, error) {
 		return false, failed("read atx blob", err)
 	}
 	if !ok {
-		return true, nil // checkpointed, so it is assumed to be valid
+		return true, nil // pruned, so it is old, and assumed to be valid
 	}
 	m, err := Decode(blob, c.Rules.Params.Versions)
 	if err != nil {

@@ -90,7 +90,7 @@ func (r *Rules) evidence(id wire.ATXID, s State) (*wire.ActivationTxV1, error) {
 		return nil, failed("read atx blob", err)
 	}
 	if !found || len(blob) == 0 {
-		return nil, fmt.Errorf("%w: %v is from a checkpoint", ErrNoEvidence, id)
+		return nil, fmt.Errorf("%w: %v is from a checkpoint, or pruned", ErrNoEvidence, id)
 	}
 	publish, err := wire.PublishEpochOf(blob)
 	if err != nil {
@@ -127,8 +127,8 @@ func detectV2(m *Message, posts []Post, marriage *MarriageChange, s State) (bool
 	return false, nil
 }
 
-// doubleMarry finds an identity that is married elsewhere. A marriage in an ATX
-// without a blob cannot be proven (spec 04 §22.9).
+// doubleMarry finds an identity that is married elsewhere. A marriage from a checkpoint
+// does not count (spec 04 §22.9).
 func doubleMarry(m *Message, _ []Post, marriage *MarriageChange, s State) (bool, error) {
 	if marriage == nil {
 		return false, nil
@@ -141,15 +141,28 @@ func doubleMarry(m *Message, _ []Post, marriage *MarriageChange, s State) (bool,
 		if !married || old.ATX == m.ID {
 			continue
 		}
-		blob, found, err := s.Blob(old.ATX)
-		if err != nil {
-			return false, failed("read atx blob", err)
-		}
-		if found && len(blob) > 0 {
-			return true, nil
+		if received, err := wasReceived(s, old.ATX); received || err != nil {
+			return received, err
 		}
 	}
 	return false, nil
+}
+
+// wasReceived reports whether an ATX is not from a checkpoint. A pruned one has only its
+// time, and one that is being stored has only its blob.
+func wasReceived(s State, id wire.ATXID) (bool, error) {
+	row, found, err := s.ATX(id)
+	if err != nil {
+		return false, failed("read atx", err)
+	}
+	if found && row.Received != 0 {
+		return true, nil
+	}
+	blob, found, err := s.Blob(id)
+	if err != nil {
+		return false, failed("read atx blob", err)
+	}
+	return found && len(blob) > 0, nil
 }
 
 func doublePost(m *Message, posts []Post, _ *MarriageChange, s State) (bool, error) {

@@ -102,7 +102,7 @@ var (
 	ErrLocalDoublePublish error = &notice{"own_double_publish", "local identity published twice in an epoch"}
 	ErrLocalWrongPrevious error = &notice{"own_wrong_previous", "local identity used a previous atx twice"}
 	// ErrNoEvidence means that an ATX conflicts with one whose signature is not
-	// available: it is from a checkpoint, or of another version.
+	// available: it is from a checkpoint, pruned, or of another version.
 	ErrNoEvidence error = &notice{"no_evidence", "colliding atx cannot serve as evidence"}
 	// ErrMissing means that dependencies must be fetched first.
 	ErrMissing error = &notice{"missing", "atx dependencies are missing"}

@@ -110,7 +110,7 @@ type Evidence interface {
 	PostOn(wire.NodeID, wire.ATXID) (wire.ATXID, bool, error)
 	// MergedIn finds an ATX with a marriage ATX and a publish epoch.
 	MergedIn(marriage wire.ATXID, publish wire.EpochID) (wire.ATXID, bool, error)
-	// Blob returns the stored bytes of an ATX; false for one from a checkpoint.
+	// Blob returns the stored bytes of an ATX; false for a pruned one, or one from a checkpoint.
 	Blob(wire.ATXID) ([]byte, bool, error)
 	// Local reports whether the identity belongs to this node.
 	Local(wire.NodeID) bool
