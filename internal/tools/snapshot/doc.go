@@ -1,13 +1,13 @@
 // Package snapshot starts a node from the history of another one, and writes that history. A snapshot is a state.sql
 // in the schema of go-spacemesh, which may be compressed with zstd (ADR 0048).
 //
-//	Import: no history here? ─► download ─► decompress ─► genesis, sample ─► disk space ─► Load
+//	Import: no history here? ─► mark ─► download ─► decompress ─► genesis, sample ─► disk space ─► Load
 //	Load:   chain of layers ─► mark ─► drop indexes ─► rows, in batches ─► indexes ─► lists ─► unmark
 //
 // The services' own writers store the rows, with the login of the database's owner.
 //
 // Invariants:
-//   - The schema snapshot_import exists from before the first row until after the last index. No node starts
+//   - The schema snapshot_import exists from before the download until after the last index. No node starts
 //     meanwhile (bulk.CheckComplete). Only while it exists is any history deleted, so only that of an import.
 //   - Each batch and each index commits with the record of its progress. After a kill the same import resumes, and
 //     that of another snapshot starts again.

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/network"
 )
@@ -34,14 +35,18 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 		return nil, err
 	}
 	defer s.close(ctx)
-	if _, err := s.inspect(ctx); err != nil {
-		return nil, err
-	}
 	w := newWorkspace(o.WorkDir, from, o.Progress)
 	defer w.close()
+	// The download takes hours. A node that started meanwhile would get a history of its own.
+	if err := s.claim(ctx, o.Network.Genesis); err != nil {
+		if errors.Is(err, ErrHistory) && w.has(lockFile) && w.open() == nil {
+			err = errors.Join(err, w.remove()) // an import was killed at its very end
+		}
+		return nil, err
+	}
 	path, err := w.obtain(ctx, from)
 	if err != nil {
-		return nil, err
+		return nil, s.fail(ctx, err)
 	}
 	report, err := s.importFile(ctx, path, &o)
 	switch {
@@ -50,7 +55,21 @@ func Import(ctx context.Context, from string, o Options) (*Report, error) {
 	case path != from:
 		err = fmt.Errorf("%w\nthe next attempt uses the copy in %s; delete it to fetch the file again", err, w.dir)
 	}
-	return nil, err
+	return nil, s.fail(ctx, err)
+}
+
+// fail removes the mark if a snapshot was refused before any row was loaded. Otherwise it adds to the error that the
+// node does not start, and what to do.
+func (s *session) fail(ctx context.Context, cause error) error {
+	if ctx.Err() == nil && !errors.Is(cause, errDownload) && !errors.Is(cause, ErrSpace) {
+		var loading bool
+		if err := s.QueryRow(ctx, statement("loading")).Scan(&loading); err == nil && !loading {
+			if _, err := s.Exec(ctx, statement("unmark")); err == nil {
+				return cause
+			}
+		}
+	}
+	return fmt.Errorf("%w\nthe node does not start: %w", cause, bulk.ErrIncomplete)
 }
 
 func (s *session) importFile(ctx context.Context, path string, o *Options) (*Report, error) {

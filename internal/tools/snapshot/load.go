@@ -49,13 +49,13 @@ func (s *session) load(ctx context.Context, src source.Rows) (*Report, error) {
 	}
 	l := &loader{session: s, src: src, report: report}
 	for _, step := range []func(context.Context) error{
-		l.begin, l.atxs, l.malicious, l.marriages,
+		l.begin, l.atxs, l.checkUnique, l.malicious, l.marriages,
 		l.activeSets, l.ballots, l.certificates, l.beacons,
 		l.blocks, l.transactions, l.accounts, l.rewards, l.layers,
 		l.buildIndexes, l.analyze, l.updateLists, l.finish,
 	} {
 		if err := step(ctx); err != nil {
-			return nil, fmt.Errorf("%w\nthe node does not start until an import finishes, or is discarded", err)
+			return nil, err
 		}
 	}
 	// Otherwise the stop of a private Postgres could time out, and its next start would replay the log. The owner of

@@ -5,6 +5,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -24,13 +25,28 @@ func (l *loader) atxs(ctx context.Context) error {
 	return copyRows(ctx, l, table[source.ATX, []activation.ATX]{
 		kind: source.ATXs, schema: activationSchema, rows: l.src.ATXs(ctx), write: activation.CopyATXsTx,
 		add: func(batch *[]activation.ATX, a source.ATX, n int64) (int, error) {
-			_, posts, err := decodeATX(&a)
+			m, posts, err := decodeATX(&a)
+			if err == nil && m == nil && l.src.Params().Restored == 0 {
+				err = damaged("the bytes of ATX %v are missing, and there was no checkpoint", a.ID)
+			}
 			*batch = append(*batch, activation.ATX{
 				Seq: n, Row: new(a.Row()), Version: uint8(a.Version), Blob: a.Blob, Posts: posts,
 			})
 			return len(a.Blob) + 80*len(posts), err
 		},
 	})
+}
+
+// checkUnique takes the place of a unique index, which the ids of ATXs do not have (ADR 0046).
+func (l *loader) checkUnique(ctx context.Context) (err error) {
+	l.progress.report("checking ids of ATXs", 0, 0)
+	for a, failed := range read.RepeatedATXs(ctx, l) {
+		if err = failed; err == nil {
+			err = damaged("it has ATX %v more than once", a.ID)
+		}
+		break
+	}
+	return err
 }
 
 // decodeATX returns no message for an ATX of a checkpoint.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"iter"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -42,8 +43,13 @@ func TestImport_RealNode(t *testing.T) {
 	require.Equal(t, []string{"125"}, w.texts("SELECT layer::text FROM state.listed"))
 	w.requireSame(w.file)
 
-	_, err := Import(t.Context(), "http://127.0.0.1:1/is-not-requested", w.o)
+	const url = "http://127.0.0.1:1/is-not-requested"
+	left := newWorkspace(w.o.WorkDir, url, nil) // of an import that was killed at its end
+	require.NoError(t, left.open())
+	left.close()
+	_, err := Import(t.Context(), url, w.o)
 	require.ErrorIs(t, err, ErrHistory)
+	require.NoDirExists(t, left.dir)
 	_, err = Load(t.Context(), w.o.Database, w.open(w.file), nil)
 	require.ErrorIs(t, err, ErrHistory)
 	require.ErrorIs(t, Discard(t.Context(), w.o.Database, nil), ErrNoImport)
@@ -101,8 +107,10 @@ func TestImport_RejectsBeforeAnyChange(t *testing.T) {
 		require.ErrorIs(t, err, c.err, c.change)
 		require.ErrorContains(t, err, c.text)
 	}
+	_, err := Import(t.Context(), w.file+".mistyped", w.o)
+	require.ErrorIs(t, err, fs.ErrNotExist)
 	w.o.Network.Genesis.ExtraData = "other"
-	_, err := Import(t.Context(), w.file, w.o)
+	_, err = Import(t.Context(), w.file, w.o)
 	require.ErrorIs(t, err, ErrGenesis)
 	require.Equal(t, before, w.structure())
 }
@@ -287,6 +295,8 @@ func TestImport_ResumesCompressedDownload(t *testing.T) {
 	}
 	_, err := Import(ctx, server.URL, o)
 	require.ErrorIs(t, err, context.Canceled)
+	require.ErrorContains(t, err, "snapshot discard")
+	require.ErrorIs(t, bulk.CheckComplete(t.Context(), w.admin), bulk.ErrIncomplete, "no node may start now")
 	o.Progress, o.WorkDir = nil, t.TempDir()
 	_, err = Import(t.Context(), server.URL+"/short", o)
 	require.ErrorIs(t, err, ErrDamaged)
@@ -300,6 +310,55 @@ func TestImport_ResumesCompressedDownload(t *testing.T) {
 	left, err := os.ReadDir(w.o.WorkDir)
 	require.NoError(t, err)
 	require.Empty(t, left)
+}
+
+func TestImport_RequestsAgainAfterErrorPage(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	answers := make(chan []byte, 2)
+	answers <- []byte("<html>Please try again later.</html>")
+	answers <- w.read(w.file)
+	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		_, _ = out.Write(<-answers)
+	}))
+	defer server.Close()
+	close(answers)
+	_, err := Import(t.Context(), server.URL, w.o)
+	require.ErrorIs(t, err, ErrDamaged)
+	w.mustImport(server.URL)
+}
+
+// twice has its first ATX twice.
+type twice struct{ source.Rows }
+
+func (s twice) Count(k source.Kind) int {
+	if k == source.ATXs {
+		return s.Rows.Count(k) + 1
+	}
+	return s.Rows.Count(k)
+}
+
+func (s twice) ATXs(ctx context.Context) iter.Seq2[source.ATX, error] {
+	return func(yield func(source.ATX, error) bool) {
+		first := true
+		for a, err := range s.Rows.ATXs(ctx) {
+			if first && !yield(a, err) || !yield(a, err) {
+				return
+			}
+			first = false
+		}
+	}
+}
+
+func TestLoad_RejectsForgedATXs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	_, err := Load(t.Context(), w.o.Database, twice{w.open(w.file)}, nil)
+	require.ErrorContains(t, err, "more than once")
+	_, err = Import(t.Context(), w.changed(`UPDATE atxs SET received = 0 WHERE rowid = 50;
+		DELETE FROM atx_blobs WHERE id IN (SELECT id FROM atxs WHERE received = 0)`), w.o)
+	require.ErrorContains(t, err, "there was no checkpoint")
+	require.ErrorIs(t, bulk.CheckComplete(t.Context(), w.admin), bulk.ErrIncomplete)
 }
 
 func TestImport_ChecksDiskSpace(t *testing.T) {

@@ -24,8 +24,11 @@ const (
 	downloadFile = "download"
 	versionFile  = "download.json"
 	databaseFile = "snapshot.sql"
+	lockFile     = "LOCK"
 	partial      = ".part"
 )
+
+var errDownload = errors.New("download")
 
 // workspace is a directory for the copies of one snapshot. It is only created when one is needed.
 type workspace struct {
@@ -55,7 +58,7 @@ func (w *workspace) open() (err error) {
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return err
 	}
-	if w.lock, err = os.OpenFile(w.in("LOCK"), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
+	if w.lock, err = os.OpenFile(w.in(lockFile), os.O_CREATE|os.O_RDWR, 0o600); err != nil {
 		return err
 	}
 	if err := hostos.Lock(w.lock); err != nil {
@@ -92,13 +95,17 @@ func (w *workspace) obtain(ctx context.Context, from string) (string, error) {
 	}
 	if !w.has(downloadFile) {
 		if err := w.download(ctx, from); err != nil {
-			return "", fmt.Errorf("download: %w", err)
+			return "", fmt.Errorf("%w: %w", errDownload, err)
 		}
 	}
-	if compressed, err := isCompressed(w.in(downloadFile)); err != nil || !compressed {
-		return w.in(downloadFile), err
+	compressed, err := isCompressed(w.in(downloadFile))
+	if err == nil && !compressed {
+		return w.in(downloadFile), nil
 	}
-	err := w.decompress(ctx, w.in(downloadFile))
+	if err == nil {
+		err = w.decompress(ctx, w.in(downloadFile))
+	}
+	// A server may have sent an error page. The next attempt must ask it again.
 	if err == nil || errors.Is(err, ErrDamaged) {
 		err = errors.Join(err, os.Remove(w.in(downloadFile)))
 	}
@@ -119,7 +126,7 @@ func isCompressed(path string) (bool, error) {
 	if n > 0 && new(zstd.Header).Decode(start[:n]) == nil {
 		return true, nil
 	}
-	return false, errors.Join(fmt.Errorf("%s: expected a state.sql, or one that is compressed with zstd", path), err)
+	return false, errors.Join(damaged("%s: expected a state.sql, or one that is compressed with zstd", path), err)
 }
 
 // download continues a partial download if the server still has the same file.

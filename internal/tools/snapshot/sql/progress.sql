@@ -20,6 +20,9 @@ DROP SCHEMA snapshot_import CASCADE
 -- name: drop_archives
 DROP SCHEMA cleared_activation, cleared_consensus, cleared_state CASCADE
 
+-- name: loading
+SELECT EXISTS (SELECT FROM snapshot_import.source)
+
 -- name: same_source
 SELECT EXISTS (SELECT FROM snapshot_import.source WHERE fingerprint = $1)
 

@@ -40,7 +40,7 @@ func CheckpointATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.A
 }
 
 // RepeatedATXs reads all rows of the ATXs that have several, by id and then in the order of the feed. There are such
-// rows only while a checkpoint is restored.
+// rows only while a checkpoint is restored, or a damaged snapshot is loaded.
 func RepeatedATXs(ctx context.Context, q store.Querier) iter.Seq2[checkpoint.ATX, error] {
 	return checkpointATXs(ctx, q, statement("repeated_atxs"))
 }
