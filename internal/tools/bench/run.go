@@ -60,6 +60,10 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 		return nil, err
 	}
 	report = &Report{plan: r.plan}
+	defer func() {
+		r.endSession()
+		report.blocks = r.blocks
+	}()
 	for _, row := range selected {
 		r.Progress("measuring: %s", row.title)
 		text, err := row.measure(r, ctx)
@@ -69,8 +73,6 @@ func Run(ctx context.Context, o Options) (report *Report, err error) {
 		report.results = append(report.results, result{row, text, err})
 		r.Progress("%s: %s", row.name, report.results[len(report.results)-1].measured())
 	}
-	r.endSession()
-	report.blocks = r.blocks
 	return report, nil
 }
 

@@ -30,7 +30,7 @@ func (p *plan) deviations(layer time.Duration) []deviation {
 			"main.atx-grade-delay": 6 * layer, "syncer.gossipduration": layer / 6, "syncer.interval": layer / 5,
 			"active-set-preparation.window": 12 * layer, "active-set-preparation.retry-interval": layer / 5,
 			"poet.phase-shift": layer * (layers * 5 / 7), "poet.cycle-gap": layer * (layers / 28),
-			"poet.grace-period": layer * layers / 336,
+			"poet.grace-period": layer * layers / 336, "beacon.beacon-grace-period-duration": 2 * layer,
 		}},
 		{"The rules of mainnet's later layers apply from the genesis on", settings{
 			"hare3.enable-layer": 0, "hare3.committee": 50, "tortoise.historicalwindowsize": []any{},

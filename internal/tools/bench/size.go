@@ -37,7 +37,7 @@ func Sizes() map[string]Size {
 
 // Estimated bytes on the disk. Those of a ballot include its reward, and its part of the block and of the accounts.
 const (
-	atxBytes, ballotBytes = 1500, 950
+	atxBytes, ballotBytes = 1650, 950
 	// tableBytes are those of the generator for each ATX.
 	tableBytes = 80
 	// walBytes is max_wal_size, and streamBytes what NATS reserves.
