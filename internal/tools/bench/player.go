@@ -97,6 +97,12 @@ func (p *player) next(ctx, waiting context.Context, id wire.LayerID) error {
 	if id > p.run.history.End() {
 		return errUsedUp
 	}
+	// A player that is late must not stay late: hare would fail in all further layers.
+	if start := p.params.Clock().Start(id); time.Since(start) > p.params.Hare3.PreroundDelay {
+		p.run.Progress("layer %d: skipped, and counted as missed, because the machine is too busy for the peer", id)
+		p.record(layer{id: id, start: start, processor: processorTime(), done: true})
+		return p.change(func(plan *plan) { plan.Played = id })
+	}
 	committees, err := p.run.history.Committees(id) // while the node is idle
 	if err == nil && actor.Sleep(waiting, time.Until(p.params.Clock().Start(id))) == nil && waiting.Err() == nil {
 		err = p.play(ctx, id, committees)

@@ -67,6 +67,7 @@ func (r *Report) Markdown() string {
 }
 
 const otherDeviations = `- 200 identities have 95 % of the weight, and fill all committees. There are no transactions.
+- All local identities are eligible in the few layers before the epoch's change, and again in those after it.
 - All messages come from one peer, which has no rate limits. It shares the cores, but is not counted.
 - The rows of the intake list ATXs twice in each layer, and the first does not verify PoST proofs.
 - In the row of the PoET, its round begins soon after the start and lasts one layer.
