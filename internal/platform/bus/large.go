@@ -25,11 +25,11 @@ func checkSize(size int64) error {
 }
 
 // offerBody replaces the body of a message, which is above MaxInline, by a reference.
-func (c *Conn) offerBody(reader string, m *nats.Msg) (withdraw func(), _ error) {
+func (c *Conn) offerBody(reader string, m *nats.Msg, sent func()) (withdraw func(), _ error) {
 	if err := checkSize(int64(len(m.Data))); err != nil {
 		return nil, err
 	}
-	text, withdraw, err := c.Offer(reader, bytes.NewReader(m.Data))
+	text, withdraw, err := c.offer(reader, bytes.NewReader(m.Data), sent)
 	if err != nil {
 		return nil, err
 	}
@@ -42,6 +42,9 @@ func (c *Conn) openBody(ctx context.Context, m *nats.Msg) (Content, error) {
 	body, err := c.Open(ctx, first(m.Header, referenceHeader))
 	if err != nil {
 		return nil, err
+	}
+	if body.Size() <= MaxInline { // the limit on arriving bytes would allow millions of these
+		return nil, Errorf(BadRequest, "reference to only %d bytes", body.Size())
 	}
 	return body, checkSize(body.Size())
 }
@@ -62,13 +65,17 @@ func (c *Conn) readReply(ctx context.Context, m *nats.Msg) ([]byte, error) {
 	return data, err
 }
 
-// offerReply offers a large reply for as long as a request may take. It does not wait for the caller.
+// offerReply offers a large reply for as long as a request may take. Drain waits for the caller, but no worker does.
 func (s *Subscription) offerReply(in *inbound, m *nats.Msg) error {
-	withdraw, err := s.conn.offerBody(strings.Split(in.msg.Reply, ".")[1], m) // allowed has checked the inbox
-	if err == nil {
-		time.AfterFunc(s.conn.timeout, withdraw)
+	unread, sent := context.WithTimeout(s.ctx, min(time.Until(in.deadline), s.conn.timeout))
+	withdraw, err := s.conn.offerBody(strings.Split(in.msg.Reply, ".")[1], m, sent) // allowed has checked the inbox
+	if err != nil {
+		sent()
+		return err
 	}
-	return err
+	time.AfterFunc(s.conn.timeout, withdraw) // not earlier: another replica may have requested the last piece
+	s.workers.Spawn(func() { <-unread.Done() })
+	return nil
 }
 
 // receiveLarge adds a request to the queue when its body has arrived. No worker waits for that, so that a sender

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 )
 
@@ -105,6 +106,7 @@ func TestAttack_WithheldPiecesDelayNoOtherRequest(t *testing.T) {
 	for reference, code := range map[string]bus.Code{
 		"gossip " + secret + " 34000000": bus.Busy, "gossip " + secret + " 9000000000": bus.TooLarge,
 		"gossip > 5": bus.BadRequest, "gossip " + secret + " -5": bus.BadRequest,
+		"gossip " + secret + " 1": bus.BadRequest,
 	} {
 		reply, err := raw.RequestMsg(claim(reference), time.Minute)
 		require.NoError(t, err)
@@ -112,6 +114,23 @@ func TestAttack_WithheldPiecesDelayNoOtherRequest(t *testing.T) {
 	}
 	_, err = bus.Request(t.Context(), connectTo(t, p, contract.GossipService), contract.ServeFullList(), []byte{1})
 	require.NoError(t, err)
+}
+
+func TestDrain_WaitsUntilLargeReplyIsRead(t *testing.T) {
+	t.Parallel()
+	s, body := server(t), noise(3_200_000)
+	owner := connect(t, s, contract.ConsensusService)
+	var stopping actor.Group
+	defer stopping.Join()
+	_, err := bus.Serve(t.Context(), owner, contract.ServeFullList(), queue,
+		func(context.Context, []byte) ([]byte, error) {
+			stopping.Spawn(func() { owner.Drain(t.Context()); owner.Close() })
+			return body, nil
+		})
+	require.NoError(t, err)
+	reply, err := bus.Request(t.Context(), connect(t, s, contract.GossipService), contract.ServeFullList(), nil)
+	require.NoError(t, err)
+	require.True(t, bytes.Equal(body, reply))
 }
 
 func TestOffer_IsReadOnlyByItsReader(t *testing.T) {

@@ -56,6 +56,11 @@ func hashText(b []byte) string {
 
 // Offer lets one service read content with Open, until withdraw is called. It returns the reference for Open.
 func (c *Conn) Offer(reader string, content Content) (_ string, withdraw func(), _ error) {
+	return c.offer(reader, content, func() {})
+}
+
+// offer is Offer that calls sent whenever it has sent the last piece.
+func (c *Conn) offer(reader string, content Content, sent func()) (_ string, withdraw func(), _ error) {
 	r := reference{holder: c.service, reader: reader, secret: rand.Text(), size: content.Size()}
 	withdraw, err := c.link.listen(r.requests(), func(request *nats.Msg) {
 		span := first(request.Header, rangeHeader)
@@ -67,6 +72,9 @@ func (c *Conn) Offer(reader string, content Content) (_ string, withdraw func(),
 		piece := make([]byte, length)
 		n, _ := content.ReadAt(piece, offset) // a short piece is an error of the reader
 		_ = c.link.send(&nats.Msg{Subject: r.pieces(), Header: nats.Header{rangeHeader: {span}}, Data: piece[:n]})
+		if offset+int64(n) == r.size {
+			sent()
+		}
 	})
 	if err != nil {
 		return "", nil, fmt.Errorf("offer %d bytes: %w", r.size, err)

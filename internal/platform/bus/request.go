@@ -48,7 +48,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 // exchange sends a request of any size, and returns the body of its reply.
 func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg) ([]byte, error) {
 	if len(m.Data) > MaxInline {
-		withdraw, err := c.offerBody(owner, m)
+		withdraw, err := c.offerBody(owner, m, func() {})
 		if err != nil {
 			return nil, err
 		}

@@ -189,9 +189,9 @@ func (s *Subscription) handle(batch []*inbound) {
 	s.process(ctx, pending)
 }
 
-// Drain unsubscribes and returns when all queued messages are handled. If ctx ends first,
-// running handlers are cancelled, and queued requests get the reply Draining. It may be called
-// more than once.
+// Drain unsubscribes and returns when all queued messages are handled, and large replies are
+// read. If ctx ends first, running handlers are cancelled, and queued requests get the reply
+// Draining. It may be called more than once.
 func (s *Subscription) Drain(ctx context.Context) {
 	stop := context.AfterFunc(ctx, s.abort)
 	defer stop()
