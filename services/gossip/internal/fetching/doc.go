@@ -8,11 +8,12 @@
 // Everything that is bounded belongs to the link of one peer: the open requests of each protocol, the received
 // bytes, and the dependencies that its messages name. So a peer that is slow or lies uses up only its own share.
 //
-// A request is never abandoned because another peer is faster: a server of go-spacemesh would still spend its turn
-// on it. An object that takes longer than usual is requested from a second peer as well, and the first valid copy
-// counts.
+// A request is never abandoned because another peer is faster, except that of a large set: a server of go-spacemesh
+// would still spend its turn on it. An object that takes longer than usual is requested from a second peer as well,
+// and the first valid copy counts.
 //
 // A large active set is received into a file, and from one peer as long as that keeps a pace (sets.go, ADR 0047).
+// Transfers that are late give way to others, on the disk and on the node's connection (rivals.go).
 //
 // A peer is banned if it sends an invalid object, if it repeatedly withholds what it has claimed to have or breaks
 // the protocol, and if it fails to answer the same request three times while another peer answers.

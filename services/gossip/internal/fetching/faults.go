@@ -27,10 +27,11 @@ const (
 
 // Rules that this package finds broken.
 const (
-	ruleMalformed = "malformed_response"
-	ruleWithheld  = "withheld_object"
-	ruleSpoiled   = "spoiled_object"
-	ruleSlow      = "too_slow"
+	ruleMalformed  = "malformed_response"
+	ruleWithheld   = "withheld_object"
+	ruleSpoiled    = "spoiled_object"
+	ruleSlow       = "too_slow"
+	ruleUnfinished = "unfinished_set"
 )
 
 // Ban disconnects a peer that broke a rule, and refuses it for some time.

@@ -85,6 +85,8 @@ type Fetcher struct {
 	ranking *peer.Ranking
 	objects map[key]*object
 	blamed  map[offence]*link
+	// transfers has the large sets that are arriving.
+	transfers []*transfer
 }
 
 // New returns a Fetcher. It does no I/O.

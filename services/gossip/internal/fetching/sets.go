@@ -1,10 +1,12 @@
 package fetching
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"hash/maphash"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -37,24 +39,37 @@ type transfer struct {
 	fetcher *Fetcher
 	search  *search
 	delivery
-	began time.Time // with the first byte of the set
+	began  time.Time       // with the first byte of the set
+	ctx    context.Context //nolint:containedctx // other transfers end it
+	cancel context.CancelCauseFunc
+	done   chan struct{} // closed when its file is deleted or passed on
+
+	// The lock of the Fetcher is for the fields below.
+	size, received int64
 	// due is when the file must have grown to the next multiple of paceBytes.
 	due time.Time
+	// alone is what it had received when another transfer of the set began, and won that one was ended in its favour.
+	alone int64
+	won   bool
 }
 
 // requestSet requests one active set, and passes on what the peer sent.
 func (f *Fetcher) requestSet(l *link, s *search) {
 	r, start := requestOf([]*search{s}), time.Now()
-	t := &transfer{fetcher: f, search: s, delivery: delivery{from: l}}
-	_, err := f.send(l.ctx, l, call{
+	t := &transfer{fetcher: f, search: s, delivery: delivery{from: l}, done: make(chan struct{})}
+	t.ctx, t.cancel = context.WithCancelCause(l.ctx)
+	defer close(t.done)
+	defer t.cancel(nil)
+	_, err := f.send(t.ctx, l, call{
 		protocol: s.protocol, request: codec.MustEncode(r), limit: 2 * wire.MaxResponseData,
 		read: func(response io.Reader) error { return fetch.StreamBatch(response, r, wire.MaxResponseData, t.receive) },
 	})
 	f.mu.Lock()
+	f.transfers = slices.DeleteFunc(f.transfers, func(other *transfer) bool { return other == t })
 	l.lane(s.protocol).measure(t.began.Sub(start), !t.began.IsZero(), err)
 	if t.file != nil && err == nil {
 		s.due = time.Now().Add(validationTimeout) // next ends that if the copy is not valid
-	} else if t.file != nil {
+	} else if t.file != nil && !errors.Is(err, errSuperseded) {
 		s.due = time.Time{}
 	}
 	f.mu.Unlock()
@@ -64,6 +79,9 @@ func (f *Fetcher) requestSet(l *link, s *search) {
 	}
 	if errors.Is(err, spool.ErrDisk) {
 		f.deps.Log.Warn("receiving an active set failed", telemetry.KeyErr, err)
+	}
+	if t.file != nil && t.ctx.Err() == nil && !errors.Is(err, errMemory) {
+		f.fault(l, ruleUnfinished)
 	}
 	t.release()
 	f.distribute(l, []*search{s}, nil, err)
@@ -86,11 +104,13 @@ func (t *transfer) receive(o fetch.Object) error {
 
 func (t *transfer) receiveLarge(o fetch.Object) error {
 	// The space is only tried here. If it was acquired, a few peers could hold all of it by announcing sets.
-	if err := t.from.disk.grow(0, int64(o.Size)); err != nil {
+	size := int64(o.Size)
+	if err := t.from.disk.grow(0, size); err == nil {
+		t.from.disk.release(size)
+	} else if t.displaces(size) == nil {
 		return err
 	}
-	t.from.disk.release(int64(o.Size))
-	if err := t.begin(); err != nil {
+	if err := t.begin(size); err != nil {
 		return err
 	}
 	t.file = new(setFile)
@@ -109,19 +129,23 @@ func (t *transfer) receiveLarge(o fetch.Object) error {
 }
 
 // begin makes this the transfer that the search waits for, unless another one is on time.
-func (t *transfer) begin() error {
+func (t *transfer) begin(size int64) error {
 	t.fetcher.mu.Lock()
 	defer t.fetcher.mu.Unlock()
 	if t.search.ended || t.began.Before(t.search.due) {
 		return errSuperseded
 	}
-	t.due = t.began.Add(paceTime)
+	t.size, t.due = size, t.began.Add(paceTime)
 	t.search.due, t.search.large = t.due, true
+	if rival := t.rival(); rival != nil {
+		rival.alone = rival.received
+	}
+	t.fetcher.transfers = append(t.fetcher.transfers, t)
 	return nil
 }
 
 func (t *transfer) write(p []byte) error {
-	if err := t.from.disk.grow(t.file.Size(), int64(len(p))); err != nil {
+	if err := t.grow(int64(len(p))); err != nil {
 		return err
 	}
 	if n, err := t.file.Write(p); err != nil {
@@ -134,11 +158,13 @@ func (t *transfer) write(p []byte) error {
 	if t.search.ended {
 		return errSuperseded
 	}
-	if now := time.Now(); t.file.Size()%paceBytes == 0 {
+	now := time.Now()
+	if t.received = t.file.Size(); t.received%paceBytes == 0 {
 		onTime := now.Before(t.due)
 		if t.due = now.Add(paceTime); onTime && t.due.After(t.search.due) {
 			t.search.due = t.due
 		}
 	}
+	t.compete(now)
 	return nil
 }

@@ -22,10 +22,11 @@ const (
 )
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
+// A large set is too costly to be fetched again, so it is repeated after a timeout too, with twice the time.
 func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
 	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
-	for {
-		attempt, cancel := context.WithTimeout(ctx, validationTimeout)
+	for timeout := validationTimeout; ; {
+		attempt, cancel := context.WithTimeout(ctx, timeout)
 		if d.file != nil {
 			r, err = bus.SubmitActiveSet(attempt, f.deps.Bus, object, d.file)
 		} else {
@@ -33,6 +34,9 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 		}
 		cancel()
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
+		if d.file != nil && errors.Is(err, bus.DeadlineExceeded) {
+			busy, timeout = true, min(2*timeout, maxDuration)
+		}
 		if !busy || actor.Sleep(ctx, busyDelay) != nil {
 			break
 		}

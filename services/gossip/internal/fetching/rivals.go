@@ -1,0 +1,81 @@
+package fetching
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// overlap is how long two late transfers of a set share the node's connection before one is ended.
+const overlap = 20 * time.Second
+
+// grow acquires disk for n more bytes, if necessary from transfers that are later than this one.
+func (t *transfer) grow(n int64) error {
+	for {
+		err := t.from.disk.grow(t.file.Size(), n)
+		if err == nil {
+			return nil
+		}
+		late := t.displaces(n)
+		if late == nil {
+			return err
+		}
+		late.cancel(errCrowded)
+		select {
+		case <-late.done:
+		case <-t.ctx.Done():
+			return context.Cause(t.ctx)
+		}
+	}
+}
+
+// displaces returns the transfer that has been late for the longest time. It is nil if that is this one, or if n more
+// bytes exceed the peer's own share.
+func (t *transfer) displaces(n int64) *transfer {
+	t.fetcher.mu.Lock()
+	defer t.fetcher.mu.Unlock()
+	if len(t.fetcher.transfers) == 0 || t.from.disk.used.Load()+n > t.from.disk.limit {
+		return nil
+	}
+	late := slices.MinFunc(t.fetcher.transfers, func(a, b *transfer) int { return a.due.Compare(b.due) })
+	if late == t || time.Now().Before(late.due) {
+		return nil
+	}
+	return late
+}
+
+// rival returns the other transfer of the same set; nil if there is none. The caller holds the lock.
+func (t *transfer) rival() *transfer {
+	for _, other := range t.fetcher.transfers {
+		if other != t && other.search == t.search && other.ctx.Err() == nil {
+			return other
+		}
+	}
+	return nil
+}
+
+// compete ends one of two late transfers of a set, because the node's own connection may be what delays both. The one
+// that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer begin again
+// and again, and not by claiming a smaller size. The caller holds the lock.
+func (t *transfer) compete(now time.Time) {
+	rival := t.rival()
+	if rival == nil || t.ctx.Err() != nil || now.Before(t.search.due) || t.won || rival.won || t.size != rival.size {
+		return
+	}
+	shared := min(now.Sub(t.began), now.Sub(rival.began))
+	if shared < overlap {
+		return
+	}
+	winner, loser := t, rival
+	if rival.left(shared) < t.left(shared) {
+		winner, loser = rival, t
+	}
+	winner.won, t.search.due = true, now.Add(winner.left(shared))
+	loser.cancel(errSuperseded)
+}
+
+// left returns how long the rest takes, at the rate of the time that it has shared with its rival.
+func (t *transfer) left(shared time.Duration) time.Duration {
+	left := float64(shared) * float64(t.size-t.received) / float64(max(t.received-t.alone, 1))
+	return time.Duration(min(left, float64(24*time.Hour)))
+}
