@@ -7,6 +7,8 @@ import (
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"github.com/smeshery/smeshery/internal/platform/quota"
 )
 
 // callCost is the memory of a call without its request, in bytes.
@@ -34,16 +36,16 @@ var texts = map[string]string{
 
 // Budget is shared by the calls of some listeners.
 type Budget struct {
-	quotas   map[string]*quota
+	quotas   map[string]*quota.Quota[Client]
 	turns    *turns // nil is no limit
 	rejected func(reason string)
 }
 
 // New returns a budget. It calls rejected with the reason of each rejection.
 func New(l Limits, rejected func(reason string)) *Budget {
-	b := &Budget{rejected: rejected, quotas: map[string]*quota{
-		reasonRequests: newQuota(l.Requests), reasonAnswers: newQuota(l.Answers),
-		reasonStreams: newQuota(l.Streams), reasonIDs: newQuota(l.IDs),
+	b := &Budget{rejected: rejected, quotas: map[string]*quota.Quota[Client]{
+		reasonRequests: quota.New[Client](l.Requests), reasonAnswers: quota.New[Client](l.Answers),
+		reasonStreams: quota.New[Client](l.Streams), reasonIDs: quota.New[Client](l.IDs),
 	}}
 	if l.Cores > 0 {
 		b.turns = newTurns(l.Cores)
@@ -103,13 +105,13 @@ func (b *Budget) Stream(ctx context.Context, from net.Addr, method string) (cont
 func (c *Call) End() {
 	c.Rest()
 	for reason, n := range c.held {
-		c.budget.quotas[reason].release(c.client, n)
+		c.budget.quotas[reason].Release(c.client, n)
 	}
 	clear(c.held)
 }
 
 func (c *Call) hold(reason string, n int64) error {
-	if !c.budget.quotas[reason].acquire(c.client, n) {
+	if !c.budget.quotas[reason].Acquire(c.client, n) {
 		return c.budget.reject(reason)
 	}
 	c.held[reason] += n
@@ -119,10 +121,10 @@ func (c *Call) hold(reason string, n int64) error {
 // Send counts a response of some bytes until release is called, by any goroutine.
 func (c *Call) Send(n int) (release func(), err error) {
 	answers := c.budget.quotas[reasonAnswers]
-	if !answers.acquire(c.client, int64(n)) {
+	if !answers.Acquire(c.client, int64(n)) {
 		return nil, c.budget.reject(reasonAnswers)
 	}
-	return func() { answers.release(c.client, int64(n)) }, nil
+	return func() { answers.Release(c.client, int64(n)) }, nil
 }
 
 // begin waits for a turn. It returns false if ctx ended first.

@@ -19,28 +19,6 @@ func newBudget(l Limits) (*Budget, map[string]int) {
 	return New(l, func(reason string) { rejected[reason]++ }), rejected
 }
 
-// TestQuota_LeavesAShareForNewClients has many clients acquire all they can.
-func TestQuota_LeavesAShareForNewClients(t *testing.T) {
-	const all, greedy = 10_000, 50
-	q := newQuota(all)
-	for acquired := true; acquired; {
-		acquired = false
-		for i := range byte(greedy) {
-			acquired = q.acquire(ClientAt(addr(i)), 1) || acquired
-		}
-	}
-	fresh := ClientAt(addr(greedy))
-	require.True(t, q.acquire(fresh, all/(greedy+1)/2))
-	q.release(fresh, all/(greedy+1)/2)
-	for i := range byte(greedy) {
-		q.release(ClientAt(addr(i)), q.held[ClientAt(addr(i))])
-	}
-	require.Empty(t, q.held)
-	require.Equal(t, int64(all), q.free)
-	require.True(t, q.acquire(fresh, all/2))
-	require.False(t, q.acquire(fresh, 1))
-}
-
 func TestClientAt_IPv6IsANetwork(t *testing.T) {
 	at := func(ip string) Client { return ClientAt(&net.TCPAddr{IP: net.ParseIP(ip)}) }
 	require.Equal(t, at("2001:db8::1"), at("2001:db8::ffff:1"))
@@ -115,7 +93,7 @@ func TestPause_ReleasesTheTurn(t *testing.T) {
 	require.Error(t, Watch(stream, 1<<30))
 	watching.End()
 	for reason, q := range b.quotas {
-		require.Empty(t, q.held, reason)
+		require.Equal(t, New(DefaultLimits(), nil).quotas[reason], q, reason)
 	}
 }
 

@@ -54,7 +54,7 @@ func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (li
 func (s *Syncer) obtainATXs(ctx context.Context, c *claim, epochs []epoch) ([]*listing, error) {
 	lists, err := s.listATXs(ctx, c, epochs)
 	last := lists[len(lists)-1]
-	defer last.overflow.Close()
+	defer last.close()
 	if err == nil {
 		err = s.obtain(ctx, c, interleave(lists))
 	}
@@ -69,7 +69,7 @@ func (s *Syncer) obtainATXs(ctx context.Context, c *claim, epochs []epoch) ([]*l
 func (s *Syncer) listATXs(ctx context.Context, c *claim, epochs []epoch) (lists []*listing, _ error) {
 	for room := maxUnknown; room > 0 && len(lists) < len(epochs); {
 		e := epochs[len(lists)]
-		l := &listing{known: e.known, room: room}
+		l := s.newListing(c.from, e.known, room)
 		if err := s.deps.Peers.EpochATXs(ctx, c.from, e.publish, l.add); err != nil {
 			return append(lists, l), fmt.Errorf("list ATXs of epoch %s: %w", e.publish, err)
 		}

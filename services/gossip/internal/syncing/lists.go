@@ -5,12 +5,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/platform/quota"
 	"github.com/smeshery/smeshery/internal/platform/spool"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -18,6 +21,12 @@ import (
 // maxUnknown is the number of unknown ids of a peer's lists that are in memory at a time, 32 MiB. Further ones wait in
 // a file, so that a list of up to 256 MB is requested only once.
 const maxUnknown = 1 << 20
+
+// listDisk is the size of the files of all lists. The largest lists of three peers fit at once. A list that does not
+// fit is fetched as far as it does, and then requested again, so that liars who fill it cannot stop the others.
+const listDisk = 1 << 30
+
+var errListDisk = errors.New("the lists of other peers fill the space for temporary files")
 
 // known has the first eight bytes of the ids that the node has of a list, in order. To hide an object by a collision
 // takes a great effort, and is possible only for its author.
@@ -43,8 +52,10 @@ func knownOf(ids fetch.IDs, err error) (known, error) {
 	return k, nil
 }
 
-// listing is what remains of a peer's list while it arrives. Its overflow must be closed.
+// listing is what remains of a peer's list while it arrives. It must be closed.
 type listing struct {
+	from  peer.ID
+	disk  *quota.Quota[peer.ID]
 	known known
 	room  int
 	// unknown has the first ids that are not known, and overflow the others. matched counts the known ones.
@@ -55,6 +66,15 @@ type listing struct {
 	err error
 	// length counts all ids.
 	length int
+}
+
+func (s *Syncer) newListing(from peer.ID, k known, room int) *listing {
+	return &listing{from: from, disk: s.disk, known: k, room: room}
+}
+
+func (l *listing) close() {
+	l.overflow.Close()
+	l.disk.Release(l.from, l.overflow.Size())
 }
 
 func (l *listing) add(ids []wire.Hash32) {
@@ -71,18 +91,26 @@ func (l *listing) add(ids []wire.Hash32) {
 		}
 	}
 	if len(more) > 0 && l.err == nil {
-		_, l.err = l.overflow.Write(more)
+		l.err = l.store(more)
 	}
+}
+
+func (l *listing) store(ids []byte) error {
+	if !l.disk.Acquire(l.from, int64(len(ids))) {
+		return errListDisk
+	}
+	n, err := l.overflow.Write(ids)
+	l.disk.Release(l.from, int64(len(ids)-n))
+	return err
 }
 
 // obtainOverflow is obtain for the ids of a list that had no room. It replaces the unknown ids of the list.
 func (s *Syncer) obtainOverflow(ctx context.Context, c *claim, l *listing) error {
 	if l.err != nil {
 		s.deps.Log.Warn("storing the list of a peer failed; it will be requested again", telemetry.KeyErr, l.err)
-		return l.err
 	}
 	if l.overflow.Size() == 0 {
-		return nil
+		return l.err
 	}
 	ids := bufio.NewReaderSize(io.NewSectionReader(&l.overflow, 0, l.overflow.Size()), 64<<10)
 	for left := int(l.overflow.Size()) / len(wire.Hash32{}); left > 0 && !c.dubious(); left -= maxUnknown {
@@ -97,7 +125,7 @@ func (s *Syncer) obtainOverflow(ctx context.Context, c *claim, l *listing) error
 			return err
 		}
 	}
-	return nil
+	return l.err
 }
 
 // sorted returns the unknown ids in the order that the tasks of all peers use, so that they share their requests.

@@ -26,8 +26,8 @@ func (s *Syncer) fetchProofs(ctx context.Context) error {
 		return err
 	}
 	take := func(ctx context.Context, from peer.ID) (bool, error) {
-		l := &listing{known: stored, room: maxUnknown}
-		defer l.overflow.Close()
+		l := s.newListing(from, stored, maxUnknown)
+		defer l.close()
 		if err := s.deps.Peers.MaliciousIDs(ctx, from, l.add); err != nil {
 			return false, fmt.Errorf("list malicious identities: %w", err)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/quota"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer"
@@ -88,6 +89,7 @@ type Deps struct {
 type Syncer struct {
 	cfg  Config
 	deps Deps
+	disk *quota.Quota[peer.ID] // for the files of lists
 
 	// tasks has the goroutines of Run. A peer has one task at a time of each kind below.
 	tasks                                                                     *actor.Group
@@ -115,6 +117,7 @@ func New(cfg Config, deps Deps) *Syncer {
 	params, genesis := &cfg.Network, cfg.Network.EffectiveGenesis()
 	return &Syncer{
 		cfg: cfg, deps: deps, sources: make(map[wire.EpochID]sources), forks: catchup.NewForkFinder(genesis),
+		disk:      quota.New[peer.ID](listDisk),
 		undecided: catchup.Review{Hdist: params.Tortoise.Hdist, Zdist: params.Tortoise.Zdist, Layers: ahead},
 		state: catchup.NewState(catchup.Params{
 			EffectiveGenesis: genesis, LayersPerEpoch: params.LayersPerEpoch,
