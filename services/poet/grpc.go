@@ -24,16 +24,18 @@ import (
 // configured (spec 03 §12.3).
 func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.Registry) error {
 	if s.cfg.ListenRPC != "" {
-		handle := func(ctx context.Context, request rest.Request) rest.Response {
+		handle := func(ctx context.Context, request rest.Request) (int64, func() rest.Response) {
 			var from net.Addr
 			if p, ok := peer.FromContext(ctx); ok {
 				from = p.Addr
 			}
-			return collect(ctx, s.handle(ctx, r, from, request))
+			response := s.handle(ctx, r, from, request)
+			return response.Size, func() rest.Response { return collect(ctx, response) }
 		}
+		memory := rpc.NewMemory(rpcMemory)
 		err := s.listen(ctx, group, "grpc", s.cfg.ListenRPC, &s.rpcAddr, func(server *grpc.Server) {
-			rpc.RegisterPoetServiceServer(server, &rpc.Server{Handle: handle})
-		})
+			rpc.RegisterPoetServiceServer(server, &rpc.Server{Handle: handle, Memory: memory})
+		}, memory.Options()...)
 		if err != nil {
 			return fmt.Errorf("registrations over gRPC: %w", err)
 		}
@@ -49,17 +51,11 @@ func (s *Service) serveRPC(ctx context.Context, group *actor.Group, r *registry.
 	return nil
 }
 
-// maxRPCBody allows a round of 350,000 members. A call needs several times its response in memory, and the reference
-// server publishes 240,000 (spec 03 §21 item 14).
-const maxRPCBody = 16 << 20
+// rpcMemory is for the proofs that are being sent over gRPC.
+const rpcMemory = 512 << 20
 
 // collect returns a response with its whole body.
 func collect(ctx context.Context, r registry.Response) rest.Response {
-	if r.Size > maxRPCBody {
-		return (&rest.Status{
-			Code: rest.CodeResourceExhausted, Message: "the round has too many members for gRPC; request it over HTTP",
-		}).Response()
-	}
 	for r.Body = slices.Clip(r.Body); int64(len(r.Body)) < r.Size; {
 		piece, err := r.Piece(ctx, int64(len(r.Body)))
 		if err != nil {
@@ -76,13 +72,14 @@ const maxStreams = 256
 // listen starts a gRPC server that runs until ctx ends, and stores its address in at.
 func (s *Service) listen(
 	ctx context.Context, group *actor.Group, name, address string, at *atomic.Pointer[net.TCPAddr],
-	register func(*grpc.Server),
+	register func(*grpc.Server), options ...grpc.ServerOption,
 ) error {
 	l, err := connlimit.Listen(ctx, address, name, s.cfg.ConnLimits, s.metrics.connections)
 	if err != nil {
 		return fmt.Errorf("cannot listen: %w", err)
 	}
-	server := grpc.NewServer(append(l.GRPC(), grpc.MaxRecvMsgSize(maxBody), grpc.MaxConcurrentStreams(maxStreams),
+	options = append(l.GRPC(), options...)
+	server := grpc.NewServer(append(options, grpc.MaxRecvMsgSize(maxBody), grpc.MaxConcurrentStreams(maxStreams),
 		grpc.KeepaliveParams(keepalive.ServerParameters{
 			MaxConnectionIdle: 2 * time.Hour, MaxConnectionAge: 3 * time.Hour, MaxConnectionAgeGrace: 10 * time.Minute,
 			Time: time.Minute, Timeout: 3 * time.Minute,

@@ -52,7 +52,7 @@ func (r *Rates) charge(from net.Addr, n float64) time.Duration {
 }
 
 func (r *Rates) bucket(from net.Addr) *bucket {
-	address, now := addressOf(from), time.Now()
+	address, now := AddressOf(from), time.Now()
 	b := r.buckets[address]
 	if b == nil {
 		r.prune(now)

@@ -26,7 +26,8 @@ func newSlots(most, perAddress int) *slots {
 	return &slots{most: most, perAddress: perAddress, from: make(map[netip.Prefix]*source)}
 }
 
-func addressOf(a net.Addr) netip.Prefix {
+// AddressOf returns what counts as one client: an address of IPv4, or a /64 of IPv6.
+func AddressOf(a net.Addr) netip.Prefix {
 	tcp, ok := a.(*net.TCPAddr)
 	if !ok {
 		return netip.Prefix{}
@@ -43,7 +44,7 @@ func addressOf(a net.Addr) netip.Prefix {
 // add adds c. If there are too many connections, it returns the one to close, and the reason; c
 // itself if all others are trusted.
 func (p *slots) add(c *conn) (victim *conn, reason string) {
-	address := addressOf(c.remote)
+	address := AddressOf(c.remote)
 	from := p.from[address]
 	if from == nil {
 		from = &source{address: address}

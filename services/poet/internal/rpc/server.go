@@ -13,11 +13,16 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
+// maxProof allows a round of 350,000 members. The reference server publishes 240,000 (spec 03 §21 item 14).
+const maxProof = 16 << 20
+
 // Server handles calls by the rules of the HTTP interface.
 type Server struct {
 	UnimplementedPoetServiceServer
 
-	Handle func(context.Context, rest.Request) rest.Response
+	// Handle returns the size of a response's body, and a function that reads the response.
+	Handle func(context.Context, rest.Request) (size int64, read func() rest.Response)
+	Memory Memory
 }
 
 // PowParams implements PoetServiceServer.
@@ -45,7 +50,19 @@ func (s *Server) Submit(ctx context.Context, r *SubmitRequest) (*SubmitResponse,
 }
 
 func call[M proto.Message](ctx context.Context, s *Server, r rest.Request, into M) (M, error) {
-	reply := s.Handle(ctx, r)
+	size, read := s.Handle(ctx, r)
+	if _, proof := any(into).(*ProofResponse); proof { // registrations never fail for the memory of proofs
+		if size > maxProof {
+			return into, status.Error(codes.ResourceExhausted,
+				"the round has too many members for gRPC; request it over HTTP")
+		}
+		release, err := s.Memory.acquire(ctx, conversion*size)
+		if err != nil {
+			return into, err
+		}
+		defer release()
+	}
+	reply := read()
 	if reply.Status != http.StatusOK {
 		var refused struct {
 			Code    codes.Code `json:"code"`
