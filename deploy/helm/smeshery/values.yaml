@@ -60,22 +60,22 @@ priorityClassName: ""
 single:
   # For the database, the keys and all PoST data.
   storage: 512Gi
-  # Requests are measured on a small network. Mainnet needs more: see "Sizing" in the guide.
-  resources: {requests: {cpu: 100m, memory: 640Mi}}
+  # The default requests are for mainnet's size. A small network needs far less: see "Sizing" in the guide.
+  resources: {requests: {cpu: 1, memory: 6Gi, ephemeral-storage: 2200Mi}}
 
 # The pods of mode split.
 services:
   # Each replica is a peer in the network; its volume has its key.
-  gossip: {replicas: 2, storage: 1Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  gossip: {replicas: 2, storage: 1Gi, resources: {requests: {cpu: 100m, memory: 512Mi, ephemeral-storage: 2200Mi}}}
   # One leader, and standbys.
-  consensus: {replicas: 2, resources: {requests: {cpu: 50m, memory: 64Mi}}}
+  consensus: {replicas: 2, resources: {requests: {cpu: 250m, memory: 3Gi}}}
   # One leader, and standbys.
-  state: {replicas: 2, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  state: {replicas: 2, resources: {requests: {cpu: 50m, memory: 256Mi}}}
   # Replicas share the identities and one volume with their keys. With ReadWriteOnce they run on
   # one Kubernetes node, with ReadWriteMany on several.
-  activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 50m, memory: 384Mi}}}
+  activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 500m, memory: 2560Mi}}}
   # Without state.
-  api-gateway: {replicas: 2, resources: {requests: {cpu: 10m, memory: 64Mi}}}
+  api-gateway: {replicas: 2, resources: {requests: {cpu: 20m, memory: 256Mi}}}
   # Each replica has a volume, and proves the data that it initialized there: never remove one that has data.
   # With openclProvider, an id of `smeshery post providers`, it initializes on that device.
   post-worker: {replicas: 1, storage: 512Gi, resources: {requests: {cpu: 20m, memory: 384Mi}}}
@@ -168,7 +168,7 @@ postgres:
   # A Secret with the ca.crt of the server's certificate, which is then required and verified.
   caSecret: ""
   # The chart's own server. On a busy Kubernetes node it needs the largest share: leases last only seconds.
-  server: {storage: 128Gi, resources: {requests: {cpu: 200m, memory: 256Mi}}}
+  server: {storage: 128Gi, resources: {requests: {cpu: 500m, memory: 1Gi}}}
 
 # Of mode split.
 nats:
@@ -184,7 +184,7 @@ nats:
   # Turn it off for releases with the same output of `smeshery nats-accounts`.
   restartOnUpgrade: true
   # The chart's own server.
-  server: {storage: 4Gi, resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  server: {storage: 4Gi, resources: {requests: {cpu: 50m, memory: 256Mi}}}
 
 # Generates the services' passwords, keys and certificates once, in the Secret RELEASE-credentials. Tools that render
 # without a cluster, such as Argo CD, would generate them each time: turn it off, and provide that Secret.

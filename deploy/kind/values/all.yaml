@@ -1,7 +1,15 @@
 # Small enough for two cores, of which Kubernetes requests one.
 image: {pullPolicy: Never}
 identities: {units: 4}
-single: {storage: 4Gi, resources: {requests: {cpu: 70m}}}
+single: {storage: 4Gi, resources: {requests: {cpu: 70m, memory: 640Mi, ephemeral-storage: 16Mi}}}
+services:
+  gossip: {resources: {requests: {cpu: 20m, memory: 64Mi, ephemeral-storage: 16Mi}}}
+  consensus: {resources: {requests: {cpu: 50m, memory: 64Mi}}}
+  state: {resources: {requests: {cpu: 20m, memory: 64Mi}}}
+  activation: {resources: {requests: {cpu: 50m, memory: 384Mi}}}
+  api-gateway: {resources: {requests: {cpu: 10m, memory: 64Mi}}}
+postgres: {server: {resources: {requests: {cpu: 200m, memory: 256Mi}}}}
+nats: {server: {resources: {requests: {cpu: 20m, memory: 64Mi}}}}
 networkPolicy:
   metricsFrom: [{podSelector: {matchLabels: {app: prometheus}}}]
 config: {smeshery: {lease-ttl: 8s}}
