@@ -47,7 +47,7 @@ func benchNetwork(e *env) *cobra.Command {
 		code, err := runBench(ctx, e, o, *state)
 		if ctx.Err() != nil {
 			fmt.Fprintf(e.stderr, "%s: interrupted\n", c.CommandPath())
-			return exitInterrupted, nil
+			code, err = exitInterrupted, nil // the error is only that of the interruption
 		}
 		return code, err
 	})

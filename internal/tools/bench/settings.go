@@ -23,14 +23,15 @@ type deviation struct {
 
 // deviations returns all differences to mainnet's protocol, for layers of some length.
 func (p *plan) deviations(layer time.Duration) []deviation {
-	layers := time.Duration(p.Size.LayersPerEpoch) // a factor
+	layers := func(n uint32) time.Duration { return time.Duration(n) * layer }
+	epoch := p.Size.LayersPerEpoch
 	all := []deviation{
 		{"Layers are short, and so is all that is timed by them", settings{
 			"main.layer-duration": layer, "hare3.preround-delay": layer / 3, "hare3.round-duration": layer / 30,
 			"main.atx-grade-delay": 6 * layer, "syncer.gossipduration": layer / 6, "syncer.interval": layer / 5,
 			"active-set-preparation.window": 12 * layer, "active-set-preparation.retry-interval": layer / 5,
-			"poet.phase-shift": layer * (layers * 5 / 7), "poet.cycle-gap": layer * (layers / 28),
-			"poet.grace-period": layer * layers / 336, "beacon.beacon-grace-period-duration": 2 * layer,
+			"poet.phase-shift": layers(epoch * 5 / 7), "poet.cycle-gap": layers(epoch / 28),
+			"poet.grace-period": layers(epoch) / 336, "beacon.beacon-grace-period-duration": 2 * layer,
 		}},
 		{"The rules of mainnet's later layers apply from the genesis on", settings{
 			"hare3.enable-layer": 0, "hare3.committee": 50, "tortoise.historicalwindowsize": []any{},

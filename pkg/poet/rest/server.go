@@ -9,6 +9,9 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
+// methodGet is that of net/http, which a package without I/O does not import.
+const methodGet = "GET"
+
 // Request has the parts of an HTTP request that a Server needs.
 type Request struct {
 	Method, Path string
@@ -54,7 +57,7 @@ func (s *Server) Handle(r Request, round uint32, now time.Time) Response {
 func (s *Server) route(r Request, round uint32, now time.Time) ([]byte, error) {
 	path, known := strings.CutPrefix(r.Path, "/v1/")
 	id, isProof := strings.CutPrefix(path, "proofs/")
-	method := "GET"
+	method := methodGet
 	switch {
 	case !known || strings.Contains(id, "/") || !isProof && path != "info" && path != "pow_params" && path != "submit":
 		return nil, refuse(CodeNotFound, "Not Found")
@@ -100,7 +103,7 @@ func (s *Server) submit(body []byte, round uint32, now time.Time) ([]byte, error
 func (r *Request) ProofRound() (uint32, bool) {
 	id, isProof := strings.CutPrefix(r.Path, "/v1/proofs/")
 	round, ok := parseRound(id)
-	return round, ok && isProof && r.Method == "GET"
+	return round, ok && isProof && r.Method == methodGet
 }
 
 func parseRound(id string) (uint32, bool) {

@@ -81,8 +81,8 @@ func (m *Monitor) Run(ctx context.Context) error {
 	if err := m.reports.subscribe(ctx, m.node); err != nil {
 		return err
 	}
-	idleFactor := min(max(m.node.Network.LayerDuration/2/interval, 1), maxIdleFactor)
-	for factor := time.Duration(1); ; {
+	idleFactor := min(max(int(m.node.Network.LayerDuration/2/interval), 1), maxIdleFactor)
+	for factor := 1; ; {
 		next := time.Now().Add(interval)
 		if m.refresh(ctx, stretch{factor, factor}).starting > 0 {
 			m.notify()
@@ -93,7 +93,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 			return nil
 		case <-m.used:
 			factor = 1
-		case <-time.After((idleFactor - 1) * interval):
+		case <-time.After(time.Duration(idleFactor-1) * interval):
 			factor = idleFactor
 		}
 	}
@@ -165,7 +165,7 @@ func (m *Monitor) Recent(ctx context.Context) *Snapshot {
 }
 
 // stretch has the factors for the intervals of the parts; a part with 0 is always read.
-type stretch struct{ inventory, earnings time.Duration }
+type stretch struct{ inventory, earnings int }
 
 // refresh reads the status, and the parts that are older than their stretched intervals.
 func (m *Monitor) refresh(ctx context.Context, by stretch) *Snapshot {
@@ -190,8 +190,8 @@ func (m *Monitor) readParts(ctx context.Context, by stretch) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	identities := len(m.inventory.identities)
-	due := func(last time.Time, factor, least, each time.Duration) bool {
-		return time.Since(last) >= factor*(least+time.Duration(identities)*each)-interval/2
+	due := func(last time.Time, factor int, least, each time.Duration) bool {
+		return time.Since(last) >= time.Duration(factor)*(least+time.Duration(identities)*each)-interval/2
 	}
 	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
 	if !newEpoch && !due(m.inventoryAt, by.inventory, interval, inventoryPause) {

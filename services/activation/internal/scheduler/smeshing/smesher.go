@@ -170,8 +170,8 @@ func (s *Smesher) Run(ctx context.Context) error {
 	defer tick.Stop()
 	defer s.endAll()
 	for {
-		held := time.Duration(s.reconcile(ctx))
-		_ = actor.Sleep(ctx, max(reconcilePause, held*reconcilePauseEach)) // select checks ctx
+		held := s.reconcile(ctx)
+		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // select checks ctx
 		select {
 		case <-ctx.Done():
 			return nil
