@@ -115,7 +115,7 @@ func (c *ballotCase) Obtain(b *wire.Ballot) error {
 		return err
 	}
 	c.missing = c.absent(b)
-	c.sponsorBase(b)
+	c.sponsor(b)
 	if len(c.missing) > 0 && c.fetches {
 		if err := c.fetch(); err != nil {
 			return err

@@ -12,8 +12,8 @@ const (
 	// setsPerLayer is how many sets without a cached weight are fetched and weighed for an ATX in a layer of the
 	// clock. An honest identity names one in an epoch.
 	setsPerLayer = 2
-	// maxSponsored is the number of missing base ballots whose sponsor is cached.
-	maxSponsored = 10_000
+	// maxSponsored is the number of missing ballots whose sponsors are cached, and maxSponsors their number for each.
+	maxSponsored, maxSponsors = 10_000, 32
 )
 
 var errOverBudget = errors.New("the ATX has named too many new sets in this layer")
@@ -23,20 +23,20 @@ type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID
 	spent map[wire.ATXID][]wire.Hash32
-	// sponsors has, for a missing ballot, an ATX whose ballot builds on it. Without them an identity could exhaust its
-	// budget in each layer, and this node would never accept the honest ballots that build on one of its own.
-	sponsors recent[wire.ATXID]
+	// sponsors has, for a missing ballot, ATXs whose ballots depend on it, also through others. Without them an identity
+	// could exhaust its budget in each layer, and this node would never accept the honest ballots that build on its own.
+	sponsors recent[[]wire.ATXID]
 }
 
 // advance renews the budget in a new layer. The lock is held.
 func (b *budget) advance(now wire.LayerID) {
 	if b.spent == nil || now > b.layer {
 		b.layer, b.spent = now, make(map[wire.ATXID][]wire.Hash32)
-		b.sponsors = newRecent[wire.ATXID](maxSponsored)
+		b.sponsors = newRecent[[]wire.ATXID](maxSponsored)
 	}
 }
 
-// spend reports whether the set of a first ballot fits into the budget of its ATX, or of its sponsor.
+// spend reports whether the set of a first ballot fits into the budget of its ATX, or of a sponsor.
 func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 	id, set := wire.Pad32(ballot.ID()), ballot.EpochData.ActiveSetHash
 	b.mu.Lock()
@@ -45,8 +45,7 @@ func (b *budget) spend(now wire.LayerID, ballot *wire.Ballot) bool {
 	if b.charge(ballot.AtxID, set) {
 		return true
 	}
-	sponsor, ok := b.sponsors.values[id]
-	return ok && b.charge(sponsor, set)
+	return slices.ContainsFunc(b.sponsors.values[id], func(sponsor wire.ATXID) bool { return b.charge(sponsor, set) })
 }
 
 func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
@@ -56,11 +55,20 @@ func (b *budget) charge(atx wire.ATXID, set wire.Hash32) bool {
 	return slices.Contains(b.spent[atx], set)
 }
 
-// sponsor offers the rest of an ATX's budget for the set of a base ballot.
-func (b *budget) sponsor(now wire.LayerID, atx wire.ATXID, base wire.BallotID) {
+// sponsor offers the rest of the budgets of a ballot's ATX, and of its sponsors, for the set of a ballot that it lacks.
+// The latest sponsors that have some budget left are retained.
+func (b *budget) sponsor(now wire.LayerID, ballot *wire.Ballot, missing wire.BallotID) {
+	id, key := wire.Pad32(ballot.ID()), wire.Pad32(missing)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.advance(now); len(b.spent[atx]) < setsPerLayer {
-		b.sponsors.put(wire.Pad32(base), atx)
+	b.advance(now)
+	var all []wire.ATXID
+	for _, atx := range slices.Concat(b.sponsors.values[id], []wire.ATXID{ballot.AtxID}, b.sponsors.values[key]) {
+		if len(all) < maxSponsors && len(b.spent[atx]) < setsPerLayer && !slices.Contains(all, atx) {
+			all = append(all, atx)
+		}
+	}
+	if len(all) > 0 {
+		b.sponsors.put(key, all)
 	}
 }

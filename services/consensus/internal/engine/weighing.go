@@ -60,13 +60,15 @@ func (c *ballotCase) eligible(b *wire.Ballot) bool {
 		c.VerifyVRF(b.SmesherID, proposal.SlotMessage(b.EpochData.Beacon, epoch, atx.Nonce, p.J), &p.Sig)
 }
 
-// sponsorBase lets the ATX of a ballot pay for the set of its base ballot, if that is missing.
-func (c *ballotCase) sponsorBase(b *wire.Ballot) {
-	if wire.IsZero(b.Votes.Base) || c.BallotKnown(b.Votes.Base) {
-		return
-	}
-	if atx, ok := c.ATX(c.engine.params.Epoch(b.Layer), b.AtxID); ok && atx.Node == b.SmesherID {
-		c.engine.budget.sponsor(c.engine.current(), b.AtxID, b.Votes.Base)
+// sponsor lets the ATX of a ballot pay for the sets of its base and its reference ballot, if those are missing.
+func (c *ballotCase) sponsor(b *wire.Ballot) {
+	for _, id := range [...]wire.BallotID{b.Votes.Base, b.RefBallot} {
+		if wire.IsZero(id) || c.BallotKnown(id) {
+			continue
+		}
+		if atx, ok := c.ATX(c.engine.params.Epoch(b.Layer), b.AtxID); ok && atx.Node == b.SmesherID {
+			c.engine.budget.sponsor(c.engine.current(), b, id)
+		}
 	}
 }
 

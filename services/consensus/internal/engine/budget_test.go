@@ -1,0 +1,37 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// An identity exhausts its budget, and hides its first ballot behind a second one, on which an honest ballot builds.
+func TestBudget_HonestBallotPaysForAllThatItDependsOn(t *testing.T) {
+	const now = 5
+	liar, accomplice := wire.ATXID{1}, wire.ATXID{2}
+	first := func(atx wire.ATXID, set byte) *wire.Ballot {
+		b := new(wire.Ballot)
+		b.AtxID, b.EpochData = atx, &wire.EpochData{ActiveSetHash: wire.Hash32{set}}
+		return b
+	}
+	var b budget
+	exhaust := func(atx wire.ATXID) {
+		for set := range byte(setsPerLayer) {
+			require.True(t, b.spend(now, first(atx, set)))
+		}
+	}
+	exhaust(liar)
+	hidden, second, honest := first(liar, 9), new(wire.Ballot), first(wire.ATXID{3}, 0)
+	second.AtxID, second.RefBallot = liar, hidden.ID()
+	b.sponsor(now, second, hidden.ID())
+	require.False(t, b.spend(now, hidden))
+
+	b.sponsor(now, honest, second.ID())
+	b.sponsor(now, first(accomplice, 0), second.ID())
+	exhaust(accomplice)
+	b.sponsor(now, second, hidden.ID())
+	require.True(t, b.spend(now, hidden))
+}
