@@ -1,4 +1,4 @@
--- The tables and columns that a state.sql of version 25 has. Their names, their order and their keys are the format;
+-- The tables and columns that a state.sql of version 25 has. Their names and their order are the format;
 -- the statements and the indexes are ours.
 
 -- name: tables
@@ -18,7 +18,7 @@ CREATE TABLE posts (
 );
 CREATE TABLE marriages (
 	pubkey BLOB PRIMARY KEY, id INTEGER NOT NULL, marriage_atx BLOB NOT NULL, marriage_idx INTEGER NOT NULL,
-	marriage_target BLOB NOT NULL, marriage_sig BLOB NOT NULL, UNIQUE (marriage_atx, marriage_idx)
+	marriage_target BLOB NOT NULL, marriage_sig BLOB NOT NULL
 );
 CREATE TABLE identities (pubkey BLOB PRIMARY KEY, proof BLOB NOT NULL, received INTEGER NOT NULL);
 CREATE TABLE malfeasance (pubkey BLOB PRIMARY KEY, marriage_id INTEGER, received INTEGER NOT NULL, domain INTEGER, proof BLOB);
