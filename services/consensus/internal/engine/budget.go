@@ -23,8 +23,9 @@ type budget struct {
 	mu    sync.Mutex
 	layer wire.LayerID
 	spent map[wire.ATXID][]wire.Hash32
-	// sponsors has, for a missing ballot, ATXs whose ballots depend on it, also through others. Without them an identity
-	// could exhaust its budget in each layer, and this node would never accept the honest ballots that build on its own.
+	// sponsors has, for a missing ballot, ATXs whose ballots depend on it, also through others. Without them an
+	// identity could exhaust its budget in each layer, and this node would never accept the honest ballots that build
+	// on its own.
 	sponsors recent[[]wire.ATXID]
 }
 
