@@ -180,6 +180,9 @@ func (m *Monitor) refresh(ctx context.Context, by stretch) *Snapshot {
 		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),
 		starting: len(m.vitals.starting),
 	}
+	if ctx.Err() != nil { // the gateway stops, so the errors are not those of other services
+		return s
+	}
 	if last := m.current.Swap(s); last != nil {
 		close(last.replaced)
 	}
