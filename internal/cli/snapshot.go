@@ -25,7 +25,7 @@ import (
 
 const snapshotImportText = `Starts a node from the history of another one, instead of syncing it. The snapshot is the
 state.sql of a go-spacemesh node, or a file of snapshot export. It may be compressed with zstd,
-and may be an http or https URL. You trust whoever made it: only the genesis, the chain of layer
+and may be an http or https URL. You trust its author: only the genesis, the chain of layer
 hashes, the ids of all objects and a random sample of signatures are checked.
 
 The node must be stopped, and must have no history yet. Its keys and signing records are not

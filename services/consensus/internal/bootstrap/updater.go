@@ -162,7 +162,7 @@ func (u *Updater) update(ctx context.Context, epoch wire.EpochID) error {
 	return errors.Join(both, beacon, set)
 }
 
-// store stores a downloaded document, and acts on it.
+// store stores a downloaded document, and applies it.
 func (u *Updater) store(ctx context.Context, name string, document *bootstrap.Document) error {
 	d := &db.Document{Name: name, Epoch: document.Epoch, Beacon: document.Beacon}
 	if document.Size > 0 { // peers request it by its hash

@@ -55,7 +55,7 @@ func (t *transfer) rival() *transfer {
 }
 
 // compete ends one of two late transfers of a set, because the node's own connection may be what delays both. The one
-// that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer begin again
+// that would end first is on time until then. It wins only once, so that a liar cannot make an honest peer restart
 // and again, and not by claiming a smaller size. The caller holds the lock.
 func (t *transfer) compete(now time.Time) {
 	rival := t.rival()

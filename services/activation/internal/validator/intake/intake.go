@@ -107,8 +107,8 @@ func (in *Intake) prepare(ctx context.Context, items []Item) ([]entry, error) {
 }
 
 func (in *Intake) finish(ctx context.Context, entries []entry, current wire.EpochID) ([]atx.Outcome, error) {
-	todo := arrange(entries, in.rules.Params.Golden)
-	if err := in.handle(ctx, todo, current); err != nil {
+	pending := arrange(entries, in.rules.Params.Golden)
+	if err := in.handle(ctx, pending, current); err != nil {
 		return nil, err
 	}
 	out := make([]atx.Outcome, len(entries))
@@ -122,17 +122,17 @@ func (in *Intake) finish(ctx context.Context, entries []entry, current wire.Epoc
 	return out, nil
 }
 
-func (in *Intake) handle(ctx context.Context, todo []*entry, current wire.EpochID) error {
+func (in *Intake) handle(ctx context.Context, pending []*entry, current wire.EpochID) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	for window := len(todo); len(todo) > 0; {
-		n, err := in.segment(ctx, todo[:min(window, len(todo))], current)
+	for window := len(pending); len(pending) > 0; {
+		n, err := in.segment(ctx, pending[:min(window, len(pending))], current)
 		if err != nil {
 			return err
 		}
 		// A segment loads the rows for all its entries, but ends at a marriage. Many marriages must not make
 		// that quadratic.
-		todo, window = todo[n:], 2*n
+		pending, window = pending[n:], 2*n
 	}
 	return nil
 }

@@ -21,23 +21,23 @@ var errNoConvergence = errors.New("batch validation does not converge")
 // are rare, and each ATX has few.
 const maxPasses = 64
 
-// segment validates and stores the first entries of todo, and returns how many: all, or those up to
+// segment validates and stores the first entries of pending, and returns how many: all, or those up to
 // the first that marries identities. The caller holds in.mu.
-func (in *Intake) segment(ctx context.Context, todo []*entry, current wire.EpochID) (int, error) {
-	view, err := in.load(ctx, in.db, todo)
+func (in *Intake) segment(ctx context.Context, pending []*entry, current wire.EpochID) (int, error) {
+	view, err := in.load(ctx, in.db, pending)
 	if err != nil {
 		return 0, err
 	}
-	n, err := in.validate(view, todo, current, func(q *deferredProofs) (bool, error) {
+	n, err := in.validate(view, pending, current, func(q *deferredProofs) (bool, error) {
 		// Proofs take seconds. A more urgent batch may be stored meanwhile, like one of another process.
 		in.mu.Unlock()
 		defer in.mu.Lock()
-		return in.resolve(ctx, priorityOf(todo), q)
+		return in.resolve(ctx, priorityOf(pending), q)
 	})
 	if err != nil {
 		return 0, err
 	}
-	changes, messages, err := in.collect(todo[:n])
+	changes, messages, err := in.collect(pending[:n])
 	if err != nil || changes.Empty() {
 		return n, err
 	}
@@ -48,15 +48,15 @@ func (in *Intake) segment(ctx context.Context, todo []*entry, current wire.Epoch
 		}
 		if heads != view.heads {
 			in.metrics.Conflict()
-			if view, err = in.load(ctx, tx, todo); err != nil {
+			if view, err = in.load(ctx, tx, pending); err != nil {
 				return err
 			}
 			// All other batches wait for this transaction.
 			urgently := func(q *deferredProofs) (bool, error) { return in.resolve(ctx, verifying.Local, q) }
-			if n, err = in.validate(view, todo, current, urgently); err != nil {
+			if n, err = in.validate(view, pending, current, urgently); err != nil {
 				return err
 			}
-			if changes, messages, err = in.collect(todo[:n]); err != nil {
+			if changes, messages, err = in.collect(pending[:n]); err != nil {
 				return err
 			}
 			if changes.Empty() {
@@ -80,10 +80,10 @@ func (in *Intake) segment(ctx context.Context, todo []*entry, current wire.Epoch
 }
 
 // load reads the rows that validation needs.
-func (in *Intake) load(ctx context.Context, q db.Batcher, todo []*entry) (*View, error) {
-	view := newView(ctx, q, in.isLocal, len(todo))
-	messages := make([]*atx.Message, len(todo))
-	for i, e := range todo {
+func (in *Intake) load(ctx context.Context, q db.Batcher, pending []*entry) (*View, error) {
+	view := newView(ctx, q, in.isLocal, len(pending))
+	messages := make([]*atx.Message, len(pending))
+	for i, e := range pending {
 		messages[i] = e.msg
 	}
 	for ref, p := range in.poets {
@@ -111,13 +111,13 @@ func (in *Intake) cachePoets(read map[wire.PoetProofRef]known[atx.PoetProof]) {
 // validate applies the rules to entries until all are validated, or one marries identities, and
 // verifies the proofs that the rules request. It returns how many were validated.
 func (in *Intake) validate(
-	view *View, todo []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error),
+	view *View, pending []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error),
 ) (int, error) {
 	deferred := &deferredProofs{memo: in.memo, results: make(map[key]checkResult)}
 	for range maxPasses {
 		view.added.reset()
 		deferred.reset()
-		n := in.pass(view, deferred, todo, current)
+		n := in.pass(view, deferred, pending, current)
 		if view.failed != nil {
 			return 0, view.failed
 		}
@@ -135,8 +135,8 @@ func (in *Intake) validate(
 	return 0, errNoConvergence
 }
 
-func (in *Intake) pass(view *View, deferred *deferredProofs, todo []*entry, current wire.EpochID) int {
-	for i, e := range todo {
+func (in *Intake) pass(view *View, deferred *deferredProofs, pending []*entry, current wire.EpochID) int {
+	for i, e := range pending {
 		e.refresh(in.rules.Params.Versions)
 		e.out = in.rules.Process(e.msg, e.Source, current, view, deferred)
 		view.added.apply(e.out.Effects)
@@ -144,7 +144,7 @@ func (in *Intake) pass(view *View, deferred *deferredProofs, todo []*entry, curr
 			return i + 1
 		}
 	}
-	return len(todo)
+	return len(pending)
 }
 
 // collect returns the rows and messages that result from validated entries. Seq is not set yet.
