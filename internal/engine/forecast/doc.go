@@ -1,0 +1,10 @@
+// Package forecast is the arithmetic of proving in time (spec 02 §7, spec 04 §4): what a proof costs with a number of
+// nonces, how long the disks and cores of a server need for a gap, which number of nonces is best, and how the
+// identities of a disk are divided among PoET schedules.
+//
+// A nonce has K1 good labels on average, at random places, so their number in a share of the data has a Poisson
+// distribution. A pass ends when the first nonce has K2. More nonces shorten the reading, and cost more k2pow and
+// more scanning.
+//
+// The package is pure: it has no I/O, clock or goroutine, and equal inputs give equal results.
+package forecast
