@@ -43,7 +43,7 @@ func TestPostData_StaysInItsDirectories(t *testing.T) {
 		DataDir: others, NumUnits: 1, MaxFileSize: 4096, ProviderId: &provider,
 	}}
 	_, err = smesher.StartSmeshing(t.Context(), request)
-	require.ErrorContains(t, err, "--post-data-roots")
+	require.ErrorContains(t, err, "--disk")
 	since := len(s.logged())
 	request.Opts = nil
 	_, err = smesher.StartSmeshing(t.Context(), request)

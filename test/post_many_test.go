@@ -39,7 +39,8 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 	})
 	require.NoError(b, err)
 	running(b, act)
-	w, err := postworker.New(postworker.Config{Network: params, DataDir: b.TempDir()}, postworker.Deps{
+	disks := []postworker.Disk{{Path: b.TempDir()}}
+	w, err := postworker.New(postworker.Config{Network: params, Disks: disks}, postworker.Deps{
 		Bus: connect(contract.PostWorkerService), Log: log,
 	})
 	require.NoError(b, err)

@@ -79,7 +79,7 @@ func worker(conn *bus.Conn, dir string, pause time.Duration) (*postworker.Servic
 		deps.Engine = func() post.Engine { return &slow{cpu.New(1), time.Tick(pause)} }
 	}
 	return postworker.New(postworker.Config{
-		Network: smallPost(), DataDir: dir, Batch: 64, MaxFileSize: 4096,
+		Network: smallPost(), Disks: []postworker.Disk{{Path: dir, Create: true}}, Batch: 64, MaxFileSize: 4096,
 		Heartbeat: 50 * time.Millisecond, Poll: 50 * time.Millisecond, Retry: 100 * time.Millisecond,
 	}, deps)
 }

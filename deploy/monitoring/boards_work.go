@@ -128,6 +128,7 @@ func postBoard() Dashboard {
 			{
 				Title: "Initialized labels", Unit: "ops", Queries: []Query{
 					{"sum(rate(smeshery_post_worker_labels_total" + rate + "))", "labels"},
+					{"sum(rate(smeshery_post_worker_repaired_labels_total" + rate + "))", "repaired"},
 				},
 			},
 			{

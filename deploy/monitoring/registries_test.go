@@ -130,7 +130,7 @@ func (p parts) services(net network.Params) []service {
 		Registry: p.registry, Now: time.Now,
 	})
 	add(a, err)
-	w, err := postworker.New(postworker.Config{Network: net, DataDir: t.TempDir()},
+	w, err := postworker.New(postworker.Config{Network: net, Disks: []postworker.Disk{{Path: t.TempDir()}}},
 		postworker.Deps{Bus: p.bus(contract.PostWorkerService), Log: log, Registry: p.registry})
 	add(w, err)
 	st, err := state.New(state.Config{Network: net}, state.Deps{

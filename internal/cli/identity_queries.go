@@ -23,12 +23,14 @@ func identityList(e *env) *cobra.Command {
 			filter.Query = args[0]
 			return allIdentities(ctx, pb.NewNodeServiceClient(conn), filter)
 		}, showIdentities, func(n *nodeClient, args []string) error {
-			if filter.State != "" {
-				return fmt.Errorf("%w in %s, so identities have no --state", errNoNode, *n.dir)
+			if filter.State != "" || filter.Placement != "" {
+				return fmt.Errorf("%w in %s, so identities have no --state or --placement", errNoNode, *n.dir)
 			}
 			return listKeyFiles(n, args[0])
 		})
 	c.Flags().StringVar(&filter.State, "state", "", "only those in a `state`, or that need \"attention\"")
+	c.Flags().StringVar(&filter.Placement, "placement", "",
+		"only those with data on a storage worker or a disk of this `name`, or on WORKER:DISK")
 	c.Flags().StringVar(&filter.Sort, "sort", "name",
 		"`order`: name, state, units, data, weight, eligibilities, reward or deadline; - before it reverses it")
 	return c

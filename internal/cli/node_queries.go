@@ -10,12 +10,14 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
 
@@ -29,6 +31,11 @@ func nodeQueries(e *env) []*cobra.Command {
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
 			return pb.NewNodeServiceClient(c).GetWork(ctx, queue)
 		}, showWork)
+	disks := nodeCall(e, "disks", "list the disks of storage workers",
+		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.Work, error) {
+			all, err := pb.NewNodeServiceClient(c).GetWork(ctx, new(pb.GetWorkRequest))
+			return &pb.Work{Disks: all.GetDisks(), LabelsToInitialize: all.GetLabelsToInitialize()}, err
+		}, showDisks)
 	coinbases := nodeCall(e, "coinbases", "list coinbases with balances and rewards",
 		func(ctx context.Context, c *grpc.ClientConn, _ []string) (*pb.ListCoinbasesResponse, error) {
 			return pb.NewNodeServiceClient(c).ListCoinbases(ctx, wallet)
@@ -41,7 +48,7 @@ func nodeQueries(e *env) []*cobra.Command {
 	for c, offset := range map[*cobra.Command]*uint32{work: &queue.Offset, coinbases: &wallet.Offset} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
 	}
-	return []*cobra.Command{overview, work, coinbases, audit}
+	return []*cobra.Command{overview, work, disks, coinbases, audit}
 }
 
 func localTime(t *timestamppb.Timestamp) string {
@@ -108,6 +115,19 @@ func showWork(w io.Writer, r *pb.Work) {
 		printRow(w, k.Name, k.Place, strings.Join(k.Devices, ", "), k.Running, localTime(k.UnavailableSince))
 	}
 	showTasks(w, slices.Concat(r.Queue, r.Ended))
+}
+
+func showDisks(w io.Writer, r *pb.Work) {
+	printRow(w, "disk", "device", "size", "free", "room", "identities", "data", "state")
+	for _, d := range r.Disks {
+		state := [...]string{"available", "read-only"}[bit(d.ReadOnly)]
+		if d.Warning != "" {
+			state += "; " + d.Warning
+		}
+		printRow(w, d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
+			d.Identities, humanize.IBytes(d.Bytes), cmp.Or(d.Error, state))
+	}
+	fmt.Fprintf(w, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
 }
 
 func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {

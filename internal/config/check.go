@@ -13,7 +13,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/address"
@@ -204,10 +203,6 @@ func (c *checker) beacon() {
 func (c *checker) servers() {
 	if err := keyfile.Patterns(c.Smeshery.PostInitKeys).Check(); err != nil {
 		c.add("smeshery.post-init-keys", "%v; expected names of key files such as local.key or rack7-*.key", err)
-	}
-	if !contract.ValidVolume(c.Smeshery.PostVolume) {
-		c.add("smeshery.post-volume", "%q, expected a name of lower-case letters, digits, dots and dashes",
-			c.Smeshery.PostVolume)
 	}
 	for path, text := range map[string]string{
 		"smeshery.database": c.Smeshery.Database, "smeshery.database-admin": c.Smeshery.DatabaseAdmin,

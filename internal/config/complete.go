@@ -125,6 +125,9 @@ func (c *Config) completeDirectories() (err error) {
 		c.P2P.DataDir = cmp.Or(c.P2P.DataDir, filepath.Join(c.Main.DataFolder, "p2p"))
 	}
 	post := &c.Smeshing.Opts.DataDir
+	if disks := c.listedDisks(); *post == "" && len(disks) > 0 {
+		*post = disks[0].Path
+	}
 	if *post, err = filepath.Abs(cmp.Or(*post, filepath.Join(c.Main.DataFolder, PostDir))); err != nil {
 		return fmt.Errorf("--post-dir: %w", err)
 	}

@@ -86,11 +86,7 @@ func (c *checker) paths() {
 			c.add("smeshery.log-file", "%s is a directory", path)
 		}
 	}
-	for _, dir := range c.Smeshery.PostDataRoots {
-		if !filepath.IsAbs(dir) {
-			c.add("smeshery.post-data-roots", "%q is not an absolute path", dir)
-		}
-	}
+	c.disks()
 	if mode := c.Smeshing.ProvingOpts.RandomXMode; mode != "fast" && mode != "light" {
 		c.add("smeshing.smeshing-proving-opts.smeshing-opts-proving-randomx-mode", "%q, expected fast or light", mode)
 	}

@@ -465,8 +465,8 @@ type VM struct {
 type Smeshery struct {
 	Identities            int           `mapstructure:"identities"`
 	PostInitKeys          []string      `mapstructure:"post-init-keys"`
-	PostDataRoots         []string      `mapstructure:"post-data-roots"`
-	PostVolume            string        `mapstructure:"post-volume"`
+	Disks                 []string      `mapstructure:"disks"`
+	PostCheckInterval     time.Duration `mapstructure:"post-check-interval"`
 	RemoteK2Pow           string        `mapstructure:"remote-k2pow"`
 	Targets               []string      `mapstructure:"targets"`
 	Name                  string        `mapstructure:"name"`

@@ -121,15 +121,15 @@ type IdentityOptions struct {
 	Units uint32 `json:"units,omitzero"`
 	// Coinbase is for ATXs whose PoST proof is not stored yet.
 	Coinbase *wire.Address `json:"coinbase,omitzero"`
-	// Volume restricts new PoST data to post-workers with a volume of this name.
-	Volume string `json:"volume,omitzero"`
+	// Placement restricts new PoST data to the disks that it names: WORKER, DISK or WORKER:DISK.
+	Placement string `json:"placement,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *IdentityOptions) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "units"}, &m.Units, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 2, Name: "coinbase"}, &m.Coinbase, protobuf.ID)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "volume"}, &m.Volume, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "placement"}, &m.Placement, protobuf.String)
 }
 
 // ConfigureIdentityRequest replaces all options of an identity.

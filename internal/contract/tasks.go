@@ -8,16 +8,14 @@ import (
 
 // TaskKinds returns all kinds.
 func TaskKinds() []TaskKind {
-	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck}
+	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck, PostRepair}
 }
 
 // Known reports whether this release has the kind.
 func (k TaskKind) Known() bool { return slices.Contains(TaskKinds(), k) }
 
 // OnDisk reports whether the task needs the identity's PoST data.
-func (k TaskKind) OnDisk() bool {
-	return k == PostInit || k == PostProve || k == PostDelete || k == PostCheck
-}
+func (k TaskKind) OnDisk() bool { return k.Known() && k != K2Pow }
 
 // String returns the kind's name, which is also in the subject of Work.
 func (k TaskKind) String() string {
@@ -26,7 +24,7 @@ func (k TaskKind) String() string {
 	}
 	return [...]string{
 		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow",
-		PostDelete: "PostDelete", PostCheck: "PostCheck",
+		PostDelete: "PostDelete", PostCheck: "PostCheck", PostRepair: "PostRepair",
 	}[k]
 }
 

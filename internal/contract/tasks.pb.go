@@ -22,8 +22,10 @@ const (
 	// deleted.
 	PostDelete TaskKind = 5
 	// PostCheck compares a sample of an identity's labels with computed ones, and fails at a wrong
-	// one: PostCheckInput, PostData.
+	// one: PostCheckInput, PostData. The result of such a failure is a PostRepairInput.
 	PostCheck TaskKind = 6
+	// PostRepair rewrites the wrong labels of files in which a check has found some: PostRepairInput, PostData.
+	PostRepair TaskKind = 7
 )
 
 // TaskOutcome is how an attempt ended.
@@ -68,17 +70,20 @@ func (m *Worker) Fields(c *protobuf.Coder) {
 // AcquireRequest requests tasks.
 type AcquireRequest struct {
 	Worker Worker `json:"worker,omitzero"`
-	// Disk is the secret of the worker's disk; workers that share a disk share it. Empty is no
-	// disk: only K2Pow.
-	Disk  string     `json:"disk,omitzero"`
+	// Disks are the secrets of the worker's available disks; workers that share a disk share its secret. Without
+	// disks it gets only K2Pow.
+	Disks []string   `json:"disks,omitzero"`
 	Kinds []TaskKind `json:"kinds,omitzero"`
 	Max   uint32     `json:"max,omitzero"`
 }
 
+// MaxDisks limits AcquireRequest.Disks.
+const MaxDisks = 256
+
 // Fields implements protobuf.Message.
 func (m *AcquireRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
-	protobuf.Single(c, protobuf.Field{Number: 2, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Repeated(c, protobuf.Field{Number: 2, Name: "disks", MaxCount: 256}, &m.Disks, protobuf.String)
 	protobuf.Packed(c, protobuf.Field{Number: 3, Name: "kinds", MaxCount: 64}, &m.Kinds)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max"}, &m.Max, protobuf.Uint)
 }
@@ -94,6 +99,8 @@ type Task struct {
 	Timeout uint64 `json:"timeout,omitzero"`
 	// Input is the kind's input.
 	Input []byte `json:"input,omitzero"`
+	// Disk is the public name of the disk for the identity's data; empty for K2Pow.
+	Disk string `json:"disk,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -104,6 +111,7 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "node"}, &m.Node, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "timeout"}, &m.Timeout, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 1048576}, &m.Input, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
 }
 
 // AcquireReply has the most urgent task first.
@@ -167,7 +175,7 @@ type FinishRequest struct {
 	Delay uint64 `json:"delay,omitzero"`
 	// Release, with TaskRetry of a PostInit that wrote nothing, allows workers with other disks.
 	Release bool `json:"release,omitzero"`
-	// Worker and Disk are those of the AcquireRequest.
+	// Worker is that of the AcquireRequest, and Disk the secret of the task's disk.
 	Worker Worker `json:"worker,omitzero"`
 	Disk   string `json:"disk,omitzero"`
 }
@@ -194,6 +202,8 @@ type PostData struct {
 	Nonce         *uint64     `json:"nonce,omitzero"`
 	// Complete is set if there are all labels and a VRF nonce.
 	Complete bool `json:"complete,omitzero"`
+	// Dir is the path of its directory on the worker's machine.
+	Dir string `json:"dir,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -204,6 +214,7 @@ func (m *PostData) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "labels_per_unit"}, &m.LabelsPerUnit, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 5, Name: "nonce"}, &m.Nonce, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "complete"}, &m.Complete, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 }
 
 // DamagedData is PoST data that cannot be used.
@@ -222,19 +233,50 @@ func (m *DamagedData) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "reason", MaxLen: 512}, &m.Reason, protobuf.String)
 }
 
+// DiskStatus describes the file system at a place.
+type DiskStatus struct {
+	Path string `json:"path,omitzero"`
+	// Device is the physical device. Disks of one machine that have the same device share its speed.
+	Device string `json:"device,omitzero"`
+	// These three are in bytes. Room is what is free when all announced data is complete, so writing labels does not
+	// change it.
+	Size uint64 `json:"size,omitzero"`
+	Free uint64 `json:"free,omitzero"`
+	Room uint64 `json:"room,omitzero"`
+	// ReadOnly: the worker writes no new data there.
+	ReadOnly bool `json:"read_only,omitzero"`
+	// Error is why the disk cannot be used; empty if it can.
+	Error string `json:"error,omitzero"`
+	// Warning is why the search for data may have missed some.
+	Warning string `json:"warning,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DiskStatus) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "path", MaxLen: 4096}, &m.Path, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "device", MaxLen: 512}, &m.Device, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "size"}, &m.Size, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "free"}, &m.Free, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "room"}, &m.Room, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "read_only"}, &m.ReadOnly, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "error", MaxLen: 512}, &m.Error, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "warning", MaxLen: 512}, &m.Warning, protobuf.String)
+}
+
 // AnnounceRequest describes all PoST data on a disk.
 type AnnounceRequest struct {
 	// Disk is the disk's secret; empty if the directory has none: it is new, or its disk is not
 	// mounted.
 	Disk string     `json:"disk,omitzero"`
 	Data []PostData `json:"data,omitzero"`
-	// Place is the machine and the directory where the disk is mounted.
+	// Place is WORKER:DISK, the names of the storage worker and of the disk. A disk without a name has its path.
 	Place string `json:"place,omitzero"`
 	// Damaged is data that cannot be used as it is, also of Spaces.
 	Damaged []DamagedData `json:"damaged,omitzero"`
 	Worker  Worker        `json:"worker,omitzero"`
-	// Pending are identities whose directories are still being read. What is known of them stays.
+	// Pending are identities whose data a task has changed while the disk was read. What is known of them stays.
 	Pending []wire.NodeID `json:"pending,omitzero"`
+	Status  DiskStatus    `json:"status,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -245,6 +287,7 @@ func (m *AnnounceRequest) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 4, Name: "damaged", MaxCount: 65536}, &m.Damaged, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "pending", MaxCount: 65536}, &m.Pending, protobuf.IDs)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "status"}, &m.Status, protobuf.Nested)
 }
 
 // AnnounceReply tells a worker about announced data that it cannot use alone.
@@ -299,6 +342,9 @@ type PostInitInput struct {
 	// files in bytes. Zero values are the worker's defaults.
 	Dir         string `json:"dir,omitzero"`
 	MaxFileSize uint64 `json:"max_file_size,omitzero"`
+	// Rank orders the running initializations of all workers, the lowest first. The queue sets it when it assigns the
+	// task.
+	Rank uint64 `json:"rank,omitzero"`
 }
 
 // MaxDataDir limits PostInitInput.Dir.
@@ -310,6 +356,7 @@ func (m *PostInitInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "units"}, &m.Units, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max_file_size"}, &m.MaxFileSize, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "rank"}, &m.Rank, protobuf.Uint)
 }
 
 // PostProveInput has the challenge to prove.
@@ -337,11 +384,27 @@ func (m *PostProveResult) Fields(c *protobuf.Coder) {
 // PostCheckInput has the share of the labels to compare.
 type PostCheckInput struct {
 	PerMillion uint32 `json:"per_million,omitzero"`
+	// Labels is the least number of labels to compare, if the data has that many.
+	Labels uint32 `json:"labels,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *PostCheckInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "per_million"}, &m.PerMillion, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "labels"}, &m.Labels, protobuf.Uint)
+}
+
+// PostRepairInput has the index of a wrong label for each file that has one.
+type PostRepairInput struct {
+	Wrong []uint64 `json:"wrong,omitzero"`
+}
+
+// MaxRepairs limits PostRepairInput.Wrong.
+const MaxRepairs = 1024
+
+// Fields implements protobuf.Message.
+func (m *PostRepairInput) Fields(c *protobuf.Coder) {
+	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "wrong", MaxCount: 1024}, &m.Wrong)
 }
 
 // K2PowInput is the proof of work of a nonce group.
@@ -370,7 +433,7 @@ func (m *K2PowResult) Fields(c *protobuf.Coder) {
 
 // WorkerReport describes a post-worker to operators.
 type WorkerReport struct {
-	// Name is set by the queue. Place is the machine and the data directory.
+	// Name is set by the queue. Place is the name of the storage worker, which a restart does not change.
 	Name    string   `json:"name,omitzero"`
 	Place   string   `json:"place,omitzero"`
 	Devices []string `json:"devices,omitzero"`
@@ -378,12 +441,7 @@ type WorkerReport struct {
 	Temperatures map[string]float64 `json:"temperatures,omitzero"`
 	// Stopped: the worker was stopped in order, so it is not lost.
 	Stopped bool `json:"stopped,omitzero"`
-	// Unavailable has a text for each of its disks that hangs, and for a data directory that cannot be used.
-	Unavailable []string `json:"unavailable,omitzero"`
 }
-
-// MaxUnavailable limits WorkerReport.Unavailable.
-const MaxUnavailable = 16
 
 // Fields implements protobuf.Message.
 func (m *WorkerReport) Fields(c *protobuf.Coder) {
@@ -392,7 +450,6 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "devices", MaxCount: 1024}, &m.Devices, protobuf.String)
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
-	protobuf.Repeated(c, protobuf.Field{Number: 6, Name: "unavailable", MaxCount: 16}, &m.Unavailable, protobuf.String)
 }
 
 // ReportRequest shows that a worker is running.

@@ -38,10 +38,17 @@ func newSelfCheck(n *Node) *selfCheck {
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, telemetry.NewDisks(map[string]string{
-		"data": n.cfg.DataDir, "post": n.cfg.worker().DataDir, "poet": n.cfg.poet().Dir,
-	}))
+	c.process.MustRegister(c.tracker, telemetry.NewDisks(n.cfg.needSpace()))
 	return c
+}
+
+// needSpace returns the directories whose disks must not fill up. Those with PoST data are meant to be full, and a
+// storage worker may have its data directory on one.
+func (c *Config) needSpace() map[string]string {
+	if slices.Equal(c.Settings.Smeshery.Targets, []string{contract.PostWorkerService}) {
+		return nil
+	}
+	return map[string]string{"data": c.DataDir, "poet": c.poet().Dir}
 }
 
 func (c *selfCheck) run(ctx context.Context) error {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -8,10 +9,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/services/activation"
@@ -20,6 +21,9 @@ import (
 
 // workerTimeout is the time without heartbeats after which a local worker is lost.
 const workerTimeout = 5 * time.Second
+
+// diskStateDir has what cannot be written to read-only disks.
+const diskStateDir = "disks"
 
 func (c *Config) activation() activation.Config {
 	s, verifying := c.Settings, &c.Settings.Smeshing.VerifyingOpts
@@ -46,8 +50,9 @@ func (c *Config) smeshing() activation.Smeshing {
 	s, certifier := c.Settings, &c.Settings.Certifier.Client
 	return activation.Smeshing{
 		Off: !s.Smeshing.Start && c.supervised(), Units: s.Smeshing.Opts.NumUnits, InitKeys: s.Smeshery.PostInitKeys,
-		DataRoots:  append(postdata.Roots{s.Smeshing.Opts.DataDir}, s.Smeshery.PostDataRoots...),
-		MaxRetries: s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
+		DataRoots:     store.Column(s.Disks(), func(d *config.Disk) string { return d.Path }),
+		CheckInterval: s.Smeshery.PostCheckInterval,
+		MaxRetries:    s.Poet.RetryMax, RetryDelay: s.Poet.RetryDelay,
 		InfoTTL: s.Poet.InfoCacheTTL, PowParamsTTL: s.Poet.PowParamsCacheTTL,
 		CertifierRetries: certifier.MaxRetries, CertifierRetryDelay: certifier.RetryDelay,
 		CertifierMaxRetryDelay: certifier.MaxRetryDelay,
@@ -64,9 +69,10 @@ func (c *Config) supervised() bool {
 func (c *Config) worker() postworker.Config {
 	own, data, proving := &c.Settings.Smeshery, &c.Settings.Smeshing.Opts, &c.Settings.Smeshing.ProvingOpts
 	out := postworker.Config{
-		Network: c.Network, Name: own.Name, Volume: own.PostVolume,
-		Place:   c.exclusiveID(), // survives a change of the host name
-		DataDir: data.DataDir, DataRoots: own.PostDataRoots, MaxFileSize: data.MaxFileSize,
+		Network: c.Network, Name: own.Name,
+		Place:    cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
+		Disks:    store.Column(c.Settings.Disks(), func(d *config.Disk) postworker.Disk { return postworker.Disk(*d) }),
+		StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
 		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
 		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
 		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, workerTimeout)),

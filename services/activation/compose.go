@@ -1,6 +1,8 @@
 package activation
 
 import (
+	"time"
+
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
@@ -80,7 +82,10 @@ func (c *Config) scheduler() scheduler.Config {
 			},
 			Registrations: s.Registrations, PowWorkers: int64(s.PowWorkers),
 		},
-		Tasks:        tasks.Config{WorkerTimeout: c.WorkerTimeout},
+		Tasks: tasks.Config{
+			WorkerTimeout: c.WorkerTimeout, CheckInterval: s.CheckInterval,
+			Epoch: c.Network.LayerDuration * time.Duration(c.Network.LayersPerEpoch),
+		},
 		PostServices: c.PostServices,
 	}
 }

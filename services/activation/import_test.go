@@ -46,7 +46,7 @@ func (o *owner) id() contract.NamedIdentity {
 
 func (o *owner) importKey(h *contract.KeyTransfer) (contract.ImportKeyReply, error) {
 	return bus.Request(o.t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
-		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "data"}, KeyTransfer: h,
+		NamedIdentity: o.id(), Options: contract.IdentityOptions{Placement: "data"}, KeyTransfer: h,
 	})
 }
 
@@ -223,11 +223,11 @@ func TestKeyImport_DryRunChangesNothing(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	require.True(t, o.imported(o.transfer(nil, true)))
 	reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
-		NamedIdentity: o.id(), Options: contract.IdentityOptions{Volume: "other"}, DryRun: true,
+		NamedIdentity: o.id(), Options: contract.IdentityOptions{Placement: "other"}, DryRun: true,
 	})
 	require.NoError(t, err)
 	require.True(t, reply.Imported)
 	options, err := read.OptionsOf(t.Context(), o.db, o.key.NodeID())
 	require.NoError(t, err)
-	require.Equal(t, "data", options.Volume)
+	require.Equal(t, "data", options.Placement)
 }

@@ -14,7 +14,6 @@ import (
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
-	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 )
 
 func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) (input []byte) {
@@ -25,7 +24,7 @@ func (w *world) awaitTask(t *testing.T, kind contract.TaskKind, id wire.NodeID) 
 	return input
 }
 
-func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
+func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 	dir, keys := identities(t, 1)
 	params := network.Fastnet()
 	params.Genesis.Time = time.Unix(1_700_000_000, 0)
@@ -48,7 +47,9 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 		return in.Units
 	}
 	old := keys[0].NodeID()
-	for _, bad := range []contract.IdentityOptions{{Units: 1 << 30}, {Coinbase: new(wire.Address)}, {Volume: "a/b"}} {
+	for _, bad := range []contract.IdentityOptions{
+		{Units: 1 << 30}, {Coinbase: new(wire.Address)}, {Placement: "a\x00"},
+	} {
 		_, err := add(bad)
 		require.ErrorIs(t, err, bus.BadRequest)
 		require.NoFileExists(t, filepath.Join(dir, "new.key"))
@@ -56,7 +57,7 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	}
 	require.ErrorIs(t, configure(wire.NodeID{9}, contract.IdentityOptions{}), bus.NotFound)
 
-	options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Volume: "rack7"}
+	options := contract.IdentityOptions{Units: 3, Coinbase: &wire.Address{9: 1}, Placement: "rack7"}
 	added, err := add(options)
 	require.NoError(t, err)
 	require.EqualValues(t, 3, units(added.Node))
@@ -68,22 +69,4 @@ func TestIdentityOptions_UnitsAndVolume(t *testing.T) {
 	w.awaitTask(t, contract.PostProve, old) // for its post-service
 	require.NoError(t, configure(old, contract.IdentityOptions{Units: 4}))
 	require.EqualValues(t, 4, units(old))
-
-	queue, err := tasks.New(w.db, w.deps.Bus, nil, tasks.Config{}, w.deps.Log, nil)
-	require.NoError(t, err)
-	take := func(place string) (ids []wire.NodeID) {
-		_, err := queue.Announce(t.Context(), contract.AnnounceRequest{Disk: "at " + place, Place: place})
-		require.NoError(t, err)
-		taken, err := queue.Acquire(t.Context(), contract.AcquireRequest{
-			Disk: "at " + place, Kinds: []contract.TaskKind{contract.PostInit}, Max: 9,
-		})
-		require.NoError(t, err)
-		for _, task := range taken {
-			ids = append(ids, task.Node)
-		}
-		return ids
-	}
-	require.Empty(t, take(contract.VolumePlace+"rack8"))
-	require.Equal(t, []wire.NodeID{old}, take("host:/data"))
-	require.Equal(t, []wire.NodeID{added.Node}, take(contract.VolumePlace+"rack7"))
 }

@@ -21,6 +21,8 @@ type Smeshing struct {
 	// DataRoots are the directories below which operators may place that data, also over the API.
 	// Post-workers check their own settings as well; empty allows all here.
 	DataRoots postdata.Roots
+	// CheckInterval is how often a sample of each identity's labels is checked.
+	CheckInterval time.Duration
 	// RetryDelay and MaxRetries are those of one request; RetryInterval is the pause of an identity
 	// after all PoETs failed, by default hare's preround delay, or 1 s with short layers.
 	RetryDelay, RetryInterval time.Duration

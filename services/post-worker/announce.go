@@ -2,202 +2,228 @@ package postworker
 
 import (
 	"context"
-	"errors"
+	"log/slog"
 	"reflect"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
-	"github.com/smeshery/smeshery/internal/platform/diskwatch"
-	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // announceInterval is how often a disk is announced on which nothing changed.
 const announceInterval = 5 * time.Minute
 
-// announcement is what the queue knows of the disk. The lock orders announcements and ends of tasks
-// that change data, so that an outdated scan is not announced after a result.
-type announcement struct {
-	sync.Mutex
-	last    contract.AnnounceRequest
-	at      time.Time
-	trouble string // as logged last
-	// unavailable is for the worker's report.
-	unavailable atomic.Pointer[[]string]
+// watcher keeps the queue's knowledge of a disk current.
+type watcher struct {
+	*Service
+	disk *disk
+	log  *slog.Logger
+	scan *scan
+	// scannedAt is when the scan ended. took is the shorter of the last two scans: one that compares new labels with
+	// their metadata takes long only once.
+	scannedAt  time.Time
+	took, last time.Duration
+	// announced is what the queue has received; due is when it is repeated.
+	announced contract.AnnounceRequest
+	due       time.Time
+	// mounted is set once a disk was seen here.
+	mounted bool
+	logged  map[string]bool
 }
 
-// announce scans the disk, and reports to the queue what data is on it, if that changed or force is set. Inspections
-// run in the group.
-func (s *Service) announce(ctx context.Context, group *actor.Group, force bool) error {
-	err := s.disk.scan(ctx, group, &s.params)
-	if ctx.Err() != nil {
-		return context.Cause(ctx)
-	}
-	s.announced.Lock()
-	defer s.announced.Unlock()
-	r := contract.AnnounceRequest{Worker: s.worker, Place: s.cfg.Place + ":" + s.disk.dir}
-	if s.cfg.Volume != "" {
-		r.Place = contract.VolumePlace + s.cfg.Volume
-	}
-	hung := s.disk.collect(&r)
-	known := time.Since(s.announced.at) < announceInterval && reflect.DeepEqual(r, s.announced.last)
-	if !force && known && s.troubleOf(&r, err) == s.announced.trouble {
-		return nil
-	}
-	s.count(&r)
-	reply, callErr := bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r)
-	if callErr != nil {
-		s.announced.at = time.Time{}
-		return errors.Join(callErr, err)
-	}
-	s.announced.last, s.announced.at = r, time.Now()
-	if err == nil && r.Disk == "" && (reply.Lost == 0 || len(r.Data) > 0) {
-		if err = s.disk.create(ctx); err == nil {
-			r.Disk = s.disk.lastSecret()
-			if reply, callErr = bus.Request(ctx, s.deps.Bus, contract.AnnouncePostData(), r); callErr != nil {
-				s.announced.at = time.Time{}
-				return callErr
+// watch scans a disk and announces it until ctx ends: disks are mounted, unmounted and repaired while the worker runs.
+func (s *Service) watch(ctx context.Context, d *disk, lanes []*lane) {
+	w := &watcher{Service: s, disk: d, log: s.deps.Log.With("dir", d.Path)}
+	next := time.NewTimer(0)
+	defer next.Stop()
+	for failures := 0; ; {
+		requests := w.await(ctx, next.C)
+		offered := d.offered()
+		err := w.update(ctx, len(requests) > 0)
+		if ctx.Err() != nil {
+			return
+		}
+		for _, done := range requests {
+			close(done)
+		}
+		if d.offered() != offered {
+			for _, l := range lanes {
+				l.notify()
 			}
-			s.announced.last = r
 		}
+		if err == nil {
+			failures = 0
+			next.Reset(s.cfg.Scan)
+			continue
+		}
+		failures++
+		w.log.Warn("announcing PoST data failed; retrying", "err", err)
+		_ = requestBackoff.Sleep(ctx, failures)
+		next.Reset(0)
 	}
-	s.logDisk(&r, &reply, err)
-	s.logData(&r, &reply)
-	s.setUnavailable(append(hung, s.announced.trouble))
-	if reply.Repeat {
-		s.announced.at = time.Time{}
-	}
-	return nil
 }
 
-func (s *Service) count(r *contract.AnnounceRequest) {
-	complete := 0
+// await waits for the timer or for requests for a scan. One scan serves all that are waiting.
+func (w *watcher) await(ctx context.Context, timer <-chan time.Time) (requests []chan struct{}) {
+	select {
+	case <-ctx.Done():
+	case <-timer:
+	case done := <-w.disk.rescans:
+		requests = append(requests, done)
+	}
+	for {
+		select {
+		case done := <-w.disk.rescans:
+			requests = append(requests, done)
+		default:
+			return requests
+		}
+	}
+}
+
+// scanPause returns the time between scans of an available disk. While the disk has proofs, scans take at most a 200th
+// of its time. At other times they may take a 20th, so that changes are noticed within 30 intervals.
+func scanPause(interval, took time.Duration, proving bool) time.Duration {
+	if proving {
+		return max(30*interval, 200*took)
+	}
+	return max(min(30*interval, 200*took), 20*took)
+}
+
+// update scans the disk if that is due or requested, and announces what has changed.
+func (w *watcher) update(ctx context.Context, requested bool) error {
+	fresh := requested || w.scan == nil || w.scan.status.Error != "" ||
+		time.Since(w.scannedAt) >= scanPause(w.cfg.Scan, w.took, w.running.proving(w.disk))
+	if fresh {
+		w.rescan(ctx)
+	}
+	if requested {
+		w.due = time.Time{}
+	}
+	reply, err := w.announce(ctx, fresh)
+	if err == nil && reply != nil && w.isNew(reply) {
+		if createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) }); createErr != nil {
+			w.log.Error("new disk cannot be used", "err", createErr)
+		}
+		w.rescan(ctx)
+		reply, err = w.announce(ctx, true)
+	}
+	if err == nil && reply != nil {
+		w.accept(reply)
+	}
+	return err
+}
+
+func (w *watcher) rescan(ctx context.Context) {
+	began := time.Now()
+	w.scan = w.disk.scan(ctx)
+	w.scannedAt = time.Now()
+	took := w.scannedAt.Sub(began)
+	w.took, w.last = min(took, w.last), took
+}
+
+// isNew reports whether a directory without a secret is a new disk, and not the mount point of one that is missing.
+func (w *watcher) isNew(reply *contract.AnnounceReply) bool {
+	return w.scan.blank && (len(w.announced.Data) > 0 || reply.Lost == 0 && (w.disk.Create || !w.mounted))
+}
+
+// announce sends the last scan, unless the queue knows it: then the reply is nil.
+func (w *watcher) announce(ctx context.Context, fresh bool) (*contract.AnnounceReply, error) {
+	if ctx.Err() != nil { // the scan is not complete
+		return nil, context.Cause(ctx)
+	}
+	w.disk.announcing.Lock()
+	defer w.disk.announcing.Unlock()
+	r := w.disk.request(w.scan)
+	r.Worker = w.worker
+	if !fresh && len(r.Pending) > 0 || time.Now().Before(w.due) && similar(r, w.announced) {
+		return nil, nil
+	}
+	w.due = time.Time{}
+	reply, err := bus.Request(ctx, w.deps.Bus, contract.AnnouncePostData(), r)
+	if err != nil {
+		return nil, err
+	}
+	if !reply.Repeat {
+		w.due = time.Now().Add(announceInterval)
+	}
+	w.count(&w.announced, -1)
+	w.count(&r, 1)
+	w.announced = r
+	return &reply, nil
+}
+
+// similar reports whether announcements differ at most by a thousandth of the disk in its free space.
+func similar(a, b contract.AnnounceRequest) bool {
+	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= a.Status.Size/1000 }
+	if near(a.Status.Free, b.Status.Free) && near(a.Status.Room, b.Status.Room) {
+		a.Status.Size, a.Status.Free, a.Status.Room = b.Status.Size, b.Status.Free, b.Status.Room
+	}
+	return reflect.DeepEqual(a, b)
+}
+
+func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
 	for i := range r.Data {
+		state := "partial"
 		if r.Data[i].Complete {
-			complete++
+			state = "complete"
 		}
+		w.metrics.spaces.WithLabelValues(state).Add(sign)
 	}
-	s.metrics.spaces.WithLabelValues("complete").Set(float64(complete))
-	s.metrics.spaces.WithLabelValues("partial").Set(float64(len(r.Data) - complete))
 }
 
-// troubleOf returns why the data directory cannot be used; empty if it can.
-func (s *Service) troubleOf(r *contract.AnnounceRequest, err error) string {
-	if err == nil && r.Disk == "" {
-		err = errors.New("no disk is mounted")
+// accept offers the announced disk for tasks, and logs what is new about it.
+func (w *watcher) accept(reply *contract.AnnounceReply) {
+	r, d := &w.announced, w.disk
+	d.mu.Lock()
+	if d.secret = r.Disk; r.Status.Error != "" {
+		d.secret = ""
 	}
-	if err == nil {
-		return ""
-	}
-	return reason(flawAt(s.disk.dir, err))
-}
-
-func (s *Service) setUnavailable(texts []string) {
-	slices.Sort(texts)
-	texts = slices.DeleteFunc(slices.Compact(texts), func(text string) bool { return text == "" })
-	s.announced.unavailable.Store(new(texts[:min(len(texts), contract.MaxUnavailable)]))
-}
-
-// logDisk logs problems of the data directory, each once.
-func (s *Service) logDisk(r *contract.AnnounceRequest, reply *contract.AnnounceReply, err error) {
-	trouble := s.troubleOf(r, err)
-	switch {
-	case trouble == s.announced.trouble:
-	case trouble == "":
-		s.deps.Log.Info("data directory is available again", "dir", s.disk.dir, "disk", contract.DiskName(r.Disk))
-	case errors.Is(err, diskwatch.ErrHung):
-		s.deps.Log.Error("data directory is not available; repair its disk", "dir", s.disk.dir, "err", trouble)
+	d.mu.Unlock()
+	w.mounted = w.mounted || r.Disk != ""
+	w.logChanges(reply)
+	select {
+	case <-d.known:
 	default:
-		s.deps.Log.Error("data directory is not available; mount its disk, or write a random UUID to the "+
-			"file \"disk\" to use it as a new disk",
-			"dir", s.disk.dir, "identities", reply.Lost, "err", trouble)
+		close(d.known)
 	}
-	s.announced.trouble = trouble
 }
 
-func (s *Service) logData(r *contract.AnnounceRequest, reply *contract.AnnounceReply) {
+// logChanges logs each finding once, as long as it lasts.
+func (w *watcher) logChanges(reply *contract.AnnounceReply) {
+	r, before := &w.announced, w.logged
+	w.logged = make(map[string]bool)
+	once := func(key string) bool {
+		w.logged[key] = true
+		return !before[key]
+	}
+	switch s := &r.Status; {
+	case s.Error != "":
+		if once(s.Error) {
+			w.log.Error("disk is not available", "identities", max(len(r.Damaged), int(reply.Lost)), "err", s.Error)
+		}
+		return
+	case once(r.Disk):
+		w.log.Info("disk is available", "disk", contract.DiskName(r.Disk), "identities", len(r.Data),
+			"read_only", s.ReadOnly)
+	}
+	if text := r.Status.Warning; text != "" && once(text) {
+		w.log.Warn("search for PoST data is incomplete", "err", text)
+	}
 	for _, d := range r.Damaged {
 		switch {
-		case s.running.on(d.Node): // it is in progress
+		case w.running.has(func(j *job) bool { return j.task.Node == d.Node }), !once(d.Reason):
 		case slices.ContainsFunc(r.Data, func(data contract.PostData) bool { return data.Node == d.Node }):
 			// An initialization resumes. Only the queue knows whether the data was complete before, and logs that.
-			s.deps.Log.Info("PoST data is incomplete", "smesher", d.Node, "reason", d.Reason)
+			w.log.Info("PoST data is incomplete", "smesher", d.Node, "reason", d.Reason)
 		default:
-			s.deps.Log.Warn("PoST data cannot be used", "smesher", d.Node, "err", d.Reason)
+			w.log.Warn("PoST data cannot be used", "smesher", d.Node, "err", d.Reason)
 		}
 	}
 	for _, id := range reply.Elsewhere {
-		s.deps.Log.Warn("PoST data not used: another disk has the identity's data", "smesher", id, "dir", s.disk.dir)
-	}
-}
-
-// on reports whether a task of the identity is running.
-func (r *running) on(id wire.NodeID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, j := range r.tasks {
-		if j.task.Node == id {
-			return true
+		if once(id.String()) {
+			w.log.Warn("PoST data not used: another disk has the identity's data", "smesher", id)
 		}
-	}
-	return false
-}
-
-// announceFirst announces the disk until the queue replies.
-func (s *Service) announceFirst(ctx context.Context, group *actor.Group) {
-	for failures := 1; ; failures++ {
-		err := s.announce(ctx, group, true)
-		if err == nil || ctx.Err() != nil {
-			return
-		}
-		s.deps.Log.Warn("announcing PoST data failed; retrying", "err", err)
-		_ = requestBackoff.Sleep(ctx, failures)
-	}
-}
-
-// watch scans the disk regularly: disks are mounted, unmounted and repaired while the worker runs.
-// Scans use about a twentieth of the time at most, except while a disk is slow or unavailable. One long scan alone,
-// such as one that compares new labels with their metadata, does not delay the next.
-func (s *Service) watch(ctx context.Context, group *actor.Group) {
-	next := time.NewTimer(s.cfg.Scan)
-	defer next.Stop()
-	for took := time.Duration(0); ; {
-		var requested chan struct{}
-		select {
-		case <-ctx.Done():
-			return
-		case <-next.C:
-		case requested = <-s.rescans:
-		}
-		began := time.Now()
-		if err := s.announce(ctx, group, requested != nil); err != nil && ctx.Err() == nil {
-			s.deps.Log.Warn("announcing PoST data failed; retrying", "err", err)
-		}
-		if requested != nil {
-			close(requested)
-		}
-		pause, before := s.cfg.Scan, took
-		took = time.Since(began)
-		if a := &s.announced; len(a.last.Pending) == 0 && a.trouble == "" && !a.at.IsZero() {
-			pause = max(pause, 20*min(took, before))
-		}
-		next.Reset(pause)
-	}
-}
-
-// rescan returns when the queue knows the present state of the disk, or ctx ends.
-func (s *Service) rescan(ctx context.Context) {
-	done := make(chan struct{})
-	select {
-	case s.rescans <- done:
-	case <-ctx.Done():
-	}
-	select {
-	case <-done:
-	case <-ctx.Done():
 	}
 }

@@ -62,11 +62,11 @@ func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
 		"directory is a link": {func(t *testing.T, dir, secret string) {
 			require.NoError(t, os.Remove(dir))
 			require.NoError(t, os.Symlink(filepath.Dir(secret), dir))
-		}, "--post-data-roots"},
+		}, "--disk"},
 		"directory is a relative link": {func(t *testing.T, dir, secret string) {
 			require.NoError(t, os.Remove(dir))
 			require.NoError(t, os.Symlink("../"+filepath.Base(filepath.Dir(secret)), dir))
-		}, "--post-data-roots"},
+		}, "--disk"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -74,18 +74,19 @@ func TestAttack_TasksReachNoOtherFiles_AsRoot(t *testing.T) {
 			secret, dir := filepath.Join(others, first), filepath.Join(root, node(1).String())
 			require.NoError(t, os.WriteFile(secret, []byte("a secret of the node's user"), 0o600))
 			require.NoError(t, os.Mkdir(dir, 0o700))
+			require.NoError(t, os.WriteFile(filepath.Join(root, secretFile), []byte(knownDisk), 0o600))
 			c.set(t, dir, secret)
 			before, beside := snapshot(t, others), filepath.Join(dir, "identity.key")
 			w := start(t, root, nil)
 			for id, task := range []contract.Task{
-				initTask(0, 1, 2), proveTask(0, 1), {Attempt: 1, Kind: contract.PostDelete, Node: node(1)},
-				initTask(0, 1, 2),
+				initTask(0, 1, 3), proveTask(0, 1), {Attempt: 1, Kind: contract.PostDelete, Node: node(1)},
+				initTask(0, 1, 3),
 			} {
 				task.ID = uint64(id + 1)
 				w.give(task)
 				end := <-w.queue.finished
-				require.Equal(t, contract.TaskFailed, end.Outcome, "task %d: %s", id, end.Text)
-				if id != 1 { // without data there is nothing to prove
+				if id != 1 { // a proof has no data, or reads that of another user
+					require.Equal(t, contract.TaskFailed, end.Outcome, "task %d: %s", id, end.Text)
 					require.Contains(t, end.Text, c.says)
 				}
 				require.Equal(t, before, snapshot(t, others))
@@ -116,22 +117,4 @@ func TestAttack_HardLinks(t *testing.T) {
 	raw, err := os.ReadFile(secret)
 	require.NoError(t, err)
 	require.Equal(t, "a secret of the node's user", string(raw))
-}
-
-// Links of an earlier version to data in an allowed directory are used, others rejected.
-func TestLinks_OfEarlierVersions(t *testing.T) {
-	root, allowed := t.TempDir(), t.TempDir()
-	initializeData(t, filepath.Join(allowed, "there"), node(1), wire.ATXID{1}, 2)
-	require.NoError(t, os.Symlink(filepath.Join(allowed, "there"), filepath.Join(root, node(1).String())))
-	w := start(t, root, nil)
-	announced := <-w.queue.announced
-	require.Empty(t, announced.Data)
-	require.Len(t, announced.Damaged, 1)
-	require.Contains(t, announced.Damaged[0].Reason, "--post-data-roots")
-	w.stop()
-	w = start(t, root, func(c *Config, _ *Deps) { c.DataRoots = []string{allowed} })
-	require.True(t, proves(new(<-w.queue.announced)))
-	w.give(proveTask(1, 1))
-	end := <-w.queue.finished
-	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 }

@@ -1,23 +1,39 @@
 package postworker
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
+// rotError is the failure of a check that has found wrong labels. It wraps the error of the first one.
+type rotError struct {
+	error
+	// wrong has the index of one label for each damaged file.
+	wrong []uint64
+}
+
+func (e *rotError) Unwrap() error { return e.error }
+
 // check compares a sample of an identity's labels with computed ones. It changes no file.
 func (s *Service) check(ctx context.Context, j *job) (protobuf.Message, error) {
-	dir, err := s.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node)
 	if err != nil {
 		return nil, fmt.Errorf("check: %w", err)
 	}
-	return s.inDir(ctx, j, dir, s.checkIn)
+	result, err := s.inDir(ctx, j, dir, s.checkIn)
+	if err != nil {
+		return nil, fmt.Errorf("check %s: %w", dir, err)
+	}
+	return result, nil
 }
 
 func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
@@ -25,24 +41,41 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	data, meta, flaw, err := s.disk.data(dir, &s.params)
-	if err = cmp.Or(err, flaw); err != nil {
-		return nil, fmt.Errorf("check %s: %w", dir, err)
+	s.yield(j)(ctx)
+	data, layout, err := j.disk.completeData(dir, j.task.Node)
+	if err != nil {
+		return nil, err
 	}
-	if data.Node != j.task.Node {
-		return nil, fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, dir, data.Node, j.task.Node)
+	j.total.Store(layout.Labels)
+	// One thread: a check has no deadline.
+	sample := postdata.CheckConfig{
+		Scrypt: s.params.Scrypt, Last: true, Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j),
+		Percent: max(float64(in.PerMillion)/1e4, 100*float64(in.Labels)/float64(layout.Labels)),
 	}
-	total, perFile := uint64(data.Units)*data.LabelsPerUnit, meta.MaxFileSize/post.LabelSize
-	j.total.Store(total)
-	for file := uint64(0); file*perFile < total; file++ {
-		// One thread: a check has no deadline, and must not take the cores from proofs.
-		sample := postdata.CheckConfig{
-			Scrypt: s.params.Scrypt, From: &file, To: &file, Percent: float64(in.PerMillion) / 1e4, Last: true,
+	rot := new(rotError)
+	for file := uint64(0); file < layout.Files && len(rot.wrong) < contract.MaxRepairs; file++ {
+		sample.From, sample.To = &file, &file
+		err := postdata.Check(ctx, dir, sample)
+		if altered, ok := errors.AsType[*postdata.AlteredError](err); ok {
+			if rot.wrong = append(rot.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize); rot.error == nil {
+				rot.error = err
+			}
+		} else if err != nil {
+			return nil, err
 		}
-		if err := postdata.Check(ctx, dir, sample); err != nil {
-			return nil, fmt.Errorf("check %s: %w", dir, err)
-		}
-		j.done.Store(min(total, (file+1)*perFile))
+		j.done.Store(layout.FirstOf(file) + layout.InFile(file))
 	}
-	return &data, nil
+	if rot.error != nil {
+		return nil, rot
+	}
+	return data, nil
+}
+
+// yield returns a function that waits while the disk of a task has proofs, which must not be slowed by seeks.
+func (s *Service) yield(j *job) func(context.Context) {
+	return func(ctx context.Context) {
+		for s.running.proving(j.disk) && ctx.Err() == nil {
+			_ = actor.Sleep(ctx, min(s.cfg.Poll, time.Second))
+		}
+	}
 }

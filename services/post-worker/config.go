@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"runtime"
 	"sync"
 	"time"
@@ -28,17 +27,18 @@ import (
 type Config struct {
 	// Network has the network's parameters.
 	Network network.Params
-	// DataDir is the directory of PoST data. Without it the worker only solves proofs of work.
-	DataDir string
-	// DataRoots are further directories, by absolute paths, below which operators may place data.
-	DataRoots []string
+	// Disks have the PoST data. Without any the worker only solves proofs of work.
+	Disks []Disk
+	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. Without it
+	// a restart loses these.
+	StateDir string
 	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string
 	// Kinds are the accepted tasks; default all that the worker can do.
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialized at a time; default 1.
 	Inits int
-	// Proofs is how many PoST proofs are made at a time; default 2 for DataDir and each of DataRoots.
+	// Proofs is how many PoST proofs are made at a time; default 2 for each disk.
 	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
@@ -65,16 +65,21 @@ type Config struct {
 	Poll time.Duration
 	// Retry is the delay of a task after a disk error; default 1 min.
 	Retry time.Duration
-	// Scan is how often the disk is scanned for changes; default 10 s.
+	// Scan is how often each disk is probed, and the least time between two scans of it; default 10 s.
 	Scan time.Duration
 	// DiskTimeout is how long a system call may take before its disk counts as hung; default 30 s.
 	DiskTimeout time.Duration
-	// Place names the machine. With the directory it identifies a mount point in the queue. Default
-	// is the host's name.
+	// Place is the name of the storage worker, which must not change at a restart. With a disk's name it identifies a
+	// mount point in the queue. Default is the host's name.
 	Place string
-	// Volume names the disk's mount point in place of machine and directory. The worker then
-	// initializes only identities with this volume in their options.
-	Volume string
+}
+
+// Disk is a directory below which PoST data is searched and placed, usually a mount point.
+type Disk struct {
+	// Name is for people, and optional.
+	Name, Path string
+	// Create allows to create the directory. Otherwise a missing one is an unavailable disk.
+	Create bool
 }
 
 // Pow solves and verifies proofs of work. randomx.Lazy and randomx.Hasher implement it.
@@ -109,11 +114,8 @@ type Service struct {
 	metrics   *metrics
 	lifecycle telemetry.Lifecycle
 	devices   devices
-	disk      *disk
+	disks     []*disk
 	running   *running
-	announced announcement
-	// rescans has requests for a scan. Each is closed when its scan is announced.
-	rescans chan chan struct{}
 	// solving is held while the cores solve a proof of work of the queue.
 	solving sync.Mutex
 }
@@ -129,7 +131,10 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{
 		cfg: cfg, deps: deps, params: paramsOf(&cfg.Network), pow: deps.Pow, running: newRunning(),
-		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()}, rescans: make(chan chan struct{}),
+		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
+	}
+	for i := range cfg.Disks {
+		s.disks = append(s.disks, newDisk(&cfg, i, &s.params))
 	}
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
@@ -161,8 +166,8 @@ func validate(cfg *Config, deps *Deps) error {
 		if !k.Known() {
 			problems = append(problems, fmt.Errorf("kinds: %d is unknown", k))
 		}
-		if cfg.DataDir == "" && k.OnDisk() {
-			problems = append(problems, fmt.Errorf("kinds: %s needs a data directory", k))
+		if len(cfg.Disks) == 0 && k.OnDisk() {
+			problems = append(problems, fmt.Errorf("kinds: %s needs a disk", k))
 		}
 	}
 	if deps.Bus == nil || deps.Log == nil {
@@ -173,7 +178,7 @@ func validate(cfg *Config, deps *Deps) error {
 
 func (c *Config) setDefaults() {
 	or(&c.Inits, 1)
-	or(&c.Proofs, 2*(1+len(c.DataRoots)))
+	or(&c.Proofs, 2*len(c.Disks))
 	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
 	or(&c.Nonces, post.NoncesPerGroup)
 	or(&c.MaxFileSize, 4<<30)
@@ -183,9 +188,6 @@ func (c *Config) setDefaults() {
 	or(&c.Retry, time.Minute)
 	or(&c.Scan, 10*time.Second)
 	or(&c.DiskTimeout, diskwatch.DefaultTimeout)
-	if c.DataDir != "" {
-		c.DataDir, _ = filepath.Abs(c.DataDir) // fails only without a working directory
-	}
 	if c.Place == "" {
 		c.Place, _ = os.Hostname() // without a name, all machines share one
 	}
@@ -194,7 +196,7 @@ func (c *Config) setDefaults() {
 	}
 	if len(c.Kinds) == 0 {
 		c.Kinds = contract.TaskKinds()
-		if c.DataDir == "" {
+		if len(c.Disks) == 0 {
 			c.Kinds = []contract.TaskKind{contract.K2Pow}
 		}
 	}

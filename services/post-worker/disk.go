@@ -1,152 +1,151 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
-	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.
-const secretFile = "disk"
-
-// The length of a disk's secret. Another worker could guess a short one.
-const minSecret, maxSecret = 16, 64
 
 // ErrOtherIdentity is returned for a directory with data of another identity.
 var ErrOtherIdentity = errors.New("the data belongs to another identity")
 
-// errDiskChanged: the disk was unmounted or replaced since the task was accepted.
-var errDiskChanged = errors.New("the disk was unmounted or replaced")
-
-// disk is the worker's data directory. Its mount may change at any time, so its secret is checked
-// before each write.
+// disk is a mount point of the worker. What is mounted there may change at any time, so its secret is checked before
+// each write.
 type disk struct {
-	dir string
-	// roots are the directories where data is allowed, including dir.
-	roots postdata.Roots
+	Disk
+	at     contract.Place
+	params *post.Params
+	// others are the paths of the worker's other disks.
+	others postdata.Roots
+	// state is the directory for what cannot be written to the disk; empty if there is none.
+	state string
 	// timeout is for each system call.
 	timeout time.Duration
 
-	mu      sync.Mutex
-	secret  string            // as read last; empty while no disk is mounted
+	// rescans has requests for a scan. Each is closed when its scan is announced.
+	rescans chan chan struct{}
+	// known is closed when the disk was announced for the first time.
+	known chan struct{}
+	// announcing orders announcements and ends of tasks that change data, so that an outdated scan is not announced
+	// after a result.
+	announcing sync.Mutex
+
+	mu sync.Mutex
+	// secret is that of the last announcement; empty while the disk cannot be used.
+	secret string
+	// surrogate is the secret for a disk that cannot have its own, once one was needed.
+	surrogate string
+	// scanned is the last scan that could read the disk; failure is the error of the last probe.
+	scanned *scan
+	failure error
 	checked map[string]string // metadata that matches the labels, by directory
-	// located has the directories that were found last, for the time in which dir hangs.
+	// located has the directory in which each identity was last found or placed.
 	located map[wire.NodeID]postdata.Dir
-	// inspections are those that are not announced yet; nil for an outdated one.
-	inspections map[wire.NodeID]*inspection
+	// outdated are the identities whose data a task has changed since the last scan began.
+	outdated map[wire.NodeID]bool
 }
 
-func newDisk(cfg *Config) *disk {
-	return &disk{
-		dir: cfg.DataDir, roots: append(postdata.Roots{cfg.DataDir}, cfg.DataRoots...), timeout: cfg.DiskTimeout,
+// mount is a disk with the secret that it had when a task was accepted. Tasks without a disk have the zero value.
+type mount struct {
+	disk   *disk
+	secret string
+}
+
+// newDisk returns disk i of the configuration.
+func newDisk(cfg *Config, i int, params *post.Params) *disk {
+	d := &disk{
+		Disk: cfg.Disks[i], params: params, timeout: cfg.DiskTimeout,
+		rescans: make(chan chan struct{}), known: make(chan struct{}), scanned: new(scan),
 		checked: make(map[string]string), located: make(map[wire.NodeID]postdata.Dir),
-		inspections: make(map[wire.NodeID]*inspection),
+		outdated: make(map[wire.NodeID]bool),
 	}
+	for k, other := range cfg.Disks {
+		if path, _ := filepath.Abs(other.Path); k == i { // fails only without a working directory
+			d.Path = path
+		} else {
+			d.others = append(d.others, path)
+		}
+	}
+	d.at = contract.Place{Worker: cfg.Place, Disk: cmp.Or(d.Name, d.Path)}
+	if cfg.StateDir != "" {
+		d.state = filepath.Join(cfg.StateDir, contract.DiskName(d.at.Disk))
+	}
+	return d
 }
 
-// change runs a few system calls that change the data directory.
-func (d *disk) change(ctx context.Context, calls func() error) error {
-	_, err := diskwatch.Run(ctx, d.dir, d.timeout, func(context.Context) (contract.None, error) {
-		defer diskwatch.Call(d.dir)()
-		return contract.None{}, calls()
-	})
-	return err
-}
-
-// lastSecret returns the secret that the disk had when it was last read.
-func (d *disk) lastSecret() string {
+// offered returns the secret with which the worker requests tasks; empty if the disk cannot be used.
+func (d *disk) offered() string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.secret
 }
 
-// readSecret reads the disk's secret. A directory without one is new, or its disk is not mounted.
-func (d *disk) readSecret(ctx context.Context) (string, error) {
-	path := filepath.Join(d.dir, secretFile)
-	raw, err := diskwatch.Run(ctx, d.dir, d.timeout, func(context.Context) ([]byte, error) {
-		return postdata.ReadFile(postdata.At(d.dir), secretFile)
+// call runs a few system calls on the disk. If they hang, all work on the disk is abandoned.
+func (d *disk) call(ctx context.Context, calls func() error) error {
+	_, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (contract.None, error) {
+		defer diskwatch.Call(d.Path)()
+		return contract.None{}, calls()
 	})
-	if errors.Is(err, diskwatch.ErrHung) {
-		return "", err // it is still the same disk
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	}
-	secret := strings.TrimSpace(string(raw))
-	if err == nil && len(raw) > 0 && (len(secret) < minSecret || len(secret) > maxSecret) {
-		err = fmt.Errorf("%s has %d characters, expected %d to %d random ones", path, len(secret), minSecret, maxSecret)
-	}
-	if err != nil {
-		secret = ""
-	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.secret = secret
-	return secret, err
-}
-
-// checkMounted returns an error if the disk is not the one that a task was accepted for.
-func (d *disk) checkMounted(ctx context.Context, secret string) error {
-	if now, err := d.readSecret(ctx); err != nil || now != secret || now == "" {
-		return errors.Join(fmt.Errorf("%w: %s", errDiskChanged, d.dir), err)
-	}
-	return nil
-}
-
-// create creates the directory and its secret.
-func (d *disk) create(ctx context.Context) error {
-	err := d.change(ctx, func() error {
-		if err := os.MkdirAll(d.dir, 0o700); err != nil {
-			return fmt.Errorf("data directory: %w", err)
-		}
-		// If two workers create it, the first secret is used.
-		err := atomicfile.Create(filepath.Join(d.dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
-		if err != nil && !errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("secret of data directory: %w", err)
-		}
-		return nil
-	})
-	if err == nil {
-		_, err = d.readSecret(ctx)
-	}
 	return err
 }
 
-// of returns the directory of an identity. It fails if that is outside of the allowed directories.
-func (d *disk) of(ctx context.Context, id wire.NodeID) (postdata.Dir, error) {
-	entry := filepath.Join(d.dir, id.String())
-	dir, err := diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (postdata.Dir, error) {
-		if m, err := postdata.LoadMetadata(postdata.At(d.dir)); err == nil && m.NodeID == id {
-			return d.whole(), nil
-		}
-		return d.roots.Find(d.dir, id)
-	})
+// of returns the directory of an identity: where it was found, or else where new data belongs.
+func (d *disk) of(ctx context.Context, id wire.NodeID) (dir postdata.Dir, err error) {
 	d.mu.Lock()
-	defer d.mu.Unlock()
-	if last, ok := d.located[id]; ok && errors.Is(err, diskwatch.ErrHung) {
-		return last, nil
+	dir, found := d.located[id]
+	d.mu.Unlock()
+	if !found {
+		dir, err = d.entryOf(ctx, id)
 	}
-	if err == nil {
-		d.located[id] = dir
+	if d.state != "" {
+		dir = dir.SavingIn(filepath.Join(d.state, id.String()))
 	}
 	return dir, err
 }
 
-// whole returns the data directory as that of one identity.
-func (d *disk) whole() postdata.Dir {
-	dir, _ := d.roots.Dir(d.dir) // never fails: it is a root
-	return dir
+// entryOf returns the directory that the root of the disk has for an identity.
+func (d *disk) entryOf(ctx context.Context, id wire.NodeID) (postdata.Dir, error) {
+	entry := filepath.Join(d.Path, id.String())
+	return diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (postdata.Dir, error) {
+		return postdata.Find(d.Path, id)
+	})
+}
+
+// outdate discards what a scan has found of an identity, or has not found, because a task has changed its data since.
+func (d *disk) outdate(id wire.NodeID) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.outdated[id] = true
+}
+
+// rescan returns when the queue knows the present state of the disk, or ctx ends.
+func (d *disk) rescan(ctx context.Context) {
+	done := make(chan struct{})
+	select {
+	case d.rescans <- done:
+	case <-ctx.Done():
+	}
+	select {
+	case <-done:
+	case <-ctx.Done():
+	}
+}
+
+// awaitDisks returns when the queue knows all disks, or ctx ends.
+func (s *Service) awaitDisks(ctx context.Context) {
+	for _, d := range s.disks {
+		select {
+		case <-d.known:
+		case <-ctx.Done():
+		}
+	}
 }

@@ -3,13 +3,11 @@
 //
 // It has no database login, and is not trusted (ADR 0037).
 // It takes tasks from activation's queue over the bus, sends heartbeats
-// with its progress, and returns results. Files are in its data directory, in the layout
-// that other tools of the network read:
+// with its progress, and returns results. It finds data on its disks by the metadata, in any
+// directory (ADR 0055). New data has the layout that other tools of the network read:
 //
-//	data-dir/disk                        the disk's secret, whose hash is its name in the queue
-//	data-dir/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
-//	data-dir/<node id, hex>              or a file with the path of that directory
-//	data-dir/postdata_*                  or one identity's only, as nodes have it
+//	DISK/disk                        the disk's secret, whose hash is its name in the queue
+//	DISK/<node id, hex>/postdata_*   one identity's data (spec 02 §3)
 //
 // Invariants:
 //   - All progress is in files: a run resumes where they end, whichever tool made them.
@@ -19,6 +17,8 @@
 //     mounted by now.
 //   - Files are used only below the directories that operators allow, and never through
 //     links (package postdata).
+//   - Nothing is written to a disk without a secret of its own, nor to files of another user.
+//   - Checks, repairs and scans yield to the proofs of their disk.
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.
 //   - Disks are used only through package diskwatch, so one that hangs affects only its identities.

@@ -83,8 +83,10 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
 		"file truncated":     {truncate(last, 1000), []string{last, "size is 1000"}},
 		"file emptied":       {truncate(first, 0), []string{first, "size is 0"}},
 		"file too long":      {truncate(last, 5000), []string{last, "size is 5000"}},
-		"file of other labels": {func(t *testing.T, dir string) {
-			require.NoError(t, os.WriteFile(filepath.Join(dir, last), make([]byte, 2048), 0o600))
+		"most files of other labels": {func(t *testing.T, dir string) {
+			for k := range uint64(3) {
+				require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(k)), make([]byte, 2048), 0o600))
+			}
 		}, nil}, // noticed when the metadata changes, at a start, and by proofs
 	} {
 		t.Run(name, func(t *testing.T) {

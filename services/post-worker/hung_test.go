@@ -2,6 +2,7 @@ package postworker
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,71 +12,83 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// twoDisks returns a data directory with the data of identity 1, and another root with that of identity 2.
-func twoDisks(t *testing.T) (home, root string) {
-	home, root = t.TempDir(), t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(home, secretFile), []byte(knownDisk), 0o600))
-	initializeData(t, filepath.Join(home, node(1).String()), node(1), wire.ATXID{1}, 2)
-	initializeData(t, filepath.Join(root, "second"), node(2), wire.ATXID{1}, 2)
-	require.NoError(t, postdata.Point(home, node(2), filepath.Join(root, "second")))
-	return home, root
+// secretOf returns the secret of the disk that twoDisks gives an identity.
+func secretOf(identity byte) string { return fmt.Sprint(knownDisk, identity) }
+
+// twoDisks returns the disks of identities 1 and 2, which have their data in the directory "data".
+func twoDisks(t *testing.T) (disks []Disk) {
+	for _, n := range []byte{1, 2} {
+		d := Disk{Path: t.TempDir()}
+		require.NoError(t, os.WriteFile(filepath.Join(d.Path, secretFile), []byte(secretOf(n)), 0o600))
+		initializeData(t, filepath.Join(d.Path, "data"), node(n), wire.ATXID{1}, 2)
+		disks = append(disks, d)
+	}
+	return disks
 }
 
-func impatient(c *Config, root string) {
-	c.DataRoots, c.Proofs, c.Scan, c.DiskTimeout = []string{root}, 1, 5*time.Millisecond, 2*time.Second
+func impatient(c *Config, disks []Disk) {
+	c.Disks, c.Proofs, c.Scan, c.DiskTimeout = disks, 1, 5*time.Millisecond, 2*time.Second
 }
 
-func both(r *contract.AnnounceRequest) bool { return len(r.Data) == 2 }
+// has matches the announcement of a disk with an identity's complete data.
+func has(identity byte) func(*contract.AnnounceRequest) bool {
+	return func(r *contract.AnnounceRequest) bool { return proves(r) && r.Data[0].Node == node(identity) }
+}
 
-// hungAt matches an announcement in which one identity's disk hangs, and the other has its data.
+// hungAt matches an announcement in which an identity's data cannot be used, because a directory hangs.
 func hungAt(dir string, id wire.NodeID) func(*contract.AnnounceRequest) bool {
 	expected := contract.DamagedData{Node: id, Reason: dir + ": the disk does not respond"}
-	return func(r *contract.AnnounceRequest) bool {
-		return r.Disk == knownDisk && len(r.Data) == 1 && slices.Contains(r.Damaged, expected)
-	}
+	return func(r *contract.AnnounceRequest) bool { return slices.Contains(r.Damaged, expected) }
+}
+
+func proveOn(id uint64, identity byte) contract.Task {
+	task := proveTask(id, identity)
+	task.Disk = contract.DiskName(secretOf(identity))
+	return task
 }
 
 func (w *world) mustProve(t *testing.T, task uint64, identity byte) {
 	t.Helper()
-	w.give(proveTask(task, identity))
+	w.give(proveOn(task, identity))
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 }
 
 func TestDisk_HungAtAStart_AsRoot(t *testing.T) {
-	for _, mount := range []string{"identity", "root"} {
-		t.Run(mount, func(t *testing.T) {
-			home, root := twoDisks(t)
-			dir, bad, good := root, byte(2), byte(1)
-			if mount == "identity" {
-				dir, bad, good = filepath.Join(home, node(1).String()), 1, 2
-			}
-			detach := smalldisk.Hang(t, dir)
-			w := start(t, home, func(c *Config, _ *Deps) { impatient(c, root) })
-			w.untilAnnounced(t, hungAt(dir, node(bad)))
-			w.mustProve(t, 1, good)
-			detach()
-			w.untilAnnounced(t, both)
-			w.mustProve(t, 2, bad)
-		})
-	}
+	disks := twoDisks(t)
+	detach := smalldisk.Hang(t, disks[0].Path)
+	w := start(t, "", func(c *Config, _ *Deps) { impatient(c, disks) })
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+		return r.Status.Error == disks[0].Path+": the disk does not respond"
+	})
+	w.mustProve(t, 1, 2)
+	detach()
+	w.untilAnnounced(t, has(1))
+	w.mustProve(t, 2, 1)
 }
 
-func TestDisk_HungDataDirectorySparesOtherRoots_AsRoot(t *testing.T) {
-	home, root := twoDisks(t)
-	w := start(t, home, func(c *Config, _ *Deps) { impatient(c, root) })
-	w.untilAnnounced(t, both)
-	smalldisk.Hang(t, home)
-	w.untilAnnounced(t, hungAt(home, node(1)))
+func TestDisk_HungMountSparesTheRestOfItsDisk_AsRoot(t *testing.T) {
+	disks := twoDisks(t)[:1]
+	dir := filepath.Join(disks[0].Path, node(3).String())
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	smalldisk.Hang(t, dir)
+	w := start(t, "", func(c *Config, _ *Deps) { impatient(c, disks) })
+	require.Empty(t, w.untilAnnounced(t, hungAt(dir, node(3))).Status.Error)
+	w.mustProve(t, 1, 1)
+}
+
+func TestDisk_HungSparesOtherDisks_AsRoot(t *testing.T) {
+	disks := twoDisks(t)
+	w := start(t, "", func(c *Config, _ *Deps) { impatient(c, disks) })
+	smalldisk.Hang(t, disks[0].Path)
+	require.Equal(t, secretOf(1), w.untilAnnounced(t, hungAt(disks[0].Path, node(1))).Disk)
 	w.mustProve(t, 1, 2)
-	require.Equal(t, []string{home + ": the disk does not respond"}, *w.announced.unavailable.Load())
 	w.stop()
 }
 
@@ -84,6 +97,15 @@ type hangingPow struct {
 	Pow
 	dir           string
 	began, resume chan struct{}
+}
+
+func closed(done <-chan struct{}) bool {
+	select {
+	case <-done:
+		return true
+	default:
+		return false
+	}
 }
 
 func (h hangingPow) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
@@ -97,11 +119,10 @@ func (h hangingPow) Solve(ctx context.Context, task post.PowTask) (uint64, error
 }
 
 func TestDisk_HungProofFreesSlotAndCores(t *testing.T) {
-	home, root := twoDisks(t)
-	h := hangingPow{pow, filepath.Join(home, node(1).String()), make(chan struct{}), make(chan struct{})}
-	w := start(t, home, func(c *Config, d *Deps) { impatient(c, root); d.Pow = h })
-	w.untilAnnounced(t, both)
-	w.give(proveTask(1, 1))
+	disks := twoDisks(t)
+	h := hangingPow{pow, disks[0].Path, make(chan struct{}), make(chan struct{})}
+	w := start(t, "", func(c *Config, d *Deps) { impatient(c, disks); d.Pow = h })
+	w.give(proveOn(1, 1))
 	<-h.began
 	w.untilAnnounced(t, hungAt(h.dir, node(1)))
 	end := <-w.queue.finished
@@ -110,6 +131,6 @@ func TestDisk_HungProofFreesSlotAndCores(t *testing.T) {
 	w.mustProve(t, 2, 2)
 	require.False(t, w.deps.Scheduler.Proving())
 	close(h.resume)
-	w.untilAnnounced(t, both)
+	w.untilAnnounced(t, has(1))
 	w.mustProve(t, 3, 1)
 }

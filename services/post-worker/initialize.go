@@ -24,14 +24,19 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
-		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
-	}
-	dir, err := s.disk.place(ctx, j.task.Node, in.Dir)
+	dir, err := j.disk.place(ctx, j.task.Node, in.Dir)
 	if err != nil {
 		return nil, err
 	}
 	return s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
+		// Data that was found meanwhile may be on a read-only disk.
+		if data, _, _, err := j.disk.data(dir); err == nil && data.Complete && data.Node == j.task.Node &&
+			data.Units == in.Units {
+			return &data, nil
+		}
+		if err := s.checkWritable(ctx, j); err != nil {
+			return nil, err
+		}
 		return s.initializeIn(ctx, j, dir, &in)
 	})
 }
@@ -46,7 +51,7 @@ func (s *Service) initializeIn(
 	var release func()
 	opts.Engine, opts.BatchSize, release = s.engine(ctx)
 	defer release()
-	if err := s.adopt(ctx, &opts); err != nil {
+	if err := s.adopt(ctx, j.disk, &opts); err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
@@ -66,10 +71,10 @@ func (s *Service) initializeIn(
 	if err := session.Run(ctx); err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
-	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
-		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
+	if err := s.checkWritable(ctx, j); err != nil {
+		return nil, err
 	}
-	data, _, flaw, err := s.disk.data(opts.Dir, &s.params)
+	data, _, flaw, err := j.disk.data(opts.Dir)
 	if err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
@@ -81,7 +86,7 @@ func (s *Service) initializeIn(
 
 // adopt sets the options that existing data was initialized with: its commitment and file size. It fails
 // if the task would destroy data. Lost metadata is restored if the labels match the task.
-func (s *Service) adopt(ctx context.Context, o *postdata.Options) error {
+func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error {
 	labels, err := postdata.HasLabels(o.Dir)
 	if err != nil {
 		return err
@@ -92,7 +97,7 @@ func (s *Service) adopt(ctx context.Context, o *postdata.Options) error {
 		}
 		s.deps.Log.Warn("lost PoST metadata restored from labels", "smesher", o.NodeID, "dir", o.Dir)
 	}
-	data, m, _, err := s.disk.data(o.Dir, &s.params)
+	data, m, _, err := d.data(o.Dir)
 	if errors.Is(err, postdata.ErrMetadataMissing) {
 		return nil
 	}
@@ -134,6 +139,9 @@ func (s *Service) classifyInit(o *postdata.Options, err error) error {
 	if errors.Is(err, syscall.EROFS) || errors.Is(err, os.ErrPermission) {
 		err = fmt.Errorf("%s is not writable: %w", o.Dir, err)
 	}
-	begun, _ := postdata.HasLabels(o.Dir)
+	begun, listErr := postdata.HasLabels(o.Dir)
+	if errors.Is(err, postdata.ErrDiskFull) && !begun && listErr == nil {
+		_ = postdata.Reset(o.Dir) // its metadata would claim the identity for this disk again
+	}
 	return &retryError{error: err, after: s.cfg.Retry, release: disk && !begun}
 }

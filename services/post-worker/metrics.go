@@ -7,12 +7,13 @@ import (
 )
 
 type metrics struct {
-	tasks   *prometheus.CounterVec
-	seconds *prometheus.HistogramVec
-	running *prometheus.GaugeVec
-	spaces  *prometheus.GaugeVec
-	labels  prometheus.Counter
-	scanned prometheus.Counter
+	tasks    *prometheus.CounterVec
+	seconds  *prometheus.HistogramVec
+	running  *prometheus.GaugeVec
+	spaces   *prometheus.GaugeVec
+	labels   prometheus.Counter
+	scanned  prometheus.Counter
+	repaired prometheus.Counter
 }
 
 const prefix = "smeshery_post_worker_"
@@ -36,11 +37,18 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 		scanned: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: prefix + "scanned_bytes_total", Help: "Bytes of labels read for proofs.",
 		}),
+		repaired: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: prefix + "repaired_labels_total", Help: "Wrong labels that were rewritten.",
+		}),
 	}
+	m.spaces.WithLabelValues("complete")
+	m.spaces.WithLabelValues("partial")
 	if registry == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.tasks, m.seconds, m.running, m.spaces, m.labels, m.scanned} {
+	for _, c := range []prometheus.Collector{
+		m.tasks, m.seconds, m.running, m.spaces, m.labels, m.scanned, m.repaired,
+	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("post-worker metrics: %w", err)
 		}

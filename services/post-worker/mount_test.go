@@ -3,7 +3,6 @@ package postworker
 import (
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
@@ -22,8 +21,7 @@ func TestDisk_RefusesGuessableSecret(t *testing.T) {
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, secretFile), []byte("disk1\n"), 0o600))
 	w := start(t, dir, nil)
-	require.Empty(t, (<-w.queue.announced).Disk)
-	require.Contains(t, w.logs.text(), "expected 16 to 64 random")
+	require.Contains(t, (<-w.queue.announced).Status.Error, "expected 16 to 64 random")
 }
 
 // At a start the disk is not mounted: nothing is written, and the disk is used as soon as it is
@@ -39,7 +37,7 @@ func TestDisk_NotMountedAtAStart(t *testing.T) {
 		}
 		w := startAfter(t, dir, 1, func(c *Config, _ *Deps) { c.Scan = 5 * time.Millisecond })
 		require.Empty(t, (<-w.queue.announced).Disk)
-		require.Contains(t, w.logs.text(), "data directory is not available")
+		require.Contains(t, w.logs.text(), "disk is not available")
 		left, err := filepath.Glob(filepath.Join(dir, "*"))
 		require.NoError(t, err)
 		require.Empty(t, left)
@@ -64,45 +62,27 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 		c.Scan = 5 * time.Millisecond
 		d.Engine = func() post.Engine { return &gated{cpu.New(1), gate} }
 	})
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Disk != "" })
 	w.give(initTask(1, 1, 2))
 	gate <- struct{}{}
 	require.Eventually(t, func() bool { return w.heartbeat(1).Done > 0 }, 20*time.Second, time.Millisecond)
 	w.queue.lost.Store(1)
 	require.NoError(t, os.Rename(dir, disk))
 	require.NoError(t, os.Mkdir(dir, 0o700))
-	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Disk == "" && w.queue.lost.Load() == 1 })
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool { return r.Disk == "" })
 	close(gate)
 	end := <-w.queue.finished
 	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
-	w.give(initTask(2, 1, 2)) // accepted before the disk was announced
-	end = <-w.queue.finished
-	require.Equal(t, contract.TaskRetry, end.Outcome, end.Text)
-	require.Contains(t, end.Text, errDiskChanged.Error())
+	accepted := &job{mount: mount{w.disks[0], end.Disk}} // before the disk was announced
+	require.ErrorIs(t, w.checkWritable(t.Context(), accepted), errDiskChanged)
 	left, err := os.ReadDir(dir)
 	require.NoError(t, err)
 	require.Empty(t, left)
 	require.NoError(t, os.Remove(dir))
 	require.NoError(t, os.Rename(disk, dir))
-	last := initTask(3, 1, 2)
-	w.untilAsksWithDisk(t, &last)
-	w.give(last)
+	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
-}
-
-// untilAsksWithDisk waits for a new request for such tasks that names a disk. Those without one
-// have been answered by then.
-func (w *world) untilAsksWithDisk(t *testing.T, task *contract.Task) {
-	w.queue.mu.Lock()
-	seen := len(w.queue.requests)
-	w.queue.mu.Unlock()
-	require.Eventually(t, func() bool {
-		w.queue.mu.Lock()
-		defer w.queue.mu.Unlock()
-		return slices.ContainsFunc(w.queue.requests[seen:], func(r contract.AcquireRequest) bool {
-			return r.Disk != "" && slices.Contains(r.Kinds, task.Kind)
-		})
-	}, 20*time.Second, time.Millisecond)
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.

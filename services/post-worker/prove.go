@@ -19,14 +19,14 @@ import (
 // prove makes a PoST proof.
 func (s *Service) prove(ctx context.Context, j *job) (protobuf.Message, error) {
 	var result protobuf.Message
-	dir, err := s.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node)
 	if err != nil {
 		err = s.classifyProve(dir, err)
 	} else {
 		result, err = s.inDir(ctx, j, dir, s.proveIn)
 	}
 	if err != nil && !errors.Is(err, diskwatch.ErrHung) {
-		s.rescan(ctx) // the queue may have outdated data
+		j.disk.rescan(ctx) // the queue may have outdated data
 	}
 	return result, err
 }
@@ -36,7 +36,7 @@ func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	data, _, flaw, err := s.disk.data(dir, &s.params)
+	data, _, flaw, err := j.disk.data(dir)
 	switch {
 	case err != nil:
 		return nil, s.classifyProve(dir, err)

@@ -20,18 +20,17 @@ import (
 // errPlace: the requested directory is not allowed or not free.
 var errPlace = errors.New("the data cannot be placed there")
 
-// place returns the directory for an identity's data. For a directory that an operator requested, a
-// file with its path is created, so that later tasks find it.
+// place returns the directory for an identity's data: where it was found, or else the requested or the default one.
 func (d *disk) place(ctx context.Context, id wire.NodeID, requested string) (postdata.Dir, error) {
 	dir, err := d.of(ctx, id)
 	if err != nil && !errors.Is(err, postdata.ErrRefused) {
 		return dir, &retryError{error: err, after: time.Minute}
 	}
-	if err != nil || requested == "" || filepath.Clean(requested) == filepath.Clean(d.dir) ||
+	if err != nil || requested == "" || filepath.Clean(requested) == d.Path ||
 		filepath.Clean(requested) == dir.String() {
 		return dir, err
 	}
-	to, err := d.roots.Dir(requested)
+	to, err := postdata.Roots{d.Path}.Dir(requested)
 	if err != nil {
 		return dir, fmt.Errorf("%w: %w", errPlace, err)
 	}
@@ -45,18 +44,19 @@ func (d *disk) place(ctx context.Context, id wire.NodeID, requested string) (pos
 		return dir, fmt.Errorf("%w: %s was requested, but %s has data already; delete or move it first",
 			errPlace, requested, dir)
 	}
-	if err := d.removeEntry(ctx, id); err != nil {
-		return dir, fmt.Errorf("%w: %s was requested: %w", errPlace, requested, err)
-	}
-	if err := d.change(ctx, func() error { return postdata.Point(d.dir, id, to.String()) }); err != nil {
-		return dir, &retryError{error: err, after: time.Minute}
-	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.located[id] = to
 	return to, nil
 }
 
-// removeEntry removes the file with the path of an identity's directory, or the directory if it is empty.
+// removeEntry forgets where an identity's data was. It removes the file with that path, or the default directory if it
+// is empty.
 func (d *disk) removeEntry(ctx context.Context, id wire.NodeID) error {
-	entry := filepath.Join(d.dir, id.String())
+	d.mu.Lock()
+	delete(d.located, id)
+	d.mu.Unlock()
+	entry := filepath.Join(d.Path, id.String())
 	_, err := diskwatch.Run(ctx, entry, d.timeout, func(context.Context) (contract.None, error) {
 		defer diskwatch.Call(entry)()
 		return contract.None{}, os.Remove(entry)
@@ -70,10 +70,10 @@ func (d *disk) removeEntry(ctx context.Context, id wire.NodeID) error {
 // remove deletes an identity's data, and no other files beside it. A repeat finds nothing to
 // delete.
 func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) {
-	if err := s.disk.checkMounted(ctx, j.disk); err != nil {
-		return nil, &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
+	if err := s.checkWritable(ctx, j); err != nil {
+		return nil, err
 	}
-	dir, err := s.disk.of(ctx, j.task.Node)
+	dir, err := j.disk.of(ctx, j.task.Node)
 	if err != nil {
 		return nil, fmt.Errorf("delete: %w", err)
 	}
@@ -100,10 +100,8 @@ func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (proto
 	default:
 		return nil, &retryError{error: err, after: s.cfg.Retry}
 	}
-	if dir.String() != s.disk.dir {
-		if err := s.disk.removeEntry(ctx, id); err != nil {
-			s.deps.Log.Info("directory of deleted PoST data not removed", "dir", dir, "err", err)
-		}
+	if err := j.disk.removeEntry(ctx, id); err != nil {
+		s.deps.Log.Info("directory of deleted PoST data not removed", "dir", dir, "err", err)
 	}
 	s.deps.Log.Warn("PoST data deleted", "smesher", id, "dir", dir, "units", data.Units)
 	return &contract.PostData{

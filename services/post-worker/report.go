@@ -19,12 +19,9 @@ import (
 
 // report describes the worker to the queue, for operators, until ctx ends.
 func (s *Service) report(ctx context.Context) {
-	r := contract.WorkerReport{Place: s.cfg.Place + ":" + s.cfg.DataDir, Devices: s.deviceNames()}
+	r := contract.WorkerReport{Place: s.cfg.Place, Devices: s.deviceNames()}
 	for !r.Stopped {
 		r.Stopped, r.Temperatures = ctx.Err() != nil, temperatures(os.DirFS("/sys/class/hwmon"))
-		if texts := s.announced.unavailable.Load(); texts != nil {
-			r.Unavailable = *texts
-		}
 		sending, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second)
 		request := contract.ReportRequest{Worker: s.worker, Report: r}
 		if _, err := bus.Request(sending, s.deps.Bus, contract.ReportWorker(), request); err != nil {

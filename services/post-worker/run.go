@@ -33,9 +33,6 @@ func (s *Service) Run(ctx context.Context) error {
 	if s.localPow != nil {
 		defer s.localPow.Close()
 	}
-	if s.cfg.DataDir != "" {
-		s.disk = newDisk(&s.cfg)
-	}
 	s.lifecycle.Advance(telemetry.Recovering)
 	lanes := s.lanes()
 	if err := s.listen(ctx, lanes); err != nil {
@@ -47,16 +44,22 @@ func (s *Service) Run(ctx context.Context) error {
 	work, ctx := actor.NewGroup(ctx)
 	heartbeats.Spawn(func() { s.heartbeat(background) })
 	work.Spawn(func() { s.report(ctx) })
-	if s.disk != nil {
-		s.announceFirst(ctx, work)
-		work.Spawn(func() { s.watch(ctx, work) })
+	for _, d := range s.disks {
+		work.Spawn(func() { d.monitor(ctx, s.cfg.Scan) })
+		work.Spawn(func() { s.watch(ctx, d, lanes) })
 	}
 	for _, l := range lanes {
-		work.Spawn(func() { s.work(ctx, background, l) })
+		work.Spawn(func() {
+			if slices.Contains(l.kinds, contract.PostInit) { // the last disk may have the data already
+				s.awaitDisks(ctx)
+			}
+			s.work(ctx, background, l)
+		})
 	}
+	s.awaitDisks(ctx)
 	if ctx.Err() == nil {
 		s.lifecycle.Advance(telemetry.Serving)
-		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "dir", s.cfg.DataDir,
+		s.deps.Log.Info("post-worker ready", "worker", s.worker.Name(), "disks", len(s.disks),
 			"threads", s.cfg.Threads)
 	}
 	<-ctx.Done()
@@ -82,6 +85,7 @@ func (s *Service) lanes() []*lane {
 	add(s.cfg.Proofs, contract.PostProve)
 	add(1, contract.K2Pow) // proofs wait for these, and one uses all threads
 	add(1, contract.PostCheck)
+	add(1, contract.PostRepair)
 	return lanes
 }
 
@@ -118,11 +122,10 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	defer poll.Stop()
 	for ctx.Err() == nil {
 		if room := len(free); room > 0 {
-			tasks, disk := s.take(ctx, l, room)
-			for _, t := range tasks {
+			for _, j := range s.take(ctx, l, room) {
 				<-free
 				running.Spawn(func() {
-					s.do(background, &t, disk)
+					s.do(background, j)
 					free <- struct{}{}
 					l.notify()
 				})
@@ -136,14 +139,20 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	}
 }
 
-func (s *Service) take(ctx context.Context, l *lane, room int) (tasks []contract.Task, disk string) {
+func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {
 	r := contract.AcquireRequest{Worker: s.worker, Kinds: l.kinds, Max: uint32(room)}
-	if s.disk != nil {
-		r.Disk = s.disk.lastSecret()
+	mounts := make(map[string]mount)
+	for _, d := range s.disks {
+		if secret := d.offered(); secret != "" {
+			r.Disks, mounts[contract.DiskName(secret)] = append(r.Disks, secret), mount{d, secret}
+		}
 	}
 	reply, err := bus.Request(ctx, s.deps.Bus, contract.AcquireTasks(), r)
 	if err != nil && ctx.Err() == nil {
 		s.deps.Log.Debug("taking tasks failed", "err", err)
 	}
-	return reply.Tasks, r.Disk
+	for _, t := range reply.Tasks {
+		jobs = append(jobs, &job{task: &t, mount: mounts[t.Disk]})
+	}
+	return jobs
 }

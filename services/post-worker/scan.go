@@ -1,188 +1,205 @@
 package postworker
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
-	"path/filepath"
+	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
-	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// scanStep is how long an inspection delays the next one. Fast disks are read one directory at a time.
-const scanStep = 20 * time.Millisecond
+// maxReserve bounds the thousandth of a disk that is left free, for metadata and the work of proofs.
+const maxReserve = 1 << 30
 
-// inspection reads the directory of one identity. On a slow disk it outlasts the scan that began it.
-type inspection struct {
-	done chan struct{}
-	// data is nil if there is none of the identity; flaw is why it cannot be used, and names the directory.
-	data *contract.PostData
-	flaw error
+// scan is what was found on a disk. It does not change once it is complete.
+type scan struct {
+	// own is the secret on the disk. secret is that, or the surrogate; empty if no disk is mounted.
+	own, secret string
+	// blank is set for a directory that has no secret, and may get one.
+	blank  bool
+	status contract.DiskStatus
+	found  map[wire.NodeID]*finding
+	// readable are those that have complete data on the file system of the root.
+	readable []*finding
 }
 
-// wait returns when the inspection is done or ctx ends.
-func (in *inspection) wait(ctx context.Context) {
-	select {
-	case <-in.done:
-	case <-ctx.Done():
-	}
-}
-
-// scan inspects the directories of all identities, and waits a part of the timeout for slow ones. If the data directory
-// hangs, it returns that error, and inspects the directories that it knows: they may be on other disks.
-func (d *disk) scan(ctx context.Context, group *actor.Group, p *post.Params) error {
-	ids, err := d.identities(ctx)
-	var begun []*inspection
-	for _, id := range ids {
-		in := d.begin(id)
-		if in == nil || ctx.Err() != nil {
-			continue
-		}
-		begun = append(begun, in)
-		group.Spawn(func() {
-			defer close(in.done)
-			// Corrupt files of one identity must not restart the worker of all.
-			in.flaw = actor.Safely(func() (err error) {
-				in.data, err = d.inspect(ctx, id, p)
-				return err
-			})
-		})
-		step, cancel := context.WithTimeout(ctx, scanStep)
-		in.wait(step)
-		cancel()
-	}
-	patience, cancel := context.WithTimeout(ctx, d.timeout/4)
-	defer cancel()
-	for _, in := range begun {
-		in.wait(patience)
-	}
-	return err
-}
-
-// identities reads the disk's secret and returns the identities that have a directory.
-func (d *disk) identities(ctx context.Context) (ids []wire.NodeID, err error) {
-	if _, err = d.readSecret(ctx); err == nil {
-		ids, err = diskwatch.Run(ctx, d.dir, d.timeout, func(context.Context) ([]wire.NodeID, error) {
-			found, err := postdata.Identities(d.dir)
-			if m, err := postdata.LoadMetadata(postdata.At(d.dir)); err == nil {
-				found = append(found, m.NodeID)
-			}
-			return found, err
-		})
-	}
+// scan searches the disk for PoST data. The error of a disk that cannot be used is in the status.
+func (d *disk) scan(ctx context.Context) *scan {
 	d.mu.Lock()
-	defer d.mu.Unlock()
-	switch {
-	case errors.Is(err, diskwatch.ErrHung):
-		return slices.Collect(maps.Keys(d.located)), err
-	case err != nil: // like an unmounted disk: nothing on it can be used
-		d.secret = ""
-		clear(d.inspections)
-		return nil, err
+	clear(d.outdated)
+	last, err := d.scanned, d.failure
+	d.mu.Unlock()
+	s := &scan{status: contract.DiskStatus{Path: limited(d.Path, contract.MaxDataDir)}}
+	if err == nil {
+		err = d.read(ctx, s, last)
 	}
-	return ids, nil
-}
-
-// begin returns a new inspection; nil if the identity has one.
-func (d *disk) begin(id wire.NodeID) *inspection {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.inspections[id] != nil {
-		return nil
-	}
-	d.inspections[id] = &inspection{done: make(chan struct{})}
-	return d.inspections[id]
-}
-
-// outdate discards what a scan has found of an identity, or has not found, because a task has changed its data since.
-func (d *disk) outdate(id wire.NodeID) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.inspections[id] = nil
-}
-
-// inspect returns an identity's data if it has some, and why that cannot be used.
-func (d *disk) inspect(ctx context.Context, id wire.NodeID, p *post.Params) (*contract.PostData, error) {
-	home := filepath.Join(d.dir, id.String())
-	dir, err := d.of(ctx, id)
 	if err != nil {
-		return nil, flawAt(home, err)
+		return last.failed(d.Path, err)
 	}
-	data, err := diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (*contract.PostData, error) {
-		data, _, flaw, err := d.data(dir, p)
-		switch {
-		case err == nil && data.Node != id:
-			return nil, fmt.Errorf("%w: %s", ErrOtherIdentity, data.Node)
-		case err == nil:
-			return &data, flaw
-		case errors.Is(err, postdata.ErrMetadataMissing) && dir.String() == home:
-			if labels, readErr := postdata.HasLabels(dir); readErr == nil && !labels {
-				return nil, nil // an empty directory has no data
-			}
-		}
-		return nil, err
-	})
-	return data, flawAt(dir.String(), err)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.scanned = s
+	d.relocate(s)
+	return s
 }
 
-// flawAt adds the directory to an error that does not name it.
-func flawAt(dir string, err error) error {
-	if err == nil || errors.Is(err, diskwatch.ErrHung) {
+// failed returns the scan of a disk that is still mounted, as far as is known, but cannot be read.
+func (s *scan) failed(path string, err error) *scan {
+	out := &scan{own: s.own, secret: s.secret, status: s.status, found: make(map[wire.NodeID]*finding)}
+	out.status.Path, out.status.Error = limited(path, contract.MaxDataDir), reason(explained(err))
+	for id, f := range s.found {
+		out.found[id] = &finding{node: id, dir: f.dir, flaw: err}
+	}
+	return out
+}
+
+// read completes a scan.
+func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
+	s.own, err = d.ownSecret(ctx)
+	foreign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
+	if err != nil && !foreign {
 		return err
 	}
-	return fmt.Errorf("%s: %w", dir, err)
-}
-
-// collect moves the results of inspections into an announcement. It returns the errors of disks that hang.
-func (d *disk) collect(r *contract.AnnounceRequest) (hung []string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	r.Disk = d.secret
-	byID := func(a, b wire.NodeID) int { return bytes.Compare(a[:], b[:]) }
-	for _, id := range slices.SortedFunc(maps.Keys(d.inspections), byID) {
-		in := d.inspections[id]
-		if in == nil {
-			delete(d.inspections, id)
-		}
-		if in == nil || !closed(in.done) {
-			r.Pending = append(r.Pending, id)
-			continue
-		}
-		delete(d.inspections, id)
-		if in.data != nil {
-			r.Data = append(r.Data, *in.data)
-		}
-		if in.flaw != nil {
-			r.Damaged = append(r.Damaged, contract.DamagedData{Node: id, Reason: reason(in.flaw)})
-		}
-		if errors.Is(in.flaw, diskwatch.ErrHung) {
-			hung = append(hung, reason(in.flaw))
-		}
+	if s.own != last.own {
+		d.forget()
 	}
-	return hung
+	root, err := d.measure(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		s.blank, s.status.Error = d.Create, reason(fmt.Errorf("%s: there is no such directory", d.Path))
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	s.status = root.status
+	if err := d.search(ctx, s); err != nil {
+		return err
+	}
+	for _, f := range s.found {
+		s.status.Room -= min(s.status.Room, f.missing)
+		if f.data != nil && f.data.Complete && f.device == root.device {
+			s.readable = append(s.readable, f)
+		}
+		foreign = foreign || s.own == "" && d.foreign(ctx, f)
+	}
+	switch s.secret = s.own; {
+	case s.own != "":
+	case len(s.found) > 0 && (foreign || s.status.ReadOnly):
+		s.secret, s.status.ReadOnly = d.surrogateSecret(ctx), true
+	case foreign || s.status.ReadOnly:
+		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
+			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
+	default:
+		s.blank = true
+		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
+			"random UUID to the file %q there", d.Path, secretFile))
+	}
+	return nil
 }
 
-func closed(done <-chan struct{}) bool {
-	select {
-	case <-done:
-		return true
-	default:
+// fileSystem describes that of a disk's root.
+type fileSystem struct {
+	status contract.DiskStatus
+	device uint64
+}
+
+func (d *disk) measure(ctx context.Context) (fileSystem, error) {
+	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (root fileSystem, err error) {
+		defer diskwatch.Call(d.Path)()
+		s := &root.status
+		if root.device, err = deviceOf(d.Path); err == nil {
+			s.Free, s.Size, err = hostos.Space(d.Path)
+		}
+		if err == nil {
+			s.Device, err = hostos.Device(d.Path)
+		}
+		s.Path, s.ReadOnly = limited(d.Path, contract.MaxDataDir), hostos.Writable(d.Path) != nil
+		s.Device, s.Room = limited(s.Device, contract.MaxReason), s.Free-min(s.Free, s.Size/1000, maxReserve)
+		return root, err
+	})
+}
+
+// deviceOf returns the number of the file system that has a path.
+func deviceOf(path string) (uint64, error) {
+	defer diskwatch.Call(path)()
+	info, err := os.Stat(path)
+	if err != nil {
+		return 0, err
+	}
+	inode, _ := hostos.InodeOf(info) // Windows mounts disks as drives
+	return inode.Device, nil
+}
+
+// foreign reports whether another user owns data on the disk.
+func (d *disk) foreign(ctx context.Context, f *finding) bool {
+	if !d.has(f.dir) {
 		return false
 	}
+	_, err := diskwatch.Run(ctx, f.dir.String(), d.timeout, func(context.Context) (contract.None, error) {
+		return contract.None{}, postdata.Changeable(f.dir)
+	})
+	return errors.Is(err, postdata.ErrForeign) || errors.Is(err, fs.ErrPermission)
 }
 
-// reason returns an error as a text that fits into a request. Names of files may have any bytes.
-func reason(err error) string {
-	text := err.Error()
-	return strings.ToValidUTF8(text[:min(len(text), contract.MaxReason)], "?")
+// forget discards what is known of the directories of another disk.
+func (d *disk) forget() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	clear(d.located)
+	clear(d.checked)
+}
+
+// relocate stores where a scan has found the identities. The caller holds d.mu.
+func (d *disk) relocate(s *scan) {
+	taken := make(map[string]bool, len(s.found))
+	for _, f := range s.found {
+		taken[f.dir.String()] = true
+	}
+	// Others are retained: an initialization may not have created its directory yet.
+	maps.DeleteFunc(d.located, func(id wire.NodeID, dir postdata.Dir) bool {
+		return !d.outdated[id] && taken[dir.String()]
+	})
+	for id, f := range s.found {
+		if !d.outdated[id] && f.dir != (postdata.Dir{}) {
+			d.located[id] = f.dir
+		}
+	}
+}
+
+// request returns the announcement of a scan.
+func (d *disk) request(s *scan) contract.AnnounceRequest {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	byID := func(a, b wire.NodeID) int { return slices.Compare(a[:], b[:]) }
+	r := contract.AnnounceRequest{
+		Disk: s.secret, Place: d.at.String(), Status: s.status,
+		Pending: slices.SortedFunc(maps.Keys(d.outdated), byID),
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(s.found), byID) {
+		f := s.found[id]
+		if f.data != nil && !d.outdated[id] {
+			r.Data = append(r.Data, *f.data)
+		}
+		if f.flaw != nil && !d.outdated[id] {
+			r.Damaged = append(r.Damaged, contract.DamagedData{Node: id, Reason: reason(f.flaw)})
+		}
+	}
+	return r
+}
+
+// reason returns an error as a text that fits into an announcement.
+func reason(err error) string { return limited(err.Error(), contract.MaxReason) }
+
+// limited returns at most size bytes of a text, as valid UTF-8. Names of files may have any bytes.
+func limited(text string, size int) string {
+	return strings.ToValidUTF8(text[:min(len(text), size)], "?")
 }

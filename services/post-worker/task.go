@@ -31,7 +31,7 @@ func newRunning() *running { return &running{tasks: make(map[uint64]*job)} }
 // job is a task in progress.
 type job struct {
 	task *contract.Task
-	disk string // the secret of the disk when it was accepted
+	mount
 	// attempt is the task's latest attempt.
 	attempt     atomic.Uint32
 	cancel      context.CancelCauseFunc
@@ -97,6 +97,23 @@ func (r *running) heartbeats() []contract.Heartbeat {
 	return heartbeats
 }
 
+// has reports whether a running task matches.
+func (r *running) has(match func(*job) bool) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, j := range r.tasks {
+		if match(j) {
+			return true
+		}
+	}
+	return false
+}
+
+// proving reports whether a disk has an open proof.
+func (r *running) proving(d *disk) bool {
+	return r.has(func(j *job) bool { return j.disk == d && j.task.Kind == contract.PostProve })
+}
+
 // heartbeat renews tasks, and stops those that are not needed any more.
 func (s *Service) heartbeat(ctx context.Context) {
 	tick := time.NewTicker(s.cfg.Heartbeat)
@@ -134,7 +151,8 @@ type retryError struct {
 func (b *retryError) Unwrap() error { return b.error }
 
 // do works on a task and finishes it.
-func (s *Service) do(ctx context.Context, t *contract.Task, disk string) {
+func (s *Service) do(ctx context.Context, j *job) {
+	t := j.task
 	work, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	if t.Timeout > 0 {
@@ -142,7 +160,7 @@ func (s *Service) do(ctx context.Context, t *contract.Task, disk string) {
 		work, end = context.WithTimeoutCause(work, time.Duration(t.Timeout)*time.Millisecond, errSuperseded)
 		defer end()
 	}
-	j := &job{task: t, disk: disk, cancel: cancel}
+	j.cancel = cancel
 	if !s.running.add(j) {
 		return
 	}
@@ -170,11 +188,11 @@ func (s *Service) do(ctx context.Context, t *contract.Task, disk string) {
 	default:
 		log.Warn("task will be retried", "err", err, "delay", time.Duration(end.Delay)*time.Millisecond)
 	}
-	if s.disk != nil && (t.Kind == contract.PostInit || t.Kind == contract.PostDelete) {
-		s.announced.Lock() // no older scan of the disk may be announced after the result
-		defer s.announced.Unlock()
+	if j.disk != nil && (t.Kind == contract.PostInit || t.Kind == contract.PostDelete) {
+		j.disk.announcing.Lock() // no older scan of the disk may be announced after the result
+		defer j.disk.announcing.Unlock()
 		if end.Outcome == contract.TaskDone {
-			s.disk.outdate(t.Node)
+			j.disk.outdate(t.Node)
 		}
 	}
 	s.finish(ctx, j, end)
@@ -205,10 +223,10 @@ func ending(t *contract.Task, result protobuf.Message, err, cause error) *contra
 	case isRetry:
 		end.Outcome, end.Delay, end.Release = contract.TaskRetry, uint64(retry.after.Milliseconds()), retry.release
 	}
-	end.Text = err.Error()
-	if len(end.Text) > 1000 {
-		end.Text = end.Text[:1000]
+	if rot, ok := errors.AsType[*rotError](err); ok {
+		end.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: rot.wrong})
 	}
+	end.Text = limited(err.Error(), 1000)
 	return end
 }
 
@@ -223,6 +241,9 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 			err = &retryError{error: err, after: s.cfg.Retry}
 		}
 	}()
+	if j.task.Kind.OnDisk() && j.disk == nil {
+		return nil, &retryError{error: errDiskChanged, after: s.cfg.Retry}
+	}
 	switch j.task.Kind {
 	case contract.PostInit:
 		return s.initialize(ctx, j)
@@ -234,6 +255,8 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 		return s.remove(ctx, j)
 	case contract.PostCheck:
 		return s.check(ctx, j)
+	case contract.PostRepair:
+		return s.repair(ctx, j)
 	}
 	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
 }
@@ -257,7 +280,7 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		ctx, cancel = context.WithTimeout(ctx, 2*time.Second)
 		defer cancel()
 	}
-	end.Worker, end.Disk = s.worker, j.disk
+	end.Worker, end.Disk = s.worker, j.secret
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
 		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -88,7 +89,7 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 	t.Helper()
 	w := &world{dir: dir, logs: new(logs), queue: &fakeQueue{
 		heartbeats: make(map[uint64]contract.Heartbeat), finished: make(chan contract.FinishRequest, 64),
-		announced: make(chan contract.AnnounceRequest, 8),
+		announced: make(chan contract.AnnounceRequest, 1024),
 	}}
 	w.queue.lost.Store(lost)
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
@@ -103,8 +104,11 @@ func startAfter(t *testing.T, dir string, lost uint32, change func(*Config, *Dep
 	w.owner = connect(contract.ActivationService)
 	w.queue.serve(t, w.owner)
 	cfg := Config{
-		Network: small(), DataDir: dir, Batch: 16, MaxFileSize: 1024, Threads: 1,
+		Network: small(), Place: "host", Batch: 16, MaxFileSize: 1024, Threads: 1,
 		Heartbeat: 10 * time.Millisecond, Poll: 10 * time.Millisecond, Retry: 7 * time.Second,
+	}
+	if dir != "" {
+		cfg.Disks = []Disk{{Path: dir, Create: true}}
 	}
 	deps := Deps{
 		Bus: connect(contract.PostWorkerService), Log: slog.New(slog.NewTextHandler(w.logs, nil)),
@@ -133,7 +137,14 @@ func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
 			q.requests = append(q.requests, r)
 			var out contract.AcquireReply
 			q.waiting = slices.DeleteFunc(q.waiting, func(t contract.Task) bool {
-				fits := slices.Contains(r.Kinds, t.Kind) && len(out.Tasks) < int(r.Max)
+				// A task without a disk is for the worker's first one.
+				at := slices.IndexFunc(r.Disks, func(secret string) bool {
+					return t.Disk == "" || t.Disk == contract.DiskName(secret)
+				})
+				fits := slices.Contains(r.Kinds, t.Kind) && len(out.Tasks) < int(r.Max) && (at >= 0 || !t.Kind.OnDisk())
+				if fits && t.Kind.OnDisk() {
+					t.Disk = contract.DiskName(r.Disks[at])
+				}
 				if fits {
 					out.Tasks = append(out.Tasks, t)
 				}
@@ -160,8 +171,11 @@ func (q *fakeQueue) serve(t *testing.T, c *bus.Conn) {
 	require.NoError(t, err)
 	_, err = bus.Serve(t.Context(), c, contract.AnnouncePostData(), queue,
 		func(_ context.Context, r contract.AnnounceRequest) (contract.AnnounceReply, error) {
-			q.announced <- r
-			return contract.AnnounceReply{Lost: q.lost.Load()}, nil
+			lost := q.lost.Load()
+			if isNew := strings.Contains(r.Status.Error, "as a new disk") && lost == 0; !isNew {
+				q.announced <- r
+			}
+			return contract.AnnounceReply{Lost: lost}, nil
 		})
 	require.NoError(t, err)
 }
@@ -238,7 +252,7 @@ func TestPostData_IsMadeAndProved(t *testing.T) {
 	next := start(t, w.dir, nil)
 	announced := <-next.queue.announced
 	require.Equal(t, []contract.PostData{data}, announced.Data)
-	require.Equal(t, w.disk.lastSecret(), announced.Disk)
+	require.Equal(t, w.disks[0].offered(), announced.Disk)
 	require.NotEqual(t, w.worker.Name(), next.worker.Name())
 }
 
@@ -253,8 +267,8 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 	before := []map[string]string{snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4))}
 	w := start(t, dir, nil)
 	announced := <-w.queue.announced
-	require.Len(t, announced.Data, 2)
-	require.Contains(t, w.logs.text(), ErrOtherIdentity.Error())
+	require.Len(t, announced.Data, 3)
+	require.Len(t, announced.Damaged, 1)
 	for _, c := range []struct {
 		task contract.Task
 		says string
@@ -296,8 +310,7 @@ func TestPostData_ExistingIsUsed(t *testing.T) {
 // Operators may choose another directory and file size, and delete the data, but nothing beside it.
 func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	allowed := t.TempDir()
-	allow := func(c *Config, _ *Deps) { c.DataRoots = []string{allowed} }
-	w := start(t, t.TempDir(), allow)
+	w := start(t, allowed, nil)
 	<-w.queue.announced
 	elsewhere := filepath.Join(allowed, "other", "disk")
 	wish := func(id uint64, dir string) contract.Task {
@@ -316,8 +329,8 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 	require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 	for id, c := range map[uint64]struct{ dir, says string }{
 		3: {filepath.Join(allowed, "third"), "has data already"},
-		4: {"relative", "--post-data-roots"}, 5: {t.TempDir(), "--post-data-roots"},
-		6: {allowed + "/../other", "--post-data-roots"}, 7: {allowed + "-not", "--post-data-roots"},
+		4: {"relative", "--disk"}, 5: {t.TempDir(), "--disk"},
+		6: {allowed + "/../other", "--disk"}, 7: {allowed + "-not", "--disk"},
 	} {
 		w.give(wish(id, c.dir))
 		end := <-w.queue.finished
@@ -325,7 +338,7 @@ func TestPostData_OtherDirectoryAndDeletion(t *testing.T) {
 		require.Contains(t, end.Text, c.says)
 	}
 	w.stop()
-	w = start(t, w.dir, nil) // finds it there, also if no other data may come there
+	w = start(t, w.dir, nil)
 	require.Len(t, (<-w.queue.announced).Data, 1)
 	initializeData(t, filepath.Join(w.dir, node(2).String()), node(7), wire.ATXID{1}, 2)
 	w.give(contract.Task{ID: 5, Attempt: 1, Kind: contract.PostDelete, Node: node(2)})
@@ -506,7 +519,7 @@ func TestTasks_PanicIsRetried(t *testing.T) {
 func TestNew_ReportsAllProblems(t *testing.T) {
 	_, err := New(Config{Nonces: 3, MaxFileSize: 5, Kinds: []contract.TaskKind{contract.PostInit, 99}}, Deps{})
 	for _, what := range []string{
-		"network", "nonces", "max file size", "99 is unknown", "needs a data directory", "deps",
+		"network", "nonces", "max file size", "99 is unknown", "needs a disk", "deps",
 	} {
 		require.ErrorContains(t, err, what)
 	}
@@ -521,7 +534,7 @@ func TestWorker_WithoutDisk(t *testing.T) {
 	w.queue.mu.Lock()
 	defer w.queue.mu.Unlock()
 	for _, r := range w.queue.requests {
-		require.Empty(t, r.Disk)
+		require.Empty(t, r.Disks)
 		require.NotContains(t, r.Kinds, contract.PostInit)
 	}
 }

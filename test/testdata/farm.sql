@@ -24,11 +24,12 @@ UNION ALL SELECT id, 0, s.step, now() - s.ago::interval, '' FROM active, (VALUES
 INSERT INTO activation.steps (node_id, name, step, publish_epoch, since)
 SELECT id, name, step, CASE step WHEN 'initializing' THEN 0 WHEN 'proving' THEN 30 ELSE 31 END, now() - interval '4 h' FROM farm;
 
-INSERT INTO activation.disks SELECT DISTINCT rack, rack || ':/srv/post', true FROM farm;
+INSERT INTO activation.disks (name, place, worker, capacity, status)
+SELECT DISTINCT rack, rack || ':/srv/post', 'worker-' || rack, 4e15, '{"path": "/srv/post", "size": 4000000000000000}'::jsonb FROM farm;
 INSERT INTO activation.post_data (node_id, disk, commitment, units, labels_per_unit, nonce, complete)
 SELECT id, rack, sha256('commitment'), units, 1::bigint << 32, 1, step <> 'initializing' FROM farm;
 INSERT INTO activation.workers
-SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place', rack || ':/srv/post',
+SELECT 'worker-' || rack, jsonb_build_object('name', 'worker-' || rack, 'place', rack,
 	'devices', ARRAY['[GPU] AMD/gfx1100', '[CPU] 48 of 64 cores'], 'temperatures', jsonb_build_object('CPU 0', 55 + n % 11, 'GPU 0', 66 + n % 13)), now() + '1 day'
 FROM farm WHERE n % 1250 = 0;
 INSERT INTO activation.tasks (kind, node_id, key, input, deadline)

@@ -193,7 +193,9 @@ type AddIdentitiesRequest struct {
 	// Empty is the node's.
 	Coinbase string `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	// Names of key files, such as a.key, instead of count and prefix.
-	Names         []string `protobuf:"bytes,5,rep,name=names,proto3" json:"names,omitempty"`
+	Names []string `protobuf:"bytes,5,rep,name=names,proto3" json:"names,omitempty"`
+	// As in IdentityOptions.
+	Placement     string `protobuf:"bytes,7,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -261,6 +263,13 @@ func (x *AddIdentitiesRequest) GetNames() []string {
 		return x.Names
 	}
 	return nil
+}
+
+func (x *AddIdentitiesRequest) GetPlacement() string {
+	if x != nil {
+		return x.Placement
+	}
+	return ""
 }
 
 type SetCoinbaseRequest struct {
@@ -433,7 +442,7 @@ type ImportKeyRequest struct {
 	// These three replace all options of the identity; see IdentityOptions.
 	Units         uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
 	Coinbase      string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	Volume        string       `protobuf:"bytes,5,opt,name=volume,proto3" json:"volume,omitempty"`
+	Placement     string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
 	Transfer      *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -497,9 +506,9 @@ func (x *ImportKeyRequest) GetCoinbase() string {
 	return ""
 }
 
-func (x *ImportKeyRequest) GetVolume() string {
+func (x *ImportKeyRequest) GetPlacement() string {
 	if x != nil {
-		return x.Volume
+		return x.Placement
 	}
 	return ""
 }
@@ -1000,13 +1009,14 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
-	"\x13StopSmeshingRequest\"\x8c\x01\n" +
+	"\x13StopSmeshingRequest\"\xaa\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x14\n" +
-	"\x05names\x18\x05 \x03(\tR\x05names\"L\n" +
+	"\x05names\x18\x05 \x03(\tR\x05names\x12\x1c\n" +
+	"\tplacement\x18\a \x01(\tR\tplacement\"L\n" +
 	"\x12SetCoinbaseRequest\x12\x1a\n" +
 	"\bcoinbase\x18\x01 \x01(\tR\bcoinbase\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\"I\n" +
@@ -1015,13 +1025,13 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"\xb6\x01\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\"\xbc\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
-	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x16\n" +
-	"\x06volume\x18\x05 \x01(\tR\x06volume\x124\n" +
+	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x1c\n" +
+	"\tplacement\x18\x05 \x01(\tR\tplacement\x124\n" +
 	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +

@@ -1335,7 +1335,9 @@ type ListIdentitiesRequest struct {
 	Sort   string `protobuf:"bytes,3,opt,name=sort,proto3" json:"sort,omitempty"`
 	Offset uint32 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	// At most 1,000, which is also the default.
-	Limit         uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit uint32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	// Only identities whose data is there: the name of a storage worker, that of a disk, or WORKER:DISK.
+	Placement     string `protobuf:"bytes,6,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1403,6 +1405,13 @@ func (x *ListIdentitiesRequest) GetLimit() uint32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *ListIdentitiesRequest) GetPlacement() string {
+	if x != nil {
+		return x.Placement
+	}
+	return ""
 }
 
 type ListIdentitiesResponse struct {
@@ -1762,8 +1771,9 @@ type IdentityOptions struct {
 	// The size of new PoST data.
 	Units    uint32 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	// Only post-workers with a volume of this name initialize its data.
-	Volume        string `protobuf:"bytes,3,opt,name=volume,proto3" json:"volume,omitempty"`
+	// Where new PoST data may be placed: the name of a storage worker, that of a disk, or WORKER:DISK. Empty is any
+	// disk. Existing data is used wherever it is.
+	Placement     string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1812,9 +1822,9 @@ func (x *IdentityOptions) GetCoinbase() string {
 	return ""
 }
 
-func (x *IdentityOptions) GetVolume() string {
+func (x *IdentityOptions) GetPlacement() string {
 	if x != nil {
-		return x.Volume
+		return x.Placement
 	}
 	return ""
 }
@@ -1894,7 +1904,13 @@ type Storage struct {
 	// Not set while no task needs the disk.
 	Task *OpenTask `protobuf:"bytes,4,opt,name=task,proto3" json:"task,omitempty"`
 	// Of its recent proofs; not set without any.
-	LongestProof  *durationpb.Duration `protobuf:"bytes,5,opt,name=longest_proof,json=longestProof,proto3" json:"longest_proof,omitempty"`
+	LongestProof *durationpb.Duration `protobuf:"bytes,5,opt,name=longest_proof,json=longestProof,proto3" json:"longest_proof,omitempty"`
+	// The names of its storage worker and its disk, as in Disk, and its directory there. Empty until it is placed.
+	StorageWorker string `protobuf:"bytes,6,opt,name=storage_worker,json=storageWorker,proto3" json:"storage_worker,omitempty"`
+	Disk          string `protobuf:"bytes,7,opt,name=disk,proto3" json:"disk,omitempty"`
+	Directory     string `protobuf:"bytes,8,opt,name=directory,proto3" json:"directory,omitempty"`
+	// When a sample of its labels was last right.
+	Checked       *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=checked,proto3" json:"checked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1960,6 +1976,34 @@ func (x *Storage) GetTask() *OpenTask {
 func (x *Storage) GetLongestProof() *durationpb.Duration {
 	if x != nil {
 		return x.LongestProof
+	}
+	return nil
+}
+
+func (x *Storage) GetStorageWorker() string {
+	if x != nil {
+		return x.StorageWorker
+	}
+	return ""
+}
+
+func (x *Storage) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *Storage) GetDirectory() string {
+	if x != nil {
+		return x.Directory
+	}
+	return ""
+}
+
+func (x *Storage) GetChecked() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Checked
 	}
 	return nil
 }
@@ -2656,12 +2700,15 @@ type Work struct {
 	Waiting uint32  `protobuf:"varint,3,opt,name=waiting,proto3" json:"waiting,omitempty"`
 	Late    uint32  `protobuf:"varint,4,opt,name=late,proto3" json:"late,omitempty"`
 	// The last tasks that ended.
-	Ended         []*Task              `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
-	Workers       []*Worker            `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
-	Disks         []*Disk              `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
-	CycleGap      *durationpb.Duration `protobuf:"bytes,8,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Ended    []*Task              `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
+	Workers  []*Worker            `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
+	Disks    []*Disk              `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
+	CycleGap *durationpb.Duration `protobuf:"bytes,8,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
+	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
+	// disk is unavailable or no disk has room for it.
+	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Work) Reset() {
@@ -2750,10 +2797,17 @@ func (x *Work) GetCycleGap() *durationpb.Duration {
 	return nil
 }
 
+func (x *Work) GetLabelsToInitialize() uint64 {
+	if x != nil {
+		return x.LabelsToInitialize
+	}
+	return 0
+}
+
 type Task struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// PostInit, PostProve, K2Pow, PostDelete or PostCheck.
+	// PostInit, PostProve, K2Pow, PostDelete, PostCheck or PostRepair.
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	// waiting, running, done, failed or cancelled.
 	State        string    `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
@@ -2882,7 +2936,7 @@ func (x *Task) GetError() string {
 type Worker struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// The machine and the directory.
+	// Its storage_worker in Disk: the name of its replica or its machine. Empty for a node in one process.
 	Place string `protobuf:"bytes,2,opt,name=place,proto3" json:"place,omitempty"`
 	// Not set while it reports.
 	UnavailableSince *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=unavailable_since,json=unavailableSince,proto3" json:"unavailable_since,omitempty"`
@@ -2982,12 +3036,16 @@ func (x *Worker) GetBytesPerSecond() float64 {
 	return 0
 }
 
+// Disk is a disk of a storage worker.
 type Disk struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Place      string                 `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`
-	Mounted    bool                   `protobuf:"varint,2,opt,name=mounted,proto3" json:"mounted,omitempty"`
-	Identities uint32                 `protobuf:"varint,3,opt,name=identities,proto3" json:"identities,omitempty"`
-	Bytes      uint64                 `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// WORKER:NAME, or NAME if the worker has none.
+	Place string `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`
+	// Why it cannot be used; empty if it can.
+	Error string `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	// The identities that are placed on it, and the size of their complete data.
+	Identities uint32 `protobuf:"varint,3,opt,name=identities,proto3" json:"identities,omitempty"`
+	Bytes      uint64 `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	// The speed of its recent proofs, including proofs of work; 0 is unknown.
 	BytesPerSecond float64 `protobuf:"fixed64,5,opt,name=bytes_per_second,json=bytesPerSecond,proto3" json:"bytes_per_second,omitempty"`
 	// How long the proofs of all its identities take at that speed.
@@ -2996,6 +3054,20 @@ type Disk struct {
 	TooSlow bool `protobuf:"varint,7,opt,name=too_slow,json=tooSlow,proto3" json:"too_slow,omitempty"`
 	// How many of its open proofs will be late, at their present speed.
 	Late          uint32 `protobuf:"varint,8,opt,name=late,proto3" json:"late,omitempty"`
+	StorageWorker string `protobuf:"bytes,9,opt,name=storage_worker,json=storageWorker,proto3" json:"storage_worker,omitempty"`
+	// The name that it was given, or else its path.
+	Name string `protobuf:"bytes,10,opt,name=name,proto3" json:"name,omitempty"`
+	Path string `protobuf:"bytes,11,opt,name=path,proto3" json:"path,omitempty"`
+	// The physical device on the machine of its storage worker.
+	Device string `protobuf:"bytes,12,opt,name=device,proto3" json:"device,omitempty"`
+	// In bytes. Room is what is left for new identities when the data of the placed ones is complete.
+	Size uint64 `protobuf:"varint,13,opt,name=size,proto3" json:"size,omitempty"`
+	Free uint64 `protobuf:"varint,14,opt,name=free,proto3" json:"free,omitempty"`
+	Room uint64 `protobuf:"varint,15,opt,name=room,proto3" json:"room,omitempty"`
+	// No new data is placed on it.
+	ReadOnly bool `protobuf:"varint,16,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
+	// Why the search for PoST data may have missed some; empty if it was complete.
+	Warning       string `protobuf:"bytes,17,opt,name=warning,proto3" json:"warning,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3037,11 +3109,11 @@ func (x *Disk) GetPlace() string {
 	return ""
 }
 
-func (x *Disk) GetMounted() bool {
+func (x *Disk) GetError() string {
 	if x != nil {
-		return x.Mounted
+		return x.Error
 	}
-	return false
+	return ""
 }
 
 func (x *Disk) GetIdentities() uint32 {
@@ -3084,6 +3156,69 @@ func (x *Disk) GetLate() uint32 {
 		return x.Late
 	}
 	return 0
+}
+
+func (x *Disk) GetStorageWorker() string {
+	if x != nil {
+		return x.StorageWorker
+	}
+	return ""
+}
+
+func (x *Disk) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Disk) GetPath() string {
+	if x != nil {
+		return x.Path
+	}
+	return ""
+}
+
+func (x *Disk) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *Disk) GetSize() uint64 {
+	if x != nil {
+		return x.Size
+	}
+	return 0
+}
+
+func (x *Disk) GetFree() uint64 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
+func (x *Disk) GetRoom() uint64 {
+	if x != nil {
+		return x.Room
+	}
+	return 0
+}
+
+func (x *Disk) GetReadOnly() bool {
+	if x != nil {
+		return x.ReadOnly
+	}
+	return false
+}
+
+func (x *Disk) GetWarning() string {
+	if x != nil {
+		return x.Warning
+	}
+	return ""
 }
 
 type ListCoinbasesRequest struct {
@@ -3367,13 +3502,14 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06Reward\x12\x14\n" +
 	"\x05layer\x18\x01 \x01(\rR\x05layer\x12\x16\n" +
 	"\x06amount\x18\x02 \x01(\x04R\x06amount\x12.\n" +
-	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\x85\x01\n" +
+	"\x04time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\"\xa3\x01\n" +
 	"\x15ListIdentitiesRequest\x12\x14\n" +
 	"\x05query\x18\x01 \x01(\tR\x05query\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12\x12\n" +
 	"\x04sort\x18\x03 \x01(\tR\x04sort\x12\x16\n" +
 	"\x06offset\x18\x04 \x01(\rR\x06offset\x12\x14\n" +
-	"\x05limit\x18\x05 \x01(\rR\x05limit\"\x99\x01\n" +
+	"\x05limit\x18\x05 \x01(\rR\x05limit\x12\x1c\n" +
+	"\tplacement\x18\x06 \x01(\tR\tplacement\"\x99\x01\n" +
 	"\x16ListIdentitiesResponse\x125\n" +
 	"\n" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
@@ -3407,21 +3543,25 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\afailure\x18\x18 \x01(\tR\afailure\x12.\n" +
 	"\astorage\x18\x19 \x01(\v2\x14.smeshery.v1.StorageR\astorage\x122\n" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
-	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\"[\n" +
+	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\"a\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
-	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x16\n" +
-	"\x06volume\x18\x03 \x01(\tR\x06volume\"l\n" +
+	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
+	"\tplacement\x18\x03 \x01(\tR\tplacement\"l\n" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\xbc\x01\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xcb\x02\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12)\n" +
 	"\x04task\x18\x04 \x01(\v2\x15.smeshery.v1.OpenTaskR\x04task\x12>\n" +
-	"\rlongest_proof\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\flongestProof\"N\n" +
+	"\rlongest_proof\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\flongestProof\x12%\n" +
+	"\x0estorage_worker\x18\x06 \x01(\tR\rstorageWorker\x12\x12\n" +
+	"\x04disk\x18\a \x01(\tR\x04disk\x12\x1c\n" +
+	"\tdirectory\x18\b \x01(\tR\tdirectory\x124\n" +
+	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\"N\n" +
 	"\bOpenTask\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -3474,7 +3614,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xb0\x02\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xe2\x02\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -3483,7 +3623,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x05ended\x18\x05 \x03(\v2\x11.smeshery.v1.TaskR\x05ended\x12-\n" +
 	"\aworkers\x18\x06 \x03(\v2\x13.smeshery.v1.WorkerR\aworkers\x12'\n" +
 	"\x05disks\x18\a \x03(\v2\x11.smeshery.v1.DiskR\x05disks\x126\n" +
-	"\tcycle_gap\x18\b \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\"\xe0\x02\n" +
+	"\tcycle_gap\x18\b \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\x120\n" +
+	"\x14labels_to_initialize\x18\t \x01(\x04R\x12labelsToInitialize\"\xe0\x02\n" +
 	"\x04Task\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -3508,10 +3649,10 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xfa\x01\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd0\x03\n" +
 	"\x04Disk\x12\x14\n" +
-	"\x05place\x18\x01 \x01(\tR\x05place\x12\x18\n" +
-	"\amounted\x18\x02 \x01(\bR\amounted\x12\x1e\n" +
+	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
+	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
 	"\n" +
 	"identities\x18\x03 \x01(\rR\n" +
 	"identities\x12\x14\n" +
@@ -3519,7 +3660,17 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\x05 \x01(\x01R\x0ebytesPerSecond\x123\n" +
 	"\aproving\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\aproving\x12\x19\n" +
 	"\btoo_slow\x18\a \x01(\bR\atooSlow\x12\x12\n" +
-	"\x04late\x18\b \x01(\rR\x04late\".\n" +
+	"\x04late\x18\b \x01(\rR\x04late\x12%\n" +
+	"\x0estorage_worker\x18\t \x01(\tR\rstorageWorker\x12\x12\n" +
+	"\x04name\x18\n" +
+	" \x01(\tR\x04name\x12\x12\n" +
+	"\x04path\x18\v \x01(\tR\x04path\x12\x16\n" +
+	"\x06device\x18\f \x01(\tR\x06device\x12\x12\n" +
+	"\x04size\x18\r \x01(\x04R\x04size\x12\x12\n" +
+	"\x04free\x18\x0e \x01(\x04R\x04free\x12\x12\n" +
+	"\x04room\x18\x0f \x01(\x04R\x04room\x12\x1b\n" +
+	"\tread_only\x18\x10 \x01(\bR\breadOnly\x12\x18\n" +
+	"\awarning\x18\x11 \x01(\tR\awarning\".\n" +
 	"\x14ListCoinbasesRequest\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\rR\x06offset\"b\n" +
 	"\x15ListCoinbasesResponse\x123\n" +
@@ -3643,50 +3794,51 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	0,  // 33: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	25, // 34: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
 	44, // 35: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	43, // 36: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	43, // 37: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	43, // 38: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	21, // 39: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	32, // 40: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	31, // 41: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	36, // 42: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	33, // 43: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	16, // 44: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	32, // 45: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	13, // 46: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	43, // 47: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	43, // 48: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	36, // 49: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	36, // 50: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	37, // 51: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	38, // 52: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	44, // 53: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	28, // 54: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	43, // 55: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	43, // 56: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	43, // 57: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	42, // 58: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	44, // 59: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	41, // 60: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 61: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 62: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	17, // 63: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	19, // 64: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	29, // 65: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	34, // 66: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	39, // 67: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 68: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 69: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	18, // 70: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	20, // 71: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	30, // 72: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	35, // 73: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	40, // 74: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	68, // [68:75] is the sub-list for method output_type
-	61, // [61:68] is the sub-list for method input_type
-	61, // [61:61] is the sub-list for extension type_name
-	61, // [61:61] is the sub-list for extension extendee
-	0,  // [0:61] is the sub-list for field type_name
+	43, // 36: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	43, // 37: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	43, // 38: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	43, // 39: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	21, // 40: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	32, // 41: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	31, // 42: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	36, // 43: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	33, // 44: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	16, // 45: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	32, // 46: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	13, // 47: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	43, // 48: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	43, // 49: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	36, // 50: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	36, // 51: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	37, // 52: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	38, // 53: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	44, // 54: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	28, // 55: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	43, // 56: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	43, // 57: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	43, // 58: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	42, // 59: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	44, // 60: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	41, // 61: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 62: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 63: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	17, // 64: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	19, // 65: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	29, // 66: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	34, // 67: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	39, // 68: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 69: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 70: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	18, // 71: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	20, // 72: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	30, // 73: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	35, // 74: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	40, // 75: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	69, // [69:76] is the sub-list for method output_type
+	62, // [62:69] is the sub-list for method input_type
+	62, // [62:62] is the sub-list for extension type_name
+	62, // [62:62] is the sub-list for extension extendee
+	0,  // [0:62] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }

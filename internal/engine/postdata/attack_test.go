@@ -37,7 +37,7 @@ func TestRoots_Dir(t *testing.T) {
 	} {
 		_, err := roots.Dir(path)
 		require.ErrorIs(t, err, ErrRefused, path)
-		require.ErrorContains(t, err, "--post-data-roots")
+		require.ErrorContains(t, err, "--disk")
 	}
 }
 
@@ -143,16 +143,16 @@ func TestAttack_LinkToAFileBeside(t *testing.T) {
 func TestHome_PointsElsewhere(t *testing.T) {
 	home, there := t.TempDir(), t.TempDir()
 	id := wire.NodeID{7}
-	found, err := Roots{home}.Find(home, id)
+	found, err := Find(home, id)
 	require.NoError(t, err)
 	require.Equal(t, filepath.Join(home, id.String()), found.String())
 	require.NoError(t, Point(home, id, there))
-	found, err = Roots{home}.Find(home, id)
+	found, err = Find(home, id)
 	require.NoError(t, err)
 	require.Equal(t, there, found.String())
 	for _, bad := range []string{"", "relative", "\n"} {
 		require.NoError(t, os.WriteFile(filepath.Join(home, id.String()), []byte(bad), 0o600))
-		_, err = Roots{home}.Find(home, id)
+		_, err = Find(home, id)
 		require.ErrorIs(t, err, ErrRefused)
 	}
 }
@@ -162,6 +162,6 @@ func TestHome_PointerOfAnotherUser_AsRoot(t *testing.T) {
 	home, id := t.TempDir(), wire.NodeID{7}
 	require.NoError(t, Point(home, id, t.TempDir()))
 	require.NoError(t, os.Chown(filepath.Join(home, id.String()), 4321, -1))
-	_, err := Roots{home}.Find(home, id)
+	_, err := Find(home, id)
 	require.ErrorIs(t, err, ErrRefused, "others send the node nowhere")
 }

@@ -10,7 +10,9 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"syscall"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -23,10 +25,14 @@ type CheckConfig struct {
 	Last     bool    // also the last label of each file, which a truncated file lacks
 	Threads  int     // at least 1
 	Rand     *rand.Rand
+	// Nice is the level by which the threads' priority is lowered (see cpu.Nice).
+	Nice int
+	// Yield, if set, is called before each batch of labels. It may wait for more urgent work, until ctx ends.
+	Yield func(ctx context.Context)
 }
 
 // Check recomputes a random part of the labels on disk. It fails with an *AlteredError
-// at a wrong or missing label of the first file that has one. It does not check sizes of
+// at a wrong, missing or unreadable label of the first file that has one. It does not check sizes of
 // files, surplus files and the VRF nonce.
 func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 	f, err := dir.open()
@@ -56,7 +62,9 @@ func Check(ctx context.Context, dir Dir, cfg CheckConfig) error {
 	}
 	commitment := post.Commitment(meta.NodeID, meta.CommitmentATX)
 	for k := from; k <= to && k < layout.Files; k++ {
-		c := fileCheck{name: FileName(k), first: layout.FirstOf(k), commitment: commitment}
+		c := fileCheck{
+			name: FileName(k), first: layout.FirstOf(k), commitment: commitment, nice: cfg.Nice, yield: cfg.Yield,
+		}
 		for positions := range sample(cfg.Rand, layout.InFile(k), cfg.Percent) {
 			if err := c.share(ctx, f, positions, labelers); err != nil {
 				return err
@@ -113,6 +121,19 @@ type fileCheck struct {
 	first      uint64
 	commitment [32]byte
 	labeler    *post.Labeler
+	nice       int
+	yield      func(context.Context)
+}
+
+// proceed returns an error if ctx has ended, after it has waited for more urgent work.
+func (c *fileCheck) proceed(ctx context.Context) error {
+	if c.yield != nil {
+		c.yield(ctx)
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+	}
+	return nil
 }
 
 // share compares positions of one file, with a thread for each labeler.
@@ -122,7 +143,10 @@ func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, 
 		part := *c
 		part.labeler = labeler
 		from, to := len(positions)*i/len(labelers), len(positions)*(i+1)/len(labelers)
-		threads.Go(func() error { return part.run(ctx, dir, positions[from:to]) })
+		threads.Go(func() error {
+			cpu.Nice(c.nice)
+			return part.run(ctx, dir, positions[from:to])
+		})
 	}
 	return threads.Wait()
 }
@@ -136,7 +160,11 @@ func (c *fileCheck) run(ctx context.Context, dir *folder, positions []uint64) er
 	defer dir.closeFile(f)
 	return c.compute(ctx, positions, func(pos uint64, want [post.LabelSize]byte) error {
 		defer dir.call()()
-		return c.compare(f, pos, want)
+		err := c.compare(f, pos, want)
+		if errors.Is(err, syscall.EIO) {
+			return &AlteredError{File: c.name, Offset: pos * post.LabelSize, Reason: "label cannot be read"}
+		}
+		return err
 	})
 }
 
@@ -146,8 +174,8 @@ func (c *fileCheck) compute(
 	ctx context.Context, positions []uint64, visit func(pos uint64, want [post.LabelSize]byte) error,
 ) error {
 	for group := range slices.Chunk(positions, c.labeler.Lanes()) {
-		if ctx.Err() != nil {
-			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+		if err := c.proceed(ctx); err != nil {
+			return err
 		}
 		places := make([]post.Place, len(group))
 		want := make([]post.FullLabel, len(group))

@@ -19,8 +19,10 @@ type Dir struct {
 	root string
 	// below is the path from the root; empty is the root itself.
 	below string
-	// owned requires that the directory belongs to the user of this process.
+	// owned allows changes only if the directory belongs to the user of this process.
 	owned bool
+	// spare is a directory for the work of proofs, if this one cannot be changed.
+	spare string
 }
 
 // At returns the directory at a path that the operator configured.
@@ -28,6 +30,12 @@ func At(path string) Dir { return Dir{root: path} }
 
 // String returns the path.
 func (d Dir) String() string { return filepath.Join(d.root, d.below) }
+
+// SavingIn returns the directory with another one, in which proofs save their work if it cannot be changed.
+func (d Dir) SavingIn(spare string) Dir {
+	d.spare = spare
+	return d
+}
 
 // Roots are directories, as absolute paths, below which a node may have PoST data.
 type Roots []string
@@ -45,8 +53,12 @@ func (r Roots) Dir(path string) (Dir, error) {
 		}
 	}
 	if found.root == "" {
-		return Dir{}, fmt.Errorf("%w: %q is not below %s; allow another directory with --post-data-roots",
+		return Dir{}, fmt.Errorf("%w: %q is not below %s; allow another directory with --disk",
 			ErrRefused, path, strings.Join(r, " or "))
+	}
+	if len(found.steps()) > searchDepth {
+		return Dir{}, fmt.Errorf("%w: %q is more than %d directories below %s, where data is not searched",
+			ErrRefused, path, searchDepth, found.root)
 	}
 	return found, nil
 }
@@ -90,14 +102,11 @@ func (d Dir) walk(create bool) (*folder, error) {
 	}
 	defer diskwatch.Call(d.String())()
 	info, err := root.Stat(".")
-	if err == nil && d.owned && owner(info) != os.Geteuid() {
-		err = foreign(d.String(), info)
-	}
 	if err != nil {
 		_ = root.Close()
 		return nil, err
 	}
-	return &folder{root: root, path: d.String(), owner: owner(info)}, nil
+	return &folder{root: root, path: d.String(), owner: owner(info), dir: d}, nil
 }
 
 // enter opens the directory at a path, whose parent is dir.
@@ -115,7 +124,7 @@ func enter(dir *os.Root, path string, create bool) (*os.Root, error) {
 	}
 	if seen.Mode()&fs.ModeSymlink != 0 {
 		return nil, fmt.Errorf("%w: %s is a link, and links to PoST data are not followed; "+
-			"allow the directory that it leads to with --post-data-roots", ErrRefused, path)
+			"allow the directory that it leads to with --disk", ErrRefused, path)
 	}
 	next, err := dir.OpenRoot(name)
 	if err != nil {

@@ -17,10 +17,10 @@
 // and postdata_metadata.lock while it merges its nonce into the metadata.
 //
 // Below a directory that the operator configured, no symbolic link is followed
-// (os.Root), even if files are replaced at the same time. Files must be regular and
-// belong to the process's user or the directory's; otherwise the error is ErrRefused.
+// (os.Root), even if files are replaced at the same time. Files must be regular; otherwise the error is ErrRefused.
+// Files that belong neither to the process's user nor to the directory's are only read (ErrForeign).
 // Only label files, the metadata and the work of a proof (postdata_proving.json) are written or deleted. A node's data
-// must be below its Roots.
+// is below its Roots, where Search finds it, and is changed only in directories of its user.
 //
 // Differences from older tools, for safety: a file that ends inside a label is repaired
 // (§5.4 quirk a), a missing or short file aborts proving instead of giving an invalid

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
@@ -26,12 +27,16 @@ const (
 // FileName returns the name of label file k.
 func FileName(k uint64) string { return "postdata_" + strconv.FormatUint(k, 10) + ".bin" }
 
-// folder is an open directory of PoST data. Its files are regular files of the
-// process's user or of the directory's, never links.
+// folder is an open directory of PoST data. Its files are regular files, never links. It changes only those of the
+// process's user or of the directory's.
 type folder struct {
 	root  *os.Root
 	path  string
 	owner int
+	dir   Dir
+	// readOnly is why the work of proofs is not saved here. It is decided once.
+	readOnly error
+	decide   sync.Once
 }
 
 func (f *folder) close() { _ = f.root.Close() }
@@ -101,8 +106,7 @@ func (f *folder) labels() (uint64, error) {
 	return total / post.LabelSize, err
 }
 
-// stat returns the file's info. It fails with ErrRefused for links, files that are not regular, and
-// files of other users.
+// stat returns the file's info. It fails with ErrRefused for links, and files that are not regular.
 func (f *folder) stat(name string) (fs.FileInfo, error) {
 	defer f.call()()
 	info, err := f.root.Lstat(name)
@@ -117,8 +121,6 @@ func (f *folder) stat(name string) (fs.FileInfo, error) {
 			"move the file there, or put it there with mount --bind", ErrRefused, path, to)
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%w: %s is no regular file", ErrRefused, path)
-	case owner(info) != os.Geteuid() && owner(info) != f.owner:
-		return nil, foreign(path, info)
 	}
 	return info, nil
 }
@@ -131,6 +133,9 @@ func (f *folder) open(name string) (*os.File, error) { return f.openFile(name, o
 func (f *folder) openFile(name string, flag int) (*os.File, error) {
 	defer f.call()()
 	seen, err := f.stat(name)
+	if err == nil && flag != os.O_RDONLY {
+		err = f.checkOwner(seen)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +165,11 @@ func (f *folder) openLabels(name string) (*os.File, error) {
 // remove deletes a label file or the metadata.
 func (f *folder) remove(name string) error {
 	defer f.call()()
-	if _, err := f.stat(name); err != nil {
+	info, err := f.stat(name)
+	if err == nil {
+		err = f.checkOwner(info)
+	}
+	if err != nil {
 		return err
 	}
 	return f.root.Remove(name)
@@ -234,16 +243,4 @@ func writable(file *os.File) error {
 			ErrRefused, file.Name(), sys.Links)
 	}
 	return nil
-}
-
-func owner(info fs.FileInfo) int {
-	if sys, ok := hostos.InodeOf(info); ok {
-		return int(sys.UID)
-	}
-	return -1
-}
-
-func foreign(path string, info fs.FileInfo) error {
-	return fmt.Errorf("%w: %s belongs to user %d, and this process runs as user %d; give it the file with chown",
-		ErrRefused, path, owner(info), os.Geteuid())
 }

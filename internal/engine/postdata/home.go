@@ -1,7 +1,6 @@
 package postdata
 
 import (
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,32 +12,11 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// A node has a home directory for PoST data: home/ID is the data directory of an identity,
-// or a file with the path of that directory. Such a file belongs to the node's user and is
-// written when the operator configures the path. Earlier versions created symbolic links,
-// which are read like these files and never followed.
+// New data of an identity is in the directory home/ID, where home is the root of a disk. For imported data that is on
+// none of a node's disks, home/ID is a file with the path of its directory.
 
-// Identities returns those that have an entry in the home; none if it does not exist.
-func Identities(home string) (ids []wire.NodeID, err error) {
-	f, err := At(home).open()
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	defer f.close()
-	names, err := f.names()
-	for _, name := range names {
-		if raw, err := hex.DecodeString(name); err == nil && len(raw) == len(wire.NodeID{}) {
-			ids = append(ids, wire.NodeID(raw))
-		}
-	}
-	return ids, err
-}
-
-// Locate returns the path of an identity's data. named is true if the path is from a file or link
-// in the home. It fails with ErrRefused if home/ID is anything else.
+// Locate returns the path that the home has for an identity's data, which may not exist. named is true if the path is
+// from a file. It fails with ErrRefused if home/ID is neither such a file nor a directory.
 func Locate(home string, id wire.NodeID) (path string, named bool, err error) {
 	path = filepath.Join(home, id.String())
 	f, err := At(home).open()
@@ -56,13 +34,10 @@ func Locate(home string, id wire.NodeID) (path string, named bool, err error) {
 		return path, false, nil
 	case err != nil:
 		return "", false, err
-	case info.IsDir():
+	case info.IsDir(), info.Mode()&fs.ModeSymlink != 0: // a link is refused when it is opened
 		return path, false, nil
-	case info.Mode()&fs.ModeSymlink != 0:
-		to, err := f.root.Readlink(id.String())
-		return to, false, err
 	}
-	raw, err := f.read(id.String())
+	raw, err := f.readOwned(id.String())
 	if err != nil {
 		return "", false, err
 	}
@@ -74,21 +49,13 @@ func Locate(home string, id wire.NodeID) (path string, named bool, err error) {
 	return to, true, nil
 }
 
-// Find returns the directory of an identity's data, which may not exist. It fails with
-// ErrRefused if the path is outside of the roots.
-func (r Roots) Find(home string, id wire.NodeID) (Dir, error) {
+// Find is Locate for a node, which changes only directories of its user.
+func Find(home string, id wire.NodeID) (Dir, error) {
 	path, named, err := Locate(home, id)
-	if err != nil {
-		return Dir{}, err
-	}
-	dir, err := r.Dir(path)
-	switch {
-	case err == nil:
-		return dir, nil
-	case named:
+	if named {
 		return Dir{root: path, owned: true}, nil
 	}
-	return Dir{}, fmt.Errorf("%s is a link: %w", filepath.Join(home, id.String()), err)
+	return Dir{root: home, below: id.String(), owned: true}, err
 }
 
 // Point records a path outside of the home for an identity's data. It replaces an existing
@@ -105,5 +72,16 @@ func ReadFile(dir Dir, name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.close()
+	return f.readOwned(name)
+}
+
+func (f *folder) readOwned(name string) ([]byte, error) {
+	info, err := f.stat(name)
+	if err == nil {
+		err = f.checkOwner(info)
+	}
+	if err != nil {
+		return nil, err
+	}
 	return f.read(name)
 }

@@ -13,8 +13,13 @@ import (
 )
 
 // lock locks the directory until unlock is called. The kernel releases the lock when
-// the process ends.
-func (f *folder) lock() (unlock func(), err error) { return f.lockWith(hostos.Lock) }
+// the process ends. The lock is for changes, so it fails with ErrForeign for data of another user.
+func (f *folder) lock() (unlock func(), err error) {
+	if err := f.changeable(); err != nil {
+		return nil, err
+	}
+	return f.lockWith(hostos.Lock)
+}
 
 // share is lock for proofs, and for runs on a part of the files, which do not exclude each other.
 func (f *folder) share() (unlock func(), err error) { return f.lockWith(hostos.LockShared) }

@@ -58,7 +58,7 @@ func Reset(dir Dir) error {
 	if err := f.remove(post.MetadataFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("reset: %w", err)
 	}
-	if err := f.removeProving(); err != nil {
+	if err := f.removeWork(); err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}
 	return nil

@@ -157,7 +157,7 @@ func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
 		p.work.next(p.cfg.Nonces)
 	}
 	if err := p.verify(p.work.Proof); err != nil {
-		return nil, errors.Join(err, p.dir.removeProving()) // good labels depend on those on disk
+		return nil, errors.Join(err, p.dir.removeWork()) // good labels depend on those on disk
 	}
 	p.save(min(saveAtEnd, p.cfg.SaveEvery))
 	return p.work.Proof, nil

@@ -4,13 +4,10 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
-	"io/fs"
 	"time"
 
 	"github.com/zeebo/blake3"
 
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -101,7 +98,7 @@ func (p *prover) load() {
 		NumUnits: p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, MaxFileSize: p.meta.MaxFileSize,
 		K1: p.cfg.Params.K1, K2: p.cfg.Params.K2,
 	}
-	if content, err := p.dir.read(provingFile); err == nil {
+	if content, err := p.dir.readWork(); err == nil {
 		if w := parseWork(content); w != nil && w.Task == task {
 			p.work = *w
 			return
@@ -120,21 +117,10 @@ func (p *prover) save(least time.Duration) {
 	}
 	content, err := p.work.encode()
 	if err == nil {
-		done := p.dir.call()
-		err = atomicfile.ReplaceIn(p.dir.root, provingFile, content, fileMode)
-		done()
+		err = p.dir.saveWork(content)
 	}
 	if err != nil && p.cfg.SaveFailed != nil {
 		p.cfg.SaveFailed(diskError(err))
 	}
 	p.saved = time.Now()
-}
-
-// removeProving deletes saved work.
-func (f *folder) removeProving() error {
-	err := f.remove(provingFile)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
 }

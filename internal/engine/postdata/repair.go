@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -25,6 +26,11 @@ type RepairConfig struct {
 	Files [2]uint64
 	// Threads is how many files are checked at a time.
 	Threads int
+	// Nice and Yield are as in CheckConfig.
+	Nice  int
+	Yield func(ctx context.Context)
+	// Wrong are the indices of labels that are known to be wrong. Their blocks are always checked at these labels.
+	Wrong []uint64
 	// Confirm, if set, is called before anything is written, if there is damage. Its error ends the repair.
 	Confirm func([]Damage) error
 	// Repaired, if set, is called for each block with wrong labels, with the position in bytes of the
@@ -63,6 +69,7 @@ func Repair(ctx context.Context, dir Dir, cfg RepairConfig) error {
 	for k := cfg.Files[0]; k <= cfg.Files[1] && k < layout.Files; k++ {
 		files = append(files, &repair{cfg: &cfg, dir: f, labels: layout.InFile(k), fileCheck: fileCheck{
 			name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
+			yield: cfg.Yield,
 		}})
 	}
 	return cfg.repair(ctx, files)
@@ -93,6 +100,7 @@ func (c *RepairConfig) each(
 	group.SetLimit(max(c.Threads, 1))
 	for _, r := range files {
 		group.Go(func() (err error) {
+			cpu.Nice(c.Nice)
 			if r.labeler, err = post.NewLabeler(c.Scrypt); err != nil {
 				return err
 			}
@@ -101,7 +109,7 @@ func (c *RepairConfig) each(
 			if err != nil {
 				return fmt.Errorf("repair labels: %w", err)
 			}
-			defer func() { _ = f.Close() }()
+			defer r.dir.closeFile(f)
 			return step(r, ctx, f)
 		})
 	}
@@ -132,6 +140,7 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 	r.damage.File = r.name
 	wasWrong := false
 	visit := func(pos uint64, want [post.LabelSize]byte) error {
+		defer r.dir.call()()
 		wrong := r.compare(f, pos, want) != nil
 		if r.damage.Checked++; wrong {
 			r.damage.Wrong++
@@ -144,7 +153,13 @@ func (r *repair) find(ctx context.Context, f *os.File) error {
 	}
 	for next := uint64(0); next < r.labels; next += repairRun * r.cfg.Block {
 		end := min(next+repairRun*r.cfg.Block, r.labels)
-		if err := r.compute(ctx, onePerBlock(next, end, r.cfg.Block), visit); err != nil {
+		positions := onePerBlock(next, end, r.cfg.Block)
+		for _, index := range r.cfg.Wrong {
+			if index >= r.first+next && index < r.first+end {
+				positions[(index-r.first-next)/r.cfg.Block] = index - r.first
+			}
+		}
+		if err := r.compute(ctx, positions, visit); err != nil {
 			return err
 		}
 	}
@@ -197,13 +212,14 @@ func (r *repair) around(ctx context.Context, f *os.File, position uint64) (next 
 
 // block computes all labels of a block, and writes them if some are wrong.
 func (r *repair) block(ctx context.Context, f *os.File, start uint64) (wrong bool, err error) {
-	if ctx.Err() != nil {
-		return false, fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
+	if err := r.proceed(ctx); err != nil {
+		return false, err
 	}
 	want := make([]byte, min(r.cfg.Block, r.labels-start)*post.LabelSize)
 	r.labeler.Range(r.commitment, r.first+start, want, nil)
 	have := make([]byte, len(want))
 	offset := int64(start * post.LabelSize)
+	defer r.dir.call()()
 	// A sector that cannot be read may be readable once it is written.
 	if _, err := f.ReadAt(have, offset); err == nil && bytes.Equal(have, want) {
 		return false, nil

@@ -18,6 +18,17 @@ func damage(t *testing.T, path string, first, labels int) {
 	require.NoError(t, errors.Join(err, f.Close()))
 }
 
+// One label in a sector would be found only by chance.
+func TestRepair_RewritesLabelsThatAreKnownToBeWrong(t *testing.T) {
+	dir, opts := initialized(t)
+	damage(t, filepath.Join(dir, FileName(1)), 77, 1)
+	wrong := opts.MaxFileSize/16 + 77
+	require.NoError(t, Repair(t.Context(), opts.Dir, RepairConfig{
+		Scrypt: opts.Params.Scrypt, Block: SectorLabels, Files: [2]uint64{1, 1}, Wrong: []uint64{3, wrong},
+	}))
+	require.NoError(t, Check(t.Context(), opts.Dir, CheckConfig{Scrypt: opts.Params.Scrypt, Percent: 100}))
+}
+
 func TestRepair_RewritesWrongLabels(t *testing.T) {
 	dir, opts := initialized(t)
 	path := func(k uint64) string { return filepath.Join(dir, FileName(k)) }

@@ -31,6 +31,18 @@ func Foreign(dir Dir, m *post.Metadata, cost post.Scrypt) error {
 	return err
 }
 
+// MostlyRight reports whether at least half of a sample of the labels are those of the metadata. Then wrong ones are
+// damage that Repair can fix.
+func MostlyRight(dir Dir, m *post.Metadata, cost post.Scrypt) bool {
+	f, err := dir.open()
+	if err != nil {
+		return false
+	}
+	defer f.close()
+	s, err := f.survey(m, cost)
+	return err == nil && s.right >= s.wrong+s.lost
+}
+
 func (f *folder) survey(m *post.Metadata, cost post.Scrypt) (s survey, _ error) {
 	layout, e1 := m.Layout()
 	labeler, e2 := post.NewLabeler(cost)
@@ -52,10 +64,11 @@ func (s *survey) add(dir *folder, c *fileCheck, labels uint64) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = f.Close() }()
+	defer dir.closeFile(f)
 	return c.compute(context.Background(), onePerBlock(0, labels, 1+labels/surveySize),
 		func(pos uint64, want [post.LabelSize]byte) error {
 			var got [post.LabelSize]byte
+			defer dir.call()()
 			_, _ = f.ReadAt(got[:], int64(pos*post.LabelSize))
 			switch got {
 			case want:

@@ -54,6 +54,9 @@ func Space(dir string) (free, size uint64, err error) {
 	return free, size, err
 }
 
+// Writable cannot be decided without writing.
+func Writable(string) error { return nil }
+
 // Full reports whether an error means a full disk or quota.
 func Full(err error) bool {
 	return errors.Is(err, windows.ERROR_DISK_FULL) || errors.Is(err, windows.ERROR_HANDLE_DISK_FULL)

@@ -13,6 +13,7 @@ var workProblems = []*Problem{
 	TaskWithoutWorker,
 	DiskUnavailable,
 	PostDataUnavailable,
+	NoRoomForData,
 	ProofsLate,
 	DiskTooSlow,
 	{
@@ -107,19 +108,28 @@ var (
 			"prove, and will lose their next ATX.",
 		Diagnosis: "`smeshery identity list` or `activation.steps`, `activation.post_data.trouble` " +
 			"for the directory, the file and the reason; logs `PoST data is not available` and, of post-workers, " +
-			"`data directory is not available`.",
+			"`disk is not available`.",
 		Resolution: "Mount the disk, or restore the file: the data is used again within seconds, without a restart. " +
 			"If it is permanently lost, `smeshery identity initialize NAME.key` initializes the missing part again.",
 	}
 	DiskUnavailable = &Problem{
-		Name: "DiskUnavailable", For: 2 * time.Minute, Severity: Critical,
+		Name: "DiskUnavailable", For: 10 * time.Second, Severity: Critical,
 		Summary: "A disk for PoST data is not available",
-		Meaning: "The disk does not respond, or the data directory of a post-worker is not mounted or not readable. " +
+		Meaning: "The disk is not mounted, cannot be read or does not respond, or its storage worker is not running. " +
 			"The identities on that disk can neither initialize nor prove. Those on other disks continue.",
-		Diagnosis: "`smeshery node status` names the directory; `dmesg` on its machine; the NFS server or the FUSE " +
-			"daemon.",
-		Resolution: "Repair the disk, or detach it with `umount -l` and mount it again. It is used again within " +
-			"seconds, without a restart.",
+		Diagnosis: "`smeshery node disks` has the reason, and `smeshery identity list --placement WORKER:DISK` the " +
+			"identities; `dmesg` on its machine; the NFS server or the FUSE daemon.",
+		Resolution: "Start its worker, repair the disk, or detach it with `umount -l` and mount it again. It is used " +
+			"again within seconds, without a restart.",
+	}
+	NoRoomForData = &Problem{
+		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning,
+		Summary: "No disk has room for the PoST data of {count} identities",
+		Meaning: "These identities will not be initialized. The room of a disk allows for the data that is placed on " +
+			"it and for the data that waits before them.",
+		Diagnosis: "`smeshery node disks` has the room of each disk. The placement in an identity's options may name " +
+			"a disk that is full, read-only or unknown.",
+		Resolution: "Add a disk with `--disk`, or free space on one.",
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,
@@ -152,9 +162,11 @@ var (
 	}
 	TaskFailed = &Problem{
 		Name: "TaskFailed", Severity: Warning,
-		Summary:    "Tasks of kind {subject} failed",
-		Meaning:    "No attempt can succeed, for example because the data is damaged.",
-		Diagnosis:  "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
-		Resolution: "For damaged data run `smeshery post verify`, delete corrupt files, and initialize them again.",
+		Summary:   "Tasks of kind {subject} failed",
+		Meaning:   "No attempt can succeed, for example because the data is damaged.",
+		Diagnosis: "`activation.tasks.error` of the newest failed tasks; the worker's logs.",
+		Resolution: "Wrong labels are repaired automatically, unless the data is read-only or of another user: then " +
+			"run `smeshery post repair` as its owner. For other damage run `smeshery post verify`, delete corrupt " +
+			"files, and initialize them again.",
 	}
 )

@@ -53,8 +53,8 @@ func find(t *testing.T, samples ...string) (summaries []string) {
 
 const (
 	epochs = "consensus_epoch_layers 100; consensus_effective_genesis_layer 199; "
-	disk   = `process_disk_size_bytes{directory="post"} `
-	free   = `; process_disk_free_bytes{directory="post"} `
+	disk   = `process_disk_size_bytes{directory="data"} `
+	free   = `; process_disk_free_bytes{directory="data"} `
 )
 
 // checks has series with a %s, a value for it that is healthy, one that is not, and the summary.
@@ -111,7 +111,7 @@ var checks = [][4]string{
 	{"state_database_oldest_transaction_seconds %s", "300", "301", "LongTransaction"},
 	{`state_database_query_errors_total{class="%s"} 1`, "23", "53", "DatabaseErrors"},
 	{"activation_database_asynchronous_standbys %s", "0", "2", "StandbyAsynchronous: Commits do not wait for 2 of"},
-	{disk + "1e12" + free + "%s", "1e11", "5e10", "DiskLow: 5% of the disk with the post directory is free"},
+	{disk + "1e12" + free + "%s", "1e11", "5e10", "DiskLow: 5% of the disk with the data directory is free"},
 	{disk + "2e9" + free + "%s", "1073741824", "536870912", "DiskFull: 512 MiB are free"},
 	{`api_gateway_calls_total{method="/a/B",code="OK"} 3; api_gateway_calls_total{method="/a/B",code="%s"} 1`,
 		"NotFound", "Internal", "ApiErrors: 25% of calls of /a/B fail"},

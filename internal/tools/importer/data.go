@@ -80,14 +80,13 @@ func addData(found map[wire.NodeID]*Data, dir string) error {
 var ErrOtherData = errors.New("this node already has other PoST data of the identity")
 
 // Use makes the data available to this node's post-worker, whose directory is dir: it moves
-// the data there, or writes a file there that names its location. It replaces links of
-// earlier versions. Data is never copied.
+// the data there, or writes a file there that names its location. Data is never copied.
 func (d *Data) Use(dir string, move bool) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
 	id := d.Metadata.NodeID
-	at, named, err := postdata.Locate(dir, id)
+	at, _, err := postdata.Locate(dir, id)
 	if err != nil {
 		return err
 	}
@@ -96,9 +95,7 @@ func (d *Data) Use(dir string, move bool) error {
 		if err != nil || !os.SameFile(here, there) {
 			return fmt.Errorf("%w: %s, not %s", ErrOtherData, at, d.Dir)
 		}
-		if named || at == filepath.Join(dir, id.String()) {
-			return nil
-		}
+		return nil
 	}
 	if !move {
 		there, err := filepath.EvalSymlinks(d.Dir)

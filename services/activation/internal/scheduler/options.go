@@ -29,9 +29,8 @@ func (s *Scheduler) CheckOptions(o *contract.IdentityOptions) error {
 		return bus.Errorf(bus.BadRequest, "no PoST provider configured: post-init-keys must not be empty")
 	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
 		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
-	case !contract.ValidVolume(o.Volume):
-		return bus.Errorf(bus.BadRequest, "volume %q, expected a name of lower-case letters, digits, dots and dashes",
-			o.Volume)
+	case !contract.ValidPlacement(o.Placement):
+		return bus.Errorf(bus.BadRequest, "placement %.80q, expected WORKER, DISK or WORKER:DISK", o.Placement)
 	}
 	return s.checkData(&contract.DataOptions{Units: o.Units})
 }

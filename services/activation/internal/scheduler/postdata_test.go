@@ -25,6 +25,6 @@ func TestDataOptions_ImpossibleAreRejected(t *testing.T) {
 	for _, dir := range []string{"/etc", "/data/post/../../etc", "/mnt/disk2"} {
 		err := s.checkData(&contract.DataOptions{Dir: dir})
 		require.ErrorIs(t, err, bus.BadRequest)
-		require.ErrorContains(t, err, "--post-data-roots")
+		require.ErrorContains(t, err, "--disk")
 	}
 }

@@ -95,6 +95,7 @@ type Scheduler struct {
 
 // New returns a Scheduler; it does no I/O.
 func New(cfg Config, deps Deps) (*Scheduler, error) {
+	cfg.Tasks.Now = deps.Clock.Now
 	queue, err := tasks.New(deps.DB, deps.Bus, deps.Posts.Verifier, cfg.Tasks, deps.Log, deps.Registry)
 	if err != nil {
 		return nil, err

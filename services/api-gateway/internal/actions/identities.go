@@ -47,10 +47,13 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if coinbase != nil {
 		description += ", coinbase: " + r.Coinbase
 	}
+	if r.Placement != "" {
+		description += fmt.Sprintf(", placement: %.512q", r.Placement)
+	}
+	options := &contract.IdentityOptions{Units: r.Units, Coinbase: coinbase, Placement: r.Placement}
 	return s.audited(ctx, description, func(ctx context.Context) error {
 		for i, name := range names {
-			if failure := statusOf(s.add(ctx, name,
-				&contract.IdentityOptions{Units: r.Units, Coinbase: coinbase})); failure != nil {
+			if failure := statusOf(s.add(ctx, name, options)); failure != nil {
 				return status.Errorf(failure.Code(), "%d of %d identities were added; %s: %s",
 					i, len(names), name, failure.Message())
 			}

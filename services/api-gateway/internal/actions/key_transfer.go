@@ -31,10 +31,10 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		return nil, err
 	}
 	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
-		Units: r.Units, Coinbase: coinbase, Volume: r.Volume,
+		Units: r.Units, Coinbase: coinbase, Placement: r.Placement,
 	}}}
-	options := fmt.Sprintf("units: %d, coinbase: %s, volume: %.253s",
-		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Volume)
+	options := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
+		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Placement)
 	if t := r.Transfer; t != nil {
 		k.request.KeyTransfer = &contract.KeyTransfer{
 			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Generated: t.Generated,

@@ -126,7 +126,7 @@ var wording = map[string]string{
 	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register",
 	"no_key": "key not loaded", monitor.Attention: "needs attention",
 	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
-	"PostDelete": "Delete data", "PostCheck": "Check data",
+	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data",
 }
 
 // words returns the name of a state or a kind for people.

@@ -115,8 +115,13 @@ func (c *Console) dataForms() []form {
 				Value: fmt.Sprint(p.MinNumUnits), Optional: true,
 			},
 			{Name: "coinbase", Label: "Coinbase", Help: "Empty is the node's.", Optional: true},
+			{
+				Name: "placement", Label: "Placement",
+				Help: "The name of a storage worker or a disk, or WORKER:DISK. Empty is any disk.", Optional: true,
+			},
 		},
 		do: submit(c.Actions.AddIdentities, func(r *request, in *pb.AddIdentitiesRequest) {
+			in.Placement = r.text("placement")
 			in.Count, in.Prefix, in.Units, in.Coinbase = r.number("count"), r.text("prefix"), r.number("units"),
 				r.text("coinbase")
 		}),

@@ -69,7 +69,9 @@ func (v identitiesView) Position(i int) int { return int(v.Offset) + i + 2 }
 func (v identitiesView) RowCount() uint32 { return v.Total + 1 }
 
 func (r *request) identityFilter() *pb.ListIdentitiesRequest {
-	return &pb.ListIdentitiesRequest{Query: r.text("q"), State: r.text("state"), Sort: r.text("sort")}
+	return &pb.ListIdentitiesRequest{
+		Query: r.text("q"), State: r.text("state"), Sort: r.text("sort"), Placement: r.text("placement"),
+	}
 }
 
 func identities(_ context.Context, r *request) (any, error) {

@@ -17,7 +17,7 @@ import (
 // pending is the state of an imported identity before its first step.
 const pending activation.Step = "pending"
 
-// addStepless adds the identities with a volume that have no step: those that were just imported, and retired ones
+// addStepless adds the identities with options that have no step: those that were just imported, and retired ones
 // whose keys are not loaded. The Kubernetes operator must know of their data and their retirement.
 func (f *facts) addStepless() {
 	listed := make(map[wire.NodeID]bool, len(f.steps))
@@ -26,7 +26,7 @@ func (f *facts) addStepless() {
 	}
 	for i := range f.details {
 		switch d := &f.details[i]; {
-		case listed[d.Node], d.Volume == "":
+		case listed[d.Node], d.KeyFile == "":
 		case d.Signing.State().Works():
 			f.steps = append(f.steps, activation.IdentityStep{Node: d.Node, Name: d.KeyFile, Step: pending})
 		default:
@@ -40,12 +40,13 @@ func (f *facts) addStepless() {
 	})
 }
 
-// addDetails completes the identities with what a client needs that manages their keys and volumes.
+// addDetails completes the identities with what a client needs that manages their keys and disks.
 func (v *Inventory) addDetails() {
 	f := v.facts
 	for i := range f.details {
 		if at, ok := v.index[f.details[i].Node]; ok {
 			f.describe(v.identities[at], &f.steps[at], &f.details[i])
+			v.locate(v.identities[at].Storage, &f.steps[at], &f.details[i])
 		}
 	}
 	first := make(map[wire.NodeID]*activation.Task)
@@ -66,7 +67,7 @@ func (v *Inventory) addDetails() {
 }
 
 func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activation.LocalDetails) {
-	i.Options = &pb.IdentityOptions{Units: d.Units, Volume: d.Volume}
+	i.Options = &pb.IdentityOptions{Units: d.Units, Placement: d.Placement}
 	if s.Since.IsZero() {
 		i.Since = nil
 	}
@@ -77,7 +78,9 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 	i.Signing = &pb.Signing{
 		State: pb.SigningStateOf(string(d.Signing.State())), Reason: d.Signing.String(), Message: d.Signing.Message(),
 	}
-	i.Storage = &pb.Storage{Begun: d.DataBegun, Complete: d.DataComplete, Error: d.DataError}
+	i.Storage = &pb.Storage{
+		Begun: d.Disk != "", Complete: d.DataComplete, Error: d.DataError, Checked: stamp(d.Checked),
+	}
 	if d.LongestProof > 0 {
 		i.Storage.LongestProof = durationpb.New(d.LongestProof)
 	}

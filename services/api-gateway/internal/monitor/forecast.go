@@ -35,9 +35,9 @@ func (f *facts) forecast(all []*pb.Task) {
 			}
 		}
 	}
-	for _, d := range f.earnings.disks {
-		l := lane{contract.PostProve, d.Name}
-		speed[l] = cmp.Or(speed[l], f.disk(&d).BytesPerSecond)
+	for disk, units := range f.earnings.diskSpeeds {
+		l := lane{contract.PostProve, disk}
+		speed[l] = cmp.Or(speed[l], units*float64(f.unitBytes()))
 	}
 	for i, t := range all {
 		if l := (lane{f.tasks[i].Kind, f.tasks[i].Disk}); t.Ended == nil && t.Progress.Eta == nil && speed[l] > 0 {

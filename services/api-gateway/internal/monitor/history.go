@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
 
@@ -42,18 +40,15 @@ func (m *Monitor) History(ctx context.Context, s *Snapshot, r *pb.GetIdentityReq
 
 func (m *Monitor) readSetup(ctx context.Context, h *pb.IdentityHistory, step *activation.IdentityStep) error {
 	options, e1 := activation.OptionsOf(ctx, m.node.DB, step.Node)
-	disk, commitment, e2 := activation.Location(ctx, m.node.DB, step.Node)
-	data, _, e3 := activation.DataOf(ctx, m.node.DB, step.Node)
+	commitment, e2 := activation.DataCommitment(ctx, m.node.DB, step.Node)
 	if options.Coinbase != nil {
 		h.Coinbase = m.node.Text(*options.Coinbase)
 	}
 	h.Commitment, h.DataLocation = hex.EncodeToString(commitment), step.Data()
-	if machine, dir, ok := strings.Cut(disk, ":"); ok && !step.Connected {
-		h.DataLocation = place(machine + ":" + cmp.Or(data.Dir, filepath.Join(dir, h.Identity.Id)))
-	} else if disk != "" && !step.Connected {
-		h.DataLocation = disk // a volume
+	if data := h.Identity.Storage; data.GetDisk() != "" && !step.Connected {
+		h.DataLocation = place(data.StorageWorker, cmp.Or(data.Directory, data.Disk))
 	}
-	return cmp.Or(e1, e2, e3)
+	return cmp.Or(e1, e2)
 }
 
 // readEpochs reads the target epochs up to last. The first one with ATXs is 2.

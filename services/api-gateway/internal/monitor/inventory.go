@@ -46,12 +46,13 @@ type facts struct {
 	keys      map[wire.NodeID]bool
 	tasks     []activation.Task
 	workers   []activation.Worker
+	disks     []activation.Disk
 	incidents []activation.Incident
 	refused   []activation.UnknownPostService
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [7]error
+	var errs [8]error
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
@@ -61,6 +62,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.keys = f.copies.Any()
 	f.addStepless()
 	f.refused, errs[6] = activation.UnknownPostServices(ctx, q)
+	f.disks, errs[7] = activation.Disks(ctx, q, nil)
 	return cmp.Or(errs[:]...)
 }
 
@@ -80,6 +82,9 @@ type Inventory struct {
 	work     *pb.Work
 	queue    []*pb.Task
 	problems []problem
+	// disks are by their names in the queue. homeless are the initializations for which no disk has room.
+	disks    map[string]*diskState
+	homeless map[int64]bool
 }
 
 // newInventory does no I/O.
@@ -102,6 +107,7 @@ func newInventory(f *facts) *Inventory {
 			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendar, s, f.now),
 		}
 	}
+	v.describeDisks()
 	v.addDetails()
 	v.planWork()
 	v.findProblems()

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 )
@@ -66,12 +67,14 @@ func (v *Inventory) Matching(r *pb.ListIdentitiesRequest) (out []*pb.Identity, e
 	}
 	all, err := v.sortedBy(cmp.Or(r.Sort, "name"))
 	query := strings.ToLower(strings.TrimSpace(r.Query))
-	if err != nil || query == "" && r.State == "" {
+	if err != nil || query == "" && r.State == "" && r.Placement == "" {
 		return all, err
 	}
 	for _, i := range all {
 		inState := r.State == "" || r.State == i.State || r.State == Attention && i.Note != ""
-		if inState && (strings.HasPrefix(i.Id, query) || strings.Contains(strings.ToLower(i.Name), query)) {
+		at := contract.Place{Worker: i.Storage.GetStorageWorker(), Disk: i.Storage.GetDisk()}
+		if inState && at.Matches(r.Placement) &&
+			(strings.HasPrefix(i.Id, query) || strings.Contains(strings.ToLower(i.Name), query)) {
 			out = append(out, i)
 		}
 	}

@@ -18,6 +18,7 @@ var causes = []*problems.Problem{
 	problems.GuardRefusal, problems.IdentityMalicious, problems.SigningHalted, problems.KeyMissing,
 	problems.IdentityWithoutLease, problems.WrongCommitment,
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
+	problems.NoRoomForData,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
 	problems.StepFailing, problems.ATXMissedEarlier, problems.EligibilitiesLost,
 }
@@ -152,7 +153,7 @@ func (v *Inventory) checkTasks(all findings) {
 	for i := range f.tasks {
 		// A lane between two tasks is busy, too.
 		if t := &f.tasks[i]; f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < workerTimeout {
-			busy[lane{t.Kind, t.Disk}], busy[lane{kind: t.Kind}] = true, true
+			busy[v.turnOf(t)], busy[lane{kind: t.Kind}] = true, true
 		}
 	}
 	for i := range f.tasks {
@@ -160,13 +161,16 @@ func (v *Inventory) checkTasks(all findings) {
 		found := finding{identity: v.Identity(t.Node), subject: t.Kind.String()}
 		stalled := t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
 		switch is, waited := f.stateOf(t), f.now.Sub(t.Created); {
-		case is == waiting && waited > problems.WorkerWait && !busy[lane{t.Kind, t.Disk}]:
+		case v.homeless[t.ID]:
+			found.note = fmt.Sprintf("no disk that it may use has room for %d units", t.Units)
+			all.add(problems.NoRoomForData, found)
+		case is == waiting && waited > problems.WorkerWait && !busy[v.turnOf(t)]:
 			found.note, found.duration = cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited)
 			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:
 			found.note = "at the present speed, its proof ends after its deadline"
 			all.add(problems.ProofsLate, found)
-		case is == running && t.Kind != contract.PostCheck && stalled:
+		case is == running && t.Kind != contract.PostCheck && t.Kind != contract.PostRepair && stalled:
 			found.note = "no progress on " + t.Worker
 			all.add(problems.TaskStalled, found)
 		}
@@ -181,14 +185,7 @@ func (v *Inventory) checkMachines() {
 			v.problems = append(v.problems, p)
 		}
 	}
-	var slow, lost, unavailable []string
-	for i := range v.facts.workers {
-		if w := &v.facts.workers[i]; v.facts.now.Sub(w.Seen) <= workerTimeout {
-			for _, text := range w.Unavailable {
-				unavailable = append(unavailable, text[:min(len(text), contract.MaxReason)]+" ("+w.Name+")")
-			}
-		}
-	}
+	var slow, lost []string
 	for _, d := range v.work.Disks {
 		if d.TooSlow {
 			slow = append(slow, d.Place)
@@ -199,7 +196,7 @@ func (v *Inventory) checkMachines() {
 			lost = append(lost, w.Name+" at "+w.Place)
 		}
 	}
-	add(problems.DiskUnavailable, unavailable)
+	add(problems.DiskUnavailable, v.unavailableDisks())
 	add(problems.DiskTooSlow, slow)
 	add(problems.WorkerLost, lost)
 }

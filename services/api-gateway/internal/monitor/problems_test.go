@@ -46,17 +46,6 @@ func healthy() *facts {
 	return f
 }
 
-func TestProblems_NameAHungDisk(t *testing.T) {
-	f := healthy()
-	f.workers = []activation.Worker{{Seen: f.now, WorkerReport: contract.WorkerReport{
-		Name: "storage-1", Unavailable: []string{"/mnt/disk7: the disk does not respond"},
-	}}}
-	found := newInventory(f).problems
-	require.Len(t, found, 1)
-	require.Equal(t, "DiskUnavailable", found[0].Name)
-	require.Equal(t, "/mnt/disk7: the disk does not respond (storage-1)", found[0].detail)
-}
-
 func TestForecast(t *testing.T) {
 	f := healthy()
 	v := newInventory(f)
@@ -112,7 +101,8 @@ func TestProblems_OfIdentities(t *testing.T) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
 		"longer than the cycle gap": func(f *facts) {
-			f.earnings.disks = []activation.Disk{{Units: 13, UnitsPerSecond: 1.0 / 3600}}
+			f.disks = []activation.Disk{{Name: "slow", Units: 13, Mounted: true, Seen: f.now}}
+			f.earnings.diskSpeeds = map[string]float64{"slow": 1.0 / 3600}
 		},
 		"make no progress": func(f *facts) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/hex"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -28,13 +27,14 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 	return &pb.Work{
 		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
 		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks, CycleGap: w.CycleGap,
+		LabelsToInitialize: w.LabelsToInitialize,
 	}
 }
 
 // planWork describes tasks, workers and disks.
 func (v *Inventory) planWork() {
 	f := v.facts
-	v.work = &pb.Work{CycleGap: durationpb.New(f.network.Poet.CycleGap), Disks: store.Column(f.earnings.disks, f.disk)}
+	v.work.CycleGap = durationpb.New(f.network.Poet.CycleGap)
 	all := store.Column(f.tasks, v.task)
 	f.forecast(all)
 	late := make(map[lane]uint32)
@@ -54,9 +54,10 @@ func (v *Inventory) planWork() {
 			identity.Units, identity.Data = f.tasks[i].Units, t.Progress
 		}
 	}
-	for i, d := range f.earnings.disks {
+	for i, d := range f.disks {
 		v.work.Disks[i].Late = late[lane{contract.PostProve, d.Name}]
 	}
+	v.placeData()
 	v.work.Waiting = uint32(len(v.queue)) - v.work.Running
 	slices.SortStableFunc(v.queue, func(a, b *pb.Task) int {
 		return cmp.Or(trueFirst(atRisk(a), atRisk(b)), trueFirst(a.State == running, b.State == running))
@@ -116,7 +117,7 @@ func (f *facts) stateOf(t *activation.Task) string {
 }
 
 func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
-	out := &pb.Worker{Name: w.Name, Place: place(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
+	out := &pb.Worker{Name: w.Name, Place: workerName(w.Place), Devices: w.Devices, Temperatures: w.Temperatures}
 	if v.facts.now.Sub(w.Seen) > workerTimeout {
 		out.UnavailableSince, out.Temperatures = timestamppb.New(w.Seen), nil
 	}
@@ -133,18 +134,3 @@ func (v *Inventory) worker(w *activation.Worker) *pb.Worker {
 	}
 	return out
 }
-
-func (f *facts) disk(d *activation.Disk) *pb.Disk {
-	out := &pb.Disk{
-		Place: place(d.Place), Mounted: d.Mounted, Identities: d.Identities, Bytes: f.labels(d.Units) * post.LabelSize,
-		BytesPerSecond: d.UnitsPerSecond * float64(f.labels(1)*post.LabelSize),
-	}
-	if out.BytesPerSecond > 0 {
-		takes := timeFor(float64(out.Bytes), out.BytesPerSecond)
-		out.Proving, out.TooSlow = durationpb.New(takes), takes > f.network.Poet.CycleGap
-	}
-	return out
-}
-
-// place leaves out the name that a node in one process has for its machine, and a missing directory.
-func place(text string) string { return strings.TrimSuffix(strings.TrimPrefix(text, "sole:"), ":") }

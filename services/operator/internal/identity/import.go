@@ -45,7 +45,7 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 		return cluster.Unavailable(err)
 	}
 	k := keyImport{r, i, s.Actions, &pb.ImportKeyRequest{
-		Name: keyFile(i), Units: uint32(i.Spec.Units), Coinbase: i.Spec.Coinbase, Volume: i.Claim(),
+		Name: keyFile(i), Units: uint32(i.Spec.Units), Coinbase: i.Spec.Coinbase, Placement: i.Claim(),
 	}}
 	if err := k.run(ctx); err != nil {
 		return err

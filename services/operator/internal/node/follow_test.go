@@ -13,7 +13,7 @@ import (
 
 func withVolumes(state string, ids ...string) (out []*pb.Identity) {
 	for _, id := range ids {
-		out = append(out, &pb.Identity{Id: id, State: state, Options: &pb.IdentityOptions{Volume: id + "-data"}})
+		out = append(out, &pb.Identity{Id: id, State: state, Options: &pb.IdentityOptions{Placement: id + "-data"}})
 	}
 	return out
 }

@@ -73,7 +73,7 @@ const sampleInterval = 30 * time.Second
 func identityOf(i *pb.Identity, last Progress, now time.Time) Identity {
 	data, task, reward := i.Storage, i.Storage.GetTask(), i.LastReward
 	return Identity{
-		Volume: i.Options.GetVolume(), Coinbase: i.Options.GetCoinbase(), Loaded: i.ReplicasWithoutKey == 0,
+		Volume: i.Options.GetPlacement(), Coinbase: i.Options.GetCoinbase(), Loaded: i.ReplicasWithoutKey == 0,
 		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
 		Signing: Signing{i.Signing.GetState(), i.Signing.Text()},
 		Begun:   data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),

@@ -109,7 +109,7 @@ func (p *pass) worker(base *corev1.Pod, i *api.Identity, job *plan.Job) *corev1.
 		pod.Spec.PriorityClassName = p.cfg.LowPriority
 	}
 	c := &pod.Spec.Containers[0]
-	c.Args = append(c.Args, "--post-volume="+i.Claim())
+	c.Args = append(c.Args, "--disk="+i.Claim()+"=/data")
 	pod.Spec.Volumes = append(slices.DeleteFunc(pod.Spec.Volumes, func(v corev1.Volume) bool {
 		return v.Name == "data"
 	}), corev1.Volume{

@@ -16,7 +16,6 @@ var (
 	stepHistorySQL = statement("step_history")
 	refusalsSQL    = statement("refusals")
 	recordSQL      = statement("signing_record")
-	locationSQL    = statement("location")
 	weightsSQL     = statement("weights")
 	coinbasesSQL   = statement("coinbases")
 	incidentsSQL   = statement("incidents")
@@ -69,13 +68,12 @@ func Signatures(ctx context.Context, q store.Querier, id wire.NodeID) ([]Signatu
 	return out, err
 }
 
-// Location reads the place of the disk with an identity's PoST data, and the data's commitment.
-// Each is empty if there is none.
-func Location(ctx context.Context, q store.Querier, id wire.NodeID) (place string, commitment []byte, err error) {
-	if err := q.QueryRow(ctx, locationSQL, id[:]).Scan(&place, &commitment); err != nil {
-		return "", nil, fmt.Errorf("read location of PoST data: %w", err)
+// DataCommitment reads the commitment of an identity's PoST data; empty if there is none.
+func DataCommitment(ctx context.Context, q store.Querier, id wire.NodeID) (commitment []byte, err error) {
+	if err := q.QueryRow(ctx, statement("commitment"), id[:]).Scan(&commitment); err != nil {
+		return nil, fmt.Errorf("read commitment of PoST data: %w", err)
 	}
-	return place, commitment, nil
+	return commitment, nil
 }
 
 // Weight is that of an identity's ATX.

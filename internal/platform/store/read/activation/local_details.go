@@ -15,16 +15,19 @@ var localDetailsSQL = statement("local_details")
 // LocalDetails is what activation stores of a local identity, beside its step.
 type LocalDetails struct {
 	Node wire.NodeID
-	// KeyFile, Units, Coinbase and Volume are its options; zero values are those of the node.
-	KeyFile  string
-	Units    uint32
-	Coinbase wire.Address
-	Volume   string
+	// KeyFile, Units, Coinbase and Placement are its options; zero values are those of the node.
+	KeyFile   string
+	Units     uint32
+	Coinbase  wire.Address
+	Placement string
 	// Signing is why it signs or not.
 	Signing signing.Reason
-	// DataBegun, DataComplete and DataError are about its data on a post-worker's disk.
-	DataBegun, DataComplete bool
-	DataError               string
+	// These are about its data on a post-worker's disk. Disk is the name in the queue; empty until the data is placed.
+	Disk, Dir    string
+	DataComplete bool
+	DataError    string
+	// Checked is when a check last found no wrong label; nil if there is none.
+	Checked *time.Time
 	// LongestProof is the longest of the stored ones: proofs vary, and a resumed proof looks short.
 	LongestProof time.Duration
 	// Published and Weight are of its last ATX; without one the weight is 0.
@@ -36,8 +39,8 @@ type LocalDetails struct {
 func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, error) {
 	return store.Collect(ctx, q, "details of identities", func(d *LocalDetails) []any {
 		return []any{
-			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Volume,
-			&d.Signing, &d.DataBegun, &d.DataComplete, &d.DataError,
+			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Placement,
+			&d.Signing, &d.Disk, &d.Dir, &d.DataComplete, &d.DataError, &d.Checked,
 			&d.LongestProof, (*uint32)(&d.Published), store.Unsigned(&d.Weight),
 		}
 	}, localDetailsSQL)

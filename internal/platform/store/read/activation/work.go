@@ -15,7 +15,6 @@ var (
 	recentTasksSQL = statement("tasks_recent")
 	tasksOfSQL     = statement("tasks_of")
 	workersSQL     = statement("workers")
-	disksSQL       = statement("disks")
 )
 
 // Task is a task of the queue, as operators see it.
@@ -27,6 +26,8 @@ type Task struct {
 	// Worker is empty unless it runs; Disk is the disk of the identity's data, Units its size.
 	Worker, Disk string
 	Units        uint32
+	// Dir is the directory that was requested for new data.
+	Dir string
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
 	Done, Total uint64
 	PerSecond   float64
@@ -45,7 +46,7 @@ func (t *Task) columns() []any {
 	return []any{
 		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units,
 		store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
-		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed,
+		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed, &t.Dir,
 	}
 }
 
@@ -71,21 +72,4 @@ func Workers(ctx context.Context, q store.Querier) ([]Worker, error) {
 	return store.Collect(ctx, q, "workers", func(w *Worker) []any {
 		return []any{&w.WorkerReport, &w.Seen}
 	}, workersSQL)
-}
-
-// Disk is a disk of post-workers.
-type Disk struct {
-	Name, Place string
-	Mounted     bool
-	Identities  uint32
-	Units       uint64
-	// UnitsPerSecond is the speed of its recent proofs; 0 is unknown.
-	UnitsPerSecond float64
-}
-
-// Disks reads the disks that are mounted or have data, sorted by place.
-func Disks(ctx context.Context, q store.Querier) ([]Disk, error) {
-	return store.Collect(ctx, q, "disks", func(d *Disk) []any {
-		return []any{&d.Name, &d.Place, &d.Mounted, &d.Identities, &d.Units, &d.UnitsPerSecond}
-	}, disksSQL)
 }

@@ -19,6 +19,12 @@ CREATE TABLE tasks (
 	-- In units of the kind: labels, bytes.
 	done       bigint NOT NULL DEFAULT 0,
 	total      bigint NOT NULL DEFAULT 0,
+	-- Of an initialization: its units and its directory, as in the input; when the identity's registrations close, in
+	-- milliseconds of Unix time modulo the epoch; and the Unix time of the one that its last attempt could reach.
+	units        bigint NOT NULL DEFAULT 0,
+	dir          text NOT NULL DEFAULT '',
+	phase        bigint NOT NULL DEFAULT 0,
+	registration bigint NOT NULL DEFAULT 0,
 	result     bytea,
 	-- Why it failed, or why it waits again.
 	error      text NOT NULL DEFAULT '',
@@ -47,10 +53,14 @@ CREATE TABLE post_data (
 	complete        boolean NOT NULL DEFAULT false,
 	-- The disk that returned the last valid proof.
 	proved_by       text,
+	-- Its directory on the disk's machine.
+	dir             text NOT NULL DEFAULT '',
+	-- When the last sample of its labels began, or they were made.
+	sampled_at      timestamptz NOT NULL DEFAULT '-infinity',
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
 COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';
-CREATE INDEX post_data_by_disk ON post_data (disk);
+CREATE INDEX post_data_by_disk ON post_data (disk, sampled_at);
 
 CREATE TABLE post_services (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),

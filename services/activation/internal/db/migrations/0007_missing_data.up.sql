@@ -13,12 +13,18 @@ COMMENT ON COLUMN post_data.reinitialize IS 'An operator requested that what is 
 UPDATE post_data SET finished = complete;
 
 CREATE TABLE disks (
-	name    text NOT NULL CHECK (name <> ''),
+	-- Empty for a place at which no disk is mounted.
+	name    text NOT NULL,
 	place   text NOT NULL CHECK (place <> ''),
 	present boolean NOT NULL DEFAULT true,
 	-- The worker that announced it there last.
 	worker  text NOT NULL DEFAULT '',
+	-- The DiskStatus of its last announcement, and when that was made or its worker stopped.
+	status  jsonb NOT NULL DEFAULT '{}',
+	seen    timestamptz NOT NULL DEFAULT clock_timestamp(),
+	-- The bytes that all data which is placed on it may have. Writing labels does not change that.
+	capacity bigint NOT NULL DEFAULT 0,
 	PRIMARY KEY (name, place)
 );
-COMMENT ON TABLE disks IS 'Disks by the machines and directories where workers found them, and whether each is there now.';
+COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';
 CREATE INDEX disks_by_place ON disks (place);

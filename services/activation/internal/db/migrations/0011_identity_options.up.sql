@@ -3,7 +3,7 @@ CREATE TABLE identity_options (
 	key_file text NOT NULL,
 	units    bigint NOT NULL CHECK (units >= 0),
 	coinbase bytea CHECK (length(coinbase) = 24),
-	volume   text NOT NULL
+	placement text NOT NULL
 );
 COMMENT ON TABLE identity_options IS 'Settings of single identities; 0, NULL and the empty text are those of the node.';
 

@@ -52,7 +52,7 @@ func (w *world) data() contract.PostData {
 // worker takes a proof, as the worker with the disk does.
 func (w *world) worker(t *testing.T) []contract.Task {
 	work, err := w.queue.Acquire(t.Context(), contract.AcquireRequest{
-		Disk: "disk", Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
+		Disks: []string{"disk"}, Kinds: []contract.TaskKind{contract.PostProve}, Max: 1,
 	})
 	require.NoError(t, err)
 	return work

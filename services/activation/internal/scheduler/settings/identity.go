@@ -22,8 +22,8 @@ func SaveIdentity(
 		coinbase = o.Coinbase[:]
 	}
 	var begun *int64
-	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Volume).Scan(&begun,
-		&restart)
+	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Placement).
+		Scan(&begun, &restart)
 	switch {
 	case err != nil:
 		return false, fmt.Errorf("store options of identity: %w", err)

@@ -90,6 +90,7 @@ func (w *worker) initialize(ctx context.Context, units uint32) error {
 	} else if !errors.Is(err, pgx.ErrNoRows) {
 		return err
 	}
+	setup.Registration = w.calendar.RoundStart(w.calendar.EpochAt(w.now()) + 1)
 	w.compareSize(setup.Units, units)
 	w.setStep(ctx, read.StepInit, 0, time.Time{})
 	if !complete {

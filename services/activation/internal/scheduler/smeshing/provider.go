@@ -28,6 +28,8 @@ type PostSetup struct {
 	Node       wire.NodeID
 	Commitment wire.ATXID
 	contract.DataOptions
+	// Registration is when one of the identity's registrations closes. They recur in each epoch.
+	Registration time.Time
 }
 
 // PostInfo describes the data that an identity has.

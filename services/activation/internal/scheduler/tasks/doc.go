@@ -1,5 +1,5 @@
 // Package tasks is the queue of work for post-workers: PostInit, PostProve, K2Pow,
-// PostCheck and PostDelete (architecture §4).
+// PostCheck, PostRepair and PostDelete (architecture §4).
 //
 // All state is in rows. Workers take tasks over the bus, send heartbeats while they work
 // and finish them. Each assignment is a numbered attempt, and only the worker of the last one
@@ -11,14 +11,17 @@
 //	   └── retry, an invalid result, or no heartbeat for WorkerTimeout ┘
 //
 // The nearest deadline goes first. A result is stored in the transaction that completes
-// the task. The data of an identity is on one disk: the first worker that starts
-// it decides which, and only workers with that disk get its tasks. A post-service that is
+// the task. The data of an identity is on one disk, and only workers with that disk get its
+// tasks. New data is placed when a worker with room takes its initialization; the one that
+// can reach the earliest registration goes first (ADR 0055). A worker that asks for checks
+// gets the sample that is due, and a check that finds wrong labels is followed by a repair.
+// A post-service that is
 // connected for an identity proves concurrently to the disk with its data, or instead of it
 // if it proved before: the first proof is stored.
 //
 // Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
 // in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.
-// A worker creates no task, except for the proofs of work of its own proof.
+// A worker creates no task, except for the proofs of work of its own proof, and repairs of its own disks.
 //
 // Notifications are best-effort; workers and waiters poll as well. Several activations may
 // serve one queue.

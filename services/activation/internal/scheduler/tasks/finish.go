@@ -146,7 +146,9 @@ func (e *ending) apply(ctx context.Context, tx pgx.Tx, t *task) (event string, e
 	case e.Outcome == contract.TaskDone:
 		return "done", e.complete(ctx, tx, t)
 	case e.Outcome == contract.TaskFailed:
-		_, err = tx.Exec(ctx, failedSQL, int64(e.ID), message(e.Text))
+		if _, err = tx.Exec(ctx, failedSQL, int64(e.ID), message(e.Text)); err == nil {
+			err = e.submitRepair(ctx, tx, t)
+		}
 		return "failed", err
 	case e.Outcome != contract.TaskRetry:
 		return "", bus.Errorf(bus.BadRequest, "unknown outcome %d", e.Outcome)
@@ -190,6 +192,9 @@ func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 		var data contract.PostData
 		if err = protobuf.Unmarshal(e.Result, &data); err == nil {
 			_, err = putData(ctx, tx, e.disk, []contract.PostData{data})
+		}
+		if err == nil {
+			_, err = tx.Exec(ctx, statement("initialized"), t.node[:])
 		}
 	}
 	if err == nil {

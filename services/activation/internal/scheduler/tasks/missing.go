@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -125,7 +126,10 @@ func Reinitialize(ctx context.Context, db *store.DB, id wire.NodeID) error {
 		}
 		// The identity worker may be waiting for a proof, which needs the same data.
 		input := protobuf.MustMarshal(&contract.PostInitInput{Commitment: wire.ATXID(commitment), Units: uint32(units)})
-		_, err = tx.Exec(ctx, submitSQL, int16(contract.PostInit), id[:], []byte{}, input, nil, true)
+		task := &submission{kind: contract.PostInit, node: id, input: input, again: true}
+		if _, err = task.store(ctx, tx); errors.Is(err, bus.Conflict) {
+			return nil // it is running
+		}
 		return err
 	})
 	if err != nil && !errors.Is(err, ErrComplete) {

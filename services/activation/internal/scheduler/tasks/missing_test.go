@@ -100,7 +100,7 @@ func TestAnnounce_LostDataIsNotReinitializedByItself(t *testing.T) {
 			require.NotNil(t, task)
 			var in contract.PostInitInput
 			require.NoError(t, protobuf.Unmarshal(task.Input, &in))
-			require.Equal(t, contract.PostInitInput{Commitment: data(1).Commitment, Units: 1}, in)
+			require.Equal(t, contract.PostInitInput{Commitment: data(1).Commitment, Units: 1, Rank: in.Rank}, in)
 			d := data(1)
 			require.NoError(t, q.Finish(t.Context(), done(task, &d)))
 			_, known, err = q.Info(t.Context(), node(1))

@@ -15,7 +15,7 @@ import (
 
 func TestHeartbeat_SpeedLeavesOutEarlierWork(t *testing.T) {
 	q := queue(t, Config{})
-	_, err := q.Submit(t.Context(), contract.PostInit, node(1), []byte{1}, 0, false)
+	_, err := q.Submit(t.Context(), contract.PostInit, node(1), nil, 0, false)
 	require.NoError(t, err)
 	task := q.takeOne(t, "w", "disk", contract.PostInit)
 	speedAnHourLater := func(labels uint64) float64 {

@@ -3,6 +3,8 @@ package tasks
 import (
 	"context"
 	"fmt"
+	"math"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,13 +22,18 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 		return reply, bus.Errorf(bus.BadRequest, "announcement has neither disk nor place")
 	}
 	r.Disk = contract.DiskName(r.Disk) // the secret is not stored
+	r.Place = strings.ReplaceAll(r.Place, "\x00", "")
+	for _, text := range []*string{&r.Status.Path, &r.Status.Device, &r.Status.Error, &r.Status.Warning} {
+		*text = message(*text)
+	}
 	if err := q.verifyAnnounced(ctx, &r); err != nil {
 		return reply, fmt.Errorf("verify announced PoST data: %w", err)
 	}
 	var changed []trouble
 	err = store.RetryTx(ctx, q.db, func(tx pgx.Tx) (err error) {
 		if r.Place != "" {
-			if err := tx.QueryRow(ctx, seeDiskSQL, r.Disk, r.Place, r.Worker.Name()).Scan(&reply.Repeat); err != nil {
+			seen := tx.QueryRow(ctx, seeDiskSQL, r.Disk, r.Place, r.Worker.Name(), r.Status)
+			if err := seen.Scan(&reply.Repeat); err != nil {
 				return err
 			}
 		}
@@ -39,6 +46,9 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 			}
 		}
 		if err := markDamaged(ctx, tx, &r); err != nil {
+			return err
+		}
+		if err := q.settleDisk(ctx, tx, &r); err != nil {
 			return err
 		}
 		if changed, err = reportTroubles(ctx, tx); err != nil {
@@ -55,6 +65,15 @@ func (q *Queue) Announce(ctx context.Context, r contract.AnnounceRequest) (reply
 	return reply, nil
 }
 
+// settleDisk stores the capacity of an announced disk, once the queue knows which of its data it uses.
+func (q *Queue) settleDisk(ctx context.Context, tx pgx.Tx, r *contract.AnnounceRequest) error {
+	found := append(store.Column(r.Data, func(d *contract.PostData) []byte { return d.Node[:] }),
+		store.Column(r.Damaged, func(d *contract.DamagedData) []byte { return d.Node[:] })...)
+	_, err := tx.Exec(ctx, statement("settle_disk"), r.Disk, r.Place, int64(min(r.Status.Room, math.MaxInt64)), found,
+		int64(q.unitBytes()))
+	return err
+}
+
 func putData(ctx context.Context, tx pgx.Tx, disk string, data []contract.PostData) ([]wire.NodeID, error) {
 	rows, err := tx.Query(ctx, putSpacesSQL, disk,
 		store.Column(data, func(s *contract.PostData) []byte { return s.Node[:] }),
@@ -62,7 +81,8 @@ func putData(ctx context.Context, tx pgx.Tx, disk string, data []contract.PostDa
 		store.Column(data, func(s *contract.PostData) int64 { return int64(s.Units) }),
 		store.Column(data, func(s *contract.PostData) int64 { return int64(s.LabelsPerUnit) }),
 		store.Column(data, func(s *contract.PostData) *int64 { return signed(s.Nonce) }),
-		store.Column(data, func(s *contract.PostData) bool { return s.Complete && s.Nonce != nil }))
+		store.Column(data, func(s *contract.PostData) bool { return s.Complete && s.Nonce != nil }),
+		store.Column(data, func(s *contract.PostData) string { return message(s.Dir) }))
 	if err != nil {
 		return nil, err
 	}

@@ -37,12 +37,15 @@ func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (sm
 	input := protobuf.MustMarshal(&contract.PostInitInput{
 		Commitment: setup.Commitment, Units: setup.Units, Dir: setup.Dir, MaxFileSize: setup.MaxFileSize,
 	})
-	for again := false; ; again = true {
+	task := submission{
+		kind: contract.PostInit, node: setup.Node, input: input, phase: new(s.Queue.phaseOf(setup.Registration)),
+	}
+	for ; ; task.again = true {
 		info, ok, remote, err := s.Queue.info(ctx, setup.Node)
-		if err != nil || ok && (remote || again || info.Units == setup.Units) {
+		if err != nil || ok && (remote || task.again || info.Units == setup.Units) {
 			return info, err
 		}
-		if err := s.initialize(ctx, setup.Node, input, again); err != nil {
+		if err := s.initialize(ctx, &task); err != nil {
 			return info, err
 		}
 	}
@@ -52,7 +55,8 @@ func (s *Provider) Initialize(ctx context.Context, setup smeshing.PostSetup) (sm
 var errConnected = errors.New("the identity's post-service connected")
 
 // initialize has a worker initialize the data, unless a post-service connects before it is done.
-func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte, again bool) error {
+func (s *Provider) initialize(ctx context.Context, task *submission) error {
+	id := task.node
 	watcher, working := actor.NewGroup(ctx)
 	defer watcher.Stop()
 	watcher.Go(func() error {
@@ -63,7 +67,7 @@ func (s *Provider) initialize(ctx context.Context, id wire.NodeID, input []byte,
 		}
 		return nil
 	})
-	_, _, err := s.do(working, contract.PostInit, id, input, 0, again)
+	_, _, err := s.do(working, task)
 	if errors.Is(context.Cause(working), errConnected) {
 		return s.Queue.CancelInit(ctx, id)
 	}
@@ -100,8 +104,10 @@ func (s *Provider) Prove(
 func (s *Provider) proof(
 	ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool,
 ) (p smeshing.PostProof, stored bool, err error) {
-	raw, stored, err := s.do(ctx, contract.PostProve, id,
-		protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}), timeout, again)
+	raw, stored, err := s.do(ctx, &submission{
+		kind: contract.PostProve, node: id, input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}),
+		timeout: timeout, again: again,
+	})
 	if err != nil {
 		return p, false, err
 	}
@@ -140,7 +146,7 @@ func (s *Provider) Delete(ctx context.Context, id wire.NodeID) error {
 		}
 		return nil
 	}
-	_, _, err = s.do(ctx, contract.PostDelete, id, []byte{}, 0, true)
+	_, _, err = s.do(ctx, &submission{kind: contract.PostDelete, node: id, again: true})
 	return err
 }
 
@@ -151,10 +157,8 @@ func infoOf(d *contract.PostData) smeshing.PostInfo {
 }
 
 // do submits a task and returns its result, and whether that was stored before.
-func (s *Provider) do(
-	ctx context.Context, kind contract.TaskKind, id wire.NodeID, input []byte, timeout time.Duration, again bool,
-) (result []byte, stored bool, err error) {
-	r, err := s.Queue.Submit(ctx, kind, id, input, timeout, again)
+func (s *Provider) do(ctx context.Context, task *submission) (result []byte, stored bool, err error) {
+	r, err := s.Queue.enqueue(ctx, task)
 	if err != nil {
 		return nil, false, err
 	}
@@ -162,10 +166,10 @@ func (s *Provider) do(
 		return r.Result, true, nil
 	}
 	if r, err = s.Queue.Await(ctx, r.ID); err != nil {
-		return nil, false, fmt.Errorf("wait for %s: %w", kind, err)
+		return nil, false, fmt.Errorf("wait for %s: %w", task.kind, err)
 	}
 	if r.State != contract.TaskCompleted {
-		return nil, false, fmt.Errorf("%s: %w: %s", kind, ErrTask, r.Text)
+		return nil, false, fmt.Errorf("%s: %w: %s", task.kind, ErrTask, r.Text)
 	}
 	return r.Result, false, nil
 }

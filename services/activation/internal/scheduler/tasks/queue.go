@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -45,6 +47,12 @@ type Config struct {
 	Retention time.Duration
 	// Poll is how often waiters check without a notification; default 1 s.
 	Poll time.Duration
+	// CheckInterval is how often a sample of each identity's labels is checked; 0 is never.
+	CheckInterval time.Duration
+	// Epoch is the time between two registrations of an identity; default 14 days. Now returns the time that they
+	// refer to; default time.Now.
+	Epoch time.Duration
+	Now   func() time.Time
 }
 
 func (c *Config) setDefaults() {
@@ -56,6 +64,10 @@ func (c *Config) setDefaults() {
 	or(&c.WorkerTimeout, 15*time.Second)
 	or(&c.Retention, 24*time.Hour)
 	or(&c.Poll, time.Second)
+	or(&c.Epoch, 14*24*time.Hour)
+	if c.Now == nil {
+		c.Now = time.Now
+	}
 }
 
 // Queue assigns tasks to workers and stores their results.
@@ -101,33 +113,61 @@ func (q *Queue) WorkerTimeout() time.Duration { return q.cfg.WorkerTimeout }
 func (q *Queue) Submit(
 	ctx context.Context, kind contract.TaskKind, node wire.NodeID, input []byte, timeout time.Duration, again bool,
 ) (Status, error) {
-	if input == nil {
-		input = []byte{} // a message whose fields are all zero, not NULL
+	return q.enqueue(ctx, &submission{kind: kind, node: node, input: input, timeout: timeout, again: again})
+}
+
+// submission has the arguments of Submit.
+type submission struct {
+	kind    contract.TaskKind
+	node    wire.NodeID
+	input   []byte
+	timeout time.Duration
+	again   bool
+	// phase is that of an initialization; nil retains the last one.
+	phase *int64
+}
+
+func (q *Queue) enqueue(ctx context.Context, s *submission) (Status, error) {
+	r, err := s.store(ctx, q.db)
+	if err == nil && r.State == contract.TaskWaiting {
+		q.notifyWorkers(s.kind)
 	}
-	key := input
-	if kind == contract.PostInit || kind == contract.PostCheck {
-		key = []byte{}
+	return r, err
+}
+
+// key returns what makes submissions of a kind and an identity the same task.
+func (s *submission) key() []byte {
+	switch {
+	case s.kind == contract.PostCheck && slices.Equal(s.input, sampleInput): // it does not replace an operator's check
+		return s.input
+	case s.kind == contract.PostProve, s.kind == contract.K2Pow:
+		return s.input
+	}
+	return []byte{}
+}
+
+func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err error) {
+	if s.input == nil {
+		s.input = []byte{} // a message whose fields are all zero, not NULL
 	}
 	var ms *int64
-	if timeout > 0 {
-		n := max(timeout.Milliseconds(), 1)
-		ms = &n
+	if s.timeout > 0 {
+		ms = new(max(s.timeout.Milliseconds(), 1))
 	}
-	var r Status
-	var id int64
-	var state int16
+	var in contract.PostInitInput
+	if s.kind == contract.PostInit {
+		if err := protobuf.Unmarshal(s.input, &in); err != nil {
+			return r, fmt.Errorf("input of task: %w", err)
+		}
+	}
 	var same bool
-	err := q.db.QueryRow(ctx, submitSQL, int16(kind), node[:], key, input, ms, again).Scan(&id, &state, &same,
-		&r.Result, &r.Text)
+	err = db.QueryRow(ctx, submitSQL, int16(s.kind), s.node[:], s.key(), s.input, ms, s.again, int64(in.Units),
+		message(in.Dir), s.phase).Scan(store.Unsigned(&r.ID), (*uint8)(&r.State), &same, &r.Result, &r.Text)
 	if err != nil {
 		return r, fmt.Errorf("submit task: %w", err)
 	}
 	if !same {
-		return r, bus.Errorf(bus.Conflict, "%s of identity %s is running with other settings", kind, node)
-	}
-	r.ID, r.State = uint64(id), contract.TaskState(state)
-	if r.State == contract.TaskWaiting {
-		q.notifyWorkers(kind)
+		return r, bus.Errorf(bus.Conflict, "%s of identity %s is running with other settings", s.kind, s.node)
 	}
 	return r, nil
 }
@@ -142,8 +182,27 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 // Acquire assigns tasks to a worker.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
-	return q.acquire(ctx, takeSQL, r.Worker.Name(), kinds, contract.DiskName(r.Disk), min(r.Max, 256),
-		q.cfg.WorkerTimeout.Milliseconds())
+	worker, limit := r.Worker.Name(), int(min(r.Max, 256))
+	disks := store.Column(r.Disks, func(secret *string) string { return contract.DiskName(*secret) })
+	disks = append([]string{}, slices.DeleteFunc(disks, func(name string) bool { return name == "" })...) // not NULL
+	take := func() ([]contract.Task, error) {
+		return q.acquire(ctx, takeSQL, worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds())
+	}
+	tasks, err := take()
+	switch {
+	case err != nil || len(tasks) == limit || len(disks) == 0:
+		return tasks, err
+	case len(tasks) == 0 && slices.Contains(r.Kinds, contract.PostCheck):
+		var due bool
+		if due, err = q.submitSample(ctx, disks); due {
+			return take()
+		}
+	}
+	if err != nil || !slices.Contains(r.Kinds, contract.PostInit) {
+		return tasks, err
+	}
+	inits, err := q.acquireInits(ctx, worker, disks, limit-len(tasks))
+	return append(tasks, inits...), err
 }
 
 // AcquireRemote assigns the proofs of identities whose post-services are connected to this process,
@@ -178,7 +237,7 @@ func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.T
 		var kind int16
 		var node []byte
 		var lost bool
-		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost); err != nil {
+		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost, &t.Disk); err != nil {
 			return t, err
 		}
 		if lost {

@@ -3,6 +3,7 @@ package tasks
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -21,7 +23,7 @@ import (
 
 func queue(t *testing.T, cfg Config) *Queue {
 	t.Helper()
-	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), db.Part()}})
+	d := storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}})
 	server, err := bus.StartServer(bus.ServerConfig{StoreDir: t.TempDir()})
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
@@ -64,8 +66,14 @@ type claim struct {
 
 func (q *Queue) takeOne(t *testing.T, label, disk string, kinds ...contract.TaskKind) *claim {
 	t.Helper()
+	if disk != "" && slices.Contains(kinds, contract.PostInit) { // the disk has room, whatever was announced
+		_, err := q.db.Exec(t.Context(), `WITH known AS (UPDATE disks SET capacity = 1e9 WHERE name = $1 RETURNING name)
+			INSERT INTO disks (name, place, capacity) SELECT $1, $1, 1e9 WHERE NOT EXISTS (SELECT FROM known)`,
+			contract.DiskName(disk))
+		require.NoError(t, err)
+	}
 	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
-		Worker: worker(label), Disk: disk, Kinds: kinds, Max: 1,
+		Worker: worker(label), Disks: []string{disk}, Kinds: kinds, Max: 1,
 	})
 	require.NoError(t, err)
 	if len(tasks) == 0 {

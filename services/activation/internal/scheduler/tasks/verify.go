@@ -26,7 +26,7 @@ var errMismatch = errors.New("it does not match the task")
 // isInvalid reports whether an error of verify is the worker's, and not an internal one.
 func isInvalid(err error) bool { return errors.Is(err, errMismatch) || post.RuleOf(err) != "" }
 
-// verify verifies a result. Checks and deletions concern only the worker's disk, and have nothing to verify.
+// verify verifies a result. Checks, repairs and deletions concern only the worker's disk: they have no proof.
 func (q *Queue) verify(t *task, result []byte) error {
 	switch t.kind {
 	case contract.PostInit:

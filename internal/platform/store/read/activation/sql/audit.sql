@@ -6,7 +6,8 @@ ORDER BY a.id DESC
 LIMIT $2
 
 -- name: incidents
--- The windows are for how long an incident is a problem. A failed check stays until another one replaces it.
+-- The windows are for how long an incident is a problem. A failed check stays until another one replaces it,
+-- or the data is repaired.
 SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
 FROM (SELECT * FROM activation.audit WHERE event = 'refused' ORDER BY id DESC LIMIT 1000) AS r
 WHERE at > now() - interval '10 min'
@@ -14,8 +15,10 @@ UNION ALL
 SELECT CASE WHEN noticed > now() - interval '1 hour' THEN 'expired' ELSE 'missed' END, node_id, 0, 'no ATX for epoch ' || epoch
 FROM activation.missed_epochs
 UNION ALL
-SELECT 'task', node_id, kind, error FROM activation.tasks
+SELECT 'task', node_id, kind, error FROM activation.tasks AS t
 WHERE state = 4 AND error <> 'cancelled' AND (ended_at > now() - interval '15 min' OR kind = 6)
+	AND NOT (kind = 6 AND EXISTS (
+		SELECT FROM activation.tasks WHERE kind = 7 AND node_id = t.node_id AND state = 3 AND ended_at > t.ended_at))
 UNION ALL
 SELECT 'lease', decode(substr(name, 10), 'hex'), 0, 'no process holds its lease' FROM activation.lease
 WHERE expires_at < now() - interval '10 s' AND name LIKE 'identity/%'

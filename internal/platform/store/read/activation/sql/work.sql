@@ -12,7 +12,7 @@ LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
 
--- name: disks
+-- name: disk_speeds
 -- Proofs of a disk overlap, so its speed is their size by the time in which any of them ran.
 WITH proofs AS (
 	SELECT s.disk, sum(s.units) AS units, range_agg(tstzrange(t.taken_at, t.ended_at)) AS busy
@@ -20,17 +20,29 @@ WITH proofs AS (
 		SELECT node_id, taken_at, ended_at FROM activation.tasks
 		WHERE state = 3 AND kind = 2 AND taken_at < ended_at ORDER BY ended_at DESC LIMIT 2000
 	) AS t JOIN activation.post_data AS s USING (node_id)
+	WHERE s.disk IS NOT NULL
 	GROUP BY s.disk
-), stored AS (
-	SELECT disk, count(*) AS identities, sum(units) AS units FROM activation.post_data GROUP BY disk
 )
-SELECT d.name, d.place, d.present, coalesce(s.identities, 0), coalesce(s.units, 0)::bigint,
-	coalesce(p.units / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM unnest(p.busy) AS r), 0)
-FROM (SELECT DISTINCT ON (name) * FROM activation.disks ORDER BY name, present DESC, place) AS d
-LEFT JOIN stored AS s ON s.disk = d.name
-LEFT JOIN proofs AS p ON p.disk = d.name
-WHERE d.present OR s.identities > 0
-ORDER BY d.place
+SELECT disk, units / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM unnest(busy) AS r) FROM proofs
+
+-- name: disks
+-- A disk that several workers share, or that has moved, is at the place where it was seen last.
+WITH stored AS (
+	SELECT disk, count(*) AS identities, sum(units) AS units FROM activation.post_data
+	WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk
+), located AS (
+	SELECT DISTINCT ON (d.name, CASE WHEN d.name = '' THEN d.place END) d.name, d.place, d.present, d.status, d.capacity,
+		greatest(d.seen, w.seen) AS seen
+	FROM activation.disks AS d LEFT JOIN activation.workers AS w ON w.name = d.worker
+	WHERE $1 IS NULL OR d.name = ANY ($1)
+	ORDER BY d.name, CASE WHEN d.name = '' THEN d.place END, d.present DESC,
+		greatest(d.seen, w.seen) > now() - interval '20 s' DESC, d.seen DESC
+)
+SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status, d.seen,
+	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity
+FROM located AS d LEFT JOIN stored AS s ON s.disk = d.name
+WHERE $1 IS NOT NULL OR s.identities > 0 OR (d.present OR d.name = '') AND d.seen > now() - interval '20 s'
+ORDER BY s.identities IS NULL LIMIT 10000
 
 -- name: tasks_of
 -- Continued by tasks.sql.
@@ -47,9 +59,8 @@ WITH chosen AS (
 	(SELECT * FROM activation.tasks WHERE state IN (3, 4) ORDER BY ended_at DESC LIMIT 10)
 )
 
--- name: location
-SELECT coalesce((SELECT place FROM activation.disks WHERE name = s.disk ORDER BY present DESC, place LIMIT 1), ''),
-	coalesce(s.commitment, p.commitment, i.commitment)
+-- name: commitment
+SELECT coalesce(s.commitment, p.commitment, i.commitment)
 FROM (SELECT $1::bytea AS node_id) AS n
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.post_services AS p USING (node_id)
@@ -60,7 +71,7 @@ SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.disk
 	coalesce(nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
-	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error, t.not_before > now()
+	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)

@@ -17,7 +17,7 @@ WHERE s.node_id = d.node_id AND s.disk = $1 AND NOT s.reinitialize
 -- Progress on an earlier ATX is retained. Deleting data allows to initialize it again.
 WITH gone AS (
 	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true,
-		proved_by = NULL
+		proved_by = NULL, dir = ''
 	WHERE node_id = $1
 ), first AS (
 	DELETE FROM challenges WHERE node_id = $1 AND previous IS NULL RETURNING node_id
@@ -71,18 +71,20 @@ UPDATE post_data SET proved_by = disk WHERE node_id = $1 AND disk = $2
 
 -- name: put_data
 -- Only a proof shows that a disk has what it announces. So complete data replaces that of another disk only if that
--- is missing, has returned an invalid proof, or has no running worker. The disk that proved last always gets its data
--- back, and others need the same commitment and size. Tasks that run on the other disk are requeued.
+-- was never complete, is missing, has returned an invalid proof, or has no running worker. The disk that proved last
+-- always gets its data back, and others need the same commitment and size. Tasks that run on the other disk are
+-- requeued. Data that is back or has moved is sampled soon.
 WITH announced AS (
-	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
-		AS w (node_id, commitment, units, labels_per_unit, nonce, complete)
+	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[], $8::text[])
+		AS w (node_id, commitment, units, labels_per_unit, nonce, complete, dir)
 ), put AS (
-	INSERT INTO post_data AS s (node_id, disk, commitment, units, labels_per_unit, nonce, complete, finished)
-	SELECT node_id, $1, commitment, units, labels_per_unit, nonce, complete, complete FROM announced
+	INSERT INTO post_data AS s (node_id, disk, commitment, units, labels_per_unit, nonce, complete, finished, dir)
+	SELECT node_id, $1, commitment, units, labels_per_unit, nonce, complete, complete, dir FROM announced
 	ON CONFLICT (node_id) DO UPDATE SET disk = excluded.disk, commitment = excluded.commitment, units = excluded.units,
 		labels_per_unit = excluded.labels_per_unit, nonce = excluded.nonce, complete = excluded.complete,
-		finished = s.finished OR excluded.complete, trouble = '', reinitialize = s.reinitialize AND NOT excluded.complete
-	WHERE (coalesce(s.disk, $1) = $1 OR excluded.complete AND (s.trouble <> '' OR s.proved_by = $1 OR EXISTS (
+		finished = s.finished OR excluded.complete, trouble = '', reinitialize = s.reinitialize AND NOT excluded.complete,
+		dir = excluded.dir, sampled_at = CASE WHEN s.trouble = '' AND s.disk = $1 THEN s.sampled_at ELSE '-infinity' END
+	WHERE (coalesce(s.disk, $1) = $1 OR excluded.complete AND (NOT s.finished OR s.trouble <> '' OR s.proved_by = $1 OR EXISTS (
 			SELECT FROM tasks AS t WHERE t.kind = 2 AND t.node_id = s.node_id AND t.state IN (1, 2) AND t.suspect = s.disk)
 		OR (NOT s.complete OR s.commitment = excluded.commitment) AND NOT EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
 			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s')))
@@ -91,7 +93,7 @@ WITH announced AS (
 ), requeued AS (
 	UPDATE tasks AS t SET state = 1, worker = NULL, heartbeat = NULL
 	FROM put JOIN post_data AS was USING (node_id)
-	WHERE was.disk <> $1 AND t.kind IN (1, 2, 5, 6) AND t.node_id = put.node_id AND t.state = 2
+	WHERE was.disk <> $1 AND t.kind <> 3 AND t.node_id = put.node_id AND t.state = 2
 )
 SELECT node_id FROM announced WHERE node_id NOT IN (SELECT node_id FROM put)
 
@@ -113,14 +115,15 @@ SELECT (SELECT commitment FROM wrong WHERE NOT gone)
 
 -- name: reinitialize
 -- Requests to initialize missing data again, with the commitment and the size that it had.
--- If no running worker has its disk, any disk may be used.
+-- If no running worker can use its disk, any disk may be used.
 WITH requested AS (
 	INSERT INTO post_data AS s (node_id, reinitialize)
 	SELECT $1, true WHERE NOT EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
 		OR EXISTS (SELECT FROM post_data WHERE node_id = $1 AND commitment IS NOT NULL)
 	ON CONFLICT (node_id) DO UPDATE SET reinitialize = true, trouble = '', proved_by = NULL, disk = CASE
 		WHEN EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
-			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s') THEN s.disk END
+			WHERE d.name = s.disk AND d.present AND coalesce(d.status->>'error', '') = ''
+				AND w.seen > clock_timestamp() - interval '12 s') THEN s.disk END
 	WHERE NOT s.complete
 	RETURNING node_id, commitment, units
 ), begun AS (
@@ -145,10 +148,22 @@ WITH others AS (
 ), absent AS (
 	UPDATE disks SET present = false WHERE place = $2 AND name IN (SELECT name FROM others WHERE NOT served)
 ), seen AS (
-	INSERT INTO disks AS s (name, place, worker) SELECT $1, $2, $3 WHERE $1 <> ''
-	ON CONFLICT (name, place) DO UPDATE SET present = true, worker = $3 WHERE NOT s.present OR s.worker <> $3
+	INSERT INTO disks (name, place, worker, present, status) VALUES ($1, $2, $3, $1 <> '', $4)
+	ON CONFLICT (name, place) DO UPDATE SET present = $1 <> '', worker = $3, status = $4, seen = clock_timestamp()
 )
 SELECT EXISTS (SELECT FROM others WHERE served)
+
+-- name: settle_disk
+-- The capacity of a disk is its room $3 and the size of the data $4 that this room allows for; $5 is the size of a unit.
+-- Disks without data are forgotten when they are replaced, or were not announced for a day.
+WITH unused AS (
+	DELETE FROM disks AS d
+	WHERE (place = $2 AND name <> $1 AND NOT present OR seen < clock_timestamp() - interval '1 day')
+		AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name)
+)
+UPDATE disks SET capacity = least(1e18, $3::bigint + $5::bigint * (
+	SELECT coalesce(sum(units), 0) FROM post_data WHERE disk = $1 AND node_id = ANY ($4::bytea[])))
+WHERE name = $1 AND place = $2
 
 -- name: unavailable
 -- Exported identities, and those without a key on this node, need no data.

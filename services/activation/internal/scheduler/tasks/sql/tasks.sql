@@ -19,7 +19,10 @@ SELECT id, state, coalesce(result, ''), error FROM tasks WHERE id = ANY ($1::big
 UPDATE tasks SET state = 4, worker = NULL, heartbeat = NULL, error = $2, ended_at = clock_timestamp() WHERE id = $1
 
 -- name: failed_check
-SELECT (SELECT input FROM tasks WHERE kind = 6 AND node_id = $1 AND state = 4 AND error <> 'cancelled' LIMIT 1)
+-- The check of an operator that has failed, unless the data was repaired since.
+SELECT (
+	SELECT input FROM tasks AS t WHERE kind = 6 AND node_id = $1 AND key = '' AND state = 4 AND error <> 'cancelled'
+		AND NOT EXISTS (SELECT FROM tasks WHERE kind = 7 AND node_id = $1 AND state = 3 AND ended_at > t.ended_at))
 
 -- name: heartbeat
 WITH beats AS (
@@ -45,7 +48,7 @@ FROM tasks AS t LEFT JOIN post_data AS s USING (node_id) WHERE t.id = $1 FOR UPD
 -- Proofs that post-services make concurrently to workers with the same data: the first one
 -- is stored.
 SELECT t.id, 0, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false, ''
 FROM tasks AS t JOIN post_data AS s ON s.node_id = t.node_id AND s.complete
 WHERE t.kind = 2 AND t.state IN (1, 2) AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
 
@@ -97,10 +100,14 @@ WHERE id = $1
 -- name: submit
 -- Retries a failed task. Others are not changed, except for a later deadline. New options
 -- for data repeat the task, unless it is running.
-INSERT INTO tasks AS t (kind, node_id, key, input, deadline)
-VALUES ($1, $2, $3, $4, coalesce(clock_timestamp() + $5::bigint * interval '1 millisecond', 'infinity'))
+INSERT INTO tasks AS t (kind, node_id, key, input, deadline, units, dir, phase)
+VALUES ($1, $2, $3, $4, coalesce(clock_timestamp() + $5::bigint * interval '1 millisecond', 'infinity'), $7, $8,
+	coalesce($9::bigint, 0))
 ON CONFLICT (kind, node_id, key) DO UPDATE SET
 	input = CASE WHEN t.state = 2 THEN t.input ELSE excluded.input END,
+	units = CASE WHEN t.state = 2 THEN t.units ELSE excluded.units END,
+	dir = CASE WHEN t.state = 2 THEN t.dir ELSE excluded.dir END,
+	phase = coalesce($9::bigint, t.phase),
 	deadline = CASE WHEN t.state = 4 THEN excluded.deadline ELSE greatest(t.deadline, excluded.deadline) END,
 	state = CASE WHEN t.state = 4 OR (t.state = 3 AND t.input <> excluded.input) OR (t.state = 3 AND $6) THEN 1 ELSE t.state END,
 	not_before = CASE WHEN t.state IN (3, 4) THEN '-infinity' ELSE t.not_before END,
@@ -113,32 +120,28 @@ RETURNING id, state, input = $4, coalesce(result, ''), error
 
 -- name: take
 -- A lost worker's task stays assigned until another worker takes it: a proof that took days
--- must not be dropped because the queue was unavailable for a while.
+-- must not be dropped because the queue was unavailable for a while. Initializations have take_init.
 WITH next AS (
-	SELECT t.id, t.state = 2 AS lost
+	SELECT t.id, t.state = 2 AS lost, CASE WHEN t.kind = 3 THEN '' ELSE coalesce(s.disk, ($3::text[])[1]) END AS disk
 	FROM tasks AS t
 	LEFT JOIN post_data AS s ON s.node_id = t.node_id
-	LEFT JOIN identity_options AS o ON o.node_id = t.node_id
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		-- After an invalid result, other workers and disks have a minute to take the task.
-		AND (t.suspect IS NULL OR t.suspect NOT IN ($1, $3::text) OR t.suspected_at < clock_timestamp() - interval '1 min')
+		AND (t.suspect IS NULL OR t.suspect NOT IN ($1, coalesce(s.disk, ($3)[1], ''))
+			OR t.suspected_at < clock_timestamp() - interval '1 min')
 		AND CASE t.kind
-			-- Missing or damaged data is initialized again only if an operator requests it.
-			WHEN 1 THEN $3::text <> '' AND coalesce(s.disk, $3) = $3 AND coalesce(s.trouble, '') = ''
-				-- New data is initialized on the identity's volume, and a named volume has no other.
-				AND (s.disk IS NOT NULL OR coalesce(o.volume, '') = (
-					SELECT coalesce(max(substring(place FROM '^volume/(.*)')), '') FROM disks WHERE name = $3 AND present))
 			-- A post-service that proved before is preferred for half of the time.
-			WHEN 2 THEN s.disk = $3 AND s.complete AND NOT EXISTS (
+			WHEN 2 THEN s.disk = ANY ($3) AND s.complete AND NOT EXISTS (
 				SELECT FROM post_services AS p
 				WHERE p.node_id = t.node_id AND p.proved AND p.seen > clock_timestamp() - $5::bigint * interval '1 millisecond'
 					AND CASE WHEN t.deadline = 'infinity' THEN true
 						ELSE clock_timestamp() < t.created_at + (t.deadline - t.created_at) / 2 END)
-			WHEN 5 THEN $3 <> '' AND coalesce(s.disk, $3) = $3
-			WHEN 6 THEN s.disk = $3
-			ELSE true
+			WHEN 3 THEN true
+			WHEN 5 THEN coalesce(s.disk, ($3)[1]) = ANY ($3)
+			WHEN 6 THEN s.disk = ANY ($3)
+			WHEN 7 THEN s.disk = ANY ($3) AND s.complete
 		END
 	ORDER BY t.deadline, t.id
 	LIMIT $4
@@ -147,15 +150,10 @@ WITH next AS (
 	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
 		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0
 	FROM next WHERE t.id = next.id
-	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost
-), claimed AS (
-	-- The disk where data is started is the only one for it.
-	INSERT INTO post_data AS s (node_id, disk)
-	SELECT node_id, $3 FROM taken WHERE kind = 1
-	ON CONFLICT (node_id) DO UPDATE SET disk = excluded.disk WHERE s.disk IS NULL
+	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost, next.disk
 )
 SELECT id, attempts, kind, node_id, CASE WHEN deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost
+	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost, disk
 FROM taken ORDER BY deadline, id
 
 -- name: take_remote
@@ -174,4 +172,4 @@ WITH next AS (
 UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = ''
 FROM next WHERE t.id = next.id
 RETURNING t.id, t.attempts, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost, ''

@@ -1,0 +1,68 @@
+package config
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/contract"
+)
+
+// noDisks is the list of disks of a post-worker that has none.
+const noDisks = "none"
+
+// Disk is a directory for PoST data, usually a mount point.
+type Disk struct {
+	// Name is empty if it was given none.
+	Name, Path string
+	// Create is set for --post-dir, which is created if it does not exist.
+	Create bool
+}
+
+// Disks returns the disks of this process's post-worker: those of --disk, and --post-dir.
+func (s *Settings) Disks() []Disk {
+	disks, dir := s.listedDisks(), s.Smeshing.Opts.DataDir
+	if dir == "" || slices.Contains(s.Smeshery.Disks, noDisks) ||
+		slices.ContainsFunc(disks, func(d Disk) bool { return d.Path == dir }) {
+		return disks
+	}
+	return append(disks, Disk{Path: dir, Create: true})
+}
+
+func (s *Settings) listedDisks() (disks []Disk) {
+	for _, text := range s.Smeshery.Disks {
+		name, path, named := strings.Cut(text, "=")
+		if !named || filepath.IsAbs(text) {
+			name, path = "", text
+		}
+		if text != noDisks {
+			disks = append(disks, Disk{Name: name, Path: filepath.Clean(path)})
+		}
+	}
+	return disks
+}
+
+// disks checks only the texts: a disk that fails or hangs must not prevent a start.
+func (c *checker) disks() {
+	const setting = "smeshery.disks"
+	if slices.Contains(c.Smeshery.Disks, noDisks) && len(c.Smeshery.Disks) > 1 {
+		c.add(setting, "%s is listed beside disks", noDisks)
+	}
+	if n := len(c.Disks()); n > contract.MaxDisks {
+		c.add(setting, "%d disks, expected at most %d; start another post-worker", n, contract.MaxDisks)
+	}
+	seen := make(map[string]bool)
+	for _, d := range c.listedDisks() {
+		switch {
+		case !filepath.IsAbs(d.Path):
+			c.add(setting, "%q is not an absolute path", d.Path)
+		case d.Name != "" && !contract.ValidDiskName(d.Name):
+			c.add(setting, "name %q, expected letters, digits, dots, - and _", d.Name)
+		case seen[d.Path]:
+			c.add(setting, "%s is listed twice", d.Path)
+		case d.Name != "" && seen[d.Name]:
+			c.add(setting, "two disks have the name %s", d.Name)
+		}
+		seen[d.Path], seen[d.Name] = true, true
+	}
+}

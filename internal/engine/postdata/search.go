@@ -1,0 +1,156 @@
+package postdata
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// The bounds of a search. A disk may also have any number of files that are no PoST data.
+const (
+	searchDepth       = 8
+	searchDirectories = 1 << 15
+	// searchEntries is for each directory.
+	searchEntries = 1 << 16
+)
+
+// unsearched are patterns of directories that have only copies or remains of files.
+var unsearched = []string{"lost+found", ".snapshot*", ".zfs", ".Trash*", "$RECYCLE.BIN", "System Volume Information"}
+
+// Search finds the directories of a disk that may have PoST data. It reads names only, and follows no links.
+type Search struct {
+	// Root is the disk's path. Skip are paths below it that are not entered.
+	Root string
+	Skip []string
+	// Timeout is for each system call. A directory that hangs is skipped.
+	Timeout time.Duration
+}
+
+// Candidates are the result of a Search.
+type Candidates struct {
+	// Dirs have metadata or labels. They are sorted by depth, then by name.
+	Dirs []Dir
+	// Named are the identities that have an entry in the root; see Find.
+	Named []wire.NodeID
+	// Missed is the first reason why the search may have missed data.
+	Missed error
+}
+
+// listing is what a search needs of a directory.
+type listing struct {
+	data, truncated bool
+	dirs            []string
+	named           []wire.NodeID
+}
+
+// Run searches level by level, so that a large tree of other files does not hide the data beside it. It fails only if
+// the root cannot be read, or ctx ends.
+func (s *Search) Run(ctx context.Context) (found Candidates, _ error) {
+	queue := []Dir{{root: s.Root, owned: true}}
+	for i := 0; i < len(queue) && ctx.Err() == nil; i++ {
+		dir := queue[i]
+		l, err := diskwatch.Run(ctx, dir.String(), s.Timeout, func(context.Context) (listing, error) {
+			return listNames(dir.String())
+		})
+		switch {
+		case i == 0 && err != nil:
+			return found, err
+		case i == 0:
+			found.Named = l.named
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			found.miss(err)
+		}
+		if l.truncated {
+			found.miss(fmt.Errorf("%s has more than %d entries", dir, searchEntries))
+		}
+		if l.data {
+			found.Dirs = append(found.Dirs, dir)
+		}
+		queue = s.descend(queue, dir, l.dirs, &found)
+	}
+	return found, context.Cause(ctx)
+}
+
+// descend adds subdirectories to the queue.
+func (s *Search) descend(queue []Dir, parent Dir, names []string, found *Candidates) []Dir {
+	if len(names) > 0 && len(parent.steps()) == searchDepth {
+		found.miss(fmt.Errorf("%s has directories more than %d levels deep", parent, searchDepth))
+		return queue
+	}
+	for _, name := range names {
+		dir := Dir{root: s.Root, below: filepath.Join(parent.below, name), owned: true}
+		if len(queue) == searchDirectories {
+			found.miss(fmt.Errorf("%s has more than %d directories", s.Root, searchDirectories))
+			break
+		}
+		if !slices.Contains(s.Skip, dir.String()) {
+			queue = append(queue, dir)
+		}
+	}
+	return queue
+}
+
+func (c *Candidates) miss(err error) {
+	if c.Missed == nil {
+		c.Missed = err
+	}
+}
+
+// listNames does not use os.Root, which reads the inode of each entry: that is a seek, and another disk may be mounted
+// there. If the path is replaced by a link meanwhile, only names are read through it.
+func listNames(path string) (l listing, _ error) {
+	dir, err := openDir(path)
+	if err != nil {
+		return l, err
+	}
+	defer func() {
+		defer diskwatch.Call(path)()
+		_ = dir.Close()
+	}()
+	for seen := 0; err == nil && !l.truncated; l.truncated = seen > searchEntries {
+		var entries []fs.DirEntry
+		done := diskwatch.Call(path)
+		entries, err = dir.ReadDir(256)
+		done()
+		for _, e := range entries {
+			l.add(e)
+		}
+		seen += len(entries)
+	}
+	slices.Sort(l.dirs)
+	if errors.Is(err, io.EOF) {
+		err = nil
+	}
+	return l, err
+}
+
+func openDir(path string) (*os.File, error) {
+	defer diskwatch.Call(path)()
+	return os.Open(path + string(filepath.Separator)) // with the separator, a pipe is an error and does not block
+}
+
+func (l *listing) add(e fs.DirEntry) {
+	name := e.Name()
+	if raw, err := hex.DecodeString(name); err == nil && len(raw) == len(wire.NodeID{}) {
+		l.named = append(l.named, wire.NodeID(raw))
+	}
+	l.data = l.data || name == post.MetadataFile || strings.HasPrefix(name, "postdata_") && filepath.Ext(name) == ".bin"
+	if e.IsDir() && !slices.ContainsFunc(unsearched, func(pattern string) bool {
+		matches, _ := filepath.Match(pattern, name) // the patterns are valid
+		return matches
+	}) {
+		l.dirs = append(l.dirs, name)
+	}
+}

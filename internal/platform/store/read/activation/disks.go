@@ -1,0 +1,112 @@
+package activation
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+)
+
+var disksSQL, diskSpeedsSQL = statement("disks"), statement("disk_speeds")
+
+// Disk is a disk of a storage worker, or a place at which one is missing.
+type Disk struct {
+	// Name is that in the queue; empty for a place without a disk.
+	Name  string
+	Place contract.Place
+	// Mounted is false if the place has another disk now, or none.
+	Mounted bool
+	Status  contract.DiskStatus
+	// Seen is when its worker was last known to run.
+	Seen time.Time
+	// Identities and Units are of the data that is placed on it, complete or not. Capacity is the most bytes that
+	// this data may have.
+	Identities      uint32
+	Units, Capacity uint64
+}
+
+// Disks reads the disks with some names, sorted by place. With nil it reads those that have data or a running worker.
+func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, _ error) {
+	rows, err := store.Collect(ctx, q, "disks", func(d *Disk) []any {
+		return []any{
+			&d.Name, &d.Place.Worker, &d.Place.Disk, &d.Mounted, &d.Status, &d.Seen, &d.Identities, &d.Units,
+			&d.Capacity,
+		}
+	}, disksSQL, names)
+	slices.SortFunc(rows, func(a, b Disk) int {
+		return cmp.Or(cmp.Compare(a.Place.Worker, b.Place.Worker), cmp.Compare(a.Place.Disk, b.Place.Disk),
+			cmp.Compare(b.Name, a.Name))
+	})
+	for _, d := range rows {
+		if !d.Mounted && d.Name != "" {
+			d.Status.Error = ""
+		}
+		// An empty place is shown as the disk that is missing there.
+		if n := len(disks); d.Name != "" || n == 0 || disks[n-1].Place != d.Place {
+			disks = append(disks, d)
+		} else if missing := &disks[n-1]; !missing.Mounted {
+			missing.Status.Error, missing.Seen = d.Status.Error, d.Seen
+		}
+	}
+	return disks, err
+}
+
+// Room returns the bytes that are left for new data. unit is the size of a unit.
+func (d *Disk) Room(unit uint64) uint64 {
+	if !d.Mounted || d.Status.ReadOnly || d.Status.Error != "" || d.Units > d.Capacity/unit {
+		return 0
+	}
+	return d.Capacity - d.Units*unit
+}
+
+// Has reports whether a path is on the disk.
+func (d *Disk) Has(path string) bool {
+	below, err := filepath.Rel(d.Status.Path, path)
+	return err == nil && filepath.IsAbs(path) && filepath.IsLocal(below)
+}
+
+// Demand is what new PoST data requires of a disk.
+type Demand struct {
+	Units uint32
+	// Placement is that of the identity's options, and Dir a requested directory. Empty is any.
+	Placement, Dir string
+}
+
+// Choose returns the disk for new data; nil if none has room. It is the one with the least data, because the time of a
+// disk's proofs grows with that. For a requested directory, only the innermost disks that have it count.
+func (n *Demand) Choose(disks []Disk, unit uint64) (best *Disk) {
+	innermost := 0
+	for i := 0; n.Dir != "" && i < len(disks); i++ {
+		if disks[i].Has(n.Dir) {
+			innermost = max(innermost, len(disks[i].Status.Path))
+		}
+	}
+	for i := range disks {
+		d := &disks[i]
+		if (best == nil || d.Units < best.Units) && d.Room(unit)/unit >= max(1, uint64(n.Units)) &&
+			d.Place.Matches(n.Placement) && (n.Dir == "" || len(d.Status.Path) == innermost && d.Has(n.Dir)) {
+			best = d
+		}
+	}
+	return best
+}
+
+// DiskSpeeds reads the speeds of the recent proofs of disks, in units a second, by their names.
+func DiskSpeeds(ctx context.Context, q store.Querier) (map[string]float64, error) {
+	type speed struct {
+		disk      string
+		perSecond float64
+	}
+	rows, err := store.Collect(ctx, q, "speeds of disks", func(s *speed) []any {
+		return []any{&s.disk, &s.perSecond}
+	}, diskSpeedsSQL)
+	speeds := make(map[string]float64, len(rows))
+	for _, s := range rows {
+		speeds[s.disk] = s.perSecond
+	}
+	return speeds, err
+}

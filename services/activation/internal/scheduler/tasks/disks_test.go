@@ -1,0 +1,216 @@
+package tasks
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// unit is the size of fakeVerifier's units.
+const unit = 64 * 16
+
+// mount announces a disk whose secret is its place.
+func (q *Queue) mount(t *testing.T, place string, s contract.DiskStatus, all ...contract.PostData) {
+	t.Helper()
+	_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+		Worker: worker(contract.ParsePlace(place).Worker), Disk: place, Place: place, Status: s, Data: all,
+	})
+	require.NoError(t, err)
+}
+
+func (q *Queue) submitInit(t *testing.T, n byte, in contract.PostInitInput, registration time.Time) {
+	t.Helper()
+	_, err := q.enqueue(t.Context(), &submission{
+		kind: contract.PostInit, node: node(n), input: protobuf.MustMarshal(&in), phase: new(q.phaseOf(registration)),
+	})
+	require.NoError(t, err)
+}
+
+// takeAll has the worker of some disks take tasks.
+func (q *Queue) takeAll(t *testing.T, kind contract.TaskKind, limit uint32, places ...string) (all []*claim) {
+	t.Helper()
+	w := worker(contract.ParsePlace(places[0]).Worker)
+	tasks, err := q.Acquire(t.Context(), contract.AcquireRequest{
+		Worker: w, Disks: places, Kinds: []contract.TaskKind{kind}, Max: limit,
+	})
+	require.NoError(t, err)
+	for _, task := range tasks {
+		for _, place := range places {
+			if contract.DiskName(place) == task.Disk {
+				all = append(all, &claim{task, w, place})
+			}
+		}
+	}
+	require.Len(t, all, len(tasks))
+	return all
+}
+
+func placesOf(all []*claim) map[byte]string {
+	places := make(map[byte]string)
+	for _, c := range all {
+		places[c.Node[0]] = c.disk
+	}
+	return places
+}
+
+func (c *claim) initInput(t *testing.T) (in contract.PostInitInput) {
+	require.NoError(t, protobuf.Unmarshal(c.Input, &in))
+	return in
+}
+
+func TestPlacement_FillsDisksEvenlyWithinTheirRoom(t *testing.T) {
+	q, all := queue(t, Config{}), []string{"w:a", "w:b", "w:c", "w:d"}
+	q.mount(t, "w:a", contract.DiskStatus{Room: 2*unit + 5}, data(9))
+	q.mount(t, "w:b", contract.DiskStatus{Room: 2 * unit})
+	q.mount(t, "w:c", contract.DiskStatus{Room: 99 * unit, ReadOnly: true})
+	q.mount(t, "w:d", contract.DiskStatus{Room: 99 * unit, Error: "dead"})
+	for n := range byte(6) {
+		q.submitInit(t, n, contract.PostInitInput{Units: 1}, time.Time{})
+	}
+	first := q.takeAll(t, contract.PostInit, 9, all...)
+	require.Equal(t, map[byte]string{0: "w:b", 1: "w:a", 2: "w:b", 3: "w:a"}, placesOf(first))
+
+	// Neither a scan that has found one of them, nor a result before the next scan, makes room.
+	begun := data(0)
+	begun.Complete = false
+	q.mount(t, "w:b", contract.DiskStatus{Room: unit}, begun)
+	require.NoError(t, q.Finish(t.Context(), done(first[1], new(data(1)))))
+	require.Empty(t, q.takeAll(t, contract.PostInit, 9, all...))
+	q.mount(t, "w:b", contract.DiskStatus{Room: 2 * unit}, begun)
+	require.Equal(t, map[byte]string{4: "w:b"}, placesOf(q.takeAll(t, contract.PostInit, 9, all...)))
+}
+
+func TestPlacement_FollowsOptionsAndDirectories(t *testing.T) {
+	q := queue(t, Config{})
+	for place, path := range map[string]string{"w:a": "/mnt", "w:b": "/mnt/b", "v:a": "/a"} {
+		q.mount(t, place, contract.DiskStatus{Path: path, Room: 99 * unit})
+	}
+	for n, placement := range []string{"v", "b", "w:a", "nowhere"} {
+		id := node(byte(n))
+		_, err := q.db.Exec(t.Context(),
+			"INSERT INTO identity_options (node_id, key_file, units, placement) VALUES ($1, '', 0, $2)",
+			id[:], placement)
+		require.NoError(t, err)
+		q.submitInit(t, byte(n), contract.PostInitInput{Units: 1}, time.Time{})
+	}
+	q.submitInit(t, 4, contract.PostInitInput{Units: 1, Dir: "/mnt/b/mine"}, time.Time{})
+	q.submitInit(t, 5, contract.PostInitInput{Units: 1, Dir: "/etc"}, time.Time{})
+	require.Equal(t, map[byte]string{1: "w:b", 2: "w:a", 4: "w:b"},
+		placesOf(q.takeAll(t, contract.PostInit, 9, "w:a", "w:b")))
+	require.Equal(t, map[byte]string{0: "v:a"}, placesOf(q.takeAll(t, contract.PostInit, 9, "v:a")))
+}
+
+func TestPlacement_CompleteDataReplacesAnInitialization(t *testing.T) {
+	q := queue(t, Config{})
+	q.announce(t, "new", "a")
+	q.submitInit(t, 1, contract.PostInitInput{Units: 1}, time.Time{})
+	require.NotNil(t, q.takeOne(t, "new", "new", contract.PostInit))
+	require.Empty(t, q.announce(t, "old", "b", data(1)).Elsewhere)
+	require.Nil(t, q.takeOne(t, "new", "new", contract.PostInit))
+	require.NotNil(t, q.takeOne(t, "old", "old", contract.PostInit))
+}
+
+func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
+	q, d := queue(t, Config{}), data(1)
+	d.Dir = "/mnt/farm/node1"
+	q.announce(t, "w", "w:a")
+	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}, d)
+	q.mount(t, "w:a", contract.DiskStatus{Path: "/mnt"}) // its metadata is lost
+	require.NoError(t, Reinitialize(t.Context(), q.db, node(1)))
+	require.Equal(t, d.Dir, q.takeAll(t, contract.PostInit, 1, "w:a")[0].initInput(t).Dir)
+}
+
+// All workers together compute a unit in an hour.
+func TestRank_ReachableRegistrationFirst(t *testing.T) {
+	now := time.Unix(1_800_000_000, 0)
+	q := queue(t, Config{Now: func() time.Time { return now }})
+	q.mount(t, "w:a", contract.DiskStatus{Room: 999 * unit})
+	_, err := q.db.Exec(t.Context(), `INSERT INTO tasks
+		(kind, node_id, key, input, state, result, ended_at, done, measured_done, measured_at, advanced_at)
+		VALUES (1, sha256(''), '', '', 3, '', now(), 65, 1, now() - interval '1 hour', now())`)
+	require.NoError(t, err)
+	soon, later := now.Add(5*time.Hour-q.cfg.Epoch), now.Add(7*24*time.Hour)
+	q.submitInit(t, 1, contract.PostInitInput{Units: 6}, soon) // it cannot reach that any more
+	q.submitInit(t, 2, contract.PostInitInput{Units: 1}, later)
+	q.submitInit(t, 3, contract.PostInitInput{Units: 4}, soon) // only if it were alone
+	q.submitInit(t, 4, contract.PostInitInput{Units: 2}, soon)
+	q.submitInit(t, 5, contract.PostInitInput{Units: 2}, soon)
+	all := q.takeAll(t, contract.PostInit, 9, "w:a")
+	require.Equal(t, []byte{4, 5, 2, 3, 1}, store.Column(all, func(c **claim) byte { return (*c).Node[0] }))
+	require.IsIncreasing(t, store.Column(all[:4], func(c **claim) uint64 { return (*c).initInput(t).Rank }))
+}
+
+func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
+	q := queue(t, Config{CheckInterval: 24 * time.Hour})
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1), data(2))
+	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
+	sample := func() (ids []wire.NodeID) {
+		for {
+			taken := q.takeAll(t, contract.PostCheck, 1, "w:a", "w:b")
+			if len(taken) == 0 {
+				return ids
+			}
+			ids = append(ids, taken[0].Node)
+			require.NoError(t, q.Finish(t.Context(), done(taken[0], &contract.PostData{Node: taken[0].Node})))
+		}
+	}
+	q.submit(t, contract.PostProve, challenge(1))
+	require.Equal(t, []wire.NodeID{node(3)}, sample())
+	require.NoError(t, q.Cancel(t.Context(), node(1)))
+	require.ElementsMatch(t, []wire.NodeID{node(1), node(2)}, sample())
+	q.mount(t, "w:b", contract.DiskStatus{}, data(3))
+	require.Empty(t, sample())
+	_, err := q.db.Exec(t.Context(), "UPDATE post_data SET sampled_at = sampled_at - interval '25 hours'")
+	require.NoError(t, err)
+	require.Len(t, sample(), 3)
+}
+
+func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
+	q := queue(t, Config{CheckInterval: time.Hour})
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	incidents := func() int {
+		all, err := read.Incidents(t.Context(), q.db)
+		require.NoError(t, err)
+		return len(all)
+	}
+	failed := q.takeAll(t, contract.PostCheck, 1, "w:a")[0].end(contract.TaskFailed, "altered")
+	failed.Result = protobuf.MustMarshal(&contract.PostRepairInput{Wrong: []uint64{5}})
+	require.NoError(t, q.Finish(t.Context(), failed))
+	require.Equal(t, 1, incidents())
+	require.Empty(t, q.takeAll(t, contract.PostRepair, 1, "v:a"))
+	repair := q.takeAll(t, contract.PostRepair, 1, "w:a")[0]
+	require.Equal(t, failed.Result, repair.Input)
+	require.NoError(t, q.Finish(t.Context(), done(repair, new(data(1)))))
+	require.Zero(t, incidents())
+}
+
+func TestDisks_ShowWhatIsMissing(t *testing.T) {
+	q := queue(t, Config{})
+	errorsOf := func() []string {
+		disks, err := read.Disks(t.Context(), q.db, nil)
+		require.NoError(t, err)
+		return store.Column(disks, func(d *read.Disk) string { return d.Place.String() + " " + d.Status.Error })
+	}
+	q.mount(t, "w:/a", contract.DiskStatus{}, data(1))
+	q.mount(t, "w:b", contract.DiskStatus{})
+	for _, place := range []string{"w:/a", "w:b", "w:c"} {
+		_, err := q.Announce(t.Context(), contract.AnnounceRequest{
+			Worker: worker("w"), Place: place, Status: contract.DiskStatus{Error: "gone\x00"},
+		})
+		require.NoError(t, err)
+	}
+	require.Equal(t, []string{"w:/a gone", "w:b gone", "w:c gone"}, errorsOf())
+	q.mount(t, "w:/a", contract.DiskStatus{}, data(1))
+	q.mount(t, "w:b", contract.DiskStatus{})
+	require.Equal(t, []string{"w:/a ", "w:b ", "w:c gone"}, errorsOf())
+	_, err := q.db.Exec(t.Context(), "UPDATE disks SET seen = seen - interval '1 min'")
+	require.NoError(t, err)
+	require.Equal(t, []string{"w:/a "}, errorsOf(), "without a worker, only disks with data matter")
+}

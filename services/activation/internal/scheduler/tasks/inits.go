@@ -1,0 +1,171 @@
+package tasks
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+const (
+	// rankIDBits are the low bits of a rank, which have the task's id. The others have its registration.
+	rankIDBits = 30
+	// maxRaces is how often a request tries another task when other workers were faster.
+	maxRaces = 16
+	// maxWait bounds forecasts, in seconds: workers can report any speed.
+	maxWait = 1e9
+)
+
+// initialization is an open PostInit task.
+type initialization struct {
+	id uint64
+	read.Demand
+	// disk is where its data is, or would be placed. done are the labels that are written there.
+	disk string
+	done uint64
+	// phase is in milliseconds; see phaseOf. registration is the Unix time of the first one that it can reach.
+	phase, registration int64
+}
+
+// phaseOf returns what all registrations of a schedule have in common.
+func (q *Queue) phaseOf(registration time.Time) int64 {
+	return registration.UnixMilli() % q.cfg.Epoch.Milliseconds()
+}
+
+func (q *Queue) unitBytes() uint64 { return q.verifier.Params().LabelsPerUnit * post.LabelSize }
+
+// acquireInits assigns initializations to a worker, and places new data on its disks.
+func (q *Queue) acquireInits(ctx context.Context, worker string, names []string, limit int) ([]contract.Task, error) {
+	var tasks []contract.Task
+	for races := 0; len(tasks) < limit && races < maxRaces; {
+		next, disks, err := q.nextInit(ctx, worker, names)
+		if err != nil || next == nil {
+			return tasks, err
+		}
+		t, err := q.takeInit(ctx, worker, next, disks)
+		switch {
+		case store.NotFound(err):
+			races++
+		case err != nil:
+			return tasks, fmt.Errorf("take initialization: %w", err)
+		default:
+			tasks = append(tasks, t)
+		}
+	}
+	return tasks, nil
+}
+
+// nextInit returns the most urgent initialization that a worker's disks can have; nil if there is none.
+func (q *Queue) nextInit(ctx context.Context, worker string, names []string) (*initialization, []read.Disk, error) {
+	timeout := q.cfg.WorkerTimeout.Milliseconds()
+	open, err := store.Collect(ctx, q.db, "initializations", func(i *initialization) []any {
+		return []any{store.Unsigned(&i.id), &i.disk, &i.Units, &i.Placement, &i.Dir, &i.phase, store.Unsigned(&i.done)}
+	}, statement("init_candidates"), worker, names, timeout)
+	if err != nil || len(open) == 0 {
+		return nil, nil, err
+	}
+	disks, e1 := read.Disks(ctx, q.db, names)
+	p := &progress{now: q.cfg.Now(), epoch: q.cfg.Epoch, unit: q.verifier.Params().LabelsPerUnit}
+	e2 := q.db.QueryRow(ctx, statement("init_speed")).Scan(&p.perSecond)
+	p.running, err = store.Collect(ctx, q.db, "running initializations", func(i *initialization) []any {
+		return []any{&i.registration, &i.Units, store.Unsigned(&i.done)}
+	}, statement("init_running"), timeout)
+	if err := errors.Join(e1, e2, err); err != nil {
+		return nil, nil, fmt.Errorf("order initializations: %w", err)
+	}
+	var next *initialization
+	for i := range open {
+		candidate := &open[i]
+		if candidate.disk == "" {
+			d := candidate.Choose(disks, q.unitBytes())
+			if d == nil {
+				continue
+			}
+			candidate.disk = d.Name
+		}
+		if candidate.registration = p.reachable(candidate); next == nil || p.compare(candidate, next) < 0 {
+			next = candidate
+		}
+	}
+	return next, disks, nil
+}
+
+func (q *Queue) takeInit(
+	ctx context.Context, worker string, i *initialization, disks []read.Disk,
+) (contract.Task, error) {
+	t := contract.Task{ID: i.id, Kind: contract.PostInit, Disk: i.disk}
+	var lost bool
+	var dir string
+	var in contract.PostInitInput
+	err := q.db.QueryRow(ctx, statement("take_init"), worker, int64(i.id), i.disk, q.cfg.WorkerTimeout.Milliseconds(),
+		i.registration).Scan(&t.Attempt, store.Fixed(t.Node[:]), &t.Input, &lost, &dir)
+	if err != nil {
+		return t, err
+	}
+	if lost {
+		q.metrics.ended.WithLabelValues(t.Kind.String(), "lost").Inc()
+	}
+	q.metrics.ended.WithLabelValues(t.Kind.String(), "taken").Inc()
+	if err := protobuf.Unmarshal(t.Input, &in); err != nil {
+		return t, err
+	}
+	// A worker does not know whose labels a directory has if their metadata is lost.
+	if slices.ContainsFunc(disks, func(d read.Disk) bool { return d.Name == i.disk && d.Has(dir) }) {
+		in.Dir = cmp.Or(in.Dir, dir)
+	}
+	in.Rank = uint64(i.registration)<<rankIDBits | i.id%(1<<rankIDBits)
+	t.Input = protobuf.MustMarshal(&in)
+	return t, nil
+}
+
+// progress is the state of the initializations of all workers.
+type progress struct {
+	now   time.Time
+	epoch time.Duration
+	// unit is in labels. perSecond is the speed of all workers together; 0 is unknown.
+	unit      uint64
+	perSecond float64
+	running   []initialization
+}
+
+// left returns the labels that an initialization lacks.
+func (p *progress) left(i *initialization) float64 {
+	return max(0, float64(i.Units)*float64(p.unit)-float64(i.done))
+}
+
+// reachable returns the first registration before which an initialization can end, after the running ones that are at
+// least as urgent.
+func (p *progress) reachable(i *initialization) int64 {
+	alone := p.registrationAfter(i.phase, p.left(i))
+	labels := p.left(i)
+	for k := range p.running {
+		if other := &p.running[k]; other.registration <= alone {
+			labels += p.left(other)
+		}
+	}
+	return p.registrationAfter(i.phase, labels)
+}
+
+// registrationAfter returns the Unix time of the first registration of a phase once some labels are computed.
+func (p *progress) registrationAfter(phase int64, labels float64) int64 {
+	end, epoch := p.now.UnixMilli(), p.epoch.Milliseconds()
+	if p.perSecond > 0 {
+		end += int64(1000 * min(labels/p.perSecond, maxWait))
+	}
+	return (end + ((phase-end)%epoch+epoch)%epoch) / 1000
+}
+
+// compare orders initializations by urgency. Of those for one registration, the shortest goes first, so that as many as
+// possible reach it.
+func (p *progress) compare(a, b *initialization) int {
+	return cmp.Or(cmp.Compare(a.registration, b.registration), cmp.Compare(p.left(a), p.left(b)),
+		cmp.Compare(a.id, b.id))
+}

@@ -1,0 +1,128 @@
+package monitor
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// diskState is a disk with what follows from the other rows.
+type diskState struct {
+	*pb.Disk
+	// needed is set if an identity cannot prove without it.
+	needed bool
+}
+
+func (f *facts) unitBytes() uint64 { return f.labels(1) * post.LabelSize }
+
+// served reports whether the worker of a disk is running.
+func (f *facts) served(d *activation.Disk) bool { return f.now.Sub(d.Seen) <= workerTimeout }
+
+func (v *Inventory) describeDisks() {
+	f := v.facts
+	v.work, v.disks = new(pb.Work), make(map[string]*diskState, len(f.disks))
+	for i := range f.disks {
+		d := f.disk(&f.disks[i])
+		if v.work.Disks = append(v.work.Disks, d); f.disks[i].Name != "" {
+			v.disks[f.disks[i].Name] = &diskState{Disk: d}
+		}
+	}
+}
+
+func (f *facts) disk(d *activation.Disk) *pb.Disk {
+	s, worker := &d.Status, workerName(d.Place.Worker)
+	out := &pb.Disk{
+		Place: place(worker, d.Place.Disk), StorageWorker: worker, Name: d.Place.Disk, Path: s.Path, Device: s.Device,
+		Size: s.Size, Free: s.Free, Room: d.Room(f.unitBytes()), ReadOnly: s.ReadOnly, Error: s.Error,
+		Warning: s.Warning, Identities: d.Identities, Bytes: d.Units * f.unitBytes(),
+		BytesPerSecond: f.earnings.diskSpeeds[d.Name] * float64(f.unitBytes()),
+	}
+	switch {
+	case !d.Mounted && s.Error == "":
+		out.Error = "another disk is mounted in its place"
+	case !f.served(d):
+		out.Error, out.Room = "its storage worker is not running, or was started without it", 0
+	}
+	if out.BytesPerSecond > 0 {
+		takes := timeFor(float64(out.Bytes), out.BytesPerSecond)
+		out.Proving, out.TooSlow = durationpb.New(takes), takes > f.network.Poet.CycleGap
+	}
+	return out
+}
+
+// locate adds the disk of an identity's data.
+func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details *activation.LocalDetails) {
+	if d := v.disks[details.Disk]; d != nil {
+		data.StorageWorker, data.Disk, data.Directory = d.StorageWorker, d.Name, details.Dir
+		d.needed = d.needed || !s.Step.Silent() && s.Step != noKey && !s.Connected
+	}
+}
+
+// placeData places all waiting data as the queue would. It counts the labels that can be initialized, and finds the
+// data that has no room months before its turn.
+func (v *Inventory) placeData() {
+	f := v.facts
+	disks := slices.DeleteFunc(slices.Clone(f.disks), func(d activation.Disk) bool { return !f.served(&d) })
+	v.homeless = make(map[int64]bool)
+	for i := range f.tasks {
+		t := &f.tasks[i]
+		if t.Kind != contract.PostInit || t.Ended != nil {
+			continue
+		}
+		labels, identity := f.labels(uint64(t.Units)), v.Identity(t.Node)
+		demand := activation.Demand{Units: t.Units, Dir: t.Dir, Placement: identity.GetOptions().GetPlacement()}
+		if t.Disk != "" {
+			d := v.disks[t.Disk]
+			if d != nil && d.Error == "" && !d.ReadOnly && identity.GetStorage().GetError() == "" {
+				v.work.LabelsToInitialize += labels - min(labels, t.Done)
+			}
+		} else if d := demand.Choose(disks, f.unitBytes()); d != nil {
+			d.Units += uint64(t.Units)
+			v.work.LabelsToInitialize += labels
+		} else {
+			v.homeless[t.ID] = len(disks) > 0 // otherwise workers are missing, not disks
+		}
+	}
+}
+
+// unavailableDisks describes the disks that cannot be used. One that no worker reports matters only for its identities.
+func (v *Inventory) unavailableDisks() (texts []string) {
+	for i, d := range v.work.Disks {
+		row := &v.facts.disks[i]
+		state := v.disks[row.Name]
+		if d.Error != "" && (row.Status.Error != "" && v.facts.served(row) || state != nil && state.needed) {
+			texts = append(texts, d.Place+" ("+d.Error+")")
+		}
+	}
+	return texts
+}
+
+// turnOf returns the lane in which a task waits for its turn. A storage worker proves on all its disks at once, and
+// does other work for one after another.
+func (v *Inventory) turnOf(t *activation.Task) lane {
+	if d := v.disks[t.Disk]; d != nil && d.Error == "" && t.Kind != contract.PostProve {
+		return lane{t.Kind, d.StorageWorker + ":"}
+	}
+	return lane{t.Kind, t.Disk}
+}
+
+// workerName leaves out the name that a node in one process has for its machine.
+func workerName(name string) string {
+	if name == "sole" {
+		return ""
+	}
+	return name
+}
+
+// place returns the name of a disk or a directory, with that of its storage worker if it has one.
+func place(worker, name string) string {
+	if worker == "" {
+		return name
+	}
+	return contract.Place{Worker: worker, Disk: name}.String()
+}

@@ -1,0 +1,82 @@
+package monitor
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// onDisks returns the healthy identities between gaps, each on a disk of its own that has room for four more units.
+func onDisks() *facts {
+	f := healthy()
+	f.tasks = nil
+	for i, name := range []string{"a", "b"} {
+		f.details = append(f.details, activation.LocalDetails{Node: wire.NodeID{byte(i)}, Disk: name})
+		f.disks = append(f.disks, activation.Disk{
+			Name: name, Place: contract.Place{Worker: "rack1", Disk: name}, Mounted: true, Seen: f.now,
+			Identities: 1, Units: 4, Capacity: 8 * f.unitBytes(),
+		})
+	}
+	return f
+}
+
+func TestDisks_UnavailableOneIsAProblem(t *testing.T) {
+	require.Empty(t, newInventory(onDisks()).problems)
+	for detail, change := range map[string]func(*activation.Disk){
+		"rack1:b (it hangs)":    func(d *activation.Disk) { d.Status.Error = "it hangs" },
+		"worker is not running": func(d *activation.Disk) { d.Seen = d.Seen.Add(-30 * time.Second) },
+		"another disk":          func(d *activation.Disk) { d.Mounted = false },
+	} {
+		f := onDisks()
+		change(&f.disks[1])
+		found := newInventory(f).problems
+		require.Len(t, found, 1)
+		require.Equal(t, "DiskUnavailable", found[0].Name)
+		require.Contains(t, found[0].detail, detail)
+		require.NotContains(t, found[0].detail, "rack1:a")
+	}
+	f := onDisks()
+	f.disks[1].Seen, f.steps[1].Connected = time.Time{}, true
+	require.Empty(t, newInventory(f).problems, "its identity has moved to a post-service")
+}
+
+func TestDisks_ListTheirIdentities(t *testing.T) {
+	v := newInventory(onDisks())
+	for placement, count := range map[string]int{"rack1": 2, "b": 1, "rack1:b": 1, "rack2:b": 0} {
+		found, err := v.Matching(&pb.ListIdentitiesRequest{Placement: placement})
+		require.NoError(t, err)
+		require.Len(t, found, count, placement)
+	}
+}
+
+func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
+	f := onDisks()
+	add := func(disk string) *activation.Task {
+		id := wire.NodeID{byte(len(f.steps))}
+		f.keys[id], f.steps = true, append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
+		f.tasks = append(f.tasks, activation.Task{
+			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskWaiting, Node: id, Units: 4, Disk: disk,
+			Created: f.now.Add(-time.Hour),
+		})
+		return &f.tasks[len(f.tasks)-1]
+	}
+	first := add("a")
+	first.State, first.Heartbeat, first.Done = contract.TaskRunning, &f.now, 5
+	add("b") // it waits for its turn on the same worker
+	add("")
+	add("")
+	v := newInventory(f)
+	require.Empty(t, v.problems)
+	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize)
+	add("")
+	v = newInventory(f)
+	require.Len(t, v.problems, 1)
+	require.Equal(t, "NoRoomForData", v.problems[0].Name)
+	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
+}

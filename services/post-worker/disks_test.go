@@ -1,0 +1,182 @@
+package postworker
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+func (w *world) mustEnd(t *testing.T, task contract.Task, outcome contract.TaskOutcome) contract.FinishRequest {
+	t.Helper()
+	w.give(task)
+	end := <-w.queue.finished
+	require.Equal(t, outcome, end.Outcome, end.Text)
+	return end
+}
+
+// tree returns the content of all files below a directory.
+func tree(t *testing.T, root string) map[string]map[string]string {
+	all := make(map[string]map[string]string)
+	require.NoError(t, filepath.WalkDir(root, func(path string, e fs.DirEntry, err error) error {
+		if err == nil && e.IsDir() {
+			all[path] = snapshot(t, path)
+		}
+		return err
+	}))
+	return all
+}
+
+func TestDisks_DataIsFoundInAnyLayout(t *testing.T) {
+	root, imported := t.TempDir(), t.TempDir()
+	dirs := []string{root, filepath.Join(root, "farm", "node 2", "post"), imported}
+	for i, dir := range dirs {
+		initializeData(t, dir, node(byte(i+1)), wire.ATXID{1}, 2)
+	}
+	require.NoError(t, postdata.Point(root, node(3), imported))
+	abandoned := filepath.Join(root, "a copy")
+	initializeData(t, abandoned, node(2), wire.ATXID{1}, 2)
+	require.NoError(t, os.Remove(filepath.Join(abandoned, postdata.FileName(1))))
+	require.NoError(t, os.Mkdir(filepath.Join(root, "broken"), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(root, "broken", post.MetadataFile), []byte("{"), 0o600))
+
+	w := start(t, "", func(c *Config, _ *Deps) { c.Disks = []Disk{{Name: "first", Path: root}} })
+	r := <-w.queue.announced
+	require.Equal(t, "host:first", r.Place)
+	require.Empty(t, r.Damaged)
+	require.Contains(t, r.Status.Warning, filepath.Join(root, "broken"))
+	require.NotEmpty(t, r.Status.Device)
+	require.Len(t, r.Data, len(dirs))
+	for i, dir := range dirs {
+		require.Equal(t, dir, r.Data[i].Dir)
+		require.True(t, r.Data[i].Complete)
+	}
+	w.mustEnd(t, proveTask(1, 2), contract.TaskDone)
+}
+
+func TestDisks_MissingOneIsNotCreatedAndSparesOthers(t *testing.T) {
+	disks := twoDisks(t)
+	missing := filepath.Join(t.TempDir(), "typo")
+	w := start(t, "", func(c *Config, _ *Deps) {
+		c.Disks, c.Scan = append(disks, Disk{Path: missing}), 5*time.Millisecond
+	})
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+		return r.Status.Error == missing+": there is no such directory"
+	})
+	require.NoDirExists(t, missing)
+	require.NoError(t, os.Rename(disks[0].Path, filepath.Join(t.TempDir(), "unmounted")))
+	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+		return r.Status.Path == disks[0].Path && r.Disk == ""
+	})
+	w.mustProve(t, 1, 2)
+}
+
+func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
+	asroot.Require(t)
+	for name, protect := range map[string]func(*testing.T, *smalldisk.Disk, string){
+		"read-only": func(_ *testing.T, d *smalldisk.Disk, _ string) { d.ReadOnly(true) },
+		"another user": func(t *testing.T, _ *smalldisk.Disk, dir string) {
+			require.NoError(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
+				return os.Chown(path, 4321, -1)
+			}))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			disk, state := smalldisk.New(t, 1), t.TempDir()
+			dir := filepath.Join(disk.Dir, "post")
+			initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+			protect(t, disk, dir)
+			before := tree(t, disk.Dir)
+			withState := func(c *Config, _ *Deps) { c.StateDir = state }
+			w := start(t, disk.Dir, withState)
+			r := <-w.queue.announced
+			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
+			w.mustEnd(t, proveTask(1, 1), contract.TaskDone)
+			w.mustEnd(t, initTask(2, 1, 2), contract.TaskDone) // it was requested before the data was found
+			w.mustEnd(t, initTask(3, 2, 2), contract.TaskFailed)
+			w.mustEnd(t, contract.Task{ID: 4, Kind: contract.PostDelete, Node: node(1)}, contract.TaskFailed)
+			w.mustEnd(t, contract.Task{ID: 5, Kind: contract.PostRepair, Node: node(1)}, contract.TaskFailed)
+			w.stop()
+			require.Equal(t, r.Disk, (<-start(t, disk.Dir, withState).queue.announced).Disk)
+			require.Equal(t, before, tree(t, disk.Dir))
+		})
+	}
+}
+
+func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
+	disk := smalldisk.New(t, 1)
+	dir := filepath.Join(disk.Dir, "post")
+	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+	require.NoError(t, os.Remove(filepath.Join(dir, postdata.FileName(3))))
+	s := (<-start(t, disk.Dir, nil).queue.announced).Status
+	require.EqualValues(t, 1<<20, s.Size)
+	require.Equal(t, s.Free-2048-s.Size/1000, s.Room)
+}
+
+func TestScanPause_LeavesProofsTheirDisk(t *testing.T) {
+	const interval = 10 * time.Second
+	require.Less(t, scanPause(interval, time.Millisecond, false), interval)
+	require.Equal(t, 5*time.Minute, scanPause(interval, 3*time.Second, false))
+	require.Equal(t, 5*time.Minute, scanPause(interval, time.Millisecond, true))
+	require.Equal(t, 10*time.Minute, scanPause(interval, 3*time.Second, true))
+}
+
+func sampleTask(id uint64, n byte) contract.Task {
+	input := protobuf.MustMarshal(&contract.PostCheckInput{Labels: 4096})
+	return contract.Task{ID: id, Attempt: 1, Kind: contract.PostCheck, Node: node(n), Input: input}
+}
+
+func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, busy := &Service{cfg: Config{Poll: time.Second}, running: newRunning()}, mount{disk: new(disk)}
+		proof := &job{task: new(proveTask(1, 1)), mount: busy}
+		s.running.add(proof)
+		s.yield(&job{mount: mount{disk: new(disk)}})(t.Context())
+		var resumed atomic.Bool
+		go func() {
+			s.yield(&job{mount: busy})(t.Context())
+			resumed.Store(true)
+		}()
+		time.Sleep(time.Hour)
+		require.False(t, resumed.Load())
+		s.running.remove(proof)
+		time.Sleep(2 * time.Second)
+		require.True(t, resumed.Load())
+	})
+}
+
+// The damage includes labels that a start compares with the metadata.
+func TestRot_IsFoundAndRepaired(t *testing.T) {
+	root := t.TempDir()
+	dir := filepath.Join(root, "post")
+	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+	whole := snapshot(t, dir)
+	for file, offsets := range map[uint64][]int{0: {0, 700}, 2: {2047}} {
+		labels := []byte(whole[postdata.FileName(file)])
+		for _, offset := range offsets {
+			labels[offset]++
+		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(file)), labels, 0o600))
+	}
+	w := start(t, root, nil)
+	require.True(t, proves(new(<-w.queue.announced)), "some wrong labels must not cost an epoch")
+	end := w.mustEnd(t, sampleTask(1, 1), contract.TaskFailed)
+	require.Contains(t, end.Text, postdata.FileName(0))
+	require.Equal(t, protobuf.MustMarshal(&contract.PostRepairInput{Wrong: []uint64{0, 3*128 - 1}}), end.Result)
+	w.mustEnd(t, contract.Task{ID: 2, Kind: contract.PostRepair, Node: node(1), Input: end.Result}, contract.TaskDone)
+	require.Equal(t, whole, snapshot(t, dir))
+	w.mustEnd(t, sampleTask(3, 1), contract.TaskDone)
+}

@@ -1,0 +1,63 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+// probeTries is how many sectors must fail before a disk counts as dead. Single ones are repaired.
+const probeTries = 3
+
+// monitor probes the disk until ctx ends, and has it scanned when it dies, returns or is replaced. A probe costs one
+// seek. It does not wait for scans, which can be rare and slow.
+func (d *disk) monitor(ctx context.Context, interval time.Duration) {
+	for actor.Sleep(ctx, interval) == nil {
+		d.mu.Lock()
+		last, failed := d.scanned, d.failure != nil
+		d.mu.Unlock()
+		changed, err := d.probe(ctx, last)
+		d.mu.Lock()
+		d.failure = err
+		d.mu.Unlock()
+		if changed || failed != (err != nil) {
+			d.rescan(ctx)
+		}
+	}
+}
+
+// probe reports whether the disk differs from a scan. It fails if the disk hangs or is dead.
+func (d *disk) probe(ctx context.Context, last *scan) (changed bool, err error) {
+	own, err := d.ownSecret(ctx)
+	if errors.Is(err, diskwatch.ErrHung) {
+		return false, err
+	}
+	if own != last.own {
+		return true, nil
+	}
+	for range probeTries {
+		dir, name := postdata.At(d.Path), secretFile
+		if len(last.readable) > 0 {
+			f := last.readable[rand.IntN(len(last.readable))]
+			dir, name = f.dir, postdata.FileName(rand.Uint64N(f.files))
+		} else if own == "" {
+			return false, nil
+		}
+		switch err = d.call(ctx, func() error { return postdata.Probe(dir, name) }); {
+		case err == nil, errors.Is(err, diskwatch.ErrHung):
+			return false, err
+		case errors.Is(err, fs.ErrNotExist), errors.Is(err, postdata.ErrRefused):
+			return true, nil
+		case errors.Is(err, fs.ErrPermission):
+			return false, nil
+		}
+	}
+	return false, fmt.Errorf("%s: the disk cannot be read: %w", d.Path, err)
+}

@@ -1,0 +1,71 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+)
+
+// smallFile is the number of labels up to which a repair checks all of a file, instead of one in each sector.
+const smallFile = 1 << 16
+
+// repair rewrites the wrong labels of the files in which a check has found one.
+func (s *Service) repair(ctx context.Context, j *job) (protobuf.Message, error) {
+	if err := s.checkWritable(ctx, j); err != nil {
+		return nil, err
+	}
+	dir, err := j.disk.of(ctx, j.task.Node)
+	if err != nil {
+		return nil, fmt.Errorf("repair: %w", err)
+	}
+	result, err := s.inDir(ctx, j, dir, s.repairIn)
+	switch {
+	case errors.Is(err, postdata.ErrLocked):
+		return nil, &retryError{error: err, after: s.cfg.Retry}
+	case err != nil:
+		return nil, fmt.Errorf("repair %s: %w", dir, err)
+	}
+	return result, nil
+}
+
+func (s *Service) repairIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
+	var in contract.PostRepairInput
+	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
+		return nil, fmt.Errorf("input: %w", err)
+	}
+	s.yield(j)(ctx)
+	data, layout, err := j.disk.completeData(dir, j.task.Node)
+	if err != nil {
+		return nil, err
+	}
+	var repaired atomic.Uint64
+	cfg := postdata.RepairConfig{
+		Scrypt: s.params.Scrypt, Block: postdata.SectorLabels, Wrong: in.Wrong,
+		Nice: s.nice(cpu.InitializingNice), Yield: s.yield(j),
+		Repaired: func(_ string, _, labels uint64) {
+			repaired.Add(labels)
+			s.metrics.repaired.Add(float64(labels))
+		},
+	}
+	if layout.LabelsPerFile <= smallFile {
+		cfg.Block = 1
+	}
+	j.total.Store(uint64(len(in.Wrong)) * layout.LabelsPerFile)
+	for _, index := range in.Wrong {
+		cfg.Files = [2]uint64{index / layout.LabelsPerFile, index / layout.LabelsPerFile}
+		cfg.Yield(ctx) // a proof has the lock of the directory
+		if err := postdata.Repair(ctx, dir, cfg); err != nil {
+			return nil, err
+		}
+		j.done.Add(layout.LabelsPerFile)
+	}
+	s.deps.Log.Warn("PoST data repaired; check the disk", "smesher", j.task.Node, "dir", dir, "files", len(in.Wrong),
+		"labels", repaired.Load())
+	return data, nil
+}

@@ -1,0 +1,162 @@
+package postworker
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// finding is the content of a directory.
+type finding struct {
+	// node is zero if the identity is unknown.
+	node wire.NodeID
+	dir  postdata.Dir
+	// data is nil if the directory has none that matches its metadata. flaw is why it cannot be proved, and names the
+	// directory.
+	data *contract.PostData
+	flaw error
+	// files is the number of label files, and missing the bytes that they lack.
+	files, missing uint64
+	device         uint64
+}
+
+// quality decides among the directories of one identity.
+func (f *finding) quality() int {
+	switch {
+	case f == nil:
+		return 0
+	case f.data == nil:
+		return 1
+	case !f.data.Complete:
+		return 2
+	}
+	return 3
+}
+
+// search inspects the directories that may have data, one after another. It also inspects those in which identities
+// are expected: they may hang, or lie beyond the bounds of the search.
+func (d *disk) search(ctx context.Context, s *scan) error {
+	search := postdata.Search{Root: d.Path, Skip: d.others, Timeout: d.timeout}
+	candidates, err := search.Run(ctx)
+	if err != nil {
+		return err
+	}
+	s.found = make(map[wire.NodeID]*finding)
+	expected := d.expected(ctx, s, candidates.Named)
+	known := slices.SortedFunc(maps.Keys(expected), func(a, b postdata.Dir) int {
+		return cmp.Compare(a.String(), b.String())
+	})
+	missed, seen := candidates.Missed, make(map[string]bool)
+	for _, dir := range append(known, candidates.Dirs...) {
+		if seen[dir.String()] || ctx.Err() != nil {
+			continue
+		}
+		seen[dir.String()] = true
+		switch f := d.inspect(ctx, dir, expected[dir]); {
+		case f.node == wire.NodeID{}:
+			missed = cmp.Or(missed, f.flaw)
+		case f.quality() > s.found[f.node].quality():
+			s.found[f.node] = f
+		}
+	}
+	if missed != nil {
+		s.status.Warning = reason(explained(missed))
+	}
+	return context.Cause(ctx)
+}
+
+// expected returns the directories in which identities were found before, or that the root has for them.
+func (d *disk) expected(ctx context.Context, s *scan, named []wire.NodeID) map[postdata.Dir]wire.NodeID {
+	expected := make(map[postdata.Dir]wire.NodeID)
+	for _, id := range named {
+		dir, err := d.entryOf(ctx, id)
+		if err != nil {
+			s.found[id] = &finding{node: id, flaw: flawAt(filepath.Join(d.Path, id.String()), err)}
+		} else if !d.elsewhere(dir) {
+			expected[dir] = id
+		}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for id, dir := range d.located {
+		expected[dir] = id
+	}
+	return expected
+}
+
+// has reports whether a directory is below the disk's root. Imported data may be anywhere.
+func (d *disk) has(dir postdata.Dir) bool {
+	_, err := postdata.Roots{d.Path}.Dir(dir.String())
+	return err == nil
+}
+
+// elsewhere reports whether a directory is on another disk of the worker, which finds it by itself.
+func (d *disk) elsewhere(dir postdata.Dir) bool {
+	nearest, err := append(postdata.Roots{d.Path}, d.others...).Dir(dir.String())
+	here, _ := postdata.Roots{d.Path}.Dir(dir.String())
+	return err == nil && nearest != here
+}
+
+// inspect reads a directory. Damage that hides whose data it has is blamed on the identity that is expected there.
+func (d *disk) inspect(ctx context.Context, dir postdata.Dir, expected wire.NodeID) *finding {
+	var f finding
+	// Corrupt files of one identity must not restart the worker of all.
+	err := actor.Safely(func() (err error) {
+		f, err = diskwatch.Run(ctx, dir.String(), d.timeout, func(context.Context) (finding, error) {
+			return d.describe(dir)
+		})
+		return err
+	})
+	if err != nil {
+		f = finding{node: cmp.Or(expected, f.node), flaw: err}
+	}
+	f.dir, f.flaw = dir, flawAt(dir.String(), f.flaw)
+	return &f
+}
+
+// describe returns the zero finding for a directory that is empty or gone.
+func (d *disk) describe(dir postdata.Dir) (finding, error) {
+	data, m, flaw, err := d.data(dir)
+	if errors.Is(err, postdata.ErrMetadataMissing) && d.has(dir) {
+		if labels, readErr := postdata.HasLabels(dir); readErr == nil && !labels {
+			return finding{}, nil
+		}
+	}
+	f := finding{node: data.Node, data: &data, flaw: flaw}
+	if err != nil {
+		return f, err
+	}
+	layout, err := m.Layout()
+	if f.files = layout.Files; err == nil && flaw != nil {
+		var stored postdata.Stored
+		stored, err = postdata.Measure(dir, m)
+		f.missing = (layout.Labels - stored.Labels) * post.LabelSize
+	}
+	if err == nil {
+		f.device, err = deviceOf(dir.String())
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return finding{}, nil
+	}
+	return f, err
+}
+
+// flawAt adds the directory to an error that does not name it.
+func flawAt(dir string, err error) error {
+	if err == nil || errors.Is(err, diskwatch.ErrHung) {
+		return err
+	}
+	return fmt.Errorf("%s: %w", dir, err)
+}

@@ -1,0 +1,102 @@
+package postworker
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+// secretFile has the secret that identifies the disk to the queue. Workers that share a directory share it.
+const secretFile = "disk"
+
+// The length of a disk's secret. Another worker could guess a short one.
+const minSecret, maxSecret = 16, 64
+
+var (
+	// errDiskChanged: the disk was unmounted or replaced since the task was accepted.
+	errDiskChanged = errors.New("the disk was unmounted or replaced")
+	// errReadOnly: the disk has no secret of its own, so nothing is written to it.
+	errReadOnly = errors.New("the disk is read-only, or has PoST data of another user")
+)
+
+// readSecret returns the secret in a directory; empty if it has none.
+func readSecret(dir string) (string, error) {
+	raw, err := postdata.ReadFile(postdata.At(dir), secretFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	secret := strings.TrimSpace(string(raw))
+	if len(raw) > 0 && (len(secret) < minSecret || len(secret) > maxSecret) {
+		return "", fmt.Errorf("%s has %d characters, expected %d to %d random ones",
+			filepath.Join(dir, secretFile), len(secret), minSecret, maxSecret)
+	}
+	return secret, err
+}
+
+// createSecret creates a directory and its secret. If two workers do that, the first secret is used.
+func createSecret(dir string) error {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return fmt.Errorf("create directory: %w", err)
+	}
+	err := atomicfile.Create(filepath.Join(dir, secretFile), []byte(rand.Text()+"\n"), 0o600)
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("create secret: %w", err)
+	}
+	return nil
+}
+
+// ownSecret reads the secret on the disk. A directory without one is new or read-only, or its disk is not mounted.
+func (d *disk) ownSecret(ctx context.Context) (string, error) {
+	return diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (string, error) { return readSecret(d.Path) })
+}
+
+// surrogateSecret returns the secret for a disk that cannot have its own. If it cannot be stored, a restart draws
+// another one, and the queue accepts the data as a copy of that on a lost disk.
+func (d *disk) surrogateSecret(ctx context.Context) string {
+	d.mu.Lock()
+	secret := d.surrogate
+	d.mu.Unlock()
+	if secret == "" && d.state != "" {
+		secret, _ = diskwatch.Run(ctx, d.state, d.timeout, func(context.Context) (string, error) {
+			defer diskwatch.Call(d.state)()
+			if err := createSecret(d.state); err != nil {
+				return "", err
+			}
+			return readSecret(d.state)
+		})
+	}
+	if secret == "" {
+		secret = rand.Text()
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.surrogate = secret
+	return secret
+}
+
+// checkWritable returns an error unless the disk for which a task was accepted is still mounted, with its own secret.
+func (s *Service) checkWritable(ctx context.Context, j *job) error {
+	d := j.disk
+	d.mu.Lock()
+	readOnly := j.secret == d.surrogate
+	d.mu.Unlock()
+	if readOnly {
+		return fmt.Errorf("%s: %w; to allow changes, write a random UUID to the file %q there",
+			d.Path, errReadOnly, secretFile)
+	}
+	if now, err := d.ownSecret(ctx); err != nil || now != j.secret {
+		err = errors.Join(fmt.Errorf("%w: %s", errDiskChanged, d.Path), err)
+		return &retryError{error: err, after: min(s.cfg.Retry, 5*time.Second)}
+	}
+	return nil
+}
