@@ -310,7 +310,9 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.monitorDatabase(running) })
 	}
 	if n.cfg.Settings != nil {
-		check := newSelfCheck(n)
+		check := newSelfCheck(n, map[string]string{
+			"data": n.cfg.DataDir, "post": n.cfg.worker().DataDir, "poet": n.cfg.poet().Dir,
+		})
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
 		if err := n.serveAdmin(ctx, running, check.process); err != nil {
 			return err

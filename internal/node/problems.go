@@ -30,7 +30,8 @@ type selfCheck struct {
 	reported map[string]bool
 }
 
-func newSelfCheck(n *Node) *selfCheck {
+// newSelfCheck also watches the free space of dirs, whose keys name them in problems.
+func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 	host, _ := os.Hostname() // only for messages
 	c := &selfCheck{
 		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
@@ -38,9 +39,7 @@ func newSelfCheck(n *Node) *selfCheck {
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, telemetry.NewDisks(map[string]string{
-		"data": n.cfg.DataDir, "post": n.cfg.worker().DataDir, "poet": n.cfg.poet().Dir,
-	}))
+	c.process.MustRegister(c.tracker, telemetry.NewDisks(dirs))
 	return c
 }
 

@@ -40,7 +40,7 @@ func TestSelfCheck_ExportsAndReports(t *testing.T) {
 		log:     slog.New(slog.DiscardHandler),
 		running: map[string]running{contract.StateService: state},
 	}
-	c, now := newSelfCheck(n), time.Now()
+	c, now := newSelfCheck(n, nil), time.Now() // the machine's disk may be almost full
 	exported := func(seconds float64) (series []*dto.Metric) {
 		age.Set(seconds)
 		now = now.Add(time.Minute)

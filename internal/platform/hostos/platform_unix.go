@@ -55,10 +55,11 @@ func InodeOf(info fs.FileInfo) (Inode, bool) {
 func Shared(mode fs.FileMode) bool { return mode&0o077 != 0 }
 
 // Space returns the bytes that the process can still use on the file system of a directory, and its size.
+// As in df's percentage, the size excludes the free blocks that are reserved for others.
 func Space(dir string) (free, size uint64, err error) {
 	var s syscall.Statfs_t
 	err = syscall.Statfs(dir, &s)
-	return s.Bavail * uint64(s.Bsize), s.Blocks * uint64(s.Bsize), err
+	return s.Bavail * uint64(s.Bsize), (s.Blocks - s.Bfree + s.Bavail) * uint64(s.Bsize), err
 }
 
 // Full reports whether an error means a full disk or quota.
