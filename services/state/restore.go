@@ -78,7 +78,7 @@ func WriteHistoryTx(ctx context.Context, tx pgx.Tx, h *History) error {
 // UpdateLists adds all applied layers to the tables for the API's lists, and reports the last one that they have.
 func UpdateLists(ctx context.Context, d *store.DB, progress func(listed wire.LayerID)) error {
 	for {
-		more, err := db.UpdateLists(ctx, d)
+		more, err := db.UpdateLists(ctx, d, db.ListedLoaded)
 		if err != nil || !more {
 			return err
 		}

@@ -88,7 +88,7 @@ func (s *Service) reloadMempool(ctx context.Context) {
 func (s *Service) updateLists(ctx context.Context) {
 	for {
 		var retry <-chan time.Time
-		more, err := db.UpdateLists(ctx, s.deps.DB)
+		more, err := db.UpdateLists(ctx, s.deps.DB, db.ListedLive)
 		if err != nil && ctx.Err() == nil {
 			retry = time.After(s.cfg.Repair)
 			s.log.Warn("updating the tables for lists failed", "err", err)

@@ -40,13 +40,17 @@ var (
 	revertTouchesSQL = statement("revert_touches")
 )
 
-// maxListed is how many layers one transaction adds. Readers may have to skip the rewards of as many layers.
-const maxListed = 16
+// The numbers of layers that one transaction adds to the lists. It writes each changed account once, so a long one
+// saves work, but a revert waits for it.
+const (
+	ListedLive   = 16
+	ListedLoaded = 1024
+)
 
-// UpdateLists adds the next applied layers to the tables for lists, and
+// UpdateLists adds at most limit of the next applied layers to the tables for lists, and
 // reports whether there were any. The lock on the marker excludes reverts and other
 // processes.
-func UpdateLists(ctx context.Context, d *store.DB) (more bool, err error) {
+func UpdateLists(ctx context.Context, d *store.DB, limit int) (more bool, err error) {
 	if err := d.QueryRow(ctx, behindSQL).Scan(&more); err != nil || !more {
 		return false, err
 	}
@@ -55,7 +59,7 @@ func UpdateLists(ctx context.Context, d *store.DB) (more bool, err error) {
 		if err := tx.QueryRow(ctx, lockListedSQL).Scan(&done); err != nil {
 			return fmt.Errorf("read the last listed layer: %w", err)
 		}
-		if err := tx.QueryRow(ctx, nextListedSQL, done, maxListed).Scan(&next); err != nil {
+		if err := tx.QueryRow(ctx, nextListedSQL, done, limit).Scan(&next); err != nil {
 			return fmt.Errorf("read the next layers to list: %w", err)
 		}
 		if more = next > done; !more {

@@ -119,7 +119,7 @@ func (h *history) revert() {
 func (h *history) list() {
 	for more := true; more; {
 		var err error
-		more, err = db.UpdateLists(context.Background(), h.db)
+		more, err = db.UpdateLists(context.Background(), h.db, db.ListedLive)
 		require.NoError(h.t, err)
 	}
 }

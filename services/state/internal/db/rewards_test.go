@@ -20,8 +20,8 @@ const rewardsPerLayer = 1340
 // pool receives every second reward; the others go to 20 accounts.
 var pool = wire.Address{23: 20}
 
-// pay applies and lists layers, each with rewards of new identities.
-func pay(t *testing.T, d *store.DB, from, to int) {
+// pay applies layers, each with rewards of new identities, and then lists them, limit at a time.
+func pay(t *testing.T, d *store.DB, from, to, limit int) {
 	for layer := from; layer <= to; layer++ {
 		_, err := d.Exec(t.Context(), `
 			WITH marked AS (INSERT INTO layers (layer, applied_block) VALUES ($1::int, decode(repeat('00', 20), 'hex')))
@@ -29,7 +29,10 @@ func pay(t *testing.T, d *store.DB, from, to int) {
 			SELECT sha256(int4send($1) || int4send(i)), $1, set_byte($3, 23, least(i % 40, 20)), 2, 1
 			FROM generate_series(1, $2) AS i`, layer, rewardsPerLayer, pool[:])
 		require.NoError(t, err)
-		_, err = db.UpdateLists(t.Context(), d)
+	}
+	for more := true; more; {
+		var err error
+		more, err = db.UpdateLists(t.Context(), d, limit)
 		require.NoError(t, err)
 	}
 }
@@ -52,9 +55,9 @@ func TestRewards_CountsAndPagesDoNotReadHistory(t *testing.T) {
 	const layers, most = 40, 15_000 // of 53,600 rows
 	url := storetest.URL(t, service.Schema())
 	d := storetest.Open(t, url, "state")
-	pay(t, d, 1, layers-2)
+	pay(t, d, 1, layers-2, db.ListedLoaded)
 	require.NoError(t, store.InTx(t.Context(), d, func(tx pgx.Tx) error { return db.RevertTx(t.Context(), tx, 35) }))
-	pay(t, d, 36, layers)
+	pay(t, d, 36, layers, 1)
 	_, err := storetest.Open(t, url, "").Exec(t.Context(), "ANALYZE")
 	require.NoError(t, err)
 	for _, coinbase := range [][]byte{nil, pool[:]} {
@@ -96,7 +99,7 @@ func TestAllPending_DoesNotReadExecutedTransactions(t *testing.T) {
 	require.NoError(t, store.InTx(t.Context(), d, func(tx pgx.Tx) error {
 		return db.StoreTransactionsTx(t.Context(), tx, []db.Transaction{{Raw: []byte{1}, Header: new(wire.TxHeader)}})
 	}))
-	_, err = db.UpdateLists(t.Context(), d)
+	_, err = db.UpdateLists(t.Context(), d, db.ListedLive)
 	require.NoError(t, err)
 	_, err = storetest.Open(t, url, "").Exec(t.Context(), "ANALYZE")
 	require.NoError(t, err)

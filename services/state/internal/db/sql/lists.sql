@@ -11,22 +11,28 @@ ORDER BY address
 ON CONFLICT (address) DO UPDATE SET layer = excluded.layer
 
 -- name: list_rewards
--- It counts from each coinbase's last count, which is an older one after a revert.
-INSERT INTO reward_counts (coinbase, layer, rewards)
-SELECT paid.coinbase, paid.layer, coalesce(last.rewards, 0) + CASE paid.coinbase
-	WHEN '' THEN (SELECT count(*) FROM rewards WHERE layer > coalesce(last.layer, -1) AND layer <= paid.layer)
-	ELSE (SELECT count(*) FROM rewards WHERE coinbase = paid.coinbase AND layer > coalesce(last.layer, -1) AND layer <= paid.layer)
-END
-FROM (
-	SELECT coalesce(coinbase, '') AS coinbase, max(layer) AS layer
+-- It counts from each coinbase's last count, which is an older one after a revert. The layer -1 stands for all
+-- rewards before the range. The result does not depend on how the layers are divided into ranges.
+WITH paid AS (
+	SELECT coalesce(coinbase, '') AS coinbase, layer, count(*) AS rewards
 	FROM rewards
 	WHERE layer > $1::bigint AND layer <= $2::bigint
-	GROUP BY ROLLUP (coinbase)
-	HAVING count(*) > 0
-) AS paid
-LEFT JOIN LATERAL (
-	SELECT layer, rewards FROM reward_counts WHERE coinbase = paid.coinbase ORDER BY step DESC LIMIT 1
-) AS last ON true
+	GROUP BY layer, ROLLUP (coinbase)
+), earlier AS (
+	SELECT c.coinbase, -1 AS layer, coalesce(last.rewards, 0) + CASE c.coinbase
+		WHEN '' THEN (SELECT count(*) FROM rewards WHERE layer > coalesce(last.layer, -1) AND layer <= $1)
+		ELSE (SELECT count(*) FROM rewards WHERE coinbase = c.coinbase AND layer > coalesce(last.layer, -1) AND layer <= $1)
+	END AS rewards
+	FROM (SELECT DISTINCT coinbase FROM paid) AS c
+	LEFT JOIN LATERAL (
+		SELECT layer, rewards FROM reward_counts WHERE coinbase = c.coinbase ORDER BY step DESC LIMIT 1
+	) AS last ON true
+), counted AS (
+	SELECT coinbase, layer, (sum(rewards) OVER (PARTITION BY coinbase ORDER BY layer))::bigint AS rewards
+	FROM (TABLE earlier UNION ALL TABLE paid) AS parts
+)
+INSERT INTO reward_counts (coinbase, layer, rewards)
+SELECT coinbase, max(layer), max(rewards) FROM counted WHERE layer >= 0 GROUP BY coinbase, rewards / 4096
 ON CONFLICT (coinbase, step) DO UPDATE SET layer = excluded.layer, rewards = excluded.rewards
 
 -- name: list_executed
