@@ -18,6 +18,10 @@ const (
 	rowBytes   = 512
 )
 
+// vacuumEvery is the number of batches after which their pages are marked as visible. Whoever first reads a page
+// changes it, and this early it has not reached the disk yet. At the end, all would be read and written again.
+const vacuumEvery = 32
+
 // table describes how rows of the type T are loaded. B is a batch of them, decoded.
 type table[T, B any] struct {
 	kind   source.Kind
@@ -46,6 +50,7 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 	}
 	step := "loading " + string(t.kind)
 	l.progress.report(step, done, total)
+	batches := 0
 	err := bulk.Pipe(ctx, func(ctx context.Context, send func(piece[B]) error) error {
 		return t.read(ctx, done, total, l.batchBytes, send)
 	}, func(p piece[B]) error {
@@ -59,10 +64,14 @@ func copyRows[T, B any](ctx context.Context, l *loader, t table[T, B]) error {
 			_, err := tx.Exec(ctx, statement("set_done"), t.kind, p.through)
 			return err
 		})
-		if err == nil {
-			l.progress.report(step, p.through, total)
+		if err != nil {
+			return err
 		}
-		return err
+		l.progress.report(step, p.through, total)
+		if batches++; batches%vacuumEvery != 0 {
+			return nil
+		}
+		return l.vacuum(ctx, "INDEX_CLEANUP OFF, TRUNCATE OFF", nil)
 	})
 	if err != nil {
 		return fmt.Errorf("%s: %w", step, err)

@@ -140,18 +140,21 @@ func (l *loader) buildIndexes(ctx context.Context) error {
 }
 
 // analyze gives the planner statistics, and lets lists be read from their indexes alone.
-func (l *loader) analyze(ctx context.Context) error {
+func (l *loader) analyze(ctx context.Context) error { return l.vacuum(ctx, "ANALYZE", l.progress) }
+
+// vacuum reads the pages that have changed since the last call. progress may be nil.
+func (l *loader) vacuum(ctx context.Context, options string, progress Progress) error {
 	tables, err := store.Collect(ctx, l, "tables", func(t *string) []any { return []any{t} }, statement("tables"))
 	if err != nil {
 		return err
 	}
 	for n, table := range tables {
-		l.progress.report("analyzing tables", int64(n), int64(len(tables)))
-		if _, err := l.Exec(ctx, "VACUUM (ANALYZE) "+table); err != nil {
-			return fmt.Errorf("analyze %s: %w", table, err)
+		progress.report("analyzing tables", int64(n), int64(len(tables)))
+		if _, err := l.Exec(ctx, "VACUUM ("+options+") "+table); err != nil {
+			return fmt.Errorf("vacuum %s: %w", table, err)
 		}
 	}
-	l.progress.report("analyzing tables", int64(len(tables)), int64(len(tables)))
+	progress.report("analyzing tables", int64(len(tables)), int64(len(tables)))
 	return nil
 }
 
