@@ -4,10 +4,45 @@ import (
 	"bytes"
 	"encoding/base64"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
+
+// appendATX encodes an ATX as json.Marshal encodes an atxJSON, which is too slow for millions of ATXs.
+func appendATX(b []byte, a *ATX) []byte {
+	b = appendBytes(b, `{"id":"`, a.ID[:])
+	b = appendNumber(b, `","epoch":`, uint64(a.PublishEpoch))
+	b = appendBytes(b, `,"commitmentAtx":"`, a.Commitment[:])
+	if wire.IsZero(a.Marriage) {
+		b = append(b, `","marriageAtx":null`...)
+	} else {
+		b = append(appendBytes(b, `","marriageAtx":"`, a.Marriage[:]), '"')
+	}
+	b = appendNumber(b, `,"vrfNonce":`, a.VRFNonce)
+	b = appendNumber(b, `,"baseTickHeight":`, a.BaseTickHeight)
+	b = appendNumber(b, `,"tickCount":`, a.TickCount)
+	b = appendBytes(b, `,"publicKey":"`, a.Smesher[:])
+	b = appendNumber(b, `","sequence":`, a.Sequence)
+	b = appendBytes(b, `,"coinbase":"`, a.Coinbase[:])
+	b = appendNumber(b, `","numUnits":`, uint64(a.NumUnits))
+	members := make([][]byte, 0, 1)
+	for id, units := range a.Units {
+		members = append(members, appendNumber(appendBytes(make([]byte, 0, 64), `"`, id[:]), `":`, uint64(units)))
+	}
+	slices.SortFunc(members, bytes.Compare)
+	b = append(append(b, `,"units":{`...), bytes.Join(members, []byte(","))...)
+	return append(b, `}}`...)
+}
+
+func appendBytes(b []byte, before string, value []byte) []byte {
+	return base64.StdEncoding.AppendEncode(append(b, before...), value)
+}
+
+func appendNumber(b []byte, before string, value uint64) []byte {
+	return strconv.AppendUint(append(b, before...), value, 10)
+}
 
 // canonicalATX decodes an ATX that is exactly as nodes write it; ok is false for all other texts.
 // It has the result of anyATX, which is too slow for millions of ATXs.

@@ -23,11 +23,30 @@ type fileJSON struct {
 	} `json:"data"`
 }
 
-// The fast decoder accepts what nodes write, and nothing that the general one decodes in another way.
+// written is the inverse of restored.
+func (a *ATX) written() atxJSON {
+	out := atxJSON{
+		Name: a.ID[:], Published: uint32(a.PublishEpoch), Committed: a.Commitment[:],
+		Proof: a.VRFNonce, StartTick: a.BaseTickHeight, Ticks: a.TickCount,
+		Signer: a.Smesher[:], Serial: a.Sequence, PaidTo: a.Coinbase[:], TotalUnits: a.NumUnits,
+		Shares: make(map[nodeKey]uint32, len(a.Units)),
+	}
+	if !wire.IsZero(a.Marriage) {
+		out.Marriage = a.Marriage[:]
+	}
+	for id, units := range a.Units {
+		out.Shares[nodeKey(id)] = units
+	}
+	return out
+}
+
+// The fast decoder accepts what nodes write, and nothing that the general one decodes in another way. The fast
+// encoder writes what the general one does.
 func FuzzCanonicalATX(f *testing.F) {
 	for _, a := range []ATX{
 		{Units: map[wire.NodeID]uint32{{}: 0}},
 		{ID: wire.ATXID{1}, Marriage: wire.ATXID{2}, VRFNonce: 1 << 63, Units: map[wire.NodeID]uint32{{1}: 4, {}: 5}},
+		{Units: map[wire.NodeID]uint32{{0x10}: 1, {0xd0}: 2, {0xff}: 3}}, // base64 has another order than bytes
 	} {
 		raw, err := json.Marshal(a.written())
 		check.NoError(f, err)
@@ -41,6 +60,9 @@ func FuzzCanonicalATX(f *testing.F) {
 			general, err := anyATX(raw, "atx")
 			check.NoError(t, err)
 			check.Equal(t, general, fast)
+			expected, err := json.Marshal(fast.written())
+			check.NoError(t, err)
+			check.Equal(t, string(expected), string(appendATX(nil, &fast)))
 		}
 	})
 }

@@ -96,23 +96,6 @@ func (a *atxJSON) restored() ATX {
 	return out
 }
 
-// written is the inverse of restored.
-func (a *ATX) written() atxJSON {
-	out := atxJSON{
-		Name: a.ID[:], Published: uint32(a.PublishEpoch), Committed: a.Commitment[:],
-		Proof: a.VRFNonce, StartTick: a.BaseTickHeight, Ticks: a.TickCount,
-		Signer: a.Smesher[:], Serial: a.Sequence, PaidTo: a.Coinbase[:], TotalUnits: a.NumUnits,
-		Shares: make(map[nodeKey]uint32, len(a.Units)),
-	}
-	if !wire.IsZero(a.Marriage) {
-		out.Marriage = a.Marriage[:]
-	}
-	for id, units := range a.Units {
-		out.Shares[nodeKey(id)] = units
-	}
-	return out
-}
-
 func (a *accountJSON) restored(layer wire.LayerID) wire.Account {
 	out := wire.Account{Layer: layer, Balance: a.Coins, NextNonce: a.NextNonce}
 	copy(out.Address[:], a.Owner)

@@ -107,12 +107,18 @@ func (w *writer) value(v any) {
 	}
 }
 
-func (w *writer) element(v any) {
+// element starts the next element of an array.
+func (w *writer) element() {
 	if w.n > 0 {
 		w.text(",")
 	}
 	w.n++
-	w.value(v)
+}
+
+func (w *writer) atx(a *ATX) {
+	if w.element(); w.err == nil {
+		_, w.err = w.out.Write(appendATX(w.out.AvailableBuffer(), a))
+	}
 }
 
 // atxs writes the ATXs identity by identity.
@@ -168,7 +174,7 @@ func (w *writer) identity(atxs []ATX, n int, source *Source) error {
 		if w.marriageATXs[atxs[i].ID] != nil {
 			w.written[atxs[i].ID] = true
 		}
-		w.element(atxs[i].written())
+		w.atx(&atxs[i])
 	}
 	return w.err
 }
@@ -181,7 +187,7 @@ func (w *writer) marriages() error {
 			return fmt.Errorf("%w: %v", ErrNoMarriage, id)
 		}
 		if !w.written[id] {
-			w.element(atx.written())
+			w.atx(atx)
 		}
 	}
 	return w.err
@@ -193,7 +199,8 @@ func (w *writer) accounts(layer wire.LayerID, versions iter.Seq2[wire.Account, e
 	have := false
 	flush := func() {
 		if have {
-			w.element(writtenAccount(&last))
+			w.element()
+			w.value(writtenAccount(&last))
 		}
 	}
 	for version, err := range versions {
