@@ -94,13 +94,22 @@ func (r *run) restoreCheckpoint(ctx context.Context, dir string) (_ string, err 
 	defer tasks.Stop()
 	var memory meter
 	tasks.Spawn(func() { memory.run(ctx) })
-	tasks.Go(func() error { return serveHTTP(ctx, l, http.FileServer(http.Dir(dir))) })
+	tasks.Go(func() error { return serveHTTP(ctx, l, serveOnce(dir)) })
 	before, last := memory.add(), r.history.Last()
 	err = r.recover(ctx, "--database", url, "--database-admin", admin, "--recovery-layer", (last + 1).String(),
 		"--recovery-uri", "http://"+l.Addr().String()+"/"+checkpoint.Name(last))
 	took := time.Since(before.at)
 	_, peak := memory.since(before.at)
 	return fmt.Sprintf("%s, with %s of memory", durationText(took), bytesText(peak.all)), err
+}
+
+// serveOnce serves a file of a directory, and then removes the directory. A restore builds its indexes after it has
+// read the file, so the disk needs no room for both.
+func serveOnce(dir string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		http.FileServer(http.Dir(dir)).ServeHTTP(w, r)
+		_ = os.RemoveAll(dir) // measureCheckpoint reports a failure
+	}
 }
 
 // recover runs a process until it has restored a checkpoint. After that it would miss NATS.

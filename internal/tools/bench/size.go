@@ -42,8 +42,8 @@ const (
 	tableBytes = 80
 	// walBytes is max_wal_size, and streamBytes what NATS reserves.
 	walBytes, streamBytes = 4 << 30, 1200 << 20
-	// checkpointBytes are those of the file and of the restored database for each ATX.
-	checkpointBytes = 1000
+	// checkpointBytes are those of the file and of the restored rows for each ATX. The indexes replace the file.
+	checkpointBytes = 700
 )
 
 // intake returns the numbers of ATXs that arrive without and with PoST proofs.
