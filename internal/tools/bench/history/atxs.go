@@ -14,6 +14,8 @@ const (
 	Ticks = 256
 	// indexBytes and memberNodes give an ATX the 960 bytes that it has in mainnet.
 	indexBytes, memberNodes = 162, 17
+	// longestATX has room for the first ATX of an identity, so that no buffer has to grow.
+	longestATX = 1280
 )
 
 func (e *epoch) units(identity int) uint32 {
@@ -118,12 +120,13 @@ func (h *History) atxRows(e *epoch, from, to int) []source.ATX {
 	received := h.params.Clock().Start(h.params.FirstLayer(e.id - 1))
 	for i := range rows {
 		a, identity := &atxs[i], from+i
+		blob, _ := codec.Append(make([]byte, 0, longestATX), a) // it is within all limits
 		rows[i] = source.ATX{
 			ID: wire.ATXID(ids[i]), PublishEpoch: a.PublishEpoch, NodeID: a.SmesherID,
 			Received: received.Add(time.Duration(identity) * time.Microsecond),
 			Units:    a.NumUnits, Weight: e.weight(identity), BaseHeight: baseHeight(e.id), Ticks: ticksOf(identity),
 			Sequence: a.Sequence, VRFNonce: e.nonce(identity), Coinbase: a.Coinbase, Commitment: a.CommitmentATXID,
-			Version: 1, Blob: codec.MustEncode(a),
+			Version: 1, Blob: blob,
 		}
 		if identity == 0 {
 			rows[i].Validity = 1 // or the search for a positioning ATX would verify its noise

@@ -13,7 +13,7 @@
 //     committee among millions of equal identities would take minutes for each round.
 //   - The node's local identities follow. Like all further ones they have one unit, and one ballot in an epoch.
 //   - These and some more vote in the live layers. Their VRF nonces are searched for that, which takes as many tries as
-//     the epoch has ATXs.
+//     the epoch has ATXs. One evaluation of the VRF gives eight tries, except for local identities.
 //   - The last ones have no ATX for the next epoch yet, and publish it through Intake. Newcomers have their positions.
 //
 // Invariants:

@@ -30,8 +30,8 @@ type History struct {
 	epochs  map[wire.EpochID]*epoch
 	// chain has the layers from the effective genesis to Last.
 	chain []link
-	// accountVersions is computed once.
-	accountVersions func() int
+	// summary is computed once, and only for a reader of the rows.
+	summary func() *summary
 }
 
 // epoch has the ATXs that target an epoch.
@@ -62,7 +62,7 @@ func Open(ctx context.Context, dir string, params network.Params, size Size, pro
 	for identity := range h.drawers {
 		h.drawers[identity] = vrf.NewDrawer(seedOf(identity))
 	}
-	h.accountVersions = sync.OnceValue(h.countAccounts)
+	h.summary = sync.OnceValue(func() *summary { return h.summarize(ctx) })
 	if err := h.open(ctx); err != nil {
 		return nil, errors.Join(err, h.Close())
 	}

@@ -79,10 +79,12 @@ type draw struct {
 	identity int
 	nonce, j uint32
 	layer    wire.LayerID
+	// variant selects one of the valid proofs; see vrf.Drawer.Variants.
+	variant int
 }
 
 func (d draw) record() (r wire.Hash32) {
-	for i, field := range []uint32{uint32(d.identity), d.nonce, d.j, uint32(d.layer)} {
+	for i, field := range []uint32{uint32(d.identity), d.nonce, d.j, uint32(d.layer), uint32(d.variant)} {
 		binary.LittleEndian.PutUint32(r[4*i:], field)
 	}
 	return r
@@ -90,7 +92,7 @@ func (d draw) record() (r wire.Hash32) {
 
 func drawOf(r wire.Hash32) draw {
 	field := func(i int) uint32 { return binary.LittleEndian.Uint32(r[4*i:]) }
-	return draw{int(field(0)), field(1), field(2), wire.LayerID(field(3))}
+	return draw{int(field(0)), field(1), field(2), wire.LayerID(field(3)), int(field(4))}
 }
 
 func (d draw) message(epoch wire.EpochID) []byte {
@@ -133,12 +135,18 @@ func (h *History) openDraws(ctx context.Context, e *epoch) error {
 	return nil
 }
 
-// search sets the layer of a draw. For a light identity it tries nonces until that layer is live.
+// search sets the layer of a draw. For a light identity it tries nonces until that layer is live. It also tries the
+// variants of each proof, which are much cheaper, unless the node makes the proof.
 func (h *History) search(d draw, epoch wire.EpochID, isLive func(wire.LayerID) bool) draw {
 	for drawer := vrf.NewDrawer(seedOf(d.identity)); ; d.nonce++ {
-		d.layer = vrf.EligibleLayer(drawer.Draw(d.message(epoch)), epoch, h.params.LayersPerEpoch)
-		if d.identity < heavy || isLive(d.layer) {
-			return d
+		for variant, head := range drawer.Variants(d.message(epoch)) {
+			d.variant, d.layer = variant, vrf.EligibleLayer(head, epoch, h.params.LayersPerEpoch)
+			if d.identity < heavy || isLive(d.layer) {
+				return d
+			}
+			if h.isLocal(d.identity) {
+				break
+			}
 		}
 	}
 }

@@ -1,6 +1,9 @@
 package history
 
 import (
+	"cmp"
+	"context"
+
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
@@ -23,6 +26,24 @@ func (h *History) newLedger() *ledger {
 		history: h, executor: executor.New(machine, h.params.LayersPerEpoch),
 		accounts: make(map[wire.Address]wire.Account), paid: make(map[wire.ATXID]executor.Beneficiary),
 	}
+}
+
+// summary has the results of the past that are small enough for the memory.
+type summary struct {
+	// roots has the state roots from the effective genesis on.
+	roots []wire.Hash32
+	// versions is the number of versions of accounts.
+	versions int
+	err      error
+}
+
+func (h *History) summarize(ctx context.Context) *summary {
+	s, l := &summary{roots: make([]wire.Hash32, len(h.chain))}, h.newLedger()
+	for i := 0; i < len(s.roots) && s.err == nil; i++ {
+		effects, err := l.execute(h.params.EffectiveGenesis() + wire.LayerID(i))
+		s.roots[i], s.versions, s.err = effects.StateRoot, s.versions+len(effects.Accounts), cmp.Or(err, ctx.Err())
+	}
+	return s
 }
 
 // execute returns the effects of a layer. Those of the effective genesis are the first accounts.

@@ -88,8 +88,10 @@ func (n *Network) propose(e *epoch, draft proposal.Draft, draws []draw, set *Set
 	h, identity := n.history, draws[0].identity
 	v, key := h.voters(e, identity, identity+1)[0], signing.NewKey(seedOf(identity))
 	draft.Atx, draft.Smesher, draft.Reference = v.atx, v.key, n.references[v]
+	drawer := vrf.NewDrawer(key.Seed())
 	for _, d := range draws {
-		draft.Slots = append(draft.Slots, wire.VotingEligibility{J: d.j, Sig: vrf.Prove(key.Seed(), d.message(e.id))})
+		proof := drawer.Prove(d.message(e.id), d.variant)
+		draft.Slots = append(draft.Slots, wire.VotingEligibility{J: d.j, Sig: proof})
 	}
 	if wire.IsZero(draft.Reference) {
 		draft.Epoch = h.epochData(e, identity)

@@ -42,20 +42,7 @@ func (h *History) Count(k source.Kind) (n int) {
 			n += heavy/turns + to - from
 		}
 	case source.Accounts:
-		return h.accountVersions()
-	}
-	return n
-}
-
-// countAccounts returns the number of versions of accounts: one for each coinbase of each layer.
-func (h *History) countAccounts() int {
-	n, paid := len(h.params.Genesis.Accounts), make(map[wire.Address]bool)
-	for layer := h.params.EffectiveGenesis() + 1; layer <= h.Last(); layer++ {
-		for _, v := range h.pastVoters(layer) {
-			paid[h.coinbase(v.identity, v.key)] = true
-		}
-		n += len(paid)
-		clear(paid)
+		return h.summary().versions
 	}
 	return n
 }
@@ -88,12 +75,12 @@ func byLayer[T any](ctx context.Context, h *History, of func(wire.LayerID) []T) 
 }
 
 // byEffects executes all layers from the effective genesis on, and yields rows for each.
-func byEffects[T any](ctx context.Context, h *History, of func(wire.LayerID, *vm.Effects) []T) iter.Seq2[T, error] {
+func byEffects[T any](ctx context.Context, h *History, of func(*vm.Effects) []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		ledger := h.newLedger()
 		rows(ctx, h, h.params.EffectiveGenesis(), h.Last(), func(layer wire.LayerID) ([]T, error) {
 			effects, err := ledger.execute(layer)
-			return of(layer, &effects), err
+			return of(&effects), err
 		})(yield)
 	}
 }
@@ -168,19 +155,20 @@ func (h *History) Certificates(ctx context.Context) iter.Seq2[source.Certificate
 
 // Layers implements source.Rows.
 func (h *History) Layers(ctx context.Context) iter.Seq2[source.Layer, error] {
-	return byEffects(ctx, h, func(layer wire.LayerID, effects *vm.Effects) []source.Layer {
+	genesis := h.params.EffectiveGenesis()
+	return rows(ctx, h, genesis, h.Last(), func(layer wire.LayerID) ([]source.Layer, error) {
 		l := *h.linkOf(layer)
 		row := source.Layer{Layer: layer, Processed: true, Applied: &l.block, Aggregated: &l.opinion}
-		if layer > h.params.EffectiveGenesis() {
-			row.Root, row.WeakCoin = new(effects.StateRoot), new(l.opinion[0]%2 == 1)
+		if layer > genesis {
+			row.Root, row.WeakCoin = new(h.summary().roots[layer-genesis]), new(l.opinion[0]%2 == 1)
 		}
-		return []source.Layer{row}
+		return []source.Layer{row}, h.summary().err
 	})
 }
 
 // Accounts implements source.Rows.
 func (h *History) Accounts(ctx context.Context) iter.Seq2[source.Account, error] {
-	return byEffects(ctx, h, func(_ wire.LayerID, effects *vm.Effects) []source.Account {
+	return byEffects(ctx, h, func(effects *vm.Effects) []source.Account {
 		return store.Column(effects.Accounts, func(a *wire.Account) source.Account {
 			return source.Account{Address: a.Address, Balance: a.Balance, Layer: a.Layer}
 		})
@@ -189,7 +177,7 @@ func (h *History) Accounts(ctx context.Context) iter.Seq2[source.Account, error]
 
 // Rewards implements source.Rows.
 func (h *History) Rewards(ctx context.Context) iter.Seq2[source.Reward, error] {
-	return byEffects(ctx, h, func(_ wire.LayerID, effects *vm.Effects) []source.Reward {
+	return byEffects(ctx, h, func(effects *vm.Effects) []source.Reward {
 		return store.Column(effects.Rewards, func(r *wire.Reward) source.Reward {
 			return source.Reward{
 				NodeID: r.SmesherID, Coinbase: r.Coinbase, Layer: r.Layer, Total: r.TotalReward,
