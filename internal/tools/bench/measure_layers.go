@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,16 +61,29 @@ func (s *session) measureLayers(ctx context.Context) (string, error) {
 		return "", err
 	}
 	layers := slices.DeleteFunc(s.player.played(), func(l layer) bool { return l.id < first })
-	var times []time.Duration
+	var times []processorTimes
 	proposals := 0
 	for i := range count {
-		times, proposals = append(times, layers[i+1].processor-layers[i].processor), proposals+layers[i].proposals
+		times = append(times, layers[i+1].processor.since(layers[i].processor))
+		proposals += layers[i].proposals
 	}
-	slices.Sort(times)
+	slices.SortFunc(times, func(a, b processorTimes) int { return cmp.Compare(a.sum(), b.sum()) })
 	m := s.consensus.metrics(ctx)
-	return fmt.Sprintf("%s of CPU (at most %s) with %s proposals; %d of %d layers missed; verified %.0f layers later",
-		durationText(times[count/2]), durationText(times[count-1]), countText(proposals/count), missed(layers[:count]),
-		count, m.sum("consensus_processed_layer")-m.sum("consensus_verified_layer")), nil
+	return fmt.Sprintf("%s of CPU (%s), at most %s, with %s proposals; %d of %d layers missed; "+
+		"verified %.0f layers later", durationText(times[count/2].sum()), s.splitText(times[count/2]),
+		durationText(times[count-1].sum()), countText(proposals/count), missed(layers[:count]), count,
+		m.sum("consensus_processed_layer")-m.sum("consensus_verified_layer")), nil
+}
+
+// splitText returns the shares of the processes in some CPU time.
+func (s *session) splitText(times processorTimes) (text string) {
+	rest := times.sum()
+	for _, p := range s.programs {
+		if used, ok := times[p.PID()]; ok {
+			text, rest = text+p.Name+" "+durationText(used)+", ", rest-used
+		}
+	}
+	return text + "Postgres " + durationText(rest)
 }
 
 // measureChange observes the last layer of the current epoch, and the next ones until hare has its new active set.

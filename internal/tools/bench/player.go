@@ -36,8 +36,8 @@ type player struct {
 type layer struct {
 	id    wire.LayerID
 	start time.Time
-	// processor is the CPU time of all children at the start.
-	processor time.Duration
+	// processor has the CPU times of all children at the start.
+	processor processorTimes
 	// published is when the network sent its proposals.
 	published time.Time
 	// set is the new active set that ballot names, if any.
@@ -100,7 +100,7 @@ func (p *player) next(ctx, waiting context.Context, id wire.LayerID) error {
 	// A player that is late must not stay late: hare would fail in all further layers.
 	if start := p.params.Clock().Start(id); time.Since(start) > p.params.Hare3.PreroundDelay {
 		p.run.Progress("layer %d: skipped, and counted as missed, because the machine is too busy for the peer", id)
-		p.record(layer{id: id, start: start, processor: processorTime(), done: true})
+		p.record(layer{id: id, start: start, processor: readProcessorTimes(), done: true})
 		return p.change(func(plan *plan) { plan.Played = id })
 	}
 	committees, err := p.run.history.Committees(id) // while the node is idle
@@ -115,7 +115,7 @@ func (p *player) play(ctx context.Context, id wire.LayerID, committees *history.
 	if next := h.Current() + 1; id+documentLead >= p.params.FirstLayer(next) {
 		p.documents.publish(next)
 	}
-	l := layer{id: id, start: p.params.Clock().Start(id), processor: processorTime()}
+	l := layer{id: id, start: p.params.Clock().Start(id), processor: readProcessorTimes()}
 	ids, err := p.propose(ctx, &l)
 	if err != nil {
 		return err

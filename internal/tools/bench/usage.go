@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -30,11 +31,31 @@ func children() (found []procfs.ProcStat) {
 	return found
 }
 
-// processorTime returns that of the children, with the sessions of Postgres that have ended.
-func processorTime() (sum time.Duration) {
+// processorTimes has CPU times by process id.
+type processorTimes map[int]time.Duration
+
+// readProcessorTimes returns those of the children. Sessions of Postgres that have ended count for their parent.
+func readProcessorTimes() processorTimes {
 	const tick = 10 * time.Millisecond
+	times := make(processorTimes)
 	for _, s := range children() {
-		sum += time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
+		times[s.PID] = time.Duration(int(s.UTime+s.STime)+s.CUTime+s.CSTime) * tick
+	}
+	return times
+}
+
+// since returns what was used after an earlier reading. A process that has ended cancels what its parent has gained.
+func (t processorTimes) since(earlier processorTimes) processorTimes {
+	used := maps.Clone(t)
+	for pid, before := range earlier {
+		used[pid] -= before
+	}
+	return used
+}
+
+func (t processorTimes) sum() (sum time.Duration) {
+	for _, used := range t {
+		sum += used
 	}
 	return sum
 }
