@@ -14,6 +14,7 @@ import (
 // internal; the protocol then does not participate in the epoch.
 func (p *Protocol) Tick(now time.Time) (Effects, error) {
 	if p.params.Rounds == 0 {
+		p.seen = max(p.seen, p.params.epochAt(now))
 		return p.flush(), nil
 	}
 	var err error
