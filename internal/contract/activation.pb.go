@@ -107,12 +107,15 @@ func (m *SignReply) Fields(c *protobuf.Coder) {
 type VRFItem struct {
 	NodeID  wire.NodeID `json:"node_id,omitzero"`
 	Message []byte      `json:"message,omitzero"`
+	// Draw requests only the first 32 bytes of the proof, which decide eligibilities.
+	Draw bool `json:"draw,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *VRFItem) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node_id"}, &m.NodeID, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "message", MaxLen: 65536}, &m.Message, protobuf.Bytes)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "draw"}, &m.Draw, protobuf.Bool)
 }
 
 // VRFRequest requests many proofs.

@@ -67,6 +67,25 @@ func (o *Oracle) Count(s Seat) (uint16, error) {
 	return o.tables.Count(l, Fraction(s.Proof))
 }
 
+// Loses reports whether Count is known to give no seat, by the first bytes of the proof alone. It
+// verifies nothing. It is false as long as the committee is not known.
+func (o *Oracle) Loses(s Seat) bool {
+	set, err := o.at(s.Layer)
+	if err != nil || s.Committee < 1 {
+		return false
+	}
+	member, err := set.Member(o.history, s.Node)
+	if err != nil {
+		return errors.Is(err, ErrNotActive)
+	}
+	l, err := NewLottery(s.Committee, member.Weight, set.Total)
+	if err != nil {
+		return false
+	}
+	count, err := o.tables.Count(l, Fraction(s.Proof))
+	return err == nil && count == 0
+}
+
 // Validate reports whether the proof wins exactly the claimed number of seats. The errors are those
 // of Count.
 func (o *Oracle) Validate(s Seat, claimed uint16) (bool, error) {

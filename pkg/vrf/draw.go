@@ -14,7 +14,7 @@ import (
 )
 
 // Drawer computes only the part of a proof that decides eligibilities, which is less than half of the work. It is for
-// searches through millions of messages.
+// lotteries that most keys or messages lose.
 type Drawer struct {
 	id     wire.NodeID
 	secret scalar.Scalar
@@ -22,7 +22,12 @@ type Drawer struct {
 
 // NewDrawer returns the Drawer of the key with the given seed.
 func NewDrawer(seed [32]byte) *Drawer {
-	d := &Drawer{id: wire.NodeID(ed25519.NewKeyFromSeed(seed[:])[32:])}
+	return DrawerOf(wire.NodeID(ed25519.NewKeyFromSeed(seed[:])[32:]), seed)
+}
+
+// DrawerOf is NewDrawer for a caller that has the public key of the seed. It costs next to nothing.
+func DrawerOf(id wire.NodeID, seed [32]byte) *Drawer {
+	d := &Drawer{id: id}
 	expanded := sha512.Sum512(seed[:])
 	expanded[0] &= 248
 	expanded[31] = expanded[31]&127 | 64

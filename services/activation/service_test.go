@@ -240,11 +240,13 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 	proofs, err := bus.Request(t.Context(), w.consensus, contract.ProveVRF(contract.ActivationService),
 		contract.VRFRequest{Items: []contract.VRFItem{
 			{NodeID: id, Message: []byte("m")}, {NodeID: wire.NodeID{1}, Message: []byte("m")},
+			{NodeID: id, Message: []byte("m"), Draw: true},
 		}})
 
 	require.NoError(t, err)
 	require.True(t, vrf.Verify(id, []byte("m"), proofs.Results[0].Proof))
 	require.Equal(t, contract.SignNotHeld, proofs.Results[1].Outcome)
+	require.Equal(t, append(proofs.Results[0].Proof[:32:32], make([]byte, 48)...), proofs.Results[2].Proof[:])
 
 	w.stop()
 	_, err = bus.Request(t.Context(), w.consensus, contract.Sign(contract.ActivationService),

@@ -74,7 +74,7 @@ func (h *Holder) prove(ctx context.Context, calls []*bus.Call[contract.VRFReques
 		err := parallel.Spread(ctx, len(items), 16, func(from, to int) {
 			for i := from; i < to; i++ {
 				reply.Results[i].Outcome = contract.SignNotHeld
-				if proof, ok := h.guard.Prove(items[i].NodeID, items[i].Message); ok {
+				if proof, ok := h.guard.Prove(items[i].NodeID, items[i].Message, items[i].Draw); ok {
 					reply.Results[i] = contract.VRFResult{Outcome: contract.Signed, Proof: proof}
 				}
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/engine"
+	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
 // Handle validates a certify message from gossip (spec 06 §11.3).
@@ -67,6 +68,8 @@ func (w *Worker) certifyOne(ctx context.Context, c engine.Uncertified) error {
 	if !ok {
 		return fmt.Errorf("epoch %d has no beacon", w.params.Epoch(c.Layer))
 	}
+	identities = hare.Candidates(ctx, w.deps.Keys, w.deps.Engine.Oracle(), beacon,
+		w.deps.Engine.CertifierSeat(c.Layer, wire.NodeID{}, wire.VrfSignature{}), identities)
 	message := eligibility.Message(beacon, block.Round, c.Layer)
 	items := make([]contract.VRFItem, len(identities))
 	for i, id := range identities {

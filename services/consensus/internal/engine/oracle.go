@@ -61,6 +61,15 @@ func (o *Oracle) Count(s eligibility.Seat) (uint16, error) {
 	return o.oracle.Count(s)
 }
 
+// Loses reports whether a draw is known to win no seat.
+func (o *Oracle) Loses(s eligibility.Seat) bool {
+	if o.lock(s.Layer) != nil {
+		return false
+	}
+	defer o.mu.Unlock()
+	return o.oracle.Loses(s)
+}
+
 // Validate reports whether a proof wins the claimed number of seats.
 func (o *Oracle) Validate(s eligibility.Seat, claimed uint16) (bool, error) {
 	if err := o.lock(s.Layer); err != nil {

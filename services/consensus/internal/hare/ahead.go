@@ -207,7 +207,7 @@ func (d *Driver) proveAhead(ctx context.Context, a *ahead, out chan<- chunk) {
 				break
 			}
 			c := chunk{at: at, last: &ids[len(ids)-1] == &a.identities[len(a.identities)-1]}
-			c.proofs, c.missing = d.proofs(ctx, a, at, ids)
+			c.proofs, c.missing = d.proofs(ctx, a, at, d.candidates(ctx, a, at, ids))
 			select {
 			case out <- c:
 			case <-ctx.Done():

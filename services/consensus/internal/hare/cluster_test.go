@@ -119,6 +119,12 @@ func (o *lockedOracle) Count(s eligibility.Seat) (uint16, error) {
 	return o.oracle.Count(s)
 }
 
+func (o *lockedOracle) Loses(s eligibility.Seat) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return !o.empty && o.oracle.Loses(s)
+}
+
 func (o *lockedOracle) Validate(s eligibility.Seat, claimed uint16) (bool, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -65,7 +65,7 @@ type Exchange func(ctx context.Context, peer string, request wire.Hash32) ([]byt
 // Deps are the dependencies of a driver.
 type Deps struct {
 	Node       Node
-	Oracle     protocol.Oracle
+	Oracle     Oracle
 	Keys       Keys
 	Publisher  Publisher
 	Results    Results

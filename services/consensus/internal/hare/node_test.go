@@ -46,6 +46,9 @@ func (n *node) Prove(_ context.Context, items []contract.VRFItem) []contract.VRF
 	}
 	for i, item := range items {
 		out[i] = contract.VRFResult{Outcome: contract.Signed, Proof: vrf.Prove(n.key(item.NodeID).seed, item.Message)}
+		if item.Draw {
+			clear(out[i].Proof[32:])
+		}
 	}
 	return out
 }

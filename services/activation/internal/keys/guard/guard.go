@@ -117,14 +117,17 @@ func (g *Guard) HasKey(id wire.NodeID) bool { _, ok := (*g.keys.Load())[id]; ret
 func (g *Guard) All() []wire.NodeID { return slices.Collect(maps.Keys(*g.keys.Load())) }
 
 // Prove returns a VRF proof for an identity that is held; false if it is not. It needs no slot: key
-// and message determine the proof.
-func (g *Guard) Prove(id wire.NodeID, message []byte) (wire.VrfSignature, bool) {
+// and message determine the proof. With draw it returns only the proof's first 32 bytes.
+func (g *Guard) Prove(id wire.NodeID, message []byte, draw bool) (wire.VrfSignature, bool) {
 	k, ok := (*g.keys.Load())[id]
 	if !ok {
 		return wire.VrfSignature{}, false
 	}
 	if _, held := g.deps.Terms.Term(LeaseName(id)); !held {
 		return wire.VrfSignature{}, false
+	}
+	if draw {
+		return vrf.DrawerOf(id, k.Seed()).Draw(message), true
 	}
 	return vrf.Prove(k.Seed(), message), true
 }

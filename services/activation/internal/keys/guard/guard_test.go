@@ -68,7 +68,7 @@ func TestSign_ChecksTrustWindowAfterCommit(t *testing.T) {
 	vs, err := g.Sign(t.Context(), []Item{{a, ballot(1, 1)}})
 	require.NoError(t, err)
 	require.Equal(t, SignResult{Outcome: NotHeld, Reason: ReasonNoLease}, vs[0])
-	_, ok := g.Prove(a, []byte("x"))
+	_, ok := g.Prove(a, []byte("x"), false)
 	require.False(t, ok)
 }
 

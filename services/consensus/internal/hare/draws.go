@@ -1,0 +1,52 @@
+package hare
+
+import (
+	"context"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/eligibility"
+	protocol "github.com/smeshery/smeshery/pkg/hare"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Oracle counts seats; *engine.Oracle implements it.
+type Oracle interface {
+	protocol.Oracle
+	// Loses reports whether the first 32 bytes of a proof are known to win no seat.
+	Loses(eligibility.Seat) bool
+}
+
+// minDraws is the least number of identities for which a further request pays off.
+const minDraws = 16
+
+// Candidates returns those of the identities that may have a seat in a committee, which the layer, round
+// and size of seat describe. In a large network nearly all have none, and their draws show that for
+// about a quarter of the cost of making and verifying their proofs. An identity without a draw remains.
+func Candidates(
+	ctx context.Context, keys Keys, oracle Oracle, beacon wire.Beacon, seat eligibility.Seat, ids []wire.NodeID,
+) (candidates []wire.NodeID) {
+	if len(ids) < minDraws {
+		return ids
+	}
+	items, message := make([]contract.VRFItem, len(ids)), eligibility.Message(beacon, seat.Round, seat.Layer)
+	for i, id := range ids {
+		items[i] = contract.VRFItem{NodeID: id, Message: message, Draw: true}
+	}
+	for i, r := range keys.Prove(ctx, items) {
+		if seat.Node, seat.Proof = ids[i], r.Proof; r.Outcome != contract.Signed || !oracle.Loses(seat) {
+			candidates = append(candidates, ids[i])
+		}
+	}
+	return candidates
+}
+
+// candidates returns all identities as long as seats may not be counted.
+func (d *Driver) candidates(ctx context.Context, a *ahead, at wire.IterRound, ids []wire.NodeID) []wire.NodeID {
+	select {
+	case <-a.started:
+		seat := a.version.core.Params().Seat(a.layer, at, wire.NodeID{}, wire.VrfSignature{})
+		return Candidates(ctx, d.deps.Keys, d.deps.Oracle, a.beacon, seat, ids)
+	default:
+		return ids
+	}
+}
