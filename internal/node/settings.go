@@ -109,6 +109,15 @@ func (c *Config) leaseTTL() time.Duration {
 	return sharedLeaseTTL
 }
 
+// identityLeaseTTL is the long default wherever that is at most half a layer. Activation renews a lease and compares
+// a signing record for each identity five times in a TTL, and a crash costs little more with the longer wait.
+func (c *Config) identityLeaseTTL() time.Duration {
+	if c.Settings.Smeshery.LeaseTTL == 0 && c.Network.LayerDuration >= 2*soleLeaseTTL {
+		return soleLeaseTTL
+	}
+	return c.leaseTTL()
+}
+
 // replica is the name of this process among the replicas of a service. It must be valid as
 // a token of NATS subjects.
 func (c *Config) replica(service string) string {

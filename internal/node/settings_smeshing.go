@@ -26,7 +26,7 @@ func (c *Config) activation() activation.Config {
 	coinbase, _ := address.Parse(c.Network.HRP, s.Smeshing.Coinbase) // it is valid or empty: see Check
 	out := activation.Config{
 		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
-		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
+		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.identityLeaseTTL(),
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
 		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
 		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},

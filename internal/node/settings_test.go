@@ -238,5 +238,9 @@ func TestSettings_LeasesAreShortWhereStandbysCanExist(t *testing.T) {
 	require.Equal(t, soleLeaseTTL, cfg.consensus().LeaseTTL)
 	cfg.DatabaseURL = "postgres://db.example/smeshery"
 	require.Equal(t, sharedLeaseTTL, cfg.consensus().LeaseTTL)
+	cfg.Network.LayerDuration = 5 * time.Minute
+	require.Equal(t, soleLeaseTTL, cfg.activation().LeaseTTL)
+	cfg.Network.LayerDuration = 15 * time.Second
+	require.Equal(t, sharedLeaseTTL, cfg.activation().LeaseTTL)
 	require.Equal(t, 2*time.Second, configure(t, file{"smeshery.lease-ttl": "2s"}.input(t)).activation().LeaseTTL)
 }
