@@ -29,8 +29,7 @@ import (
 type Config struct {
 	// Network holds the parameters of the network.
 	Network network.Params
-	// Workers is how many ballots are validated in parallel; 0 is 4 per core, and at least 8: the
-	// proposals of one peer occupy up to 4.
+	// Workers is how many fetched ballots are validated in parallel; 0 is 4 per core, and at least 8.
 	Workers int
 	// QueueLength limits the ballots that wait for a worker; 0 is 4096.
 	QueueLength int

@@ -14,6 +14,10 @@ import (
 	"github.com/smeshery/smeshery/services/consensus/internal/beacons"
 )
 
+// proposalWorkers mostly wait for a transaction, which stores the ballots of all of them. The proposals
+// of one peer occupy up to 32.
+const proposalWorkers = 128
+
 // subscribe joins the queue groups of everything that a leader serves. A full queue
 // replies busy and never blocks.
 func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, err error) {
@@ -24,7 +28,7 @@ func (t *leadership) subscribe(ctx context.Context) (subs []*bus.Subscription, e
 	}
 	subs, err = t.serve(ctx, t.engine)
 	c := t.deps.Bus
-	proposals := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: t.cfg.Workers}
+	proposals := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: proposalWorkers}
 	votes := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: 2}
 	// These workers wait for hare's one goroutine.
 	sessions := bus.Queue{Length: t.cfg.QueueLength, Full: actor.Reject, Workers: 64}

@@ -1,4 +1,4 @@
-package shared
+package batcher
 
 import (
 	"context"
@@ -36,9 +36,9 @@ type call[I, O any] struct {
 // batchTimeout bounds a batch, because callers with near deadlines may wait for one without any.
 const batchTimeout = time.Minute
 
-// NewBatcher returns a Batcher that passes up to maxBatch items to run, which returns a result for
+// New returns a Batcher that passes up to maxBatch items to run, which returns a result for
 // each. A repeat of an item must be harmless.
-func NewBatcher[I, O any](maxBatch int, run func(context.Context, []I) ([]O, error)) *Batcher[I, O] {
+func New[I, O any](maxBatch int, run func(context.Context, []I) ([]O, error)) *Batcher[I, O] {
 	return &Batcher[I, O]{run: run, maxBatch: maxBatch, turn: make(chan struct{}, 1)}
 }
 

@@ -1,4 +1,4 @@
-package shared
+package batcher
 
 import (
 	"context"
@@ -18,7 +18,7 @@ func TestBatcher(t *testing.T) { synctest.Test(t, testBatcher) }
 func testBatcher(t *testing.T) {
 	var sizes []int
 	hold := make(chan struct{})
-	g := NewBatcher(10, func(_ context.Context, items []int) ([]int, error) {
+	g := New(10, func(_ context.Context, items []int) ([]int, error) {
 		<-hold
 		sizes = append(sizes, len(items))
 		out := make([]int, len(items))
@@ -62,7 +62,7 @@ func TestBatcher_CallerOfABatchEnds(t *testing.T) {
 	for _, panics := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			type cancelKey struct{}
-			g := NewBatcher(10, func(ctx context.Context, items []int) ([]int, error) {
+			g := New(10, func(ctx context.Context, items []int) ([]int, error) {
 				time.Sleep(time.Second)
 				if len(items) == 2 {
 					if panics {

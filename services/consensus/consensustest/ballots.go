@@ -199,10 +199,12 @@ func (t *Tables) MarkBuilt(_ context.Context, layer wire.LayerID, nodes []wire.N
 	return fresh, nil
 }
 
-// InsertProposal implements db.Queries.
-func (t *Tables) InsertProposal(_ context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error {
+// InsertProposals implements db.Queries.
+func (t *Tables) InsertProposals(_ context.Context, rows ...db.Proposal) error {
 	defer t.lock()()
-	insert(t.proposals, id, storedProposal{layer, blob})
+	for _, r := range rows {
+		insert(t.proposals, r.ID, storedProposal{r.Layer, r.Blob})
+	}
 	return nil
 }
 

@@ -59,7 +59,10 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.InsertBallots(ctx, []db.Ballot{d.ballot(), d.ballot(), d.ballot()}) },
 		func() error { return q.MergeDigests(ctx, layer, d.layer()) },
 		func() error { return q.InsertEquivocation(ctx, d.proof()) },
-		func() error { return q.InsertProposal(ctx, wire.ProposalID{n}, layer, []byte{n}) },
+		func() error {
+			row := db.Proposal{ID: wire.ProposalID{n}, Layer: layer, Blob: []byte{n}}
+			return q.InsertProposals(ctx, row, row)
+		},
 		func() error { return q.DeleteProposals(ctx, layer) },
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },

@@ -103,7 +103,7 @@ func TestServer_DropsAbandonedRequests(t *testing.T) {
 // One peer sends more messages than may be in validation, and none of them ever ends. It also is the first
 // to deliver two honest messages: one waits behind its own, and the other is above its share.
 func TestGossip_SlowMessagesDelayNoOtherPeer(t *testing.T) {
-	const limit, topic = 64, contract.TopicProposal
+	const limit, topic = 64, contract.TopicCertify
 	c := localConfig(t)
 	c.Gossip.Throttle = limit
 	victim := listen(t, c)

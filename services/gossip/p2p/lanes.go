@@ -27,8 +27,8 @@ func width(topic contract.GossipTopic) int {
 		return 512
 	case contract.TopicMalfeasance:
 		return 64
-	case contract.TopicProposal: // consensus has 8 workers or more, which wait for dependencies
-		return 4
+	case contract.TopicProposal: // they share a transaction; consensus has 128 workers, which also wait for dependencies
+		return 32
 	}
 	return 8
 }

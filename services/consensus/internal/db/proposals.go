@@ -7,9 +7,19 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// InsertProposal stores a proposal for peers; a known one does not change.
-func (q queries) InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error {
-	return exec(ctx, q, "store proposal", insertProposalSQL, id[:], int64(layer), blob)
+// Proposal is a row of proposals.
+type Proposal struct {
+	ID    wire.ProposalID
+	Layer wire.LayerID
+	Blob  []byte
+}
+
+// InsertProposals stores proposals for peers; known ones do not change.
+func (q queries) InsertProposals(ctx context.Context, rows ...Proposal) error {
+	return exec(ctx, q, "store proposals", insertProposalsSQL,
+		store.Column(rows, func(r *Proposal) []byte { return r.ID[:] }),
+		store.Column(rows, func(r *Proposal) int64 { return int64(r.Layer) }),
+		store.Column(rows, func(r *Proposal) []byte { return r.Blob }))
 }
 
 // Proposals reads the encoded proposals of a layer, ascending by id.

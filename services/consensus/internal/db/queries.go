@@ -64,7 +64,7 @@ var (
 	pruneAttemptsSQL     = statement("prune_attempts")
 	markBuiltSQL         = statement("mark_built")
 	aggregatedHashSQL    = statement("aggregated_hash")
-	insertProposalSQL    = statement("insert_proposal")
+	insertProposalsSQL   = statement("insert_proposals")
 	proposalsSQL         = statement("proposals")
 	deleteProposalsSQL   = statement("delete_proposals")
 	pruneBallotsSQL      = statement("prune_ballots")

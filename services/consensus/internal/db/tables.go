@@ -51,7 +51,7 @@ type BallotQueries interface {
 	LastBallots(ctx context.Context, owners []Owner, from, to wire.LayerID) (map[wire.NodeID]wire.LayerID, error)
 	SignedBallots(ctx context.Context, atxs []wire.ATXID) ([]*wire.Ballot, error)
 	MarkBuilt(ctx context.Context, layer wire.LayerID, nodes []wire.NodeID) (map[wire.NodeID]bool, error)
-	InsertProposal(ctx context.Context, id wire.ProposalID, layer wire.LayerID, blob []byte) error
+	InsertProposals(ctx context.Context, rows ...Proposal) error
 	Proposals(ctx context.Context, layer wire.LayerID) ([][]byte, error)
 	DeleteProposals(ctx context.Context, layer wire.LayerID) error
 	InsertAttempt(ctx context.Context, layer wire.LayerID, outcome consensus.Attempt) error

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/batcher"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/pkg/block"
@@ -95,6 +96,8 @@ type Engine struct {
 	processed atomic.Uint32
 	behind    atomic.Bool
 	writer    *writer
+	// proposalRows stores proposals, which the writer releases many at a time.
+	proposalRows *batcher.Batcher[db.Proposal, struct{}]
 }
 
 // Open rebuilds the state from the database. Ballots are stored only while Run runs.
@@ -115,7 +118,7 @@ func Open(ctx context.Context, params network.Params, deps Deps) (*Engine, error
 		return nil, err
 	}
 	e.validator = proposal.Validator{Params: e.proposalParams()}
-	e.writer = newWriter(e)
+	e.writer, e.proposalRows = newWriter(e), batcher.New(proposalBatch, e.insertProposals)
 	if err := e.restore(ctx); err != nil {
 		return nil, fmt.Errorf("restore consensus: %w", err)
 	}

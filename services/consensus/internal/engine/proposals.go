@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
@@ -134,10 +135,18 @@ func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
 		c.failure = err
 		return err
 	}
-	if err := c.engine.deps.DB.InsertProposal(c.ctx, a.ID, a.Proposal.Layer, c.raw); err != nil {
+	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: c.raw}
+	if _, err := c.engine.proposalRows.Do(c.ctx, row); err != nil {
 		c.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)
 	}
 	return nil
+}
+
+// proposalBatch limits a statement, because a proposal with all its transactions has megabytes.
+const proposalBatch = 32
+
+func (e *Engine) insertProposals(ctx context.Context, rows []db.Proposal) ([]struct{}, error) {
+	return make([]struct{}, len(rows)), e.deps.DB.InsertProposals(ctx, rows...)
 }
 
 // DeleteProposals deletes the stored proposals of layers that hare no longer decides.

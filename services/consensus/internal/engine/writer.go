@@ -25,7 +25,14 @@ const writeBatch = 512
 
 // proposalPause is the least time between two transactions for ballots of proposals. They arrive
 // one by one, and a transaction for each would cost as much as all their signatures and proofs.
-const proposalPause = 10 * time.Millisecond
+// Gossip relays them that much later, so it is a small part of the time that they have: 50 ms on mainnet.
+func (w *writer) proposalPause() time.Duration {
+	p := &w.engine.params
+	if p.Hare3.Enable {
+		return p.Hare3.PreroundDelay / 500
+	}
+	return p.Hare4.PreroundDelay / 500
+}
 
 // errStopped is returned to callers that wait when the writer ends.
 var errStopped = errors.New("consensus is stopping")
@@ -98,7 +105,7 @@ func (w *writer) run(ctx context.Context) error {
 			return nil
 		case first := <-w.queue:
 			if first.entries[0].proposed {
-				_ = actor.Sleep(ctx, proposalPause-time.Since(last)) // the transaction fails if ctx has ended
+				_ = actor.Sleep(ctx, w.proposalPause()-time.Since(last)) // the transaction fails if ctx has ended
 			}
 			last = time.Now()
 			w.serve(ctx, w.gather(first))

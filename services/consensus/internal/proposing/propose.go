@@ -24,6 +24,9 @@ import (
 // selectors limits parallel requests for transactions.
 const selectors = 8
 
+// acceptors limits parallel validations of local proposals, which share their transactions.
+const acceptors = 64
+
 // work is a proposal that is being built.
 type work struct {
 	member   *member
@@ -121,7 +124,7 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 	defer cancel()
 	accepted := make([]bool, len(works))
 	var group actor.Group
-	group.SetLimit(selectors)
+	group.SetLimit(acceptors)
 	for i, w := range works {
 		group.Spawn(func() {
 			err := b.acceptOne(ctx, w)

@@ -1,6 +1,5 @@
 // Package shared has work that many identities need and one of them does: a Value that is fetched
-// once, and a Batcher that handles their items together. First is for work that
-// several servers can do, and one is enough.
+// once, and a wait of Sleepers. First is for work that several servers can do, and one is enough.
 //
 // The work runs in the goroutine of one caller, under that caller's context. So no goroutine
 // outlives its callers, the deadline of a caller ends work that hangs, and a panic reaches the

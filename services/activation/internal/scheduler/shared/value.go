@@ -94,3 +94,12 @@ func (v *Value[T]) Invalidate() {
 	defer v.mu.Unlock()
 	v.last = nil
 }
+
+func closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

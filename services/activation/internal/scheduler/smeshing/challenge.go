@@ -140,7 +140,7 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 		Node: w.id, Current: plan.Registration, Publish: plan.Publish,
 		Wait: plan.WaitUntil.Sub(w.now()), Until: plan.WaitUntil,
 	})
-	if err := w.deps.Clock.Sleep(certifying, plan.WaitUntil); err != nil {
+	if err := w.sleepers.Sleep(certifying, w.deps.Clock, plan.WaitUntil); err != nil {
 		return err
 	}
 	group.Stop()

@@ -47,7 +47,7 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 	for i := range registered {
 		begins = earliest(begins, w.calendar.ProofDue(c.Publish, registered[i].End))
 	}
-	if err := w.deps.Clock.Sleep(ctx, begins); err != nil {
+	if err := w.sleepers.Sleep(ctx, w.deps.Clock, begins); err != nil {
 		return err
 	}
 	group, asking := actor.NewGroup(ctx)

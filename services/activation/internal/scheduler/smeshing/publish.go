@@ -25,7 +25,7 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err erro
 	start := w.calendar.EpochStart(c.Publish)
 	if w.now().Before(start) {
 		w.setStep(ctx, read.StepWaitPublish, c.Publish, start)
-		if err := w.deps.Clock.Sleep(ctx, start); err != nil {
+		if err := w.sleepers.Sleep(ctx, w.deps.Clock, start); err != nil {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/batcher"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -30,12 +31,13 @@ type Smesher struct {
 	search   search
 	metrics  *metrics
 	prefix   [20]byte
-	signing  *shared.Batcher[guard.Item, guard.SignResult]
-	storing  *shared.Batcher[intake.Item, atx.Outcome]
-	stepping *shared.Batcher[stepRow, struct{}]
-	emitting *shared.Batcher[contract.Outgoing, struct{}]
+	sleepers shared.Sleepers
+	signing  *batcher.Batcher[guard.Item, guard.SignResult]
+	storing  *batcher.Batcher[intake.Item, atx.Outcome]
+	stepping *batcher.Batcher[stepRow, struct{}]
+	emitting *batcher.Batcher[contract.Outgoing, struct{}]
 	// registering has a batcher for each PoET.
-	registering map[string]*shared.Batcher[registrationRow, bool]
+	registering map[string]*batcher.Batcher[registrationRow, bool]
 	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
 	turns, files *semaphore.Weighted
 	// otherSize has the identities whose data lacks the size that the settings request.
@@ -85,13 +87,13 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 		turns: semaphore.NewWeighted(32), files: semaphore.NewWeighted(64),
 		step: func(string) error { return nil },
 	}
-	s.signing = shared.NewBatcher(1<<12, deps.Sign)
-	s.storing = shared.NewBatcher(1<<9, s.handle)
-	s.stepping = shared.NewBatcher(1<<10, s.saveSteps)
-	s.emitting = shared.NewBatcher(1<<10, s.saveEvents)
-	s.registering = make(map[string]*shared.Batcher[registrationRow, bool])
+	s.signing = batcher.New(1<<12, deps.Sign)
+	s.storing = batcher.New(1<<9, s.handle)
+	s.stepping = batcher.New(1<<10, s.saveSteps)
+	s.emitting = batcher.New(1<<10, s.saveEvents)
+	s.registering = make(map[string]*batcher.Batcher[registrationRow, bool])
 	for _, name := range deps.PoETs.Names() {
-		s.registering[name] = shared.NewBatcher(1<<10, s.saveRegistrations)
+		s.registering[name] = batcher.New(1<<10, s.saveRegistrations)
 	}
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})

@@ -4,9 +4,9 @@ DELETE FROM proposals WHERE layer < $1
 -- name: proposals
 SELECT blob FROM proposals WHERE layer = $1 ORDER BY id
 
--- name: insert_proposal
+-- name: insert_proposals
 INSERT INTO proposals (id, layer, blob)
-VALUES ($1, $2, $3)
+SELECT * FROM unnest($1::bytea[], $2::bigint[], $3::bytea[])
 ON CONFLICT (id) DO NOTHING
 
 -- name: insert_schedules

@@ -1,0 +1,6 @@
+// Package batcher handles the items of concurrent callers together, for example with one statement.
+//
+// A batch runs in the goroutine of one caller, under that caller's context. So no goroutine outlives
+// its callers, and a panic reaches the supervisor of exactly one of them. If that caller's context
+// ends, a waiting caller takes over.
+package batcher
