@@ -98,6 +98,17 @@ func TestFetch_WaitsForSlowPeerThatAloneHasTheObject(t *testing.T) {
 	})
 }
 
+// ATXs wait that long while RandomX builds its dataset. If they failed, the rest of their list would be dropped.
+func TestFetch_OutlastsSlowValidation(t *testing.T) {
+	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
+		w.owner.takes = 70 * time.Second
+		a := wire.Hash32{1}
+		p := w.join(1, valid(a), "")
+		require.Equal(t, []contract.FetchOutcome{stored}, w.fetchATXs([]*node{p}, a))
+		require.Equal(t, []wire.Hash32{a}, p.requests())
+	})
+}
+
 func TestFetch_AsksAgainAfterFailures(t *testing.T) {
 	inWorld(t, fetching.Config{}, func(t *testing.T, w *world) {
 		a := wire.Hash32{1}

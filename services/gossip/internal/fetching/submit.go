@@ -22,7 +22,8 @@ const (
 )
 
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
-// A large set is too costly to be fetched again, so it is repeated after a timeout too, with twice the time.
+// After a timeout it repeats it with twice the time: a large set is too costly to be fetched again, and so is the
+// list of ATXs that would be dropped with those that wait while RandomX builds its dataset.
 func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
 	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
 	for timeout := validationTimeout; ; {
@@ -34,7 +35,7 @@ func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.R
 		}
 		cancel()
 		busy := errors.Is(err, bus.Busy) || errors.Is(err, bus.Unavailable) || errors.Is(err, bus.Draining)
-		if d.file != nil && errors.Is(err, bus.DeadlineExceeded) {
+		if errors.Is(err, bus.DeadlineExceeded) {
 			busy, timeout = true, min(2*timeout, maxDuration)
 		}
 		if !busy || actor.Sleep(ctx, busyDelay) != nil {
