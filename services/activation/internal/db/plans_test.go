@@ -1,9 +1,11 @@
 package db
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"math"
+	"slices"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -37,7 +39,7 @@ type history struct {
 	tx pgx.Tx
 }
 
-func newHistory(t *testing.T) history {
+func newEmptyHistory(t *testing.T) history {
 	conn, err := pgx.Connect(t.Context(),
 		storetest.URL(t, store.Schema{Name: "activation", Parts: []store.Part{Part()}}))
 	require.NoError(t, err)
@@ -46,6 +48,11 @@ func newHistory(t *testing.T) history {
 	require.NoError(t, err)
 	h := history{t, tx}
 	h.exec("SET search_path = activation; SET random_page_cost = 1.1")
+	return h
+}
+
+func newHistory(t *testing.T) history {
+	h := newEmptyHistory(t)
 	for epoch := range uint32(epochs) {
 		if epoch == epochs/2 {
 			h.exec("ANALYZE atxs, atx_blobs, atx_epochs")
@@ -54,7 +61,7 @@ func newHistory(t *testing.T) history {
 		for i := range atxs {
 			atxs[i] = historic(uint32(i), epoch)
 		}
-		require.NoError(t, CopyATXsTx(t.Context(), tx, atxs))
+		require.NoError(t, CopyATXsTx(t.Context(), h.tx, atxs))
 	}
 	return h
 }
@@ -227,5 +234,49 @@ func (h history) lists(epoch wire.EpochID) {
 			require.NotEmpty(h, found, name)
 			return err
 		})
+	}
+	h.reads("list at an offset", 140, func() error {
+		found, err := read.ListATXs(h.Context(), h.tx, read.ATXFilter{After: after}, nil, 10, 100)
+		require.Len(h, found, 10)
+		return err
+	})
+}
+
+// The index orders ATXs only by a prefix of their ids, which about 80 share in an epoch of mainnet.
+func TestListATXs_OrdersIDsWithEqualPrefix(t *testing.T) {
+	h := newEmptyHistory(t)
+	const perEpoch, limit = 12, 3
+	var atxs []ATX
+	for i := range uint32(2 * perEpoch) {
+		a := historic(i, 1+i/perEpoch)
+		a.Row.ID[0], a.Row.ID[1], a.Row.Coinbase = 0, byte(i%3), wire.Address{}
+		atxs = append(atxs, a)
+	}
+	require.NoError(t, CopyATXsTx(t.Context(), h.tx, atxs))
+	ids := store.Column(atxs, func(a *ATX) wire.ATXID { return a.Row.ID })
+	for epoch := range slices.Chunk(ids, perEpoch) {
+		slices.SortFunc(epoch, func(a, b wire.ATXID) int { return bytes.Compare(a[:], b[:]) })
+	}
+	page := func(ids []wire.ATXID, offset int64) []wire.ATXID {
+		ids = ids[min(offset, int64(len(ids))):]
+		return ids[:min(limit, len(ids))]
+	}
+	for passed := range perEpoch + 1 {
+		var f read.ATXFilter
+		var after []byte
+		if passed > 0 {
+			f.After, after = &read.Listed{PublishEpoch: 1, ID: ids[passed-1]}, ids[passed-1][:]
+		}
+		for _, f.Coinbase = range []*wire.Address{nil, {}} {
+			for _, offset := range []int64{0, 1, 4, 5, perEpoch, 2*perEpoch - 1, math.MaxInt64} {
+				found, err := read.ListATXs(t.Context(), h.tx, f, nil, limit, offset)
+				require.NoError(t, err)
+				require.Equal(t, page(ids[passed:], offset),
+					store.Column(found, func(a *read.Listed) wire.ATXID { return a.ID }), "%d+%d", passed, offset)
+			}
+		}
+		honest, err := read.HonestIDs(t.Context(), h.tx, 1, after, limit)
+		require.NoError(t, err)
+		require.Equal(t, page(ids[passed:perEpoch], 0), honest)
 	}
 }

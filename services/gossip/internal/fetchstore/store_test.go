@@ -1,11 +1,11 @@
 package fetchstore_test
 
 import (
-	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
 	"flag"
 	"io"
 	"runtime"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -60,8 +60,10 @@ func TestLists_AreReadInPieces(t *testing.T) {
 		list, err := read()
 		require.NoError(t, err)
 		before := collect(list)
-		require.Len(t, slices.Compact(slices.Clone(before)), rows/2)
-		require.True(t, slices.IsSortedFunc(before, func(a, b wire.Hash32) int { return bytes.Compare(a[:], b[:]) }))
+		require.Len(t, before, rows/2)
+		for i, id := range before {
+			require.Equal(t, wire.Hash32(sha256.Sum256(binary.BigEndian.AppendUint64(nil, uint64(2*i+2)))), id)
+		}
 		exec(insert, rows+1, rows+100)
 		require.Equal(t, before, collect(list))
 		list, err = read()

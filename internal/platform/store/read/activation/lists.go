@@ -15,6 +15,8 @@ import (
 // SQL of lists. They are planned for each call, so that unused filters cost nothing.
 var (
 	listATXsSQL     = statement("list_atxs")
+	seekATXsSQL     = statement("seek_atxs")
+	countPassedSQL  = statement("count_passed_atxs")
 	listCoinbaseSQL = statement("list_coinbase_atxs")
 	listNamedSQL    = statement("list_named_atxs")
 	lastATXSQL      = statement("last_atx")
@@ -93,29 +95,56 @@ func (f *ATXFilter) last() int64 {
 	return int64(f.To)
 }
 
-// query returns the statement for the index that fits the filter, and its arguments.
-func (f *ATXFilter) query(limit, offset int64) (sql string, args []any) {
-	epoch, id := f.From, []byte{}
-	if f.After != nil && f.After.PublishEpoch >= f.From {
-		epoch, id = f.After.PublishEpoch, f.After.ID[:]
+// place is where a list continues: offset ATXs after an id, or after a prefix of ids, in an epoch.
+type place struct {
+	epoch  int64
+	id     []byte
+	offset int64
+}
+
+// seek returns the same place in the list of all ATXs, with an offset that stays within a prefix. It fails with
+// pgx.ErrNoRows if the list ends before it.
+func (p place) seek(ctx context.Context, q store.Querier, lastEpoch int64) (near place, err error) {
+	const mode = pgx.QueryExecModeCacheDescribe
+	var passed int64
+	if err = q.QueryRow(ctx, countPassedSQL, mode, p.epoch, p.id).Scan(&passed); err == nil {
+		offset := min(p.offset, math.MaxInt64-passed-1) + passed
+		err = q.QueryRow(ctx, seekATXsSQL, mode, p.epoch, p.id, lastEpoch, offset).
+			Scan(&near.epoch, &near.id, &near.offset)
 	}
-	args = []any{pgx.QueryExecModeCacheDescribe, int64(epoch), id, f.last(), limit, offset}
+	return near, err
+}
+
+// query runs the statement for the index that fits the filter.
+func (f *ATXFilter) query(ctx context.Context, q store.Querier, limit, offset int64) (_ pgx.Rows, err error) {
+	from := place{epoch: int64(f.From), id: []byte{}, offset: offset}
+	if f.After != nil && f.After.PublishEpoch >= f.From {
+		from.epoch, from.id = int64(f.After.PublishEpoch), f.After.ID[:]
+	}
 	var coinbase []byte
 	if f.Coinbase != nil {
 		coinbase = f.Coinbase[:]
 	}
+	sql, more := listATXsSQL, []any{}
 	switch {
 	case f.IDs != nil || f.Nodes != nil:
-		return listNamedSQL, append(args, coinbase, f.IDs, f.Nodes)
+		sql, more = listNamedSQL, []any{coinbase, f.IDs, f.Nodes}
 	case coinbase != nil:
-		return listCoinbaseSQL, append(args, coinbase)
+		sql, more = listCoinbaseSQL, []any{coinbase}
+	case offset > 0:
+		if from, err = from.seek(ctx, q, f.last()); err != nil {
+			return nil, err
+		}
 	}
-	return listATXsSQL, args
+	args := []any{pgx.QueryExecModeCacheDescribe, from.epoch, from.id, f.last(), limit, from.offset}
+	return q.Query(ctx, sql, append(args, more...)...)
 }
 
 func atxsAfter(ctx context.Context, q store.Querier, f ATXFilter, limit, offset int64) ([]Listed, error) {
-	sql, args := f.query(limit, offset)
-	rows, err := q.Query(ctx, sql, args...)
+	rows, err := f.query(ctx, q, limit, offset)
+	if store.NotFound(err) {
+		return nil, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("list atxs: %w", err)
 	}

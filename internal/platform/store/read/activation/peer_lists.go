@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"math"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
@@ -14,7 +15,6 @@ import (
 
 // SQL of the lists that peers request.
 var (
-	epochSizeSQL  = statement("epoch_size")
 	epochIDsSQL   = statement("epoch_ids")
 	provenSizeSQL = statement("proven_size")
 	provenIDsSQL  = statement("proven_ids")
@@ -24,14 +24,14 @@ var (
 // in the order of their feed, so that it is read without a transaction.
 type List struct {
 	Count int
-	// sql reads a page. Its parameters are the id before the page, its length, and args.
+	// sql reads a page. Its parameters are the place before the page, its length, and args.
 	sql  string
 	args []any
 }
 
 // EpochIDs returns the list of the ATXs that were published in an epoch.
 func EpochIDs(ctx context.Context, q store.Querier, publish wire.EpochID) (List, error) {
-	return newList(ctx, q, epochSizeSQL, epochIDsSQL, int64(publish))
+	return newList(ctx, q, countATXsSQL, epochIDsSQL, int64(publish))
 }
 
 // ProvenIDs returns the list of the identities with a malfeasance proof.
@@ -40,25 +40,24 @@ func ProvenIDs(ctx context.Context, q store.Querier) (List, error) {
 }
 
 func newList(ctx context.Context, q store.Querier, sizeSQL, pageSQL string, args ...any) (List, error) {
-	l, last := List{sql: pageSQL}, int64(0)
-	if err := q.QueryRow(ctx, sizeSQL, args...).Scan(&l.Count, &last); err != nil {
+	l := List{sql: pageSQL, args: args}
+	if err := q.QueryRow(ctx, sizeSQL, args...).Scan(&l.Count); err != nil {
 		return List{}, fmt.Errorf("count ids: %w", err)
 	}
-	l.args = append([]any{last}, args...)
 	return l, nil
 }
 
-// Pages reads the ids in their order, with a query for each page. A page is valid until the next one is read.
+// Pages reads the ids in the order of their feed, with a query for each page. A page is valid until the next one is
+// read.
 func (l List) Pages(ctx context.Context, q store.Querier, size int) iter.Seq2[[]wire.Hash32, error] {
 	return func(yield func([]wire.Hash32, error) bool) {
-		page, after := make([]wire.Hash32, 0, min(size, l.Count)), []byte{}
+		page, after := make([]wire.Hash32, 0, min(size, l.Count)), int64(math.MinInt64)
 		for left := l.Count; left > 0; left -= len(page) {
 			var err error
-			if page, err = l.read(ctx, q, after, min(size, left), page[:0]); err != nil {
+			if page, after, err = l.read(ctx, q, after, min(size, left), page[:0]); err != nil {
 				yield(nil, fmt.Errorf("read ids: %w", err))
 				return
 			}
-			after = append(after[:0], page[len(page)-1][:]...)
 			if !yield(page, nil) {
 				return
 			}
@@ -66,20 +65,20 @@ func (l List) Pages(ctx context.Context, q store.Querier, size int) iter.Seq2[[]
 	}
 }
 
-// read appends the ids after one to a page. It fails if there are none.
+// read appends the ids after a place to a page, and returns the place of the last. It fails if there are none.
 func (l List) read(
-	ctx context.Context, q store.Querier, after []byte, size int, page []wire.Hash32,
-) ([]wire.Hash32, error) {
+	ctx context.Context, q store.Querier, after int64, size int, page []wire.Hash32,
+) (_ []wire.Hash32, last int64, _ error) {
 	rows, err := q.Query(ctx, l.sql, append([]any{after, size}, l.args...)...)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	var id pgtype.DriverBytes
-	if _, err = pgx.ForEachRow(rows, []any{&id}, func() error {
+	if _, err = pgx.ForEachRow(rows, []any{&id, &last}, func() error {
 		page = append(page, wire.Hash32(id))
 		return nil
 	}); err == nil && len(page) == 0 {
 		err = pgx.ErrNoRows
 	}
-	return page, err
+	return page, last, err
 }

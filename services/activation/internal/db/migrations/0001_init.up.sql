@@ -36,7 +36,9 @@ CREATE TABLE atxs (
 	-- NULL where there is none, where a checkpoint does not state it, or where units is NULL.
 	previous        bytea CHECK (length(previous) = 32),
 	commitment      bytea CHECK (length(commitment) = 32),
-	marriage_atx    bytea CHECK (length(marriage_atx) = 32)
+	marriage_atx    bytea CHECK (length(marriage_atx) = 32),
+	-- It orders lists roughly. It is a column because Postgres reads the rows for an index on an expression.
+	id_prefix       bytea GENERATED ALWAYS AS (substr(id, 1, 2)) STORED
 ) WITH (autovacuum_vacuum_insert_scale_factor = 0.002, autovacuum_vacuum_insert_threshold = 100000);
 COMMENT ON TABLE atxs IS 'The derived columns of activations. Ids are unique because the writer checks them under the lock of the feeds.';
 COMMENT ON COLUMN atxs.seq IS 'Place in the feed; commits become visible in this order.';
@@ -53,31 +55,32 @@ RETURN substr(sha256(coinbase), 1, 7);
 CREATE FUNCTION height_key(base bigint, ticks bigint) RETURNS bigint LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN ((base::numeric + ticks + 18446744073709551616) % 18446744073709551616 - 9223372036854775808)::bigint;
 
-CREATE UNIQUE INDEX atxs_feed ON atxs (seq);
+-- Indexes that only grow at their end need no room in their pages.
+CREATE UNIQUE INDEX atxs_feed ON atxs (seq) WITH (fillfactor = 100);
+CREATE INDEX atxs_epoch_feed ON atxs (publish_epoch, seq) WITH (fillfactor = 100);
 CREATE INDEX atxs_by_id ON atxs USING hash (id);
-CREATE INDEX atxs_epoch_feed ON atxs (publish_epoch, seq);
--- With seq, the lists for peers are read from this index alone.
-CREATE INDEX atxs_by_epoch ON atxs (publish_epoch, id) INCLUDE (seq);
+-- Postgres stores equal keys once, so that an ATX takes 7 bytes here. With whole ids it would take 67.
+CREATE INDEX atxs_by_epoch ON atxs (publish_epoch, id_prefix);
 CREATE INDEX atxs_by_height ON atxs (publish_epoch, height_key(base_height, tick_count) DESC);
 -- A condition on publish_epoch + 0 cannot use the indexes above. Otherwise the planner would scan an epoch that its
 -- statistics do not know yet.
 CREATE INDEX atxs_by_node ON atxs (node_key(node_id), (publish_epoch + 0));
 CREATE INDEX atxs_commitment ON atxs (node_key(node_id), (publish_epoch + 0)) WHERE commitment IS NOT NULL;
 CREATE INDEX atxs_valid ON atxs ((publish_epoch + 0), height_key(base_height, tick_count) DESC) WHERE validity = 1 OR received = 0;
-CREATE INDEX atxs_by_coinbase ON atxs (coinbase_key(coinbase), (publish_epoch + 0), substr(id, 1, 3));
+CREATE INDEX atxs_by_coinbase ON atxs (coinbase_key(coinbase), (publish_epoch + 0), id_prefix);
 CREATE INDEX atxs_merged ON atxs (marriage_atx, (publish_epoch + 0)) WHERE marriage_atx IS NOT NULL;
 
 CREATE FUNCTION atxs_of(node bytea) RETURNS SETOF atxs LANGUAGE sql STABLE PARALLEL SAFE
 BEGIN ATOMIC
 	SELECT seq + 0, weight, base_height, tick_count, sequence, vrf_nonce, received, effective_units, units,
-		publish_epoch + 0, validity, version, id, node_id, coinbase, previous, commitment, marriage_atx
+		publish_epoch + 0, validity, version, id, node_id, coinbase, previous, commitment, marriage_atx, id_prefix
 	FROM atxs
 	WHERE node_key(node_id) = node_key(node) AND node_id = node;
 END;
 COMMENT ON FUNCTION atxs_of IS 'The ATXs that an identity signed. The planner inlines it. A condition on atxs.node_id would use no index.';
 
 CREATE TABLE atx_blobs (
-	seq  bigint PRIMARY KEY,
+	seq  bigint PRIMARY KEY WITH (fillfactor = 100),
 	blob bytea NOT NULL
 );
 ALTER TABLE atx_blobs ALTER COLUMN blob SET STORAGE EXTERNAL; -- hashes do not compress
@@ -169,7 +172,7 @@ CREATE TABLE malicious (
 COMMENT ON TABLE malicious IS 'Identities with the first proof of the first generation against them.';
 CREATE UNIQUE INDEX malicious_feed ON malicious (seq);
 -- The list for peers is counted and read from this index alone, without the proofs.
-CREATE INDEX malicious_proven ON malicious (node_id) INCLUDE (seq) WHERE octet_length(proof) > 0;
+CREATE INDEX malicious_proven ON malicious (seq) INCLUDE (node_id) WHERE octet_length(proof) > 0;
 
 CREATE TABLE malfeasance_v2 (
 	node_id     bytea PRIMARY KEY CHECK (length(node_id) = 32),

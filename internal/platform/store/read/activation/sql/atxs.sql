@@ -26,15 +26,12 @@ WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN 
 ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_ids
--- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
-SELECT id
+-- The epoch is named as in epoch_atxs.
+SELECT id, seq
 FROM activation.atxs
-WHERE publish_epoch = (SELECT $4::bigint) AND id > $1 AND seq + 0 <= $3 -- with + 0, the planner cannot choose the feed's index
-ORDER BY id
+WHERE (publish_epoch, seq) > ($3::bigint, $1::bigint) AND publish_epoch BETWEEN $3::bigint AND $3::bigint
+ORDER BY publish_epoch, seq
 LIMIT $2
-
--- name: epoch_size
-SELECT coalesce(max(atxs), 0), coalesce(max(last_seq), 0) FROM activation.atx_epochs WHERE publish_epoch = $1::bigint
 
 -- name: highest_atx
 SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
@@ -51,12 +48,17 @@ ORDER BY activation.height_key(a.base_height, a.tick_count) DESC, a.id
 LIMIT 1
 
 -- name: honest_ids
--- The epoch is hidden as in epoch_ids.
-SELECT a.id
-FROM activation.atxs a
-WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id > $2
-	AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
-ORDER BY a.id
+-- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
+SELECT id
+FROM (
+	SELECT a.id
+	FROM activation.atxs a
+	WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id_prefix >= substr($2::bytea, 1, 2) AND a.id > $2
+		AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
+	ORDER BY a.id_prefix
+	FETCH FIRST $3 ROWS WITH TIES
+) AS a
+ORDER BY id
 LIMIT $3
 
 -- name: last_atx
@@ -70,18 +72,34 @@ SELECT coalesce((
 -- name: last_atx_seq
 SELECT coalesce(max(seq), 0) FROM activation.atxs
 
+-- name: count_passed_atxs
+-- The ATXs that have the epoch and the prefix of one, and are not after it. The epoch is hidden as in honest_ids.
+SELECT count(*)
+FROM activation.atxs
+WHERE publish_epoch = (SELECT $1::bigint) AND id_prefix = substr($2::bytea, 1, 2) AND id <= $2
+
+-- name: seek_atxs
+-- The epoch and the prefix at an offset from the start of a prefix, and the offset within them. It reads only the index.
+SELECT publish_epoch, id_prefix, row_number() OVER w - rank() OVER w
+FROM activation.atxs
+WHERE publish_epoch <= $3::bigint AND (publish_epoch, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
+WINDOW w AS (ORDER BY publish_epoch, id_prefix ROWS CURRENT ROW)
+ORDER BY publish_epoch, id_prefix
+LIMIT 1 OFFSET $4
+
 -- name: list_atxs
--- The offset is skipped in the index alone.
-SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
+-- The inner query has the order of the index, so that an epoch is never sorted.
+SELECT *
 FROM (
-	SELECT seq
+	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
-	WHERE publish_epoch <= $3::bigint AND (publish_epoch, id) > ($1::bigint, $2::bytea)
-	ORDER BY publish_epoch, id
-	LIMIT $4 OFFSET $5
-) AS k
-JOIN activation.atxs AS a USING (seq)
-ORDER BY a.publish_epoch, a.id
+	WHERE (publish_epoch, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
+		AND publish_epoch <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
+	ORDER BY publish_epoch, id_prefix
+	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
+) AS a
+ORDER BY publish_epoch, id
+LIMIT $4 OFFSET $5
 
 -- name: list_coinbase_atxs
 -- The inner query has the order of the index, so that the ATXs of a large pool are never all sorted.
@@ -90,9 +108,9 @@ FROM (
 	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
 	WHERE activation.coinbase_key(coinbase) = activation.coinbase_key($6) AND coinbase = $6
-		AND (publish_epoch + 0, substr(id, 1, 3)) >= ($1::bigint, substr($2::bytea, 1, 3))
+		AND (publish_epoch + 0, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
 		AND publish_epoch + 0 <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
-	ORDER BY publish_epoch + 0, substr(id, 1, 3)
+	ORDER BY publish_epoch + 0, id_prefix
 	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
 ) AS a
 ORDER BY publish_epoch, id

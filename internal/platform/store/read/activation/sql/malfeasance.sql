@@ -49,11 +49,11 @@ WHERE node_id = ANY ($1::bytea[])
 ORDER BY node_id
 
 -- name: proven_ids
-SELECT node_id
+SELECT node_id, seq
 FROM activation.malicious
-WHERE node_id > $1 AND seq + 0 <= $3 AND octet_length(proof) > 0
-ORDER BY node_id
+WHERE seq > $1 AND octet_length(proof) > 0
+ORDER BY seq
 LIMIT $2
 
 -- name: proven_size
-SELECT count(*), coalesce(max(seq), 0) FROM activation.malicious WHERE octet_length(proof) > 0
+SELECT count(*) FROM activation.malicious WHERE octet_length(proof) > 0
