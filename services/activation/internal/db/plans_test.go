@@ -207,11 +207,11 @@ func (h history) lookups(epoch wire.EpochID) {
 		require.EqualValues(h, identities, n)
 		return err
 	})
-	h.reads("a page for peers", 15, func() error {
+	h.reads("all pages for peers", identities+50, func() error {
 		list, err := read.EpochIDs(ctx, h.tx, epoch)
 		require.Equal(h, identities, list.Count)
-		for _, err = range list.Pages(ctx, h.tx, 10) {
-			break
+		for _, err = range list.Pages(ctx, h.tx, 100) {
+			require.NoError(h, err)
 		}
 		return err
 	})
@@ -236,7 +236,7 @@ func (h history) lists(epoch wire.EpochID) {
 		})
 	}
 	h.reads("list at an offset", 140, func() error {
-		found, err := read.ListATXs(h.Context(), h.tx, read.ATXFilter{After: after}, nil, 10, 100)
+		found, err := read.ListATXs(h.Context(), h.tx, read.ATXFilter{To: epoch, After: after}, nil, 10, 100)
 		require.Len(h, found, 10)
 		return err
 	})

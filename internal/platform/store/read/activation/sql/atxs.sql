@@ -26,12 +26,18 @@ WHERE (publish_epoch, seq) > ($1::bigint, $2::bigint) AND publish_epoch BETWEEN 
 ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_ids
--- The epoch is named as in epoch_atxs.
+-- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
+-- For the same reason, the end of the epoch is no condition of the scan.
 SELECT id, seq
-FROM activation.atxs
-WHERE (publish_epoch, seq) > ($3::bigint, $1::bigint) AND publish_epoch BETWEEN $3::bigint AND $3::bigint
+FROM (
+	SELECT id, publish_epoch, seq
+	FROM activation.atxs
+	WHERE (publish_epoch, seq) > ((SELECT $3::bigint), $1::bigint)
+	ORDER BY publish_epoch, seq
+	LIMIT $2
+) AS page
+WHERE publish_epoch + 0 = $3
 ORDER BY publish_epoch, seq
-LIMIT $2
 
 -- name: highest_atx
 SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
@@ -48,12 +54,12 @@ ORDER BY activation.height_key(a.base_height, a.tick_count) DESC, a.id
 LIMIT 1
 
 -- name: honest_ids
--- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
+-- The epoch and the id are hidden as in epoch_ids.
 SELECT id
 FROM (
 	SELECT a.id
 	FROM activation.atxs a
-	WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id_prefix >= substr($2::bytea, 1, 2) AND a.id > $2
+	WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id_prefix >= (SELECT substr($2::bytea, 1, 2)) AND a.id > (SELECT $2)
 		AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
 	ORDER BY a.id_prefix
 	FETCH FIRST $3 ROWS WITH TIES
@@ -73,28 +79,32 @@ SELECT coalesce((
 SELECT coalesce(max(seq), 0) FROM activation.atxs
 
 -- name: count_passed_atxs
--- The ATXs that have the epoch and the prefix of one, and are not after it. The epoch is hidden as in honest_ids.
+-- The ATXs that have the epoch and the prefix of one, and are not after it. The epoch is hidden as in epoch_ids.
 SELECT count(*)
 FROM activation.atxs
 WHERE publish_epoch = (SELECT $1::bigint) AND id_prefix = substr($2::bytea, 1, 2) AND id <= $2
 
 -- name: seek_atxs
 -- The epoch and the prefix at an offset from the start of a prefix, and the offset within them. It reads only the index.
-SELECT publish_epoch, id_prefix, row_number() OVER w - rank() OVER w
-FROM activation.atxs
-WHERE publish_epoch <= $3::bigint AND (publish_epoch, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
-WINDOW w AS (ORDER BY publish_epoch, id_prefix ROWS CURRENT ROW)
-ORDER BY publish_epoch, id_prefix
-LIMIT 1 OFFSET $4
+SELECT publish_epoch, id_prefix,
+	(SELECT count(*) FROM activation.atxs WHERE publish_epoch = rest.publish_epoch AND id_prefix = rest.id_prefix) - count(*)
+FROM (
+	SELECT publish_epoch, id_prefix
+	FROM activation.atxs
+	WHERE (publish_epoch, id_prefix) >= ((SELECT $1::bigint), substr($2::bytea, 1, 2)) AND publish_epoch <= (SELECT $3::bigint)
+	ORDER BY publish_epoch, id_prefix
+	OFFSET $4 FETCH FIRST ROW WITH TIES
+) AS rest
+GROUP BY publish_epoch, id_prefix
 
 -- name: list_atxs
--- The inner query has the order of the index, so that an epoch is never sorted.
+-- The inner query has the order of the index, so that an epoch is never sorted. Epochs are hidden as in epoch_ids.
 SELECT *
 FROM (
 	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
-	WHERE (publish_epoch, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
-		AND publish_epoch <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
+	WHERE (publish_epoch, id_prefix) >= ((SELECT $1::bigint), substr($2::bytea, 1, 2))
+		AND publish_epoch <= (SELECT $3::bigint) AND (publish_epoch + 0, id) > ((SELECT $1), $2)
 	ORDER BY publish_epoch, id_prefix
 	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
 ) AS a
