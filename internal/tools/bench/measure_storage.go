@@ -88,18 +88,18 @@ func (r *run) intake(ctx context.Context, count int, withPost bool) (string, err
 	return fmt.Sprintf("%s; %s of WAL each", text, bytesText((written-wal)/float64(count))), err
 }
 
-// awaitIntake describes the rate from the node's first request on, and that of the last third.
+// awaitIntake describes the rate from the node's first request on, and the rate and the CPU time in the last third.
 func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 	var early int
-	var earlyAt time.Time
+	earlyAt, earlyUsed := time.Now(), readProcessorTimes()
 	err := s.await(ctx, "the ATXs", func() (bool, error) {
 		m := s.services.metrics(ctx)
 		if m.sum("activation_objects_total", `object="atx"`, `result="reject"`) > 0 {
 			return false, errors.New("the node rejected an ATX")
 		}
 		accepted := int(m.sum("activation_objects_total", `object="atx"`, `result="accept"`))
-		if accepted <= count*2/3 {
-			early, earlyAt = accepted, time.Now()
+		if accepted > early && accepted <= count*2/3 {
+			early, earlyAt, earlyUsed = accepted, time.Now(), readProcessorTimes()
 		}
 		return accepted >= count, nil
 	})
@@ -108,7 +108,11 @@ func (s *session) awaitIntake(ctx context.Context, count int) (string, error) {
 	}
 	began, _ := s.peer.requests(wire.Hash32{})
 	all, last := rateText(count, time.Since(began)), rateText(count-early, min(time.Since(earlyAt), time.Since(began)))
+	each := readProcessorTimes().since(earlyUsed)
+	for pid := range each {
+		each[pid] /= time.Duration(count - early)
+	}
 	_, peak := s.memory.since(began)
-	return fmt.Sprintf("%s for %s ATXs (%s in the last third), with %s of memory", all, countText(count), last,
-		bytesText(peak.all)), nil
+	return fmt.Sprintf("%s for %s ATXs, with %s of memory; in the last third %s and %s of CPU each (%s)", all,
+		countText(count), bytesText(peak.all), last, durationText(each.sum()), s.splitText(each)), nil
 }

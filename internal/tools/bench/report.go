@@ -76,6 +76,9 @@ const otherDeviations = `- 200 identities have 95 % of the weight, and fill all 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
 func durationText(d time.Duration) string {
+	if d < 10*time.Millisecond {
+		return fmt.Sprintf("%.2f ms", d.Seconds()*1000)
+	}
 	if d < time.Second {
 		return fmt.Sprintf("%d ms", d.Round(time.Millisecond).Milliseconds())
 	}
