@@ -27,7 +27,7 @@ func width(topic contract.GossipTopic) int {
 		return 512
 	case contract.TopicMalfeasance:
 		return 64
-	case contract.TopicProposal: // they share a transaction; consensus has 128 workers, which also wait for dependencies
+	case contract.TopicProposal: // they share a transaction; consensus has 128 workers
 		return 32
 	}
 	return 8
