@@ -1,12 +1,10 @@
 package bootstrap
 
 import (
-	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/codec/jsonlist"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
@@ -25,12 +23,6 @@ type Document struct {
 	Size int
 	// buckets has the ids by their first byte, so that no list of all is copied while it grows.
 	buckets [256]bucket
-}
-
-type bucket struct {
-	ids []wire.ATXID
-	// texts has a checksum of each. The schema forbids equal texts, but not different ones for the same id.
-	texts []uint64
 }
 
 // Read is Parse for a stream, of which it retains 40 bytes for each id. Errors are those of Parse and of r.
@@ -83,12 +75,7 @@ func (d *Document) add(text []byte) error {
 	if !plain {
 		id = lenientATXID(string(text))
 	}
-	checksum := uint64(14695981039346656037) // FNV-1a
-	for _, c := range text {
-		checksum = (checksum ^ uint64(c)) * 1099511628211
-	}
-	b := &d.buckets[id[0]]
-	b.ids, b.texts = append(b.ids, id), append(b.texts, checksum)
+	d.buckets[id[0]].add(&id, text)
 	return nil
 }
 
@@ -101,26 +88,11 @@ func (d *Document) finish(last []string) error {
 		return fmt.Errorf("%w: %d", ErrTooManyIDs, d.Size)
 	}
 	for i := range d.buckets {
-		b := &d.buckets[i]
-		slices.SortFunc(b.ids, func(x, y wire.ATXID) int { return bytes.Compare(x[:], y[:]) })
-		if repeats(b.ids) {
-			if slices.Sort(b.texts); repeats(b.texts) {
-				return errStrings
-			}
+		if !d.buckets[i].finish() {
+			return errStrings
 		}
-		b.texts = nil
 	}
 	return nil
-}
-
-// repeats reports whether a sorted list has an element twice.
-func repeats[T comparable](sorted []T) bool {
-	for i := 1; i < len(sorted); i++ {
-		if sorted[i-1] == sorted[i] {
-			return true
-		}
-	}
-	return false
 }
 
 // Set is the stream of the sorted ids (spec 08 §12.4).
