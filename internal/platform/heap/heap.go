@@ -11,7 +11,7 @@ const (
 	// defaultPercent is Go's, which a small heap retains.
 	defaultPercent = 100
 	// minGarbage is what may always accumulate in a large heap. It keeps collections rare.
-	minGarbage = 128 << 20
+	minGarbage = 64 << 20
 )
 
 // Tune sets the collector's percentage after each collection, for the rest of the process. It does

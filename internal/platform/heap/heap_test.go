@@ -12,8 +12,8 @@ import (
 func TestPercent(t *testing.T) {
 	const mib = 1 << 20
 	require.Equal(t, 100, percent(0, 0))
-	require.Equal(t, 100, percent(100*mib, 10*mib), "a small heap")
-	require.Equal(t, 7, percent(2048*mib, 50*mib), "tables without pointers")
+	require.Equal(t, 100, percent(50*mib, 10*mib), "a small heap")
+	require.Equal(t, 4, percent(2048*mib, 50*mib), "tables without pointers")
 	require.Equal(t, 51, percent(2048*mib, 2048*mib), "pointers only")
 }
 
