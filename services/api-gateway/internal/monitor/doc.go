@@ -10,7 +10,7 @@
 //	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
 //
 // Without an open page or a stream the intervals are up to ten times as long. Actions read all parts
-// at once. So do unary calls over gRPC, except the earnings of more than 32 identities.
+// at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do.
 //
 // A part that cannot be read retains its last values, and the status names the service that is
 // unavailable. The status has the problems that the monitor finds in these parts, and those that

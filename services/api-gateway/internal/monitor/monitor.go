@@ -84,7 +84,7 @@ func (m *Monitor) Run(ctx context.Context) error {
 	idleFactor := min(max(int(m.node.Network.LayerDuration/2/interval), 1), maxIdleFactor)
 	for factor := 1; ; {
 		next := time.Now().Add(interval)
-		if m.refresh(ctx, stretch{factor, factor}).starting > 0 {
+		if m.refresh(ctx, factor).starting > 0 {
 			m.notify()
 		}
 		_ = actor.Sleep(ctx, time.Until(next)) // select checks ctx
@@ -151,30 +151,26 @@ func (m *Monitor) next(ctx context.Context, last *Snapshot) *Snapshot {
 
 // Fresh reads a snapshot. It continues if the caller leaves, which is no failure of a service.
 func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
-	return m.refresh(context.WithoutCancel(ctx), stretch{})
+	return m.refresh(context.WithoutCancel(ctx), 0)
 }
 
-// Recent is Fresh for calls that only read. With many identities it leaves their earnings to Run, since reading these
-// takes longer than the rest of a call.
+// Recent is Fresh for calls that only read. With many identities it is Current, since reading them takes many times as
+// long as the rest of a call.
 func (m *Monitor) Recent(ctx context.Context) *Snapshot {
-	if last := m.current.Load(); last == nil || len(last.identities) <= fewIdentities {
+	if last := m.current.Load(); last == nil || len(last.identities) <= fewIdentities || !last.Available(Postgres) {
 		return m.Fresh(ctx)
 	}
-	m.notify()
-	return m.refresh(context.WithoutCancel(ctx), stretch{earnings: 2 * maxIdleFactor})
+	return m.Current(ctx)
 }
 
-// stretch has the factors for the intervals of the parts; a part with 0 is always read.
-type stretch struct{ inventory, earnings int }
-
-// refresh reads the status, and the parts that are older than their stretched intervals.
-func (m *Monitor) refresh(ctx context.Context, by stretch) *Snapshot {
+// refresh reads the status, and the parts that are older than their intervals times a factor.
+func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.reading.Lock()
 	defer m.reading.Unlock()
 	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
-		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, by))
+		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, factor))
 	}
 	s := &Snapshot{
 		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),
@@ -189,22 +185,22 @@ func (m *Monitor) refresh(ctx context.Context, by stretch) *Snapshot {
 	return s
 }
 
-func (m *Monitor) readParts(ctx context.Context, by stretch) error {
+func (m *Monitor) readParts(ctx context.Context, factor int) error {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	identities := len(m.inventory.identities)
-	due := func(last time.Time, factor int, least, each time.Duration) bool {
+	due := func(last time.Time, least, each time.Duration) bool {
 		return time.Since(last) >= time.Duration(factor)*(least+time.Duration(identities)*each)-interval/2
 	}
 	newEpoch := m.calendar.EpochAt(m.node.Now()) != m.earnings.epoch
-	if !newEpoch && !due(m.inventoryAt, by.inventory, interval, inventoryPause) {
+	if !newEpoch && !due(m.inventoryAt, interval, inventoryPause) {
 		return nil
 	}
 	f := &facts{network: &m.node.Network, calendar: m.calendar, now: m.node.Now()}
 	if err := f.read(ctx, m.node.DB); err != nil {
 		return err
 	}
-	if newEpoch || len(f.steps) != identities || due(m.earningsAt, by.earnings, 2*interval, earningsPause) {
+	if newEpoch || len(f.steps) != identities || due(m.earningsAt, 2*interval, earningsPause) {
 		next, err := readEarnings(ctx, m.node, m.earnings, len(f.steps))
 		if err != nil {
 			return err

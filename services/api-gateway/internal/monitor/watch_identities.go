@@ -16,7 +16,7 @@ func (s Server) WatchIdentities(
 	_ *pb.WatchIdentitiesRequest, stream grpc.ServerStreamingServer[pb.IdentityChanges],
 ) error {
 	ctx := stream.Context()
-	now, err := complete(s.Monitor.Recent(ctx))
+	now, err := complete(s.Monitor.Fresh(ctx))
 	if err != nil {
 		return err
 	}
