@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -61,7 +62,7 @@ func (t *leadership) begin(ctx context.Context) {
 	t.duty(ctx, current, "beacon", func(ctx context.Context) error { return t.fallbacks(ctx, current) })
 	if current == t.first {
 		t.duty(ctx, current, "stored_proposals", func(ctx context.Context) error {
-			return t.engine.RestoreProposals(ctx, t.proposals, current)
+			return errors.Join(t.builder.Resume(ctx, current), t.engine.RestoreProposals(ctx, t.proposals, current))
 		})
 	}
 	t.notify()

@@ -273,6 +273,24 @@ func TestLeader_JoinsBeforeThePreround(t *testing.T) {
 	n.awaitRewards(layer, 1)
 }
 
+// The old leader may have ended between storing and publishing its proposal, so the new one publishes it.
+func TestLeader_PublishesStoredProposal(t *testing.T) {
+	n := newLiveNet(t, liveParams(), 1)
+	n.activate(2)
+	n.silence(2)
+	layer := n.genesis + 1
+	n.clock.Set(n.start(layer).Add(n.params.Preround(layer) / 2))
+	p := n.run("a")
+	n.await("proposal", func() bool { return n.count(contract.TopicProposal) == 1 })
+	n.end(p)
+	p = n.run("b")
+	defer n.end(p)
+	n.await("the proposal again", func() bool { return n.count(contract.TopicProposal) == 2 })
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	require.Equal(t, n.bodies[contract.TopicProposal][0], n.bodies[contract.TopicProposal][1])
+}
+
 // What was built before a restart is not built again.
 func TestRestart_InALayer(t *testing.T) {
 	n := newLiveNet(t, liveParams(), 1)

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,11 +47,12 @@ func (e *Engine) SyncedProposal(
 }
 
 // RestoreProposals validates and stores those proposals of a layer again that an earlier leader had
-// accepted: gossip does not deliver them twice.
+// accepted: gossip does not deliver them twice. It tries all, and returns the first error.
 func (e *Engine) RestoreProposals(ctx context.Context, proposals ProposalStore, layer wire.LayerID) error {
 	blobs, err := e.deps.DB.Proposals(ctx, layer)
-	for i := 0; i < len(blobs) && err == nil; i++ {
-		_, err = e.GossipedProposal(ctx, proposals, contract.PeerMessage{Body: blobs[i]})
+	for i := 0; i < len(blobs) && ctx.Err() == nil; i++ {
+		_, failure := e.GossipedProposal(ctx, proposals, contract.PeerMessage{Body: blobs[i]})
+		err = cmp.Or(err, failure)
 	}
 	return err
 }

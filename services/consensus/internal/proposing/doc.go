@@ -18,6 +18,6 @@
 //
 // Failure: whatever is missing in a layer (beacon, active set, a proof, a signature)
 // costs the affected identities that layer's reward and is retried in the next one. A
-// crash between signing and the commit may cost the layer; the guard prevents a different
-// proposal.
+// crash between signing and storing a proposal costs the layer; the guard prevents a different
+// proposal. The next leader publishes one that was stored, if it starts before hare's preround.
 package proposing

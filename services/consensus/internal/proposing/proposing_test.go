@@ -7,11 +7,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 // An epoch's proposals are valid, with a new builder for each layer, as after a restart.
@@ -77,6 +79,23 @@ func TestBuilder_BuildsLayerOnce(t *testing.T) {
 		}
 	}
 	require.Len(t, w.proposals(), 2)
+}
+
+func TestBuilder_ResumesOnlyLocalProposals(t *testing.T) {
+	w := newWorld(t, network.Standalone(), 2)
+	layer := w.params.FirstLayer(2) + 3
+	w.at(layer)
+	b := w.builder(false)
+	_, err := b.Build(t.Context(), layer)
+	require.NoError(t, err)
+	for _, p := range w.proposals() {
+		row := db.Proposal{ID: p.ID(), Layer: layer, Blob: codec.MustEncode(p)}
+		require.NoError(t, b.deps.DB.InsertProposals(t.Context(), row))
+	}
+	w.ids = w.ids[1:]
+	require.NoError(t, w.builder(false).Resume(t.Context(), layer))
+	all := w.proposals()
+	require.Equal(t, all[1:2], all[2:])
 }
 
 // A beacon that becomes known later does not change what the first ballot declared.
