@@ -88,13 +88,13 @@ func FirstBlockATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	hashes := make([]wire.Hash32, len(rewarded))
-	for i, atx := range rewarded {
-		reference, err := h.Reference(epoch, atx)
-		if err != nil {
-			return nil, err
-		}
-		hashes[i] = reference.ActiveSet
+	references, err := h.References(epoch, rewarded)
+	if err != nil {
+		return nil, err
+	}
+	hashes := make([]wire.Hash32, len(references))
+	for i := range references {
+		hashes[i] = references[i].ActiveSet
 	}
 	members, missing := resolve(h, epoch, rewarded)
 	h.Union(epoch, func(u *Union) {
@@ -140,7 +140,7 @@ func ballotATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 // resolve returns the set of a short list of ATXs. The error is a *MissingATXError.
 func resolve(h History, epoch wire.EpochID, ids []wire.ATXID) (*atxcache.Set, error) {
 	var l atxcache.List
-	h.ReadATXs(epoch, func(e *atxcache.Epoch) { e.Resolve(ids, &l) })
+	h.ReadATXs(epoch, func(e *atxcache.Epoch) { e.Resolve(ids, &l, nil) })
 	if len(l.Missing) > 0 {
 		return nil, &MissingATXError{Epoch: epoch, ATX: l.Missing[0]}
 	}

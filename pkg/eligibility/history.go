@@ -21,9 +21,9 @@ type History interface {
 	// FirstRewarded returns the ATXs rewarded in the epoch's lowest layer with an
 	// applied, non-empty block.
 	FirstRewarded(wire.EpochID) ([]wire.ATXID, error)
-	// Reference returns the declaration of the ATX's earliest ballot with epoch data in
-	// the epoch.
-	Reference(wire.EpochID, wire.ATXID) (Declaration, error)
+	// References returns the declaration of each ATX's earliest ballot with epoch data in
+	// the epoch, in any order. Repeats may be omitted.
+	References(wire.EpochID, []wire.ATXID) ([]Declaration, error)
 	// FirstBallots returns the declarations of every identity's ballot in its lowest
 	// layer of the epoch, if that ballot has epoch data. Repeats may be omitted.
 	FirstBallots(wire.EpochID) ([]Declaration, error)

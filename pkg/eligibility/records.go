@@ -113,14 +113,17 @@ func (r *Records) FirstRewarded(e wire.EpochID) ([]wire.ATXID, error) {
 	return r.Blocks[first].Rewarded, nil
 }
 
-// Reference implements History.
-func (r *Records) Reference(e wire.EpochID, atx wire.ATXID) (Declaration, error) {
-	for _, b := range r.epochBallots(e) {
-		if b.ATX == atx && b.Declares != nil {
-			return *b.Declares, nil
+// References implements History.
+func (r *Records) References(e wire.EpochID, atxs []wire.ATXID) (out []Declaration, _ error) {
+	ballots := r.epochBallots(e)
+	for _, atx := range atxs {
+		at := slices.IndexFunc(ballots, func(b BallotRecord) bool { return b.ATX == atx && b.Declares != nil })
+		if at < 0 {
+			return nil, ErrNotFound
 		}
+		out = append(out, *ballots[at].Declares)
 	}
-	return Declaration{}, ErrNotFound
+	return out, nil
 }
 
 // FirstBallots implements History.

@@ -145,13 +145,14 @@ func TestActiveSetGeneration_Vectors(t *testing.T) {
 		in.Candidates = table.View()
 		var l atxcache.List
 		if c.Fallback != nil {
-			if table.Resolve(ids(c.Fallback), &l); len(l.Missing) > 0 {
+			if table.Resolve(ids(c.Fallback), &l, nil); len(l.Missing) > 0 {
 				require.True(t, c.Error)
 				return
 			}
 			in.Trusted = describe(in.Candidates, &l.Members)
 		} else if c.FirstBlock != nil && c.Current > c.Target.FirstLayer(4) {
-			if table.Resolve(append(ids(c.FirstBlock.Set), wire.ATXID(c.FirstBlock.Reward)), &l); l.Missing == nil {
+			table.Resolve(append(ids(c.FirstBlock.Set), wire.ATXID(c.FirstBlock.Reward)), &l, nil)
+			if l.Missing == nil {
 				in.FirstBlock = &l.Members
 			}
 		}

@@ -56,11 +56,11 @@ func TestResolve_Largest(t *testing.T) {
 			}
 			last = id
 		}
-		e.Resolve(piece, &l)
+		e.Resolve(piece, &l, nil)
 	}
 	require.Empty(t, l.Missing)
 	require.EqualValues(t, wire.MaxActiveSet, l.Weight)
-	require.Less(t, heap()-before, int64(135*wire.MaxActiveSet), "bytes")
+	require.Less(t, heap()-before, int64(108*wire.MaxActiveSet), "bytes")
 	require.Equal(t, e.View().Len(), l.Members.Len())
 }
 
@@ -88,7 +88,7 @@ func BenchmarkMainnet(b *testing.B) {
 	})
 	b.Run("Resolve", func(b *testing.B) {
 		for b.Loop() {
-			e.Resolve(ids, new(List))
+			e.Resolve(ids, new(List), nil)
 		}
 	})
 	b.Run("Weight", func(b *testing.B) {

@@ -41,7 +41,7 @@ func (c *Cache) Open(target wire.EpochID) {
 // Find returns the epoch that has an ATX, or nil.
 func (c *Cache) Find(id *wire.ATXID) *Epoch {
 	for _, e := range slices.Backward(c.epochs) {
-		if e.Get(id) != nil {
+		if e.Has(id) {
 			return e
 		}
 	}

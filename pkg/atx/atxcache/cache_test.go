@@ -38,7 +38,7 @@ func TestEpoch_MatchesModel(t *testing.T) {
 		e, model := drawEpoch(t)
 		require.Equal(t, len(model), e.View().Len())
 		for number, entry := range e.View().All {
-			require.True(t, model[number] == *entry && e.Get(&entry.ID) == entry)
+			require.True(t, model[number] == *entry && *e.Get(&entry.ID) == *entry)
 			first := slices.IndexFunc(model, func(m Entry) bool { return m.NodeID == entry.NodeID })
 			require.True(t, model[first] == *e.First(entry.NodeID))
 		}
@@ -57,7 +57,7 @@ func TestResolve_MatchesModel(t *testing.T) {
 		slices.SortFunc(ids, wire.Compare[wire.ATXID])
 		var got, expected List
 		for piece := range slices.Chunk(ids, 100) {
-			e.Resolve(piece, &got)
+			e.Resolve(piece, &got, nil)
 		}
 		var found []wire.ATXID
 		members := make(map[wire.NodeID]Entry)
@@ -65,7 +65,7 @@ func TestResolve_MatchesModel(t *testing.T) {
 			if at := slices.IndexFunc(model, func(m Entry) bool { return m.ID == id }); at < 0 {
 				expected.Missing = append(expected.Missing, id)
 			} else {
-				expected.add(uint32(at), model[at].Weight)
+				expected.Add([]uint32{uint32(at)}, model[at].Weight)
 				found, members[model[at].NodeID] = append(found, id), model[at]
 			}
 		}
@@ -110,4 +110,22 @@ func TestCache_RetainsTheTimeOfAProof(t *testing.T) {
 }
 
 // The documents derive the memory of a node from this size.
-func TestEntry_Size(t *testing.T) { require.EqualValues(t, 112, unsafe.Sizeof(Entry{})) }
+func TestRow_Size(t *testing.T) { require.EqualValues(t, 84, unsafe.Sizeof(row{})) }
+
+func TestEpoch_RetainsAllFields(t *testing.T) {
+	e, first := NewEpoch(1, 1), Entry{Weight: 1, BaseHeight: 2, Ticks: 3, Nonce: 1 << 63, Received: -5, Units: 6}
+	entries := slices.Repeat([]Entry{first}, 6)
+	entries[1].Weight++
+	entries[2].BaseHeight++
+	entries[3].Ticks++
+	entries[4].Units++
+	for i := range entries {
+		entries[i].ID[31], entries[i].NodeID[31] = byte(i), byte(10+i)
+		e.Add(&entries[i])
+	}
+	for i := range entries {
+		require.Equal(t, &entries[i], e.Get(&entries[i].ID))
+	}
+	require.Len(t, e.view.kinds, 5)
+	require.Equal(t, []wire.ATXID{{9}}, e.Missing([]wire.ATXID{entries[1].ID, {9}}))
+}

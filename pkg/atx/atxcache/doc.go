@@ -3,7 +3,7 @@
 //
 // The ATXs of a target epoch are one table, numbered in the order in which they were added,
 // with a hash index by ATX and one by identity. A subset, such as an active set, is a Set:
-// one bit for each number. An ATX takes 112 bytes, and 11 to 22 in the indexes. There are no
+// one bit for each number. An ATX takes 85 bytes, and 11 to 22 in the indexes. There are no
 // pointers in them, so the garbage collector does not read them.
 //
 // Invariants:

@@ -11,6 +11,8 @@ type Epoch struct {
 	target wire.EpochID
 	hash   hasher
 	view   View
+	// kindAt has the indexes of the view's kinds.
+	kindAt map[kind]uint32
 	byID   index
 	// byNode has only the first ATX of each identity, so that one with many does not slow the index.
 	byNode index
@@ -25,7 +27,7 @@ type Epoch struct {
 func NewEpoch(target wire.EpochID, seed uint64) *Epoch {
 	return &Epoch{
 		target: target, hash: newHasher(seed), byID: make(index, minSlots), byNode: make(index, minSlots),
-		later: make(map[uint32][]uint32),
+		later: make(map[uint32][]uint32), kindAt: make(map[kind]uint32),
 	}
 }
 
@@ -42,13 +44,13 @@ func (e *Epoch) View() View {
 
 // Add adds an entry, and reports whether its ATX is new.
 func (e *Epoch) Add(entry *Entry) bool {
-	if e == nil || e.Get(&entry.ID) != nil {
+	if e == nil || e.Has(&entry.ID) {
 		return false
 	}
 	if e.byID.full(e.view.Len()) {
 		e.grow()
 	}
-	number := e.view.add(entry)
+	number := e.view.add(entry, e.intern(entry))
 	e.byID.insert(e.hashID(&entry.ID), number)
 	if first, ok := e.first(&entry.NodeID); ok {
 		e.later[first] = append(e.later[first], number)
@@ -57,6 +59,17 @@ func (e *Epoch) Add(entry *Entry) bool {
 		e.byNode.insert(e.hashNode(&entry.NodeID), number)
 	}
 	return true
+}
+
+// intern returns the index of an entry's kind, which it adds if it is new.
+func (e *Epoch) intern(entry *Entry) uint32 {
+	k := kind{weight: entry.Weight, baseHeight: entry.BaseHeight, ticks: entry.Ticks, units: uint64(entry.Units)}
+	at, known := e.kindAt[k]
+	if !known {
+		at = uint32(len(e.view.kinds))
+		e.view.kinds, e.kindAt[k] = append(e.view.kinds, k), at
+	}
+	return at
 }
 
 // Prefetch starts to load the memory that Add reads for an entry. The time of Add is mostly memory
@@ -69,15 +82,20 @@ func (e *Epoch) Prefetch(entry *Entry) {
 
 func (e *Epoch) grow() {
 	e.byID, e.byNode = make(index, 2*len(e.byID)), make(index, 2*len(e.byID))
-	for number, entry := range e.view.All {
-		if number%chunkEntries == 0 {
-			for ahead := number; ahead < min(number+chunkEntries, e.view.n); ahead++ {
-				e.Prefetch(e.view.at(ahead))
-			}
+	var ids, nodes [chunkEntries]uint64
+	for first := uint32(0); first < e.view.n; first += chunkEntries {
+		n := min(chunkEntries, e.view.n-first)
+		for i := range n {
+			r := e.view.row(first + i)
+			ids[i], nodes[i] = e.hashID(&r.id), e.hashNode(&r.node)
 		}
-		e.byID.insert(e.hashID(&entry.ID), number)
-		if !e.isLater.Has(number) {
-			e.byNode.insert(e.hashNode(&entry.NodeID), number)
+		for i := range n { // as in Prefetch
+			e.prefetched += e.byID.home(ids[i]) + e.byNode.home(nodes[i])
+		}
+		for i := range n {
+			if e.byID.insert(ids[i], first+i); !e.isLater.Has(first + i) {
+				e.byNode.insert(nodes[i], first+i)
+			}
 		}
 	}
 }
@@ -90,13 +108,19 @@ func (e *Epoch) Number(id *wire.ATXID) (uint32, bool) {
 	if e == nil {
 		return 0, false
 	}
-	return e.byID.search(e.hashID(id), func(n uint32) bool { return e.view.at(n).ID == *id })
+	return e.byID.search(e.hashID(id), func(n uint32) bool { return e.view.row(n).id == *id })
 }
 
-// Get returns the entry of an ATX, or nil. It must not be changed.
+// Has reports whether the epoch has an ATX.
+func (e *Epoch) Has(id *wire.ATXID) bool {
+	_, ok := e.Number(id)
+	return ok
+}
+
+// Get returns a copy of the entry of an ATX, or nil.
 func (e *Epoch) Get(id *wire.ATXID) *Entry {
 	if number, ok := e.Number(id); ok {
-		return e.view.at(number)
+		return new(e.view.At(number))
 	}
 	return nil
 }
@@ -105,13 +129,13 @@ func (e *Epoch) first(id *wire.NodeID) (uint32, bool) {
 	if e == nil {
 		return 0, false
 	}
-	return e.byNode.search(e.hashNode(id), func(n uint32) bool { return e.view.at(n).NodeID == *id })
+	return e.byNode.search(e.hashNode(id), func(n uint32) bool { return e.view.row(n).node == *id })
 }
 
-// First returns the entry of an identity that was added first, or nil. It must not be changed.
+// First returns a copy of the entry of an identity that was added first, or nil.
 func (e *Epoch) First(id wire.NodeID) *Entry {
 	if number, ok := e.first(&id); ok {
-		return e.view.at(number)
+		return new(e.view.At(number))
 	}
 	return nil
 }
@@ -138,9 +162,9 @@ func (e *Epoch) Surplus(set *Set) (weight uint64) {
 		return 0
 	}
 	for first := range e.later {
-		member := e.Member(set, e.view.at(first).NodeID)
+		member := e.Member(set, e.view.row(first).node)
 		for entry := range e.twins(set, first) {
-			if entry != member {
+			if entry.ID != member.ID {
 				weight += entry.Weight
 			}
 		}
@@ -151,11 +175,11 @@ func (e *Epoch) Surplus(set *Set) (weight uint64) {
 // twins yields the entries of a set that have the identity of a first entry.
 func (e *Epoch) twins(set *Set, first uint32) iter.Seq[*Entry] {
 	return func(yield func(*Entry) bool) {
-		if set.Has(first) && !yield(e.view.at(first)) {
+		if set.Has(first) && !yield(new(e.view.At(first))) {
 			return
 		}
 		for _, number := range e.later[first] {
-			if set.Has(number) && !yield(e.view.at(number)) {
+			if set.Has(number) && !yield(new(e.view.At(number))) {
 				return
 			}
 		}

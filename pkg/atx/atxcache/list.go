@@ -20,31 +20,46 @@ type List struct {
 // lanes is the number of IDs whose memory is loaded at the same time.
 const lanes = 64
 
-// Resolve adds a piece of a list of IDs to l.
-func (e *Epoch) Resolve(ids []wire.ATXID, l *List) {
+// Resolve adds a piece of a list of IDs to l, and appends the numbers of those that the epoch has.
+func (e *Epoch) Resolve(ids []wire.ATXID, l *List, numbers []uint32) []uint32 {
+	before, weight := len(numbers), uint64(0)
+	l.Missing = e.lookUp(ids, l.Missing, func(number, kind uint32) {
+		numbers, weight = append(numbers, number), weight+e.view.kinds[kind].weight
+	})
+	l.Add(numbers[before:], weight)
+	return numbers
+}
+
+// Missing returns those IDs that the epoch lacks.
+func (e *Epoch) Missing(ids []wire.ATXID) []wire.ATXID {
+	return e.lookUp(ids, nil, func(_, _ uint32) {})
+}
+
+// lookUp calls found for the IDs that the epoch has, and appends the others to missing.
+func (e *Epoch) lookUp(ids, missing []wire.ATXID, found func(number, kind uint32)) []wire.ATXID {
 	if e.View().Len() == 0 {
-		l.Missing = append(l.Missing, ids...)
-		return
+		return append(missing, ids...)
 	}
 	var guesses [lanes]guess
 	for batch := range slices.Chunk(ids, lanes) {
 		e.guess(batch, &guesses)
 		for i := range batch {
 			if g := &guesses[i]; g.id == batch[i] {
-				l.add(g.number, g.weight)
+				found(g.number, g.kind)
 			} else if number, ok := e.Number(&batch[i]); ok {
-				l.add(number, e.view.at(number).Weight)
+				found(number, e.view.row(number).kind)
 			} else {
-				l.Missing = append(l.Missing, batch[i])
+				missing = append(missing, batch[i])
 			}
 		}
 	}
+	return missing
 }
 
 // guess is the entry that an ID probably has; some entry otherwise.
 type guess struct {
-	hash, weight uint64
-	number       uint32
+	hash         uint64
+	number, kind uint32
 	id           wire.ATXID
 }
 
@@ -61,13 +76,16 @@ func (e *Epoch) guess(ids []wire.ATXID, out *[lanes]guess) {
 		out[i].number, _ = e.byID.search(out[i].hash, func(uint32) bool { return true })
 	}
 	for i := range ids {
-		entry := e.view.at(out[i].number)
-		out[i].id, out[i].weight = entry.ID, entry.Weight
+		r := e.view.row(out[i].number)
+		out[i].id, out[i].kind = r.id, r.kind
 	}
 }
 
-func (l *List) add(number uint32, weight uint64) {
-	l.Members.Add(number)
-	l.Found++
+// Add adds ATXs that Resolve has found, with the sum of their weights.
+func (l *List) Add(numbers []uint32, weight uint64) {
+	for _, number := range numbers {
+		l.Members.Add(number)
+	}
+	l.Found += len(numbers)
 	l.Weight += weight
 }

@@ -8,36 +8,55 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// chunkEntries is the number of entries that are allocated together. They fill a size class of
-// Go's allocator exactly, and an epoch of a small network wastes little.
+// chunkEntries is the number of entries that are allocated together. They nearly fill a size class
+// of Go's allocator, and an epoch of a small network wastes little.
 const chunkEntries = 256
 
 // View has the entries that an epoch had at some time. It may be read while the epoch grows.
 // The sets that are passed to it must not have later entries.
 type View struct {
-	chunks []*[chunkEntries]Entry
+	chunks []*[chunkEntries]row
+	kinds  []kind
 	n      uint32
 }
 
-func (v *View) add(entry *Entry) (number uint32) {
+func (v *View) add(entry *Entry, kind uint32) (number uint32) {
 	if v.n%chunkEntries == 0 {
-		v.chunks = append(v.chunks, new([chunkEntries]Entry))
+		v.chunks = append(v.chunks, new([chunkEntries]row))
 	}
-	*v.at(v.n) = *entry
+	r := v.row(v.n)
+	r.id, r.kind, r.node = entry.ID, kind, entry.NodeID
+	binary.LittleEndian.PutUint64(r.nonce[:], entry.Nonce)
+	binary.LittleEndian.PutUint64(r.received[:], uint64(entry.Received))
 	v.n++
 	return v.n - 1
 }
 
-func (v View) at(number uint32) *Entry { return &v.chunks[number/chunkEntries][number%chunkEntries] }
+func (v *View) row(number uint32) *row { return &v.chunks[number/chunkEntries][number%chunkEntries] }
+
+func (v *View) read(number uint32, to *Entry) {
+	r := v.row(number)
+	k := &v.kinds[r.kind]
+	to.ID, to.NodeID = r.id, r.node
+	to.Weight, to.BaseHeight, to.Ticks, to.Units = k.weight, k.baseHeight, k.ticks, uint32(k.units)
+	to.Nonce, to.Received = binary.LittleEndian.Uint64(r.nonce[:]), int64(binary.LittleEndian.Uint64(r.received[:]))
+}
+
+// At returns the entry with a number below Len.
+func (v View) At(number uint32) (entry Entry) {
+	v.read(number, &entry)
+	return entry
+}
 
 // Len returns the number of entries.
 func (v View) Len() int { return int(v.n) }
 
-// All yields the entries with their numbers, in the order in which they were added. They must
-// not be changed.
+// All yields the entries with their numbers, in the order in which they were added. An entry is valid
+// until the next one.
 func (v View) All(yield func(uint32, *Entry) bool) {
+	var entry Entry
 	for number := range v.n {
-		if !yield(number, v.at(number)) {
+		if v.read(number, &entry); !yield(number, &entry) {
 			return
 		}
 	}
@@ -46,7 +65,7 @@ func (v View) All(yield func(uint32, *Entry) bool) {
 // Weight returns the weight of a set. It wraps, as in the network.
 func (v View) Weight(set *Set) (weight uint64) {
 	for number := range set.all {
-		weight += v.at(number).Weight
+		weight += v.kinds[v.row(number).kind].weight
 	}
 	return weight
 }
@@ -62,7 +81,7 @@ func (v View) Sorted(set *Set) iter.Seq[[]wire.ATXID] {
 		ids := make([]wire.ATXID, min(len(keys), pieceIDs))
 		for piece := range slices.Chunk(keys, pieceIDs) {
 			for i, key := range piece {
-				ids[i] = v.at(uint32(key)).ID
+				ids[i] = v.row(uint32(key)).id
 			}
 			if !yield(ids[:len(piece)]) {
 				return
@@ -76,7 +95,7 @@ func (v View) Sorted(set *Set) iter.Seq[[]wire.ATXID] {
 func (v View) sortedKeys(set *Set) []uint64 {
 	keys := make([]uint64, 0, set.Len())
 	for number := range set.all {
-		keys = append(keys, uint64(binary.BigEndian.Uint32(v.at(number).ID[:]))<<32|uint64(number))
+		keys = append(keys, uint64(binary.BigEndian.Uint32(v.row(number).id[:]))<<32|uint64(number))
 	}
 	slices.Sort(keys)
 	for start, end := 0, 1; start < len(keys); start, end = end, end+1 {
@@ -85,7 +104,7 @@ func (v View) sortedKeys(set *Set) []uint64 {
 		}
 		if end > start+1 {
 			slices.SortFunc(keys[start:end], func(a, b uint64) int {
-				return wire.Compare(v.at(uint32(a)).ID, v.at(uint32(b)).ID)
+				return wire.Compare(v.row(uint32(a)).id, v.row(uint32(b)).id)
 			})
 		}
 	}

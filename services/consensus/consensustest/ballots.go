@@ -109,7 +109,10 @@ func decoded(ballots []*ballot) []*wire.Ballot {
 
 // earliest returns the earliest ballot of each ATX in some layers, ascending by ATX.
 func (t *Tables) earliest(from, to wire.LayerID) []*wire.Ballot {
-	all := decoded(t.between(from, to))
+	return firstOfEachATX(decoded(t.between(from, to)))
+}
+
+func firstOfEachATX(all []*wire.Ballot) []*wire.Ballot {
 	slices.SortStableFunc(all, func(a, b *wire.Ballot) int { return wire.Compare(a.AtxID, b.AtxID) })
 	return slices.CompactFunc(all, func(a, b *wire.Ballot) bool { return a.AtxID == b.AtxID })
 }
@@ -136,15 +139,12 @@ func (t *Tables) References(_ context.Context, atxs []wire.ATXID, from, to wire.
 	}), nil
 }
 
-// ReferenceBallot implements db.Queries.
-func (t *Tables) ReferenceBallot(_ context.Context, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error) {
+// ReferenceBallots implements db.Queries.
+func (t *Tables) ReferenceBallots(_ context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error) {
 	defer t.lock()()
-	for _, b := range decoded(t.between(from, to)) {
-		if b.AtxID == atx && b.EpochData != nil {
-			return b, nil
-		}
-	}
-	return nil, nil
+	return firstOfEachATX(slices.DeleteFunc(decoded(t.between(from, to)), func(b *wire.Ballot) bool {
+		return b.EpochData == nil || !slices.Contains(atxs, b.AtxID)
+	})), nil
 }
 
 // LastBallotLayer implements db.Queries.

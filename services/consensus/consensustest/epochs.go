@@ -98,6 +98,27 @@ func (t *Tables) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]
 	return nil
 }
 
+// Pieces implements db.Queries.
+func (t *Tables) Pieces(_ context.Context, set wire.Hash32) (out []db.Piece, _ error) {
+	defer t.lock()()
+	start := 0
+	for ids := range setstream.Cut(setstream.Of(t.sets[set].Set)) {
+		out = append(out, db.Piece{Hash: setstream.Hash(ids), Start: start, Size: len(ids)})
+		start += len(ids)
+	}
+	return out, nil
+}
+
+// PieceIDs implements db.Queries.
+func (t *Tables) PieceIDs(_ context.Context, set wire.Hash32, piece db.Piece) ([]wire.ATXID, error) {
+	defer t.lock()()
+	stored, ok := t.sets[set]
+	if !ok {
+		return nil, consensus.ErrNoActiveSet
+	}
+	return stored.Set[piece.Start:][:piece.Size], nil
+}
+
 // InsertPreparedSet implements db.Queries.
 func (t *Tables) InsertPreparedSet(_ context.Context, p *db.PreparedSet) error {
 	defer t.lock()()

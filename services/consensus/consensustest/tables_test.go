@@ -128,7 +128,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(db.NewDigestReader(q).Layer(ctx, from))
 	r.add(q.Proposals(ctx, from))
 	r.add(q.Declarations(ctx, from, to))
-	r.add(q.ReferenceBallot(ctx, atxOf(n), from, to))
+	r.add(q.ReferenceBallots(ctx, []wire.ATXID{atxOf(n), atxOf(n + 1)}, from, to))
 	r.add(q.References(ctx, []wire.ATXID{atxOf(n), atxOf(d.small())}, from, to))
 	r.add(q.LastBallotLayer(ctx))
 	r.add(q.LastBallots(ctx, []db.Owner{{Node: wire.NodeID{n}, Atx: atxOf(n)}}, from, to))
@@ -147,7 +147,13 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(q.OutputsFrom(ctx, from))
 	r.add(q.ValidOutputs(ctx, from, to))
 	r.add(q.Beacons(ctx))
-	r.add(q.ActiveSet(ctx, (&wire.EpochActiveSet{Set: []wire.ATXID{{n}}}).Hash()))
+	set := wire.HashATXList([]wire.ATXID{{n}})
+	r.add(q.ActiveSet(ctx, set))
+	pieces, err := q.Pieces(ctx, set)
+	r.add(pieces, err)
+	for _, piece := range pieces {
+		r.add(q.PieceIDs(ctx, set, piece))
+	}
 	r.add(q.PreparedSet(ctx, epoch))
 	r.add(q.Schedules(ctx, epoch, []wire.NodeID{{n}}))
 	r.add(q.Documents(ctx, epoch))

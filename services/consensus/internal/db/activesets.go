@@ -19,6 +19,8 @@ var (
 	insertActiveSetSQL    = statement("insert_activeset")
 	linkPieceSQL          = statement("link_piece")
 	insertPieceSQL        = statement("insert_piece")
+	piecesSQL             = statement("pieces")
+	pieceIDsSQL           = statement("piece_ids")
 	correctActiveSetSQL   = statement("correct_activeset")
 	retainActiveSetsSQL   = statement("retain_activesets")
 	evictActiveSetsSQL    = statement("evict_activesets")
@@ -149,4 +151,30 @@ func (q queries) activeSet(ctx context.Context, sql string, key any) (*ActiveSet
 // ActiveSetIDs is consensus.ActiveSetIDs.
 func (q queries) ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error {
 	return consensus.ActiveSetIDs(ctx, q, hash, yield)
+}
+
+// Piece describes consecutive ids of a set. Similar sets have most pieces in common.
+type Piece struct {
+	// Hash is that of the ids.
+	Hash wire.Hash32
+	// Start is the number of the set's ids before the piece, and Size the number of those in it.
+	Start, Size int
+}
+
+// Pieces reads the pieces of a set in their order; none if it is not stored.
+func (q queries) Pieces(ctx context.Context, set wire.Hash32) ([]Piece, error) {
+	return store.Collect(ctx, q, "pieces of an active set",
+		func(p *Piece) []any { return []any{store.Fixed(p.Hash[:]), &p.Start, &p.Size} }, piecesSQL, set[:])
+}
+
+// PieceIDs reads the ids of a piece. The error is consensus.ErrNoActiveSet if the set is no longer stored.
+func (q queries) PieceIDs(ctx context.Context, set wire.Hash32, piece Piece) ([]wire.ATXID, error) {
+	raw, err := one[[]byte](ctx, q, pieceIDsSQL, set[:], piece.Start)
+	if errors.Is(err, pgx.ErrNoRows) {
+		err = consensus.ErrNoActiveSet
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read active set %s: %w", set, err)
+	}
+	return setstream.IDs(raw), nil
 }

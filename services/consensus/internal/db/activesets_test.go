@@ -62,10 +62,22 @@ func TestActiveSets_SimilarOnesShareTheirPieces(t *testing.T) {
 	collect := func(ids []wire.ATXID) error { read = append(read, ids...); return nil }
 	require.NoError(t, s.ActiveSetIDs(t.Context(), hash, collect))
 	require.True(t, slices.Equal(other, read))
+	pieces, err := s.Pieces(t.Context(), hash)
+	require.NoError(t, err)
+	read = nil
+	for _, piece := range pieces {
+		ids, err := s.PieceIDs(t.Context(), hash, piece)
+		require.NoError(t, err)
+		require.Equal(t, db.Piece{Hash: setstream.Hash(ids), Start: len(read), Size: len(ids)}, piece)
+		read = append(read, ids...)
+	}
+	require.True(t, slices.Equal(other, read))
 
 	require.NoError(t, s.PruneEpochs(t.Context(), 5))
 	require.Zero(t, s.storedIDs())
 	require.ErrorIs(t, s.ActiveSetIDs(t.Context(), hash, collect), consensus.ErrNoActiveSet)
+	_, err = s.PieceIDs(t.Context(), hash, pieces[0])
+	require.ErrorIs(t, err, consensus.ErrNoActiveSet)
 }
 
 func TestActiveSets_AreServedAsTheyArrived(t *testing.T) {

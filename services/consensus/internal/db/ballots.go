@@ -100,16 +100,12 @@ func (q queries) Equivocations(ctx context.Context) ([]*wire.MalfeasanceProof, e
 	return decodeAll[wire.MalfeasanceProof](ctx, q, "equivocations", equivocationsSQL)
 }
 
-// ReferenceBallot reads an ATX's earliest ballot with epoch data in a range of
-// layers; nil if there is none.
-func (q queries) ReferenceBallot(
-	ctx context.Context, atx wire.ATXID, from, to wire.LayerID,
-) (*wire.Ballot, error) {
-	found, err := ballots(ctx, q, referencesSQL, [][]byte{atx[:]}, int64(from), int64(to), true)
-	if err != nil || len(found) == 0 {
-		return nil, err
-	}
-	return found[0], nil
+// ReferenceBallots reads the earliest ballot with epoch data in a range of layers, of each ATX that has one.
+func (q queries) ReferenceBallots(
+	ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID,
+) ([]*wire.Ballot, error) {
+	return ballots(ctx, q, referencesSQL, store.Column(atxs, func(id *wire.ATXID) []byte { return id[:] }),
+		int64(from), int64(to), true)
 }
 
 func ballots(ctx context.Context, q store.Querier, sql string, args ...any) ([]*wire.Ballot, error) {

@@ -45,7 +45,7 @@ type BallotQueries interface {
 	Digests(ctx context.Context, from, to wire.LayerID) ([]Digest, error)
 	MergeDigests(ctx context.Context, from, to wire.LayerID) error
 	Declarations(ctx context.Context, from, to wire.LayerID) ([]eligibility.Declaration, error)
-	ReferenceBallot(ctx context.Context, atx wire.ATXID, from, to wire.LayerID) (*wire.Ballot, error)
+	ReferenceBallots(ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error)
 	References(ctx context.Context, atxs []wire.ATXID, from, to wire.LayerID) ([]*wire.Ballot, error)
 	LastBallotLayer(ctx context.Context) (wire.LayerID, error)
 	LastBallots(ctx context.Context, owners []Owner, from, to wire.LayerID) (map[wire.NodeID]wire.LayerID, error)
@@ -95,6 +95,8 @@ type EpochQueries interface {
 	RetainActiveSets(ctx context.Context, hashes []wire.Hash32) (absent []wire.Hash32, _ error)
 	ActiveSet(ctx context.Context, hash wire.Hash32) (*ActiveSet, error)
 	ActiveSetIDs(ctx context.Context, hash wire.Hash32, yield func(ids []wire.ATXID) error) error
+	Pieces(ctx context.Context, set wire.Hash32) ([]Piece, error)
+	PieceIDs(ctx context.Context, set wire.Hash32, piece Piece) ([]wire.ATXID, error)
 	InsertPreparedSet(ctx context.Context, p *PreparedSet) error
 	PreparedSet(ctx context.Context, epoch wire.EpochID) (*PreparedSet, error)
 	InsertSchedules(ctx context.Context, epoch wire.EpochID, rows []Schedule) error

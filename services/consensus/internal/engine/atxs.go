@@ -99,11 +99,13 @@ type tortoiseIndex struct{ cache *atxcache.Cache }
 
 // ATX implements tortoise.ATXIndex.
 func (x tortoiseIndex) ATX(target wire.EpochID, id wire.ATXID) (tortoise.ATX, bool) {
-	entry := x.cache.Epoch(target).Get(&id)
-	if entry == nil {
+	atxs := x.cache.Epoch(target)
+	number, ok := atxs.Number(&id) // Get would allocate for each of the millions of ballots of a start
+	if !ok {
 		return tortoise.ATX{}, false
 	}
-	return countedATX(entry), true
+	entry := atxs.View().At(number)
+	return countedATX(&entry), true
 }
 
 // Heights implements tortoise.ATXIndex.

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
@@ -16,6 +17,8 @@ const (
 	lookupTimeout = 10 * time.Second
 	// bulkTimeout limits its reading of a set or of an epoch's ATXs. The next attempt resumes.
 	bulkTimeout = time.Minute
+	// referencesAtOnce is the number of ballots of a query, which a hard disk finds within lookupTimeout.
+	referencesAtOnce = 256
 )
 
 // history reads the database and the index for active sets (eligibility.History). The engine's lock
@@ -91,16 +94,23 @@ func (h history) FirstRewarded(epoch wire.EpochID) ([]wire.ATXID, error) {
 	})
 }
 
-// Reference implements eligibility.History.
-func (h history) Reference(epoch wire.EpochID, id wire.ATXID) (eligibility.Declaration, error) {
-	return read(h, func(ctx context.Context) (eligibility.Declaration, bool, error) {
-		from, to := h.layers(epoch)
-		b, err := h.engine.deps.DB.ReferenceBallot(ctx, id, from, to)
-		if b == nil {
-			return eligibility.Declaration{}, false, err
+// References implements eligibility.History.
+func (h history) References(epoch wire.EpochID, atxs []wire.ATXID) (out []eligibility.Declaration, _ error) {
+	from, to := h.layers(epoch)
+	atxs = slices.Compact(slices.SortedFunc(slices.Values(atxs), wire.Compare[wire.ATXID]))
+	for part := range slices.Chunk(atxs, referencesAtOnce) {
+		ballots, err := read(h, func(ctx context.Context) ([]*wire.Ballot, bool, error) {
+			ballots, err := h.engine.deps.DB.ReferenceBallots(ctx, part, from, to)
+			return ballots, len(ballots) == len(part), err
+		})
+		if err != nil {
+			return nil, err
 		}
-		return declaration(b), true, err
-	})
+		for _, b := range ballots {
+			out = append(out, declaration(b))
+		}
+	}
+	return out, nil
 }
 
 // FirstBallots implements eligibility.History.

@@ -31,8 +31,9 @@ type generated struct {
 	atxs int
 	// failAt is the row before which the next reading of an epoch fails, unless it is 0.
 	failAt int
-	// rows and sets count what was read.
-	rows, sets int
+	// These count what was read: ATXs, sets, their IDs, and lists of ballots.
+	rows, sets, ids, queries int
+	piece                    []wire.ATXID
 	// named is the number of sets that the first block's ballots name; blockSets if 0.
 	named byte
 	// unrewarded is the number of ATXs before the first that the block rewards.
@@ -47,6 +48,10 @@ func generatedID(i int) (id wire.ATXID) {
 func (g *generated) LastATXSeq(context.Context) (int64, error) { return 0, nil }
 
 func (g *generated) ATXsAfter(context.Context, int64, int) ([]activation.Indexed, error) {
+	return nil, nil
+}
+
+func (g *generated) ATXsByID(context.Context, []wire.ATXID) ([]activation.ATX, error) {
 	return nil, nil
 }
 
@@ -85,22 +90,31 @@ func (g *generated) ActiveSet(_ context.Context, hash wire.Hash32) (*db.ActiveSe
 	return &db.ActiveSet{ID: hash, Epoch: testEpoch, Size: g.atxs - 1}, nil
 }
 
-func (g *generated) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]wire.ATXID) error) error {
+// generatedPiece is the size of all pieces but the first, in which the sets differ, and the last.
+const generatedPiece = 10_000
+
+func (g *generated) Pieces(_ context.Context, set wire.Hash32) ([]db.Piece, error) {
 	g.sets++
-	var piece []wire.ATXID
-	for i := range g.atxs {
-		// In another order than the rows, as in a real set.
-		if scattered := i * 7919 % g.atxs; scattered != int(hash[0]) {
-			piece = append(piece, generatedID(scattered))
-		}
-		if len(piece) == 1<<15 || i == g.atxs-1 {
-			if err := yield(piece); err != nil {
-				return err
-			}
-			piece = piece[:0]
+	pieces := []db.Piece{{Hash: set, Size: 255}}
+	for at := 255; at < g.atxs-1; at += generatedPiece {
+		hash := wire.Sum(binary.BigEndian.AppendUint32(nil, uint32(at)))
+		pieces = append(pieces, db.Piece{Hash: hash, Start: at, Size: min(generatedPiece, g.atxs-1-at)})
+	}
+	return pieces, nil
+}
+
+func (g *generated) PieceIDs(_ context.Context, set wire.Hash32, piece db.Piece) ([]wire.ATXID, error) {
+	g.ids, g.piece = g.ids+piece.Size, g.piece[:0]
+	for i := piece.Start; i < piece.Start+piece.Size; i++ {
+		if piece.Start > 0 { // in another order than the rows, as in a real set
+			g.piece = append(g.piece, generatedID(256+(i-255)*7919%(g.atxs-256)))
+		} else if i < int(set[0]) {
+			g.piece = append(g.piece, generatedID(i))
+		} else {
+			g.piece = append(g.piece, generatedID(i+1))
 		}
 	}
-	return nil
+	return g.piece, nil
 }
 
 func (g *generated) FirstAppliedBlock(context.Context, wire.LayerID, wire.LayerID) (*wire.Block, error) {
@@ -111,10 +125,16 @@ func (g *generated) FirstAppliedBlock(context.Context, wire.LayerID, wire.LayerI
 	return b, nil
 }
 
-func (g *generated) ReferenceBallot(_ context.Context, atx wire.ATXID, _, _ wire.LayerID) (*wire.Ballot, error) {
-	b := new(wire.Ballot)
-	b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{atx[3] % cmp.Or(g.named, blockSets)}}
-	return b, nil
+func (g *generated) ReferenceBallots(
+	_ context.Context, atxs []wire.ATXID, _, _ wire.LayerID,
+) (out []*wire.Ballot, _ error) {
+	g.queries++
+	for _, atx := range atxs {
+		b := new(wire.Ballot)
+		b.EpochData = &wire.EpochData{ActiveSetHash: wire.Hash32{atx[3] % cmp.Or(g.named, blockSets)}}
+		out = append(out, b)
+	}
+	return out, nil
 }
 
 // indexOnly returns an engine without a tortoise, which has the ATXs of testEpoch.
@@ -143,10 +163,37 @@ func checkFirstBlockSet(t *testing.T, atxs int) {
 	require.EqualValues(t, atxs-1, weight)
 	runtime.ReadMemStats(&after)
 	require.Equal(t, blockSets, g.sets, "each set is read once")
-	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(32<<20+atxs))
+	require.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(16<<20+6*atxs), "a number for each ATX, and bitmaps")
 }
 
 func TestFirstBlockSet_ReadsEachSetOnce(t *testing.T) { checkFirstBlockSet(t, 50_000) }
+
+func TestFirstBlockSet_ReadsCommonPiecesOnce(t *testing.T) {
+	g := &generated{atxs: 30_000}
+	_, err := indexOnly(t, g).FirstBlockSet(t.Context(), testEpoch)
+	require.NoError(t, err)
+	require.Equal(t, g.atxs-1+(blockSets-1)*255, g.ids)
+	require.Less(t, g.queries, 10)
+}
+
+// A cached piece must not decide whether a set is accepted.
+func TestSetWeight_IgnoresPiecesOfOtherEpochs(t *testing.T) {
+	e := indexOnly(t, &generated{atxs: 2000})
+	_, err := e.SetWeight(t.Context(), testEpoch, wire.Hash32{1})
+	require.NoError(t, err)
+	e.index.Open(testEpoch + 1)
+	for i := range 256 { // the first piece of each set
+		e.index.Epoch(testEpoch + 1).Add(&atxcache.Entry{ID: generatedID(i), Weight: 1})
+	}
+	set, err := e.resolve(t.Context(), wire.Hash32{2})
+	require.NoError(t, err)
+	require.Len(t, set.Missing, 2000-256)
+
+	e.index.drop(testEpoch + 2)
+	set, err = e.resolve(t.Context(), wire.Hash32{3})
+	require.NoError(t, err)
+	require.Zero(t, set.Found)
+}
 
 func TestFirstBlockSet_Largest(t *testing.T) {
 	if testing.Short() {

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
 
 const (
@@ -17,6 +18,8 @@ const (
 	maxWeights = 10_000
 	// maxResolved is the number of sets whose members are cached, in at most 1.3 MB each.
 	maxResolved = 64
+	// maxPieces is the number of pieces whose ATXs are cached, in 4 bytes each. The largest set has about 800.
+	maxPieces = 1024
 	// setPiece is how many IDs of a set are looked up under the lock at a time. Reading stops at as
 	// many missing ones, which are fetched together.
 	setPiece = 4096
@@ -35,14 +38,24 @@ type resolved struct {
 	complete bool
 }
 
+// resolvedPiece is a piece of stored sets whose ATXs are all in one epoch of the index. The sets of an epoch
+// differ in few ATXs, so only the first one costs a pass.
+type resolvedPiece struct {
+	epoch wire.EpochID
+	// sample is the first ATX.
+	sample  wire.ATXID
+	numbers []uint32
+	weight  uint64
+}
+
 // sets caches what is known of stored active sets.
 type sets struct {
 	mu sync.Mutex
 	// weights are those of retained sets. Any other may be evicted from the database.
-	weights  recent[uint64]
-	resolved recent[resolved]
-	// busy has the sets that are being read; the channel is closed afterwards.
-	busy map[wire.Hash32]chan struct{}
+	weights recent[uint64]
+	// A set is acquired before its pieces.
+	resolved *exclusive[resolved]
+	pieces   *exclusive[resolvedPiece]
 
 	// joining guards unions, which are those of the first blocks of an even and an odd epoch. Lock it before mu.
 	joining sync.Mutex
@@ -51,8 +64,8 @@ type sets struct {
 
 func newSets() *sets {
 	return &sets{
-		weights: newRecent[uint64](maxWeights), resolved: newRecent[resolved](maxResolved),
-		busy: make(map[wire.Hash32]chan struct{}),
+		weights: newRecent[uint64](maxWeights), resolved: newExclusive[resolved](maxResolved),
+		pieces: newExclusive[resolvedPiece](maxPieces),
 	}
 }
 
@@ -70,43 +83,13 @@ func (s *sets) retained(hash wire.Hash32, weight uint64) {
 	s.weights.put(hash, weight)
 }
 
-// acquire waits until no other caller reads a set, and returns what is known of it.
-func (s *sets) acquire(ctx context.Context, hash wire.Hash32) (resolved, error) {
-	for {
-		s.mu.Lock()
-		done, busy := s.busy[hash]
-		if !busy {
-			defer s.mu.Unlock()
-			s.busy[hash] = make(chan struct{})
-			return s.resolved.values[hash], nil
-		}
-		s.mu.Unlock()
-		select {
-		case <-done:
-		case <-ctx.Done():
-			return resolved{}, ctx.Err()
-		}
-	}
-}
-
-// release caches what was found of a set that was acquired.
-func (s *sets) release(hash wire.Hash32, r *resolved) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if r.Found > 0 {
-		s.resolved.put(hash, *r)
-	}
-	close(s.busy[hash])
-	delete(s.busy, hash)
-}
-
 // resolve looks up the ATXs of a stored set, up to the first piece of missing ones. The members of
 // an incomplete result must not be read. The error is consensus.ErrNoActiveSet, or internal.
 func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err error) {
-	if r, err = e.sets.acquire(ctx, hash); err != nil {
+	if r, err = e.sets.resolved.acquire(ctx, hash); err != nil {
 		return r, err
 	}
-	defer e.sets.release(hash, &r)
+	defer func() { e.sets.resolved.release(hash, r, r.Found > 0) }()
 	stored, err := e.deps.DB.ActiveSet(ctx, hash)
 	switch {
 	case err != nil:
@@ -133,30 +116,70 @@ func (e *Engine) resolve(ctx context.Context, hash wire.Hash32) (r resolved, err
 	return r, err
 }
 
-// errEnough ends the reading of a set.
-var errEnough = errors.New("enough ATXs are missing")
-
 // readSet looks up the IDs after those that were found, of which none is missing.
 func (e *Engine) readSet(ctx context.Context, hash wire.Hash32, r *resolved) error {
 	defer e.deps.Costs.time(workWeighSet)()
-	before, skip := r.Found, r.Found
-	err := e.deps.DB.ActiveSetIDs(ctx, hash, func(ids []wire.ATXID) error {
-		known := min(skip, len(ids))
-		skip -= known
-		for piece := range slices.Chunk(ids[known:], setPiece) {
-			if e.lookUp(piece, r); len(r.Missing) >= setPiece {
-				return errEnough
-			}
+	pieces, err := e.deps.DB.Pieces(ctx, hash)
+	if err != nil {
+		return err
+	}
+	before := r.Found
+	for _, piece := range pieces {
+		if piece.Start+piece.Size <= before {
+			continue
 		}
-		return nil
-	})
-	switch {
-	case errors.Is(err, errEnough):
-		return nil
-	case err == nil && r.Found == before && len(r.Missing) == 0: // fewer IDs than its size
+		if err := e.readPiece(ctx, hash, piece, max(before-piece.Start, 0), r); err != nil {
+			return err
+		}
+		if len(r.Missing) >= setPiece {
+			break
+		}
+	}
+	if r.Found == before && len(r.Missing) == 0 { // fewer IDs than its size
 		return consensus.ErrNoActiveSet
 	}
-	return err
+	return nil
+}
+
+// readPiece looks up the IDs of a piece except the first skip ones, until enough are missing.
+func (e *Engine) readPiece(ctx context.Context, set wire.Hash32, piece db.Piece, skip int, r *resolved) error {
+	p, err := e.sets.pieces.acquire(ctx, piece.Hash)
+	if err != nil {
+		return err
+	}
+	defer func() { e.sets.pieces.release(piece.Hash, p, p.numbers != nil) }()
+	if skip == 0 && e.addPiece(&p, r) {
+		return nil
+	}
+	ids, err := e.deps.DB.PieceIDs(ctx, set, piece)
+	if err != nil {
+		return err
+	}
+	numbers, weight := make([]uint32, 0, len(ids)), r.Weight
+	for part := range slices.Chunk(ids[skip:], setPiece) {
+		if numbers = e.lookUp(part, r, numbers); len(r.Missing) >= setPiece {
+			break
+		}
+	}
+	if len(numbers) == len(ids) {
+		p = resolvedPiece{epoch: r.epoch, sample: ids[0], numbers: numbers, weight: r.Weight - weight}
+	}
+	return nil
+}
+
+// addPiece adds a cached piece if looking up its IDs would have the same result, and reports whether it did.
+func (e *Engine) addPiece(p *resolvedPiece, r *resolved) bool {
+	e.mu.RLock()
+	loaded := e.index.Epoch(p.epoch) != nil
+	e.mu.RUnlock()
+	if p.numbers == nil || !loaded || r.Found > 0 && r.epoch != p.epoch {
+		return false
+	}
+	if r.Found == 0 {
+		r.epoch, r.sample = p.epoch, p.sample
+	}
+	r.Add(p.numbers, p.weight)
+	return true
 }
 
 // retryMissing reads the feed of ATXs, and looks up the missing ones again.
@@ -171,7 +194,7 @@ func (e *Engine) retryMissing(ctx context.Context, r *resolved) error {
 	}
 	missing := r.Missing
 	r.Missing = nil // earlier callers still read the old slice
-	e.lookUp(missing, r)
+	e.lookUp(missing, r, nil)
 	return nil
 }
 
@@ -184,12 +207,12 @@ func (e *Engine) reachATX(ctx context.Context, id wire.ATXID) error {
 	return e.reach(ctx, found[0].TargetEpoch())
 }
 
-func (e *Engine) lookUp(ids []wire.ATXID, r *resolved) {
+// lookUp adds IDs to r, and appends the numbers of those that were found.
+func (e *Engine) lookUp(ids []wire.ATXID, r *resolved, numbers []uint32) []uint32 {
 	e.mu.RLock()
 	defer e.mu.RUnlock()
 	if r.Found > 0 {
-		e.index.Epoch(r.epoch).Resolve(ids, &r.List)
-		return
+		return e.index.Epoch(r.epoch).Resolve(ids, &r.List, numbers)
 	}
 	var table *atxcache.Epoch
 	for i := 0; table == nil && i < len(ids); i++ {
@@ -197,27 +220,5 @@ func (e *Engine) lookUp(ids []wire.ATXID, r *resolved) {
 			r.epoch, r.sample = table.Target(), ids[i]
 		}
 	}
-	table.Resolve(ids, &r.List)
-}
-
-// recent is a map of limited size, so that peers cannot fill the memory. The oldest key is evicted first.
-type recent[V any] struct {
-	limit  int
-	values map[wire.Hash32]V
-	order  []wire.Hash32
-}
-
-func newRecent[V any](limit int) recent[V] {
-	return recent[V]{limit: limit, values: make(map[wire.Hash32]V)}
-}
-
-func (r *recent[V]) put(key wire.Hash32, value V) {
-	if _, known := r.values[key]; !known {
-		if len(r.order) == r.limit {
-			delete(r.values, r.order[0])
-			r.order = r.order[1:]
-		}
-		r.order = append(r.order, key)
-	}
-	r.values[key] = value
+	return table.Resolve(ids, &r.List, numbers)
 }

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -15,5 +14,5 @@ func (e *Engine) UnknownATXs(epoch wire.EpochID, ids []wire.ATXID) ([]wire.ATXID
 	if known == nil || epoch >= e.index.end() { // it may be loading
 		return nil, fmt.Errorf("the ATXs for epoch %d are not in memory", epoch)
 	}
-	return slices.DeleteFunc(slices.Clone(ids), func(id wire.ATXID) bool { return known.Get(&id) != nil }), nil
+	return known.Missing(ids), nil
 }

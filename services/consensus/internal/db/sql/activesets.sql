@@ -24,6 +24,16 @@ SELECT $1, $2, hash FROM pieces WHERE hash = $3 FOR KEY SHARE
 WITH piece AS (INSERT INTO pieces (hash, ids) VALUES ($3, $4) ON CONFLICT (hash) DO NOTHING)
 INSERT INTO activeset_pieces (activeset, start, piece) VALUES ($1, $2, $3)
 
+-- name: pieces
+SELECT m.piece, m.start, lead(m.start, 1, a.size) OVER (ORDER BY m.start) - m.start
+FROM activeset_pieces m
+JOIN activesets a ON a.id = m.activeset
+WHERE m.activeset = $1
+ORDER BY m.start
+
+-- name: piece_ids
+SELECT p.ids FROM activeset_pieces m JOIN pieces p ON p.hash = m.piece WHERE m.activeset = $1 AND m.start = $2
+
 -- name: correct_activeset
 UPDATE activesets SET epoch = $2 WHERE id = $1 AND epoch <> $2
 

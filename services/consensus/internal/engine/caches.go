@@ -1,0 +1,72 @@
+package engine
+
+import (
+	"context"
+	"sync"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// recent is a map of limited size, so that peers cannot fill the memory. The oldest key is evicted first.
+type recent[V any] struct {
+	limit  int
+	values map[wire.Hash32]V
+	order  []wire.Hash32
+}
+
+func newRecent[V any](limit int) recent[V] {
+	return recent[V]{limit: limit, values: make(map[wire.Hash32]V)}
+}
+
+func (r *recent[V]) put(key wire.Hash32, value V) {
+	if _, known := r.values[key]; !known {
+		if len(r.order) == r.limit {
+			delete(r.values, r.order[0])
+			r.order = r.order[1:]
+		}
+		r.order = append(r.order, key)
+	}
+	r.values[key] = value
+}
+
+// exclusive is a cache in which one caller at a time works on a key, so that the others use its result.
+type exclusive[V any] struct {
+	mu     sync.Mutex
+	cached recent[V]
+	// busy has the keys that are acquired; the channel is closed afterwards.
+	busy map[wire.Hash32]chan struct{}
+}
+
+func newExclusive[V any](limit int) *exclusive[V] {
+	return &exclusive[V]{cached: newRecent[V](limit), busy: make(map[wire.Hash32]chan struct{})}
+}
+
+// acquire waits until no other caller has a key, and returns its value, or the zero one.
+func (x *exclusive[V]) acquire(ctx context.Context, key wire.Hash32) (value V, _ error) {
+	for {
+		x.mu.Lock()
+		done, busy := x.busy[key]
+		if !busy {
+			defer x.mu.Unlock()
+			x.busy[key] = make(chan struct{})
+			return x.cached.values[key], nil
+		}
+		x.mu.Unlock()
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return value, ctx.Err()
+		}
+	}
+}
+
+// release releases a key that was acquired, and caches its value if that is useful.
+func (x *exclusive[V]) release(key wire.Hash32, value V, useful bool) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if useful {
+		x.cached.put(key, value)
+	}
+	close(x.busy[key])
+	delete(x.busy, key)
+}
