@@ -310,7 +310,7 @@ func (n *Node) startServices(ctx context.Context) error {
 		n.spawn(func() { n.monitorDatabase(running) })
 	}
 	if n.cfg.Settings != nil {
-		check := newSelfCheck(n)
+		check := newSelfCheck(n, n.cfg.needSpace())
 		n.spawn(func() { n.supervisor.Supervise(running, "self-check", check.run) })
 		if err := n.serveAdmin(ctx, running, check.process); err != nil {
 			return err

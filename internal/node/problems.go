@@ -30,7 +30,8 @@ type selfCheck struct {
 	reported map[string]bool
 }
 
-func newSelfCheck(n *Node) *selfCheck {
+// newSelfCheck also watches the free space of dirs, whose keys name them in problems.
+func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 	host, _ := os.Hostname() // only for messages
 	c := &selfCheck{
 		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
@@ -38,17 +39,8 @@ func newSelfCheck(n *Node) *selfCheck {
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, telemetry.NewDisks(n.cfg.needSpace()))
+	c.process.MustRegister(c.tracker, telemetry.NewDisks(dirs))
 	return c
-}
-
-// needSpace returns the directories whose disks must not fill up. Those with PoST data are meant to be full, and a
-// storage worker may have its data directory on one.
-func (c *Config) needSpace() map[string]string {
-	if slices.Equal(c.Settings.Smeshery.Targets, []string{contract.PostWorkerService}) {
-		return nil
-	}
-	return map[string]string{"data": c.DataDir, "poet": c.poet().Dir}
 }
 
 func (c *selfCheck) run(ctx context.Context) error {

@@ -59,7 +59,10 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.InsertBallots(ctx, []db.Ballot{d.ballot(), d.ballot(), d.ballot()}) },
 		func() error { return q.MergeDigests(ctx, layer, d.layer()) },
 		func() error { return q.InsertEquivocation(ctx, d.proof()) },
-		func() error { return q.InsertProposal(ctx, wire.ProposalID{n}, layer, []byte{n}) },
+		func() error {
+			row := db.Proposal{ID: wire.ProposalID{n}, Layer: layer, Blob: []byte{n}}
+			return q.InsertProposals(ctx, row, row)
+		},
 		func() error { return q.DeleteProposals(ctx, layer) },
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
@@ -125,7 +128,7 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(db.NewDigestReader(q).Layer(ctx, from))
 	r.add(q.Proposals(ctx, from))
 	r.add(q.Declarations(ctx, from, to))
-	r.add(q.ReferenceBallot(ctx, atxOf(n), from, to))
+	r.add(q.ReferenceBallots(ctx, []wire.ATXID{atxOf(n), atxOf(n + 1)}, from, to))
 	r.add(q.References(ctx, []wire.ATXID{atxOf(n), atxOf(d.small())}, from, to))
 	r.add(q.LastBallotLayer(ctx))
 	r.add(q.LastBallots(ctx, []db.Owner{{Node: wire.NodeID{n}, Atx: atxOf(n)}}, from, to))
@@ -144,7 +147,13 @@ func (d dice) read(t *testing.T, q db.Queries) []any {
 	r.add(q.OutputsFrom(ctx, from))
 	r.add(q.ValidOutputs(ctx, from, to))
 	r.add(q.Beacons(ctx))
-	r.add(q.ActiveSet(ctx, (&wire.EpochActiveSet{Set: []wire.ATXID{{n}}}).Hash()))
+	set := wire.HashATXList([]wire.ATXID{{n}})
+	r.add(q.ActiveSet(ctx, set))
+	pieces, err := q.Pieces(ctx, set)
+	r.add(pieces, err)
+	for _, piece := range pieces {
+		r.add(q.PieceIDs(ctx, set, piece))
+	}
 	r.add(q.PreparedSet(ctx, epoch))
 	r.add(q.Schedules(ctx, epoch, []wire.NodeID{{n}}))
 	r.add(q.Documents(ctx, epoch))

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/consensus/internal/db"
 	"github.com/smeshery/smeshery/services/consensus/internal/hare"
 )
 
@@ -45,11 +47,12 @@ func (e *Engine) SyncedProposal(
 }
 
 // RestoreProposals validates and stores those proposals of a layer again that an earlier leader had
-// accepted: gossip does not deliver them twice.
+// accepted: gossip does not deliver them twice. It tries all, and returns the first error.
 func (e *Engine) RestoreProposals(ctx context.Context, proposals ProposalStore, layer wire.LayerID) error {
 	blobs, err := e.deps.DB.Proposals(ctx, layer)
-	for i := 0; i < len(blobs) && err == nil; i++ {
-		_, err = e.GossipedProposal(ctx, proposals, contract.PeerMessage{Body: blobs[i]})
+	for i := 0; i < len(blobs) && ctx.Err() == nil; i++ {
+		_, failure := e.GossipedProposal(ctx, proposals, contract.PeerMessage{Body: blobs[i]})
+		err = cmp.Or(err, failure)
 	}
 	return err
 }
@@ -134,10 +137,18 @@ func (c *proposalCase) StoreProposal(a *proposal.Arrival) error {
 		c.failure = err
 		return err
 	}
-	if err := c.engine.deps.DB.InsertProposal(c.ctx, a.ID, a.Proposal.Layer, c.raw); err != nil {
+	row := db.Proposal{ID: a.ID, Layer: a.Proposal.Layer, Blob: c.raw}
+	if _, err := c.engine.proposalRows.Do(c.ctx, row); err != nil {
 		c.engine.deps.Log.Warn("storing proposal for peers failed", telemetry.KeyProposal, a.ID, telemetry.KeyErr, err)
 	}
 	return nil
+}
+
+// proposalBatch limits a statement, because a proposal with all its transactions has megabytes.
+const proposalBatch = 32
+
+func (e *Engine) insertProposals(ctx context.Context, rows []db.Proposal) ([]struct{}, error) {
+	return make([]struct{}, len(rows)), e.deps.DB.InsertProposals(ctx, rows...)
 }
 
 // DeleteProposals deletes the stored proposals of layers that hare no longer decides.

@@ -24,6 +24,9 @@ import (
 // selectors limits parallel requests for transactions.
 const selectors = 8
 
+// acceptors limits parallel validations of local proposals, which share their transactions.
+const acceptors = 64
+
 // work is a proposal that is being built.
 type work struct {
 	member   *member
@@ -121,7 +124,7 @@ func (b *Builder) accept(ctx context.Context, works []*work) []*work {
 	defer cancel()
 	accepted := make([]bool, len(works))
 	var group actor.Group
-	group.SetLimit(selectors)
+	group.SetLimit(acceptors)
 	for i, w := range works {
 		group.Spawn(func() {
 			err := b.acceptOne(ctx, w)
@@ -169,9 +172,9 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work
 	for i, w := range works {
 		var e1, e2 error
 		out[i], e1 = contract.GossipOut(contract.TopicProposal).Outgoing(w.raw)
-		id := w.proposal.ID()
+		id, node := w.proposal.ID(), w.proposal.SmesherID
 		out[len(works)+i], e2 = events.New(contract.ConsensusService, b.deps.Now(), id.String()+"-created",
-			&events.Proposal{Status: events.ProposalCreated, ID: id, Node: w.member.node, Layer: layer, Body: w.raw})
+			&events.Proposal{Status: events.ProposalCreated, ID: id, Node: node, Layer: layer, Body: w.raw})
 		if err := errors.Join(e1, e2); err != nil {
 			return err
 		}

@@ -27,14 +27,17 @@ ORDER BY atxs.publish_epoch, seq
 
 -- name: epoch_ids
 -- The subquery hides the epoch from the planner, which would take one that its statistics lack for empty, and sort it.
-SELECT id
-FROM activation.atxs
-WHERE publish_epoch = (SELECT $4::bigint) AND id > $1 AND seq + 0 <= $3 -- with + 0, the planner cannot choose the feed's index
-ORDER BY id
-LIMIT $2
-
--- name: epoch_size
-SELECT coalesce(max(atxs), 0), coalesce(max(last_seq), 0) FROM activation.atx_epochs WHERE publish_epoch = $1::bigint
+-- For the same reason, the end of the epoch is no condition of the scan.
+SELECT id, seq
+FROM (
+	SELECT id, publish_epoch, seq
+	FROM activation.atxs
+	WHERE (publish_epoch, seq) > ((SELECT $3::bigint), $1::bigint)
+	ORDER BY publish_epoch, seq
+	LIMIT $2
+) AS page
+WHERE publish_epoch + 0 = $3
+ORDER BY publish_epoch, seq
 
 -- name: highest_atx
 SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
@@ -51,12 +54,17 @@ ORDER BY activation.height_key(a.base_height, a.tick_count) DESC, a.id
 LIMIT 1
 
 -- name: honest_ids
--- The epoch is hidden as in epoch_ids.
-SELECT a.id
-FROM activation.atxs a
-WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id > $2
-	AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
-ORDER BY a.id
+-- The epoch and the id are hidden as in epoch_ids.
+SELECT id
+FROM (
+	SELECT a.id
+	FROM activation.atxs a
+	WHERE a.publish_epoch = (SELECT $1::bigint) AND a.id_prefix >= (SELECT substr($2::bytea, 1, 2)) AND a.id > (SELECT $2)
+		AND NOT EXISTS (SELECT FROM activation.malicious m WHERE m.node_id = a.node_id)
+	ORDER BY a.id_prefix
+	FETCH FIRST $3 ROWS WITH TIES
+) AS a
+ORDER BY id
 LIMIT $3
 
 -- name: last_atx
@@ -70,18 +78,38 @@ SELECT coalesce((
 -- name: last_atx_seq
 SELECT coalesce(max(seq), 0) FROM activation.atxs
 
--- name: list_atxs
--- The offset is skipped in the index alone.
-SELECT a.id, a.node_id, a.publish_epoch, a.coinbase, a.weight, a.base_height, a.tick_count, a.effective_units
+-- name: count_passed_atxs
+-- The ATXs that have the epoch and the prefix of one, and are not after it. The epoch is hidden as in epoch_ids.
+SELECT count(*)
+FROM activation.atxs
+WHERE publish_epoch = (SELECT $1::bigint) AND id_prefix = substr($2::bytea, 1, 2) AND id <= $2
+
+-- name: seek_atxs
+-- The epoch and the prefix at an offset from the start of a prefix, and the offset within them. It reads only the index.
+SELECT publish_epoch, id_prefix,
+	(SELECT count(*) FROM activation.atxs WHERE publish_epoch = rest.publish_epoch AND id_prefix = rest.id_prefix) - count(*)
 FROM (
-	SELECT seq
+	SELECT publish_epoch, id_prefix
 	FROM activation.atxs
-	WHERE publish_epoch <= $3::bigint AND (publish_epoch, id) > ($1::bigint, $2::bytea)
-	ORDER BY publish_epoch, id
-	LIMIT $4 OFFSET $5
-) AS k
-JOIN activation.atxs AS a USING (seq)
-ORDER BY a.publish_epoch, a.id
+	WHERE (publish_epoch, id_prefix) >= ((SELECT $1::bigint), substr($2::bytea, 1, 2)) AND publish_epoch <= (SELECT $3::bigint)
+	ORDER BY publish_epoch, id_prefix
+	OFFSET $4 FETCH FIRST ROW WITH TIES
+) AS rest
+GROUP BY publish_epoch, id_prefix
+
+-- name: list_atxs
+-- The inner query has the order of the index, so that an epoch is never sorted. Epochs are hidden as in epoch_ids.
+SELECT *
+FROM (
+	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
+	FROM activation.atxs
+	WHERE (publish_epoch, id_prefix) >= ((SELECT $1::bigint), substr($2::bytea, 1, 2))
+		AND publish_epoch <= (SELECT $3::bigint) AND (publish_epoch + 0, id) > ((SELECT $1), $2)
+	ORDER BY publish_epoch, id_prefix
+	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
+) AS a
+ORDER BY publish_epoch, id
+LIMIT $4 OFFSET $5
 
 -- name: list_coinbase_atxs
 -- The inner query has the order of the index, so that the ATXs of a large pool are never all sorted.
@@ -90,9 +118,9 @@ FROM (
 	SELECT id, node_id, publish_epoch, coinbase, weight, base_height, tick_count, effective_units
 	FROM activation.atxs
 	WHERE activation.coinbase_key(coinbase) = activation.coinbase_key($6) AND coinbase = $6
-		AND (publish_epoch + 0, substr(id, 1, 3)) >= ($1::bigint, substr($2::bytea, 1, 3))
+		AND (publish_epoch + 0, id_prefix) >= ($1::bigint, substr($2::bytea, 1, 2))
 		AND publish_epoch + 0 <= $3::bigint AND (publish_epoch + 0, id) > ($1, $2)
-	ORDER BY publish_epoch + 0, substr(id, 1, 3)
+	ORDER BY publish_epoch + 0, id_prefix
 	FETCH FIRST (least($4::bigint::numeric + $5::bigint, 9223372036854775807)::bigint) ROWS WITH TIES
 ) AS a
 ORDER BY publish_epoch, id
