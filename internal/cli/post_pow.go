@@ -39,7 +39,7 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 	cfg.Threads = cmp.Or(len(cfg.Cores), max(cfg.Threads, 0), runtime.GOMAXPROCS(0))
 	pow := randomx.NewLazy(randomx.Config{
 		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
-		Pin: cfg.Cores.Pin, Log: logger(e, slog.LevelWarn),
+		Pin: func(solver int) { cpu.Nice(cfg.Nice); cfg.Cores.Pin(solver) }, Log: logger(e, slog.LevelWarn),
 	}, time.Minute)
 	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
 	return pow, nil
@@ -54,7 +54,7 @@ func (e *env) remotePow(cfg *postdata.ProveConfig, address string, jobs int, bac
 		return usagef("k2pow server is %q, expected an address such as http://10.0.0.5:3000", address)
 	}
 	unavailable := func(err error) { fmt.Fprintf(e.stderr, "k2pow server not available; retrying: %v\n", err) }
-	cfg.Solver, cfg.RemotePows = &powserver.Client{
+	cfg.Solver, cfg.Remote, cfg.RemotePows = nil, &powserver.Client{
 		URL: address, Backoff: max(backoff, time.Second/10), Unavailable: unavailable,
 	}, max(jobs, 1)
 	return nil

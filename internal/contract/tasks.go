@@ -56,8 +56,13 @@ func AnnouncePostData() Endpoint[AnnounceRequest, AnnounceReply] {
 	return taskEndpoint[AnnounceRequest, AnnounceReply]("announce")
 }
 
-// RequestK2Pow adds a K2Pow task, or joins the existing one. Repeat it until the reply has the nonce.
-// Conflict: the proof is not assigned to the worker.
+// K2PowSolved notifies provers of each completed K2Pow task, best-effort. Its subject is among those of Work.
+func K2PowSolved() Topic[K2PowSolution] {
+	return Topic[K2PowSolution]{subject: "work.solved", owner: ActivationService, Form: message[K2PowSolution]()}
+}
+
+// RequestK2Pow adds a proof's K2Pow tasks, and cancels those that it needs no more. A repeat is harmless, and returns
+// solutions whose notification was lost. Conflict: the proof is not assigned to the worker.
 func RequestK2Pow() Endpoint[K2PowRequest, K2PowReply] {
 	return taskEndpoint[K2PowRequest, K2PowReply]("k2pow")
 }

@@ -149,7 +149,7 @@ type HeartbeatRequest struct {
 
 // Fields implements protobuf.Message.
 func (m *HeartbeatRequest) Fields(c *protobuf.Coder) {
-	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "heartbeats", MaxCount: 1024}, &m.Heartbeats, protobuf.Nested)
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "heartbeats", MaxCount: 8192}, &m.Heartbeats, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "worker"}, &m.Worker, protobuf.Nested)
 }
 
@@ -161,7 +161,7 @@ type HeartbeatReply struct {
 
 // Fields implements protobuf.Message.
 func (m *HeartbeatReply) Fields(c *protobuf.Coder) {
-	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "stop", MaxCount: 1024}, &m.Stop)
+	protobuf.Packed(c, protobuf.Field{Number: 1, Name: "stop", MaxCount: 8192}, &m.Stop)
 }
 
 // FinishRequest reports the end of an attempt at a task.
@@ -309,29 +309,46 @@ func (m *AnnounceReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "repeat"}, &m.Repeat, protobuf.Bool)
 }
 
-// K2PowRequest requests a proof of work for a PostProve that is assigned to the worker. The
-// queue derives identity, challenge and difficulty from that task.
+// K2PowRequest has all proofs of work that a PostProve, which is assigned to the worker, waits
+// for. The queue derives identity, challenge and difficulty from that task.
 type K2PowRequest struct {
 	Worker Worker `json:"worker,omitzero"`
 	Task   uint64 `json:"task,omitzero"`
-	Group  uint8  `json:"group,omitzero"`
+	// Groups has a byte for each nonce group.
+	Groups []byte `json:"groups,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *K2PowRequest) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "worker"}, &m.Worker, protobuf.Nested)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "task"}, &m.Task, protobuf.Uint)
-	protobuf.Single(c, protobuf.Field{Number: 3, Name: "group"}, &m.Group, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "groups", MaxLen: 256}, &m.Groups, protobuf.Bytes)
 }
 
-// K2PowReply has the verified nonce, once a worker has found it.
+// K2PowSolution is the verified solution of a nonce group.
+type K2PowSolution struct {
+	Node      wire.NodeID `json:"node,omitzero"`
+	Challenge [8]byte     `json:"challenge,omitzero"`
+	Group     uint8       `json:"group,omitzero"`
+	Pow       uint64      `json:"pow,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *K2PowSolution) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "node"}, &m.Node, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "challenge"}, &m.Challenge, protobuf.ID)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "group"}, &m.Group, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "pow"}, &m.Pow, protobuf.Uint)
+}
+
+// K2PowReply has the requested groups that are solved.
 type K2PowReply struct {
-	Pow *uint64 `json:"pow,omitzero"`
+	Solutions []K2PowSolution `json:"solutions,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *K2PowReply) Fields(c *protobuf.Coder) {
-	protobuf.Optional(c, protobuf.Field{Number: 1, Name: "pow"}, &m.Pow, protobuf.Uint)
+	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "solutions", MaxCount: 256}, &m.Solutions, protobuf.Nested)
 }
 
 // PostInitInput has the options of new data.
@@ -373,12 +390,54 @@ func (m *PostProveInput) Fields(c *protobuf.Coder) {
 type PostProveResult struct {
 	Post wire.PostV1 `json:"post,omitzero"`
 	Data PostData    `json:"data,omitzero"`
+	// Cost is zero for the proof of a post-service, and for one that a worker had saved.
+	Cost ProofCost `json:"cost,omitzero"`
 }
 
 // Fields implements protobuf.Message.
 func (m *PostProveResult) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "post"}, &m.Post, protobuf.Object)
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "data"}, &m.Data, protobuf.Nested)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "cost"}, &m.Cost, protobuf.Nested)
+}
+
+// ProofCost is what a proof has used in its last attempt, as the worker reports it.
+type ProofCost struct {
+	// Device names the physical devices that were read, within the worker's machine.
+	Device string `json:"device,omitzero"`
+	// Bytes were read in all Passes. Nonces is the number in the last one.
+	Bytes  uint64 `json:"bytes,omitzero"`
+	Nonces uint32 `json:"nonces,omitzero"`
+	Passes uint32 `json:"passes,omitzero"`
+	// Solving is the time of k2pow, and Reading that in which the proof had its disk, in
+	// milliseconds. Neither includes waiting.
+	Solving uint64 `json:"solving,omitzero"`
+	Reading uint64 `json:"reading,omitzero"`
+	// The worker's moving averages for a second, as package forecast takes them: bytes of the disk,
+	// hashes of a core, bytes that a core scans for 16 nonces, and hashes of k2pow workers.
+	ReadRate       uint64 `json:"read_rate,omitzero"`
+	HashRate       uint64 `json:"hash_rate,omitzero"`
+	ScanRate       uint64 `json:"scan_rate,omitzero"`
+	RemoteHashRate uint64 `json:"remote_hash_rate,omitzero"`
+	Cores          uint32 `json:"cores,omitzero"`
+}
+
+// MaxProofDevice limits ProofCost.Device.
+const MaxProofDevice = 256
+
+// Fields implements protobuf.Message.
+func (m *ProofCost) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "device", MaxLen: 256}, &m.Device, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "bytes"}, &m.Bytes, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "nonces"}, &m.Nonces, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "passes"}, &m.Passes, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 5, Name: "solving"}, &m.Solving, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "reading"}, &m.Reading, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "read_rate"}, &m.ReadRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "hash_rate"}, &m.HashRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "scan_rate"}, &m.ScanRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "remote_hash_rate"}, &m.RemoteHashRate, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "cores"}, &m.Cores, protobuf.Uint)
 }
 
 // PostCheckInput has the share of the labels to compare.
@@ -441,6 +500,8 @@ type WorkerReport struct {
 	Temperatures map[string]float64 `json:"temperatures,omitzero"`
 	// Stopped: the worker was stopped in order, so it is not lost.
 	Stopped bool `json:"stopped,omitzero"`
+	// Delegates is set if its proofs submit K2Pow tasks.
+	Delegates bool `json:"delegates,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -450,6 +511,7 @@ func (m *WorkerReport) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "devices", MaxCount: 1024}, &m.Devices, protobuf.String)
 	protobuf.Map(c, protobuf.Field{Number: 4, Name: "temperatures", MaxCount: 1024}, &m.Temperatures, protobuf.Double)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "stopped"}, &m.Stopped, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "delegates"}, &m.Delegates, protobuf.Bool)
 }
 
 // ReportRequest shows that a worker is running.

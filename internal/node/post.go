@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -20,6 +21,9 @@ func (c *Config) pow() randomx.Config {
 	pow := randomx.Config{
 		Key: []byte(post.PowKey), Mode: randomx.ModeFor(c.Network.Post.PowDifficulty),
 		VMs: cores, InitCores: cores, LargePages: true,
+	}
+	if pow.Mode == randomx.Fast { // hours of k2pow at a higher priority than the scanning would leave the disks idle
+		pow.Pin = func(int) { cpu.Nice(cpu.ProvingNice) }
 	}
 	if c.Settings != nil {
 		proving := &c.Settings.Smeshing.ProvingOpts

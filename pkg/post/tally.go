@@ -37,15 +37,12 @@ func (t *Tally) Add(hits []Hit) (nonce uint32, indices []uint64, won bool) {
 	return 0, nil, false
 }
 
-// Good returns the counted indices that retain accepts, by nonce.
-func (t *Tally) Good(retain func(index uint64) bool) map[uint32][]uint64 {
+// Good returns the counted indices by nonce. They are valid until the next Add.
+func (t *Tally) Good() map[uint32][]uint64 {
 	good := make(map[uint32][]uint64)
 	for i, list := range t.lists {
-		for _, index := range list {
-			if retain(index) {
-				nonce := t.first + uint32(i)
-				good[nonce] = append(good[nonce], index)
-			}
+		if len(list) > 0 {
+			good[t.first+uint32(i)] = list
 		}
 	}
 	return good

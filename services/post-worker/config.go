@@ -8,12 +8,12 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -38,21 +38,19 @@ type Config struct {
 	Kinds []contract.TaskKind
 	// Inits is how many identities' data is initialized at a time; default 1.
 	Inits int
-	// Proofs is how many PoST proofs are made at a time; default 2 for each disk.
-	Proofs int
 	// Threads is how many cores one task may use; default three quarters of them.
 	Threads int
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32
-	// Nonces is how many nonces one pass over the data tries, a multiple of 16; default 16.
+	// Nonces is how many nonces one pass over the data tries, a multiple of 16; by default the scheduler chooses.
 	Nonces uint32
 	// MaxFileSize is the size of label files in bytes; default 4 GiB.
 	MaxFileSize uint64
 	// Batch is how many labels the cores make between checks of the context; default 16384.
 	Batch uint64
-	// DelegatePow submits the proofs of work of this worker's proofs to the queue, for all workers that
-	// accept K2Pow tasks, this one included.
+	// DelegatePow submits the proofs of work of this worker's proofs to the queue, for workers that have no
+	// proof of their own. This worker solves them as well.
 	DelegatePow bool
 	// RemotePow is the URL of a server that solves the proofs of work of this worker's proofs (spec
 	// 02 §15); empty solves them here.
@@ -61,7 +59,7 @@ type Config struct {
 	Normal bool
 	// Heartbeat is the interval of heartbeats; default 3 s.
 	Heartbeat time.Duration
-	// Poll is how often to request tasks without a notification; default 5 s.
+	// Poll is how often to request tasks without a notification; default 5 s. For k2pow it is 12 times as long.
 	Poll time.Duration
 	// Retry is the delay of a task after a disk error; default 1 min.
 	Retry time.Duration
@@ -116,8 +114,7 @@ type Service struct {
 	devices   devices
 	disks     []*disk
 	running   *running
-	// solving is held while the cores solve a proof of work of the queue.
-	solving sync.Mutex
+	delegates delegates
 }
 
 // New validates the configuration; it uses neither disk nor bus.
@@ -139,7 +136,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty),
-			VMs: cfg.Threads, InitCores: cfg.Threads,
+			VMs: cfg.Threads, InitCores: cfg.Threads, Pin: func(int) { cpu.Nice(s.nice(cpu.ProvingNice)) },
 		}, time.Minute)
 		s.pow = s.localPow
 	}
@@ -178,9 +175,7 @@ func validate(cfg *Config, deps *Deps) error {
 
 func (c *Config) setDefaults() {
 	or(&c.Inits, 1)
-	or(&c.Proofs, 2*len(c.Disks))
 	or(&c.Threads, max(1, runtime.GOMAXPROCS(0)*3/4))
-	or(&c.Nonces, post.NoncesPerGroup)
 	or(&c.MaxFileSize, 4<<30)
 	or(&c.Batch, 16384)
 	or(&c.Heartbeat, 3*time.Second)

@@ -2,60 +2,147 @@ package postworker
 
 import (
 	"context"
+	"maps"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// delegated has other workers solve the proofs of work of a proof. postdata.Prove verifies them.
+// gather is how long changes are collected for one request: the nonce groups of a pass arrive one by one.
+const gather = 100 * time.Millisecond
+
+// delegated has k2pow workers solve the proofs of work of a proof. postdata.Prove verifies them. It sends a request
+// when the nonce groups that it waits for have changed, and is notified of each solution.
 type delegated struct {
-	s *Service
-	// proof is the id of the task.
-	proof uint64
+	s         *Service
+	task      uint64
+	node      wire.NodeID
+	challenge [8]byte
+	changed   wakeUp
+
+	mu      sync.Mutex
+	waiting map[uint8]chan uint64
 }
 
-// Solve implements postdata.PowSolver. Another worker may take the proof of work and never solve it, so this one
-// solves it as well while it has nothing else to solve.
+// delegates are those of the proofs in progress, by identity. An identity may have proofs of several challenges.
+type delegates struct {
+	mu sync.Mutex
+	of map[wire.NodeID][]*delegated
+}
+
+func (all *delegates) add(d *delegated) (remove func()) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.of == nil {
+		all.of = make(map[wire.NodeID][]*delegated)
+	}
+	all.of[d.node] = append(all.of[d.node], d)
+	return func() {
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		all.of[d.node] = slices.DeleteFunc(all.of[d.node], func(other *delegated) bool { return other == d })
+		if len(all.of[d.node]) == 0 {
+			delete(all.of, d.node)
+		}
+	}
+}
+
+func (all *delegates) deliver(_ context.Context, solution contract.K2PowSolution) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	for _, d := range all.of[solution.Node] {
+		d.deliver(solution)
+	}
+}
+
+// delegate returns the remote solver of a proof, which works until stop is called.
+func (s *Service) delegate(ctx context.Context, t *contract.Task, challenge wire.Hash32) (d *delegated, stop func()) {
+	d = &delegated{
+		s: s, task: t.ID, node: t.Node, challenge: [8]byte(challenge[:8]), changed: newWakeUp(),
+		waiting: make(map[uint8]chan uint64),
+	}
+	remove := s.delegates.add(d)
+	requests, ctx := actor.NewGroup(ctx)
+	requests.Spawn(func() { d.run(ctx) })
+	return d, func() { remove(); requests.Stop() }
+}
+
+// Solve implements postdata.PowSolver.
 func (d *delegated) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
-	poll, solved := min(d.s.cfg.Poll, time.Second), make(chan uint64, 1)
-	local, ctx := actor.NewGroup(ctx)
-	defer local.Stop()
-	local.Spawn(func() {
-		for actor.Sleep(ctx, poll) == nil {
-			if pow, ok := d.s.solveIfIdle(ctx, task); ok {
-				solved <- pow
-				return
-			}
-		}
-	})
-	request := contract.K2PowRequest{Worker: d.s.worker, Task: d.proof, Group: task.Group}
-	tick := time.NewTicker(poll)
-	defer tick.Stop()
+	solved := make(chan uint64, 1)
+	d.change(func() { d.waiting[task.Group] = solved })
+	select {
+	case pow := <-solved:
+		return pow, nil
+	case <-ctx.Done():
+		d.change(func() { delete(d.waiting, task.Group) })
+		return 0, ctx.Err()
+	}
+}
+
+func (d *delegated) change(f func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	f()
+	d.changed.notify()
+}
+
+func (d *delegated) deliver(solution contract.K2PowSolution) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if solved, ok := d.waiting[solution.Group]; ok && solution.Challenge == d.challenge {
+		solved <- solution.Pow
+		delete(d.waiting, solution.Group)
+	}
+}
+
+// run sends the changes until ctx ends. While groups are open it repeats the request rarely, since a notification may
+// be lost.
+func (d *delegated) run(ctx context.Context) {
+	var repeat <-chan time.Time // nil while the queue has no open group
 	for {
-		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(), request)
-		if err != nil {
-			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
-		} else if reply.Pow != nil {
-			return *reply.Pow, nil
-		}
 		select {
-		case pow := <-solved:
-			return pow, nil
 		case <-ctx.Done():
-			return 0, ctx.Err()
-		case <-tick.C:
+		case <-d.changed:
+		case <-repeat:
+		}
+		if actor.Sleep(ctx, gather) != nil {
+			return
+		}
+		groups := d.groups()
+		if len(groups) == 0 && repeat == nil {
+			continue
+		}
+		reply, err := bus.Request(ctx, d.s.deps.Bus, contract.RequestK2Pow(),
+			contract.K2PowRequest{Worker: d.s.worker, Task: d.task, Groups: groups})
+		for _, solution := range reply.Solutions {
+			d.deliver(solution)
+		}
+		switch {
+		case err != nil:
+			d.s.deps.Log.Debug("requesting k2pow failed; retrying", "err", err)
+			repeat = time.After(d.s.cfg.Poll)
+		case len(groups) > len(reply.Solutions):
+			repeat = time.After(rarely * d.s.cfg.Poll)
+		default:
+			repeat = nil
 		}
 	}
 }
 
-func (s *Service) solveIfIdle(ctx context.Context, task post.PowTask) (pow uint64, ok bool) {
-	if !s.solving.TryLock() {
-		return 0, false
+// groups returns the nonce groups that are needed, and includes all changes that were notified.
+func (d *delegated) groups() []uint8 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	select {
+	case <-d.changed:
+	default:
 	}
-	defer s.solving.Unlock()
-	pow, err := s.pow.Solve(ctx, task) // other workers may succeed after an error
-	return pow, err == nil
+	return slices.Sorted(maps.Keys(d.waiting))
 }

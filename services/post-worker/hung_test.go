@@ -33,7 +33,7 @@ func twoDisks(t *testing.T) (disks []Disk) {
 }
 
 func impatient(c *Config, disks []Disk) {
-	c.Disks, c.Proofs, c.Scan, c.DiskTimeout = disks, 1, 5*time.Millisecond, 2*time.Second
+	c.Disks, c.Scan, c.DiskTimeout = disks, 5*time.Millisecond, 2*time.Second
 }
 
 // has matches the announcement of a disk with an identity's complete data.
@@ -118,7 +118,7 @@ func (h hangingPow) Solve(ctx context.Context, task post.PowTask) (uint64, error
 	return h.Pow.Solve(ctx, task)
 }
 
-func TestDisk_HungProofFreesSlotAndCores(t *testing.T) {
+func TestDisk_HungProofFreesTheCores(t *testing.T) {
 	disks := twoDisks(t)
 	h := hangingPow{pow, disks[0].Path, make(chan struct{}), make(chan struct{})}
 	w := start(t, "", func(c *Config, d *Deps) { impatient(c, disks); d.Pow = h })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -45,24 +46,35 @@ func (s *Service) proveIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	case flaw != nil:
 		return nil, fmt.Errorf("prove %s: the data is not complete: %w", dir, flaw)
 	}
-	proof, err := s.proof(ctx, j, dir, in.Challenge, data.Units)
+	proof, cost, err := s.proof(ctx, j, dir, in.Challenge, data.Units)
 	if err != nil {
 		return nil, s.classifyProve(dir, err)
 	}
 	return &contract.PostProveResult{
-		Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: data,
+		Post: wire.PostV1{Nonce: proof.Nonce, Indices: proof.Indices, Pow: proof.Pow}, Data: data, Cost: costOf(&cost),
 	}, nil
+}
+
+func costOf(c *postdata.Cost) contract.ProofCost {
+	cores := &c.Rates.CPU
+	return contract.ProofCost{
+		Device: strings.ToValidUTF8(c.Device[:min(len(c.Device), contract.MaxProofDevice)], ""),
+		Bytes:  c.Bytes, Nonces: c.Nonces, Passes: c.Passes,
+		Solving: uint64(c.K2Pow.Milliseconds()), Reading: uint64(c.Reading.Milliseconds()),
+		ReadRate: uint64(c.Rates.Read), HashRate: uint64(cores.HashRate), ScanRate: uint64(cores.ScanRate),
+		RemoteHashRate: uint64(cores.RemoteHashRate), Cores: uint32(cores.Cores),
+	}
 }
 
 func (s *Service) proof(
 	ctx context.Context, j *job, dir postdata.Dir, challenge wire.Hash32, units uint32,
-) (*post.Proof, error) {
+) (proof *post.Proof, cost postdata.Cost, err error) {
 	labels, _ := post.NumLabels(units, s.params.LabelsPerUnit)
 	j.total.Store(labels * post.LabelSize)
 	deadline, _ := ctx.Deadline()
 	cfg := postdata.ProveConfig{
 		Params: s.params, Nonces: s.cfg.Nonces, Threads: s.cfg.Threads, Solver: s.pow, Nice: s.nice(cpu.ProvingNice),
-		Scheduler: s.deps.Scheduler, Deadline: deadline,
+		Scheduler: s.deps.Scheduler, Deadline: deadline, Finished: func(c postdata.Cost) { cost = c },
 		Progress: func(pass postdata.Pass, read uint64) {
 			j.done.Store(pass.Scanned)
 			s.metrics.scanned.Add(float64(read))
@@ -77,15 +89,17 @@ func (s *Service) proof(
 	}
 	switch {
 	case s.cfg.DelegatePow:
-		cfg.Solver, cfg.Pow, cfg.RemotePows = &delegated{s: s, proof: j.task.ID}, s.pow, post.MaxNonceGroup+1
+		remote, stop := s.delegate(ctx, j.task, challenge)
+		defer stop()
+		cfg.Remote, cfg.Pow, cfg.RemotePows = remote, s.pow, post.MaxNonceGroup+1
 	case s.cfg.RemotePow != "":
 		client := &powserver.Client{URL: s.cfg.RemotePow, Backoff: s.cfg.Poll, Unavailable: func(err error) {
 			s.deps.Log.Warn("k2pow server not available; retrying", "err", err)
 		}}
-		cfg.Solver, cfg.Pow, cfg.RemotePows = client, s.pow, powserver.Parallelism
+		cfg.Solver, cfg.Remote, cfg.Pow, cfg.RemotePows = nil, client, s.pow, powserver.Parallelism
 	}
-	proof, _, err := postdata.Prove(ctx, dir, challenge, cfg)
-	return proof, err
+	proof, _, err = postdata.Prove(ctx, dir, challenge, cfg)
+	return proof, cost, err
 }
 
 // classifyProve returns a retryError for transient errors.
@@ -107,8 +121,6 @@ func (s *Service) solve(ctx context.Context, j *job) (protobuf.Message, error) {
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
 		return nil, fmt.Errorf("input: %w", err)
 	}
-	s.solving.Lock()
-	defer s.solving.Unlock()
 	pow, err := s.pow.Solve(ctx, post.PowTask{
 		Group: in.Group, Challenge: in.Challenge, NodeID: j.task.Node, Difficulty: in.Difficulty,
 	})

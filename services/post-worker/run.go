@@ -19,11 +19,19 @@ var requestBackoff = actor.Backoff{Initial: 100 * time.Millisecond, Max: 5 * tim
 // errStopping stops tasks when the worker stops; they are requeued at once.
 var errStopping = errors.New("worker is stopping")
 
+const (
+	// maxProofs is how many proofs a worker holds. Only its scheduler knows which is next, so it takes all of them.
+	maxProofs = 8000
+	// rarely is the multiple of Config.Poll after which a lost notification about k2pow is made up for. There may be
+	// hundreds of such workers, and a proof does not depend on them.
+	rarely = 12
+)
+
 // lane is a limit for tasks of some kinds: initializing data takes days and must not delay proofs.
 type lane struct {
 	kinds    []contract.TaskKind
 	slots    int
-	notified chan struct{}
+	notified wakeUp
 }
 
 // Run works until ctx ends; then tasks are stopped and requeued. It returns when all goroutines
@@ -78,18 +86,25 @@ func (s *Service) lanes() []*lane {
 	add := func(slots int, kinds ...contract.TaskKind) {
 		kinds = slices.DeleteFunc(kinds, func(k contract.TaskKind) bool { return !slices.Contains(s.cfg.Kinds, k) })
 		if len(kinds) > 0 {
-			lanes = append(lanes, &lane{kinds: kinds, slots: slots, notified: make(chan struct{}, 1)})
+			lanes = append(lanes, &lane{kinds: kinds, slots: slots, notified: newWakeUp()})
 		}
 	}
 	add(s.cfg.Inits, contract.PostInit, contract.PostDelete)
-	add(s.cfg.Proofs, contract.PostProve)
-	add(1, contract.K2Pow) // proofs wait for these, and one uses all threads
+	add(maxProofs, contract.PostProve)
+	add(1, contract.K2Pow) // one uses all threads
 	add(1, contract.PostCheck)
 	add(1, contract.PostRepair)
 	return lanes
 }
 
 func (s *Service) listen(ctx context.Context, lanes []*lane) error {
+	if s.cfg.DelegatePow {
+		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.K2PowSolved(), false,
+			bus.Queue{Length: 4096, Full: actor.DropOldest}, s.delegates.deliver)
+		if err != nil {
+			return err
+		}
+	}
 	for _, l := range lanes {
 		for _, kind := range l.kinds {
 			_, err := bus.Subscribe(ctx, s.deps.Bus, contract.Work(kind.String()), false,
@@ -102,9 +117,16 @@ func (s *Service) listen(ctx context.Context, lanes []*lane) error {
 	return nil
 }
 
-func (l *lane) notify() {
+func (l *lane) notify() { l.notified.notify() }
+
+// wakeUp retains one notification for a loop.
+type wakeUp chan struct{}
+
+func newWakeUp() wakeUp { return make(wakeUp, 1) }
+
+func (w wakeUp) notify() {
 	select {
-	case l.notified <- struct{}{}:
+	case w <- struct{}{}:
 	default:
 	}
 }
@@ -118,12 +140,18 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	for range l.slots {
 		free <- struct{}{}
 	}
-	poll := time.NewTicker(s.cfg.Poll)
+	solves, interval := slices.Contains(l.kinds, contract.K2Pow), s.cfg.Poll
+	if solves {
+		interval *= rarely
+	}
+	poll := time.NewTicker(interval)
 	defer poll.Stop()
 	for ctx.Err() == nil {
-		if room := len(free); room > 0 {
+		// A worker solves for others only while it has no proof of its own.
+		if room := len(free); room > 0 && (!solves || !s.deps.Scheduler.Proving()) {
 			for _, j := range s.take(ctx, l, room) {
 				<-free
+				l.notify() // a reply may have only a part of the open tasks
 				running.Spawn(func() {
 					s.do(background, j)
 					free <- struct{}{}

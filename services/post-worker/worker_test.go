@@ -451,7 +451,7 @@ func TestTasks_AreCancelled(t *testing.T) {
 	w.queue.mu.Lock()
 	w.queue.stop = []uint64{1, 77}
 	for _, r := range w.queue.requests {
-		require.LessOrEqual(t, r.Max, uint32(2))
+		require.True(t, r.Max == 1 || slices.Contains(r.Kinds, contract.PostProve), r)
 	}
 	w.queue.mu.Unlock()
 	require.Eventually(t, func() bool { return w.running.cancelled(1) }, 20*time.Second, time.Millisecond)
@@ -537,40 +537,6 @@ func TestWorker_WithoutDisk(t *testing.T) {
 		require.Empty(t, r.Disks)
 		require.NotContains(t, r.Kinds, contract.PostInit)
 	}
-}
-
-func TestDelegatePow_OtherWorkersSolve(t *testing.T) {
-	dir := t.TempDir()
-	initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
-	w := start(t, dir, func(c *Config, _ *Deps) { c.DelegatePow, c.Nonces = true, 32 })
-	w.solving.Lock() // as if it solved for others
-	defer w.solving.Unlock()
-	var mu sync.Mutex
-	asked := make(map[uint8]int)
-	difficulty, err := post.ScalePowDifficulty(small().Post.PowDifficulty, 2)
-	require.NoError(t, err)
-	_, err = bus.Serve(t.Context(), w.owner, contract.RequestK2Pow(), bus.Queue{Length: 64, Full: actor.Reject},
-		func(ctx context.Context, r contract.K2PowRequest) (reply contract.K2PowReply, err error) {
-			mu.Lock()
-			defer mu.Unlock()
-			if asked[r.Group]++; asked[r.Group] < 3 || r.Task != 1 || r.Worker != w.worker {
-				return reply, nil
-			}
-			nonce, err := pow.Solve(ctx, post.PowTask{
-				Group: r.Group, Challenge: [8]byte{4}, NodeID: node(1), Difficulty: difficulty,
-			})
-			return contract.K2PowReply{Pow: &nonce}, err
-		})
-	require.NoError(t, err)
-	w.give(proveTask(1, 1))
-	end := <-w.queue.finished
-	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
-	require.Len(t, asked, 2)
-	w.queue.mu.Lock()
-	defer w.queue.mu.Unlock()
-	require.True(t, slices.ContainsFunc(w.queue.requests, func(r contract.AcquireRequest) bool {
-		return slices.Equal(r.Kinds, []contract.TaskKind{contract.K2Pow})
-	}), "if all workers delegate, they must solve while their proofs wait")
 }
 
 func TestAttack_K2PowIsTakenAndNeverSolved(t *testing.T) {

@@ -2707,8 +2707,10 @@ type Work struct {
 	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
 	// disk is unavailable or no disk has room for it.
 	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// Not set unless a running storage worker has its k2pow solved by k2pow workers.
+	K2Pow         *K2PowWork `protobuf:"bytes,10,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Work) Reset() {
@@ -2804,6 +2806,70 @@ func (x *Work) GetLabelsToInitialize() uint64 {
 	return 0
 }
 
+func (x *Work) GetK2Pow() *K2PowWork {
+	if x != nil {
+		return x.K2Pow
+	}
+	return nil
+}
+
+// K2PowWork is the work for post-workers without disks. None is needed while open is 0 and expected is far away.
+type K2PowWork struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// K2Pow tasks that wait or run. A worker solves one at a time. Each disk submits those of one proof at a time, so the
+	// number may be 0 for some seconds within a gap.
+	Open uint32 `protobuf:"varint,1,opt,name=open,proto3" json:"open,omitempty"`
+	// The next end of a PoET round for an identity on a storage worker; not set if none is registered. It has passed
+	// while the identity waits for the PoET's proof.
+	Expected      *timestamppb.Timestamp `protobuf:"bytes,2,opt,name=expected,proto3" json:"expected,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *K2PowWork) Reset() {
+	*x = K2PowWork{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *K2PowWork) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*K2PowWork) ProtoMessage() {}
+
+func (x *K2PowWork) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
+func (*K2PowWork) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *K2PowWork) GetOpen() uint32 {
+	if x != nil {
+		return x.Open
+	}
+	return 0
+}
+
+func (x *K2PowWork) GetExpected() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Expected
+	}
+	return nil
+}
+
 type Task struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2828,7 +2894,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2840,7 +2906,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2853,7 +2919,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Task) GetId() int64 {
@@ -2952,7 +3018,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2964,7 +3030,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2977,7 +3043,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Worker) GetName() string {
@@ -3074,7 +3140,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3086,7 +3152,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3099,7 +3165,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3230,7 +3296,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3242,7 +3308,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3255,7 +3321,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3276,7 +3342,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3288,7 +3354,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3301,7 +3367,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3331,7 +3397,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3343,7 +3409,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3356,7 +3422,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3614,7 +3680,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xe2\x02\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\x90\x03\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -3624,7 +3690,12 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aworkers\x18\x06 \x03(\v2\x13.smeshery.v1.WorkerR\aworkers\x12'\n" +
 	"\x05disks\x18\a \x03(\v2\x11.smeshery.v1.DiskR\x05disks\x126\n" +
 	"\tcycle_gap\x18\b \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\x120\n" +
-	"\x14labels_to_initialize\x18\t \x01(\x04R\x12labelsToInitialize\"\xe0\x02\n" +
+	"\x14labels_to_initialize\x18\t \x01(\x04R\x12labelsToInitialize\x12,\n" +
+	"\x05k2pow\x18\n" +
+	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\"W\n" +
+	"\tK2PowWork\x12\x12\n" +
+	"\x04open\x18\x01 \x01(\rR\x04open\x126\n" +
+	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xe0\x02\n" +
 	"\x04Task\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -3709,7 +3780,7 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
@@ -3747,18 +3818,19 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*Signature)(nil),              // 33: smeshery.v1.Signature
 	(*GetWorkRequest)(nil),         // 34: smeshery.v1.GetWorkRequest
 	(*Work)(nil),                   // 35: smeshery.v1.Work
-	(*Task)(nil),                   // 36: smeshery.v1.Task
-	(*Worker)(nil),                 // 37: smeshery.v1.Worker
-	(*Disk)(nil),                   // 38: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 39: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 40: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 41: smeshery.v1.Coinbase
-	nil,                            // 42: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 43: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 44: google.protobuf.Duration
+	(*K2PowWork)(nil),              // 36: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 37: smeshery.v1.Task
+	(*Worker)(nil),                 // 38: smeshery.v1.Worker
+	(*Disk)(nil),                   // 39: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 40: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 41: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 42: smeshery.v1.Coinbase
+	nil,                            // 43: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 44: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 45: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	43, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	44, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	8,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	9,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	10, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
@@ -3769,19 +3841,19 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	7,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
 	4,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
 	28, // 10: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	43, // 11: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	44, // 12: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	43, // 13: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	43, // 14: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	43, // 15: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	44, // 11: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	45, // 12: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	44, // 13: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	44, // 14: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	44, // 15: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	12, // 16: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	13, // 17: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	43, // 18: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	44, // 18: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	14, // 19: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	43, // 20: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	44, // 20: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	21, // 21: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	21, // 22: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	43, // 23: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	44, // 23: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	28, // 24: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	13, // 25: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	16, // 26: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -3793,52 +3865,54 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	27, // 32: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	0,  // 33: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	25, // 34: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	44, // 35: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	43, // 36: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	43, // 37: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	43, // 38: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	43, // 39: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	45, // 35: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	44, // 36: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	44, // 37: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	44, // 38: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	44, // 39: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
 	21, // 40: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
 	32, // 41: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
 	31, // 42: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	36, // 43: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	37, // 43: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
 	33, // 44: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
 	16, // 45: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
 	32, // 46: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
 	13, // 47: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	43, // 48: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	43, // 49: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	36, // 50: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	36, // 51: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	37, // 52: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	38, // 53: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	44, // 54: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	28, // 55: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	43, // 56: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	43, // 57: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	43, // 58: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	42, // 59: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	44, // 60: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	41, // 61: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 62: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 63: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	17, // 64: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	19, // 65: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	29, // 66: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	34, // 67: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	39, // 68: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 69: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 70: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	18, // 71: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	20, // 72: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	30, // 73: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	35, // 74: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	40, // 75: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	69, // [69:76] is the sub-list for method output_type
-	62, // [62:69] is the sub-list for method input_type
-	62, // [62:62] is the sub-list for extension type_name
-	62, // [62:62] is the sub-list for extension extendee
-	0,  // [0:62] is the sub-list for field type_name
+	44, // 48: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	44, // 49: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	37, // 50: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	37, // 51: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	38, // 52: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	39, // 53: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	45, // 54: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	36, // 55: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	44, // 56: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	28, // 57: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	44, // 58: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	44, // 59: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	44, // 60: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	43, // 61: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	45, // 62: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	42, // 63: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 64: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 65: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	17, // 66: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	19, // 67: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	29, // 68: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	34, // 69: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	40, // 70: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 71: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 72: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	18, // 73: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	20, // 74: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	30, // 75: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	35, // 76: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	41, // 77: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	71, // [71:78] is the sub-list for method output_type
+	64, // [64:71] is the sub-list for method input_type
+	64, // [64:64] is the sub-list for extension type_name
+	64, // [64:64] is the sub-list for extension extendee
+	0,  // [0:64] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3854,7 +3928,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   42,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

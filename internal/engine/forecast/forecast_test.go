@@ -72,6 +72,10 @@ func TestBest_FollowsTheHardware(t *testing.T) {
 	require.False(t, best.CPUBound)
 	require.Less(t, half.Safe, 12*time.Hour)
 
+	slowed := server(16)
+	slowed.Disks[0].Rate /= 2
+	require.InEpsilon(t, best.Disks[1].Safe, mainnet.Best(slowed).Disks[1].Safe, 0.01, "other disks do not suffer")
+
 	weak := server(16)
 	weak.CPU.Cores = 4
 	alone := mainnet.Best(weak)

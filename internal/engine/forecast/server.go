@@ -89,57 +89,89 @@ func (l *load) add(mean, deviation float64) {
 
 func (l load) at(deviations float64) float64 { return l.mean + deviations*math.Sqrt(l.variance) }
 
-// Forecast returns the times of a server that reads each disk with one reader, and solves k2pow ahead.
+// demand is the work for a disk in seconds: of the disk, and of all cores and k2pow workers.
+type demand struct {
+	bytes                      load
+	reading, hashing, scanning float64
+}
+
+// Forecast returns the times of a server that reads each disk with one reader, and solves k2pow ahead for the disk
+// that will be idle soonest.
 func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 	f := Forecast{Proof: m.Proof(nonces), Disks: make([]DiskTimes, len(s.Disks))}
 	cores := float64(max(s.CPU.Cores, 1))
 	hashRate, scanRate := cores*s.CPU.HashRate+s.CPU.RemoteHashRate, cores*s.CPU.ScanRate/f.Proof.groups()
-	bytes := make([]load, len(s.Disks))
+	demands := make([]demand, len(s.Disks))
 	var lead, scanning float64 // any disk may be the last to get its first k2pow
-	for i, d := range s.Disks {
-		for k, units := range d.Units {
-			bytes[i].add(m.Bytes(units)*f.Proof.Share, m.Bytes(units)*f.Proof.Deviation)
-			f.Hashes += float64(units) * f.Proof.Hashes
-			if k == 0 {
-				lead += secondsFor(float64(units)*f.Proof.Hashes, hashRate)
+	for i, disk := range s.Disks {
+		d, hashes := &demands[i], 0.0
+		for k, units := range disk.Units {
+			d.bytes.add(m.Bytes(units)*f.Proof.Share, m.Bytes(units)*f.Proof.Deviation)
+			if hashes += float64(units) * f.Proof.Hashes; k == 0 {
+				lead += secondsFor(hashes, hashRate)
 			}
 		}
-		scanning += secondsFor(bytes[i].mean, scanRate)
+		d.reading, d.scanning = secondsFor(d.bytes.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
+		// While the cores scan, k2pow workers hash.
+		d.hashing = secondsFor(max(hashes-d.scanning*s.CPU.RemoteHashRate, 0), hashRate)
+		f.Hashes, scanning = f.Hashes+hashes, scanning+d.scanning
 	}
-	hashing := secondsFor(f.Hashes, hashRate)
-	f.Hashing, f.Scanning = duration(hashing), duration(scanning)
-	// While the cores scan, only k2pow workers hash.
-	local := secondsFor(max(f.Hashes-scanning*s.CPU.RemoteHashRate, 0), hashRate)
-	for i, d := range s.Disks {
-		if len(d.Units) == 0 {
+	f.Hashing, f.Scanning = duration(secondsFor(f.Hashes, hashRate)), duration(scanning)
+	for i, disk := range s.Disks {
+		if len(disk.Units) == 0 {
 			continue
 		}
-		rate, count := min(d.Rate, scanRate), float64(len(d.Units))
-		reading := secondsFor(bytes[i].mean, rate)
+		d, rate := &demands[i], min(disk.Rate, scanRate)
+		hashing, scanning := until(demands, d.reading)
 		// The last identity is read after the last k2pow.
-		busy, last := local+scanning, max(reading-scanning, 0)/count
-		byCores := busy + last
-		expected := max(lead+reading, byCores)
-		safe := max(lead+secondsFor(bytes[i].at(safeDeviations), rate), busy/safeLoad+last)
-		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(secondsFor(bytes[i].mean, d.Rate))}
+		busy, last := hashing+scanning, max(d.reading-scanning, 0)/float64(len(disk.Units))
+		expected := max(lead+secondsFor(d.bytes.mean, rate), busy+last)
+		safe := max(lead+secondsFor(d.bytes.at(safeDeviations), rate), busy/safeLoad+last)
+		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
 		if f.Safe = max(f.Safe, f.Disks[i].Safe); f.Disks[i].Expected > f.Expected {
-			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > secondsFor(bytes[i].mean, d.Rate)
+			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > d.reading
 		}
 	}
 	return f
 }
 
-// Best returns the forecast with the best number of nonces: the smallest one whose safe time is within half a percent
-// or a second of the shortest. Further nonces would gain nearly nothing, and use up the cores' reserve.
+// until returns the work of the cores until a disk with a time of reading is done. All disks get their k2pow at the
+// pace at which they read, so a slower one has had only a part of its work by then.
+func until(demands []demand, reading float64) (hashing, scanning float64) {
+	for _, d := range demands {
+		part := 1.0
+		if d.reading > reading {
+			part = reading / d.reading
+		}
+		hashing, scanning = hashing+part*d.hashing, scanning+part*d.scanning
+	}
+	return hashing, scanning
+}
+
+// Best returns the forecast with the best number of nonces: the smallest one whose mean of the disks' safe times is
+// within half a percent or a second of the shortest. Further nonces would gain nearly nothing, and use up the cores'
+// reserve. The mean keeps one slow disk from taking the cores that the others need.
 func (m *Model) Best(s Server) Forecast {
-	var all []Forecast
-	shortest := Never
-	for nonces := uint32(post.NoncesPerGroup); nonces <= post.NumNonces; nonces += post.NoncesPerGroup {
-		f := m.Forecast(s, nonces)
-		if all, shortest = append(all, f), min(shortest, f.Safe); f.Scanning > shortest {
-			break // scanning only grows
+	var means []float64
+	shortest := math.Inf(1)
+	for nonces := uint32(post.NoncesPerGroup); nonces <= post.NumNonces && shortest > 1; nonces += post.NoncesPerGroup {
+		mean := m.Forecast(s, nonces).mean(s)
+		if means, shortest = append(means, mean), min(shortest, mean); mean > 2*shortest {
+			break // the cores have long been the limit
 		}
 	}
-	enough := shortest + max(shortest/200, time.Second)
-	return all[slices.IndexFunc(all, func(f Forecast) bool { return f.Safe <= enough })]
+	best := slices.IndexFunc(means, func(mean float64) bool { return mean <= shortest+max(shortest/200, 1) })
+	return m.Forecast(s, uint32(best+1)*post.NoncesPerGroup)
+}
+
+// mean returns the harmonic mean of the safe times of all units in seconds, which a disk that is nearly dead does not
+// decide.
+func (f Forecast) mean(s Server) float64 {
+	var units, rate float64
+	for i, d := range s.Disks {
+		for _, n := range d.Units {
+			units, rate = units+float64(n), rate+float64(n)/max(f.Disks[i].Safe.Seconds(), 1e-9)
+		}
+	}
+	return secondsFor(units, rate)
 }

@@ -7,13 +7,14 @@
 // that a power cut left after that point are computed again, too.
 //
 // Prove reads all disks of a directory at once, large data without the kernel's cache. The proofs
-// of a process share disks and cores through a Scheduler.
+// of a process share disks and cores through a Scheduler, which measures both and chooses the number of nonces. A proof
+// opens its directory and allocates buffers only while it has a disk. Rehearse measures the same speeds before a gap.
 //
 // System calls are marked for package diskwatch. When its context ends, a proof releases what it has of the Scheduler,
 // even if it hangs in one of them.
 //
 // What changes a directory locks it (flock on the directory): a second process gets ErrLocked. Proofs
-// share that lock, and so do runs on parts of the files. Such a run locks the file that it fills,
+// that are reading share that lock, and so do runs on parts of the files. Such a run locks the file that it fills,
 // and postdata_metadata.lock while it merges its nonce into the metadata.
 //
 // Below a directory that the operator configured, no symbolic link is followed

@@ -29,12 +29,16 @@ func assertInUse(t *testing.T, opts Options) {
 	assert.ErrorIs(t, Repair(t.Context(), opts.Dir, RepairConfig{Scrypt: opts.Params.Scrypt, Block: 1}), ErrLocked)
 }
 
-func TestLock_ProofProtectsItsLabels(t *testing.T) {
+func TestLock_ProofProtectsTheLabelsThatItReads(t *testing.T) {
 	_, opts := initialized(t)
 	var once sync.Once
 	_, _, err := Prove(t.Context(), opts.Dir, wire.Hash32{}, ProveConfig{
 		Params: opts.Params, Nonces: 32, Solver: trivialSolver{},
-		Progress: func(Pass, uint64) { once.Do(func() { assertInUse(t, opts) }) },
+		Progress: func(_ Pass, read uint64) {
+			if read > 0 {
+				once.Do(func() { assertInUse(t, opts) })
+			}
+		},
 	})
 	require.NoError(t, err)
 	once.Do(func() { t.Error("no progress was reported") })

@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -21,21 +24,21 @@ type PowSolver interface {
 // ProveConfig configures Prove (spec 02 §7.1).
 type ProveConfig struct {
 	Params  post.Params // K1, K2, PowDifficulty, Scrypt; LabelsPerUnit must be the data's
-	Nonces  uint32      // of a pass; a multiple of 16
-	Threads int         // at least 1
+	Nonces  uint32      // of a pass, a multiple of 16; with 0 the scheduler chooses
+	Threads int         // of the default Scheduler
 	Nice    int         // level by which the threads' priority is lowered (see cpu.Nice)
 	Cores   cpu.Cores   // that the threads are pinned to
-	// Scheduler, if set, shares the machine with other proofs by Deadline. Without a deadline, a proof
-	// runs after those that have one or began before it.
+	// Scheduler, if set, shares the machine with other proofs; see Job for Deadline.
 	Scheduler *Scheduler
 	Deadline  time.Time
-	Solver    PowSolver
-	// RemotePows is the number of proofs of work that Solver gets at a time if it uses other
-	// machines; 0 if it uses this one.
-	RemotePows int
-	// Pow, if set, verifies the solutions of Solver, at once and with the proof. It is
-	// needed if Solver is not part of this process.
+	// Solver solves proofs of work on this machine, and Remote on others, RemotePows of them at a time. One of the two
+	// is required; with both, the first solution counts.
+	Solver, Remote PowSolver
+	RemotePows     int
+	// Pow, if set, verifies the solutions, at once and with the proof. It is needed with Remote.
 	Pow post.PowHasher
+	// Finished, if set, is called with the cost of a proof before it is returned, unless it was saved earlier.
+	Finished func(Cost)
 	// Progress, if set, is called after each step with the state of the pass and the bytes
 	// that the step read. Calls are one after another and must not block.
 	Progress func(pass Pass, read uint64)
@@ -49,15 +52,11 @@ type ProveConfig struct {
 }
 
 func (c *ProveConfig) setDefaults() {
-	c.Threads = max(c.Threads, 1)
 	if c.SaveEvery <= 0 {
 		c.SaveEvery = defaultSaveEvery
 	}
 	if c.Scheduler == nil {
 		c.Scheduler = NewScheduler(c.Threads)
-	}
-	if c.Deadline.IsZero() {
-		c.Deadline = time.Now().AddDate(100, 0, 0)
 	}
 }
 
@@ -74,52 +73,41 @@ type Pass struct {
 // has enough, with an *AlteredError if a file is missing or has a wrong size, with
 // ErrInvalidProof if most labels are wrong, and with ErrCanceled when ctx ends.
 func Prove(ctx context.Context, dir Dir, challenge wire.Hash32, cfg ProveConfig) (*post.Proof, *post.Metadata, error) {
-	if cfg.Nonces == 0 || cfg.Nonces%post.NoncesPerGroup != 0 || cfg.Nonces > post.NumNonces {
+	if cfg.Nonces%post.NoncesPerGroup != 0 || cfg.Nonces > post.NumNonces {
 		return nil, nil, post.ErrNonceRange
 	}
-	f, err := dir.open()
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil, fmt.Errorf("%w in %s", ErrMetadataMissing, dir)
-	}
+	p, err := newProver(dir, challenge, cfg)
 	if err != nil {
-		return nil, nil, err
-	}
-	defer f.close()
-	// The lock keeps others from deleting labels. A proof does not depend on it: a repair of many hours
-	// must not cost an epoch.
-	if unlock, err := f.share(); err == nil {
-		defer unlock()
-	}
-	meta, err := f.metadata()
-	if err != nil {
-		return nil, nil, err
-	}
-	cfg.setDefaults()
-	cfg.Scheduler.active.Add(1)
-	defer atEnd(ctx, func() { cfg.Scheduler.active.Add(-1) })()
-	p := &prover{cfg: cfg, dir: f, challenge: challenge, meta: meta}
-	if err := p.prepare(); err != nil {
 		return nil, nil, err
 	}
 	proof, err := p.prove(ctx)
-	return proof, meta, err
+	return proof, p.meta, err
 }
 
-type prover struct {
-	cfg       ProveConfig
-	dir       *folder
-	challenge wire.Hash32
-	meta      *post.Metadata
-	layout    post.Layout
-	disks     map[uint64][]uint64 // numbers of files by device
-	limit     post.Difficulty
-	scaled    [32]byte
-	work      provingWork
-	saved     time.Time
+// newProver checks a directory, and loads its work.
+func newProver(dir Dir, challenge wire.Hash32, cfg ProveConfig) (*prover, error) {
+	f, err := dir.open()
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%w in %s", ErrMetadataMissing, dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer f.close()
+	cfg.setDefaults()
+	p := &prover{cfg: cfg, dir: dir, challenge: challenge, changed: make(chan struct{}, 1)}
+	if p.meta, err = f.metadata(); err != nil {
+		return nil, err
+	}
+	if err := p.prepare(f); err != nil {
+		return nil, err
+	}
+	p.load(f)
+	return p, nil
 }
 
 // prepare computes the difficulties and checks the files, before hours of work.
-func (p *prover) prepare() (err error) {
+func (p *prover) prepare(f *folder) (err error) {
 	if p.layout, err = p.meta.Layout(); err != nil {
 		return err
 	}
@@ -134,33 +122,78 @@ func (p *prover) prepare() (err error) {
 	if p.scaled, err = post.ScalePowDifficulty(p.cfg.Params.PowDifficulty, p.meta.NumUnits); err != nil {
 		return err
 	}
-	if err = p.dir.checkSizes(p.layout); err != nil {
+	if err = f.checkSizes(p.layout); err != nil {
 		return err
 	}
-	p.disks, err = p.dir.filesByDisk(p.layout)
+	p.disks, err = f.filesByDisk(p.layout)
 	return err
 }
 
-// prove works pass by pass. A proof that was saved is verified like a new one.
+// job describes the proof to the scheduler.
+func (p *prover) job() Job {
+	params := &p.cfg.Params
+	j := Job{
+		Devices: make(map[string]uint64), Deadline: p.cfg.Deadline, Nonces: p.cfg.Nonces,
+		Hashes: forecast.Hashes(p.scaled), Local: p.cfg.Solver != nil,
+		Model: forecast.New(network.PostParams{
+			K1: params.K1, K2: params.K2, LabelsPerUnit: params.LabelsPerUnit, PowDifficulty: params.PowDifficulty,
+		}),
+	}
+	if p.cfg.Remote != nil {
+		j.Remote = max(p.cfg.RemotePows, 1)
+	}
+	for device, files := range p.disks {
+		for _, k := range files {
+			j.Devices[device] += p.layout.InFile(k) * post.LabelSize
+		}
+	}
+	return j
+}
+
+// prove returns the proof. One that was saved is verified like a new one.
 func (p *prover) prove(ctx context.Context) (*post.Proof, error) {
-	p.load()
-	for p.work.Proof == nil {
-		if p.work.Start >= post.NumNonces {
-			return nil, ErrNoProof
-		}
-		proof, err := p.passWithPauses(ctx)
-		if err != nil {
-			p.save(min(saveAtEnd, p.cfg.SaveEvery))
-			return nil, err
-		}
-		p.work.Proof = proof
-		p.work.next(p.cfg.Nonces)
+	var cost Cost
+	var err error
+	switch {
+	case p.work.Proof != nil:
+	case p.work.Start >= post.NumNonces:
+		return nil, ErrNoProof
+	default:
+		cost, err = p.run(ctx)
 	}
-	if err := p.verify(p.work.Proof); err != nil {
-		return nil, errors.Join(err, p.dir.removeWork()) // good labels depend on those on disk
+	if err == nil {
+		if err := p.verify(p.work.Proof); err != nil {
+			return nil, errors.Join(err, p.inFolder((*folder).removeWork)) // good labels depend on those on disk
+		}
 	}
-	p.save(min(saveAtEnd, p.cfg.SaveEvery))
+	if time.Since(p.saved) >= min(saveAtEnd, p.cfg.SaveEvery) {
+		p.save()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if cost.Passes > 0 && p.cfg.Finished != nil {
+		p.cfg.Finished(cost)
+	}
 	return p.work.Proof, nil
+}
+
+// run has the scheduler do the work. It is saved in the background, so that a slow disk does not hold the cores.
+func (p *prover) run(ctx context.Context) (Cost, error) {
+	saver, saving := actor.NewGroup(ctx)
+	defer saver.Stop()
+	saver.Spawn(func() { p.saveChanges(saving) })
+	return p.cfg.Scheduler.Run(saving, p.job(), p)
+}
+
+// inFolder calls f with the open directory.
+func (p *prover) inFolder(f func(*folder) error) error {
+	opened, err := p.dir.open()
+	if err != nil {
+		return err
+	}
+	defer opened.close()
+	return f(opened)
 }
 
 // verify verifies all indices, and the proof of work unless it was solved in this process.
@@ -182,36 +215,6 @@ func (p *prover) verify(proof *post.Proof) error {
 		return fmt.Errorf("%w: %w", ErrInvalidProof, err)
 	}
 	return err
-}
-
-// pass solves the missing proofs of work of the pass and scans the data. Without a
-// proof, it returns nil.
-func (p *prover) pass(ctx context.Context) (*post.Proof, error) {
-	if err := p.solve(ctx); err != nil {
-		return nil, err
-	}
-	w := &p.work
-	scanner, err := post.NewScanner(p.challenge, w.Start, w.Pows[post.NonceGroup(w.Start):], p.limit)
-	if err != nil {
-		return nil, err
-	}
-	s := newScan(ctx, p, scanner)
-	defer s.stop(nil)
-	err = s.run(scanner)
-	switch {
-	case ctx.Err() != nil && !s.won:
-		return nil, canceled(ctx)
-	case err != nil || !s.won:
-		return nil, err
-	}
-	proof := post.Finish(s.nonce, s.indices, w.Pows[post.NonceGroup(s.nonce)], p.layout.Labels)
-	return &proof, nil
-}
-
-func (p *prover) progress(pass Pass, read uint64) {
-	if p.cfg.Progress != nil {
-		p.cfg.Progress(pass, read)
-	}
 }
 
 func canceled(ctx context.Context) error {

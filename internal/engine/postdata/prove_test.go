@@ -170,7 +170,7 @@ func TestProve_OnAFullDisk_AsRoot(t *testing.T) {
 
 func TestBuffers_LimitMemory(t *testing.T) {
 	for threads := 1; threads < 1000; threads++ {
-		count, size := buffers(threads, 1+threads%7)
+		count, size := buffers(threads)
 		require.LessOrEqual(t, count*size, maxBuffers)
 		require.Greater(t, count, threads)
 		require.Zero(t, size%post.ScanChunk)

@@ -2,12 +2,14 @@ package postdata
 
 import (
 	"bytes"
+	"context"
 	"encoding/hex"
 	"encoding/json"
 	"time"
 
 	"github.com/zeebo/blake3"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -38,21 +40,21 @@ type provingTask struct {
 // provingWork is what Prove has found for a task.
 type provingWork struct {
 	Task       provingTask
-	Pows       []uint64 // solutions of all nonce groups from 0 on
-	Start, End uint32   // nonces of the current pass
-	Scanned    []uint64 // bytes in the pass, from the start of each file
+	Pows       map[uint32]uint64 // solutions by nonce group
+	Start, End uint32            // nonces of the current pass
+	Scanned    []uint64          // bytes in the pass, from the start of each file; nil before its reading
 	// Good has the good labels within Scanned by nonce.
 	Good  map[uint32][]uint64 `json:",omitempty"`
 	Proof *post.Proof         `json:",omitempty"`
 }
 
-// next begins the next pass.
-func (w *provingWork) next(nonces uint32) {
-	w.Start, w.End, w.Scanned, w.Good = w.End, min(w.End+nonces, post.NumNonces), nil, nil
-}
-
 func (w *provingWork) pass() Pass {
-	p := Pass{Start: w.Start, End: w.End, Solved: uint32(len(w.Pows)) - post.NonceGroup(w.Start)}
+	p := Pass{Start: w.Start, End: w.End}
+	for group := range w.Pows {
+		if group >= post.NonceGroup(w.Start) && group < post.NonceGroup(w.End) {
+			p.Solved++
+		}
+	}
 	for _, size := range w.Scanned {
 		p.Scanned += size
 	}
@@ -86,38 +88,52 @@ func (w *provingWork) valid() bool {
 		}
 	}
 	return w.Start%post.NoncesPerGroup == 0 && w.End%post.NoncesPerGroup == 0 && w.Start <= w.End &&
-		w.End <= post.NumNonces &&
-		uint32(len(w.Pows)) >= post.NonceGroup(w.Start) && uint32(len(w.Pows)) <= post.NonceGroup(w.End)
+		w.End <= post.NumNonces && w.Pows != nil &&
+		(w.Scanned == nil || w.Start < w.End && w.pass().Solved == post.NonceGroup(w.End-w.Start))
 }
 
 // load loads the work for the prover's task, or begins.
-func (p *prover) load() {
+func (p *prover) load(f *folder) {
 	p.saved = time.Now()
 	task := provingTask{
 		NodeID: p.meta.NodeID, CommitmentATX: p.meta.CommitmentATX, Challenge: p.challenge, PowDifficulty: p.scaled,
 		NumUnits: p.meta.NumUnits, LabelsPerUnit: p.meta.LabelsPerUnit, MaxFileSize: p.meta.MaxFileSize,
 		K1: p.cfg.Params.K1, K2: p.cfg.Params.K2,
 	}
-	if content, err := p.dir.readWork(); err == nil {
+	if content, err := f.readWork(); err == nil {
 		if w := parseWork(content); w != nil && w.Task == task {
 			p.work = *w
 			return
 		}
 	}
-	p.work = provingWork{Task: task, End: p.cfg.Nonces}
+	p.work = provingWork{Task: task, Pows: make(map[uint32]uint64)}
 }
 
-// due reports whether work of at least this duration is not saved.
-func (p *prover) due(least time.Duration) bool { return time.Since(p.saved) >= least }
+// saveChanges saves the work when it has changed, at most once in SaveEvery, until ctx ends.
+func (p *prover) saveChanges(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-p.changed:
+		}
+		if actor.Sleep(ctx, p.cfg.SaveEvery) != nil {
+			return
+		}
+		p.save()
+	}
+}
 
-// save saves the work if it is due. Proving continues if it fails: the disk may be read-only.
-func (p *prover) save(least time.Duration) {
-	if !p.due(least) {
-		return
+// save saves the work. Proving continues if it fails: the disk may be read-only.
+func (p *prover) save() {
+	p.mu.Lock()
+	if p.tally != nil {
+		p.work.Good = p.tally.Good()
 	}
 	content, err := p.work.encode()
+	p.mu.Unlock()
 	if err == nil {
-		err = p.dir.saveWork(content)
+		err = p.inFolder(func(f *folder) error { return f.saveWork(content) })
 	}
 	if err != nil && p.cfg.SaveFailed != nil {
 		p.cfg.SaveFailed(diskError(err))

@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
 	"path/filepath"
+	"sync"
 	"syscall"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
@@ -32,44 +33,63 @@ type batch struct {
 	data []byte
 }
 
-// filesByDisk returns the numbers of the label files by the device that has them.
-func (f *folder) filesByDisk(layout post.Layout) (map[uint64][]uint64, error) {
-	disks := make(map[uint64][]uint64)
+// filesByDisk returns the numbers of the label files by the physical device that has them.
+func (f *folder) filesByDisk(layout post.Layout) (map[string][]uint64, error) {
+	disks, devices := make(map[string][]uint64), make(map[uint64]string)
 	for k := range layout.Files {
 		info, err := f.stat(FileName(k))
 		if err != nil {
 			return nil, err
 		}
-		inode, ok := hostos.InodeOf(info)
-		if !ok { // Windows has drives
-			inode.Device = uint64(crc32.ChecksumIEEE([]byte(filepath.VolumeName(f.path))))
+		inode, _ := hostos.InodeOf(info) // without one, all files are on one drive
+		device, ok := devices[inode.Device]
+		if !ok {
+			done := f.call()
+			device, err = hostos.Device(filepath.Join(f.path, FileName(k)))
+			if done(); err != nil {
+				return nil, err
+			}
+			devices[inode.Device] = device
 		}
-		disks[inode.Device] = append(disks[inode.Device], k)
+		disks[device] = append(disks[device], k)
 	}
 	return disks, nil
 }
 
-// readDisk reads the files of one disk in order. It calls start when it has the disk.
-func (s *scan) readDisk(ctx context.Context, device uint64, files []uint64, start func()) {
-	disk := s.cfg.Scheduler.disk(device).turn(s.cfg.Deadline)
-	defer disk.until(ctx)()
-	for _, k := range files {
-		if !disk.acquire(ctx) {
-			return
-		}
-		start()
-		s.readFile(ctx, disk, k)
+// busyClock measures the time in which a disk has at least one request. So a disk that waits for the cores does not
+// seem slow.
+type busyClock struct {
+	mu       sync.Mutex
+	requests int
+	since    time.Time
+}
+
+// add changes the number of requests, and returns the busy time since the last change.
+func (c *busyClock) add(requests int) (busy time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Now()
+	if c.requests > 0 {
+		busy = now.Sub(c.since)
 	}
+	c.requests, c.since = c.requests+requests, now
+	return busy
 }
 
 // readFile reads what is not scanned of a file into free buffers.
-func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
-	f, err := s.dir.open(FileName(k))
+func (s *scan) readFile(ctx context.Context, k uint64) {
+	s.mu.Lock()
+	off, size := s.work.Scanned[k], s.layout.InFile(k)*post.LabelSize
+	s.mu.Unlock()
+	if off >= size {
+		return
+	}
+	f, err := s.folder.open(FileName(k))
 	if err != nil {
 		s.stop(fmt.Errorf("prove: %w", err))
 		return
 	}
-	defer s.dir.closeFile(f)
+	defer s.folder.closeFile(f)
 	var from io.ReaderAt = f
 	if s.layout.Labels*post.LabelSize > maxCached {
 		from = uncached(f)
@@ -77,8 +97,7 @@ func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
 	reading, ctx := actor.NewGroup(ctx)
 	defer reading.Join()
 	reading.SetLimit(readers)
-	size := s.layout.InFile(k) * post.LabelSize
-	for off := s.scanned[k]; off < size && disk.acquire(ctx); off += s.size {
+	for ; off < size && ctx.Err() == nil; off += s.size {
 		b := batch{file: k, off: off}
 		select {
 		case buffer := <-s.free:
@@ -87,18 +106,19 @@ func (s *scan) readFile(ctx context.Context, disk *turn, k uint64) {
 			return
 		}
 		reading.Spawn(func() {
-			if err := s.read(from, b); err != nil {
+			busy := s.busy.add(1)
+			if err := s.read(ctx, from, b); err != nil {
 				s.stop(fmt.Errorf("prove: %w", err))
 			}
+			s.turn.Read(uint64(len(b.data)), busy+s.busy.add(-1))
 			s.filled <- b
 		})
-		s.saveSometimes()
 	}
 }
 
 // read fills a batch. The labels of unreadable sectors are computed: they must not cost an epoch.
-func (s *scan) read(f io.ReaderAt, b batch) error {
-	done := s.dir.call()
+func (s *scan) read(ctx context.Context, f io.ReaderAt, b batch) error {
+	done := s.folder.call()
 	n, err := f.ReadAt(b.data, int64(b.off))
 	done()
 	switch {
@@ -107,7 +127,7 @@ func (s *scan) read(f io.ReaderAt, b batch) error {
 	case errors.Is(err, io.EOF):
 		return &AlteredError{File: FileName(b.file), Offset: b.off + uint64(n), Reason: "file ends early"}
 	case errors.Is(err, syscall.EIO) && len(b.data) > sectorSize:
-		return s.readSectors(f, b)
+		return s.readSectors(ctx, f, b)
 	}
 	err = fmt.Errorf("%s is unreadable at byte %d: %w", FileName(b.file), b.off, err)
 	if !errors.Is(err, syscall.EIO) || s.unreadable.Add(1) > maxUnreadable {
@@ -123,12 +143,12 @@ func (s *scan) read(f io.ReaderAt, b batch) error {
 	return err
 }
 
-func (s *scan) readSectors(f io.ReaderAt, b batch) error {
-	for at := 0; at < len(b.data) && s.ctx.Err() == nil; at += sectorSize {
+func (s *scan) readSectors(ctx context.Context, f io.ReaderAt, b batch) error {
+	for at := 0; at < len(b.data) && ctx.Err() == nil; at += sectorSize {
 		sector := batch{file: b.file, off: b.off + uint64(at), data: b.data[at:min(at+sectorSize, len(b.data))]}
-		if err := s.read(f, sector); err != nil {
+		if err := s.read(ctx, f, sector); err != nil {
 			return err
 		}
 	}
-	return nil
+	return ctx.Err()
 }

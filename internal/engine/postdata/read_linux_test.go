@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -29,10 +30,13 @@ func TestProve_ReadsDisksIndependently_AsRoot(t *testing.T) {
 	t.Cleanup(func() { require.NoError(t, unix.Unmount(first, unix.MNT_DETACH)) })
 	var stat unix.Stat_t
 	require.NoError(t, unix.Stat(first, &stat))
+	device, err := hostos.Device(first)
+	require.NoError(t, err)
 	synctest.Test(t, func(t *testing.T) {
 		r.cfg.Scheduler, r.cfg.Params.K2 = NewScheduler(1), 1000
-		require.True(t, r.cfg.Scheduler.disk(stat.Dev).turn(time.Now()).acquire(t.Context()),
-			"another proof has the first disk")
+		other, leave := r.cfg.Scheduler.enter(t.Context(), Job{Devices: map[string]uint64{device: 1}})
+		defer leave()
+		other.parts[0].grant = func() context.CancelFunc { return func() {} } // it has the first disk for ever
 		var scanned, read uint64
 		r.cfg.Progress = func(p Pass, n uint64) { scanned, read = p.Scanned, read+n }
 		for range 2 {
@@ -84,8 +88,7 @@ func (b badSectors) ReadAt(data []byte, off int64) (int, error) {
 func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	const size = 2 * maxUnreadable * sectorSize
 	var reported []error
-	s := &scan{ctx: t.Context(), prover: &prover{
-		dir:  new(folder),
+	s := &scan{folder: new(folder), prover: &prover{
 		cfg:  ProveConfig{Params: smallParams(), Damaged: func(err error) { reported = append(reported, err) }},
 		meta: &post.Metadata{NodeID: wire.NodeID{1}}, layout: post.Layout{LabelsPerFile: size / post.LabelSize},
 	}}
@@ -95,12 +98,12 @@ func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	}, labels)
 	require.NoError(t, err)
 	b := batch{file: 3, data: make([]byte, size)}
-	require.NoError(t, s.read(badSectors{bytes.NewReader(labels), 8192, 8704}, b))
+	require.NoError(t, s.read(t.Context(), badSectors{bytes.NewReader(labels), 8192, 8704}, b))
 	require.Equal(t, labels, b.data)
 	require.Len(t, reported, 1)
 	require.ErrorContains(t, reported[0], "postdata_3.bin is unreadable at byte 8192")
 
-	err = s.read(badSectors{end: size}, b)
+	err = s.read(t.Context(), badSectors{end: size}, b)
 	require.ErrorIs(t, err, unix.EIO)
 	require.NotErrorAs(t, err, new(*AlteredError), "data on an unplugged disk is not damaged: the proof is retried")
 }

@@ -4,107 +4,92 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// maxBuffers limits the memory of all buffers in bytes.
+// maxBuffers limits the memory of a disk's buffers in bytes.
 const maxBuffers = 32 << 20
 
 // buffers returns how many buffers a scan needs, and their size in bytes: one for each thread,
 // and at least as many again that are being read or are ready.
-func buffers(threads, disks int) (count, size int) {
-	count, size = threads+max(threads, 2*readers*disks), post.ScanBatch
+func buffers(threads int) (count, size int) {
+	count, size = threads+max(threads, 2*readers), post.ScanBatch
 	for count*size > maxBuffers && size > post.ScanChunk {
 		size /= 2
 	}
 	return count, size
 }
 
-// scan is one run over all data: readers of each disk fill buffers, threads scan them.
+// scan is one turn of a proof on a disk: its reader fills buffers, and threads scan them.
 type scan struct {
 	*prover
-	ctx        context.Context //nolint:containedctx // ends with the pass
-	stop       context.CancelCauseFunc
-	free       chan []byte
-	filled     chan batch
-	size       uint64 // of a buffer
-	unreadable atomic.Int64
-	saving     sync.Mutex
-
-	mu      sync.Mutex // hits are rare, and batches large
-	now     Pass
-	scanned []uint64             // bytes from the start of each file
-	ahead   map[[2]uint64]uint64 // sizes of scanned batches after them, by file and offset
-	tally   *post.Tally
-	won     bool
-	nonce   uint32
-	indices []uint64
+	folder *folder
+	turn   *Turn
+	stop   context.CancelCauseFunc
+	free   chan []byte
+	filled chan batch
+	size   uint64 // of a buffer
+	busy   busyClock
+	// ahead has the batches that were scanned before an earlier one of their file, by file and offset. They count
+	// after that one, so the prover's work always describes the start of each file. Its mutex guards the map.
+	ahead map[[2]uint64]scannedBatch
 }
 
-// newScan resumes the pass of the prover's work.
-func newScan(ctx context.Context, p *prover, scanner *post.Scanner) *scan {
-	count, size := buffers(p.cfg.Threads, len(p.disks))
-	s := &scan{
-		prover: p, now: p.work.pass(), scanned: make([]uint64, p.layout.Files), ahead: make(map[[2]uint64]uint64),
-		free:   make(chan []byte, count),
-		filled: make(chan batch, count), size: min(uint64(size), p.layout.InFile(0)*post.LabelSize),
-		tally: post.NewTally(scanner, p.cfg.Params.K2),
-	}
-	s.ctx, s.stop = context.WithCancelCause(ctx)
-	s.tally.Sound = p.sound
-	copy(s.scanned, p.work.Scanned)
-	for nonce, indices := range p.work.Good {
-		for _, index := range indices {
-			s.count([]post.Hit{{Nonce: nonce, Index: index}})
-		}
-	}
-	return s
+type scannedBatch struct {
+	size uint64
+	hits []post.Hit
 }
 
-// run scans until a nonce has won, the data ends, or an error occurs. Afterwards, the
-// prover's work has what was found.
-func (s *scan) run(scanner *post.Scanner) error {
-	var reading actor.Group
-	scanning, ctx := actor.NewGroup(s.ctx)
-	defer scanning.Join() // also after a panic of a reader
+func newScan(p *prover, f *folder, turn *Turn) *scan {
+	count, size := buffers(turn.Threads)
+	return &scan{
+		prover: p, folder: f, turn: turn, free: make(chan []byte, count), filled: make(chan batch, count),
+		size: min(uint64(size), p.layout.InFile(0)*post.LabelSize), ahead: make(map[[2]uint64]scannedBatch),
+	}
+}
+
+// run scans until a nonce has won, the disk's data ends, or an error occurs.
+func (s *scan) run(ctx context.Context, scanner *post.Scanner) error {
+	ctx, s.stop = context.WithCancelCause(ctx)
+	defer s.stop(nil)
+	for range cap(s.free) {
+		s.free <- make([]byte, s.size)
+	}
+	threads, scanning := actor.NewGroup(ctx)
+	defer threads.Join() // also after a panic of a reader
 	finish := sync.OnceFunc(func() { close(s.filled) })
 	defer finish()
-	start := sync.OnceFunc(func() { // a thousand proofs may wait for a disk, without buffers and threads
-		for range cap(s.free) {
-			s.free <- make([]byte, s.size)
-		}
-		for thread := range s.cfg.Threads {
-			scanning.Spawn(func() { s.scanAll(thread, scanner.Clone()) })
-		}
-	})
-	for device, files := range s.disks {
-		reading.Spawn(func() { s.readDisk(ctx, device, files, start) })
+	for range s.turn.Threads {
+		threads.Spawn(func() { s.scanAll(scanning, scanner.Clone()) })
 	}
-	reading.Join()
+	for _, k := range s.disks[s.turn.Device] {
+		if scanning.Err() == nil {
+			s.readFile(scanning, k)
+		}
+	}
 	finish()
-	scanning.Join()
-	s.record()
-	if s.won {
-		return nil
-	}
-	return context.Cause(s.ctx)
+	threads.Join()
+	return context.Cause(ctx)
 }
 
-// scanAll scans batches until there are none; after the end of the pass it only releases
+// scanAll scans batches until there are none; after the end of the turn it only releases
 // them.
-func (s *scan) scanAll(thread int, scanner *post.Scanner) {
+func (s *scan) scanAll(ctx context.Context, scanner *post.Scanner) {
 	cpu.Nice(s.cfg.Nice)
-	s.cfg.Cores.Pin(thread)
-	core := s.cfg.Scheduler.cores.turn(s.cfg.Deadline)
-	defer core.until(s.ctx)()
+	s.cfg.Cores.Pin(int(s.turn.s.started.Add(1))) // the threads of several disks must not begin with the same core
+	core := s.turn.s.cores.turn(s.turn.due)
+	defer core.until(ctx)()
+	start, end := scanner.Nonces()
 	var hits []post.Hit
 	for b, ok := s.next(core); ok; b, ok = s.next(core) {
-		if core.acquire(s.ctx) {
+		if core.acquire(ctx) {
+			began := time.Now()
 			hits = scanner.Scan(b.data, s.firstLabel(b), hits[:0])
+			s.turn.Scanned(uint64(len(b.data)), post.NonceGroup(end-start), time.Since(began))
 			s.done(b, hits)
 		}
 		s.free <- b.data
@@ -128,46 +113,22 @@ func (s *scan) firstLabel(b batch) uint64 { return s.layout.FirstOf(b.file) + b.
 func (s *scan) done(b batch, hits []post.Hit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.count(hits)
-	size := uint64(len(b.data))
-	s.ahead[[2]uint64{b.file, b.off}] = size
-	for at := [2]uint64{b.file, s.scanned[b.file]}; s.ahead[at] > 0; at[1] = s.scanned[b.file] {
-		s.scanned[b.file] += s.ahead[at]
+	w := &s.work
+	s.ahead[[2]uint64{b.file, b.off}] = scannedBatch{uint64(len(b.data)), slices.Clone(hits)}
+	s.tally.Sound = s.sound // with this scan's directory
+	for w.Proof == nil {
+		at := [2]uint64{b.file, w.Scanned[b.file]}
+		next, ok := s.ahead[at]
+		if !ok {
+			return
+		}
 		delete(s.ahead, at)
+		w.Scanned[b.file] += next.size
+		if nonce, indices, won := s.tally.Add(next.hits); won {
+			proof := post.Finish(nonce, indices, w.Pows[post.NonceGroup(nonce)], s.layout.Labels)
+			w.Proof = &proof
+		}
+		s.progress(next.size)
 	}
-	s.now.Scanned += size
-	s.progress(s.now, size)
-}
-
-func (s *scan) count(hits []post.Hit) {
-	if s.won {
-		return
-	}
-	if s.nonce, s.indices, s.won = s.tally.Add(hits); s.won {
-		s.stop(nil)
-	}
-}
-
-// saveSometimes saves what was found while the scan continues.
-func (s *scan) saveSometimes() {
-	if !s.saving.TryLock() {
-		return // the reader of another disk does
-	}
-	defer s.saving.Unlock()
-	if s.due(s.cfg.SaveEvery) {
-		s.record()
-		s.save(s.cfg.SaveEvery)
-	}
-}
-
-// record puts what was found into the prover's work. Good labels after the first one of their file
-// that is not scanned are found again.
-func (s *scan) record() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.work.Scanned = slices.Clone(s.scanned)
-	s.work.Good = s.tally.Good(func(index uint64) bool {
-		k := index / s.layout.LabelsPerFile
-		return k < s.layout.Files && (index-s.layout.FirstOf(k))*post.LabelSize < s.scanned[k]
-	})
+	s.stop(nil)
 }

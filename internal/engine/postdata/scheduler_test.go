@@ -2,14 +2,19 @@ package postdata
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -84,7 +89,7 @@ func TestProve_SolvesRemotelyInParallel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
 		proof, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, ProveConfig{
-			Params: opts.Params, Nonces: 64, Solver: slowSolver{}, RemotePows: 4,
+			Params: opts.Params, Nonces: 64, Remote: slowSolver{}, RemotePows: 4,
 		})
 		require.NoError(t, err)
 		require.Equal(t, time.Minute, time.Since(began))
@@ -134,5 +139,93 @@ func TestProve_PausesAndResumes(t *testing.T) {
 		require.ErrorIs(t, err, ErrCanceled, "a new proof waits, too")
 		scheduler.SetPaused(false)
 		require.NoError(t, <-result)
+	})
+}
+
+func TestProve_HoldsNothingWhileItWaits(t *testing.T) {
+	dir, opts := initialized(t)
+	synctest.Test(t, func(t *testing.T) {
+		scheduler := NewScheduler(32)
+		ctx, cancel := context.WithCancel(t.Context())
+		var proofs sync.WaitGroup
+		device, err := hostos.Device(dir)
+		require.NoError(t, err)
+		proofs.Go(func() {
+			_, _ = scheduler.Run(ctx, Job{Devices: map[string]uint64{device: 1}, Nonces: 16}, new(reading))
+		})
+		synctest.Wait()
+		for range 192 {
+			proofs.Go(func() {
+				_, _, err := Prove(ctx, At(dir), wire.Hash32{}, ProveConfig{
+					Params: opts.Params, Nonces: 16, Solver: trivialSolver{}, Scheduler: scheduler,
+					Progress: func(_ Pass, read uint64) { assert.Zero(t, read) },
+				})
+				assert.ErrorIs(t, err, ErrCanceled)
+			})
+		}
+		synctest.Wait()
+		files, _ := filepath.Glob("/proc/self/fd/*")
+		for _, file := range files {
+			target, _ := os.Readlink(file)
+			assert.NotContains(t, target, dir)
+		}
+		cancel()
+		proofs.Wait()
+	})
+}
+
+// reading is work that needs its disk for an hour.
+type reading struct{ done time.Duration }
+
+func (*reading) Missing(uint32) []uint32                   { return nil }
+func (*reading) Solve(context.Context, uint32, bool) error { return nil }
+func (*reading) EndPass() (uint32, error)                  { return 16, nil }
+
+func (r *reading) Read(ctx context.Context, _ *Turn) (bool, error) {
+	began := time.Now()
+	err := actor.Sleep(ctx, time.Hour-r.done)
+	r.done += time.Since(began)
+	return err == nil, err
+}
+
+func TestScheduler_OrdersTheProofsOfADisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		scheduler, began := NewScheduler(1), time.Now()
+		deadlines := []time.Time{
+			{}, began.Add(-time.Hour), began.Add(12 * time.Hour), began.Add(12*time.Hour - time.Second),
+			began.Add(6 * time.Hour),
+		}
+		ended := make([]float64, len(deadlines))
+		var proofs sync.WaitGroup
+		for i, deadline := range deadlines {
+			proofs.Go(func() {
+				job := Job{Devices: map[string]uint64{"sda": 1}, Nonces: 16, Deadline: deadline}
+				cost, err := scheduler.Run(t.Context(), job, new(reading))
+				assert.NoError(t, err)
+				assert.Equal(t, time.Hour, cost.Reading)
+				ended[i] = time.Since(began).Hours()
+			})
+			time.Sleep(time.Second)
+		}
+		proofs.Wait()
+		require.InDeltaSlice(t, []float64{5, 4, 2, 3, 1}, ended, 0.01)
+	})
+}
+
+func TestProve_SolvesWhatOtherMachinesDoNot(t *testing.T) {
+	dir, opts := initialized(t)
+	synctest.Test(t, func(t *testing.T) {
+		var cost Cost
+		remote := new(hourSolver)
+		_, _, err := Prove(t.Context(), At(dir), wire.Hash32{}, ProveConfig{
+			Params: opts.Params, Nonces: 64, Solver: slowSolver{}, Remote: remote, RemotePows: 2,
+			Finished: func(c Cost) { cost = c },
+		})
+		require.NoError(t, err)
+		require.Zero(t, remote.solving.Load())
+		require.Equal(t, 125*time.Second, cost.K2Pow)
+		require.Equal(t, [2]uint32{64, 1}, [2]uint32{cost.Nonces, cost.Passes})
+		require.Positive(t, cost.Bytes)
+		require.NotEmpty(t, cost.Device)
 	})
 }

@@ -2,85 +2,129 @@ package postdata
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"sync"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
-	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// solve solves the proofs of work that the pass lacks.
-func (p *prover) solve(ctx context.Context) (err error) {
-	p.progress(p.work.pass(), 0)
-	from, to := uint32(len(p.work.Pows)), post.NonceGroup(p.work.End)
-	if p.cfg.RemotePows > 0 {
-		err = p.solveRemotely(ctx, from, to)
-	} else {
-		err = p.solveLocally(ctx, from, to)
-	}
-	if ctx.Err() != nil {
-		return canceled(ctx)
-	}
-	return err
+// errSolved ends the other solver of a pass that has all its k2pow.
+var errSolved = errors.New("k2pow solved")
+
+// solving is the k2pow of one pass. The cores and other machines work on it from opposite ends, and the first
+// solution of a nonce group counts. So machines that are slow, absent or lying delay no proof.
+type solving struct {
+	*Scheduler
+	job  *job
+	work Work
+
+	guard  sync.Mutex
+	solved map[uint32]bool
+	// stops has the attempts in progress, by nonce group.
+	stops map[uint32][]context.CancelFunc
 }
 
-func (p *prover) solveLocally(ctx context.Context, from, to uint32) error {
-	cores := p.cfg.Scheduler.pow.turn(p.cfg.Deadline)
-	defer cores.until(ctx)()
-	for group := from; group < to && cores.acquire(ctx); group++ {
-		pow, err := p.solveGroup(ctx, group)
-		if err != nil {
-			return err
-		}
-		p.solved(pow)
+// solve solves the k2pow that a job's pass lacks.
+func (s *Scheduler) solve(ctx context.Context, j *job, w Work) error {
+	p := &solving{
+		Scheduler: s, job: j, work: w, solved: make(map[uint32]bool), stops: make(map[uint32][]context.CancelFunc),
+	}
+	if j.Nonces > 0 && len(p.missing()) == 0 { // a choice of nonces waits for its turn, when more is known
+		return nil
+	}
+	solvers, ctx := actor.NewGroup(ctx)
+	start := func(c *claim, step func(context.Context) error) {
+		solvers.Go(func() error {
+			return s.hold(ctx, c, func(ctx context.Context) (bool, error) {
+				if err := step(ctx); err != nil || len(p.missing()) > 0 {
+					return false, err
+				}
+				return true, errSolved
+			})
+		})
+	}
+	if j.Local {
+		start(&j.local, p.locally)
+	}
+	if j.Remote > 0 {
+		start(&j.remote, p.remotely)
+	}
+	if err := solvers.Wait(); !errors.Is(err, errSolved) {
+		return err
 	}
 	return nil
 }
 
-func (p *prover) solveRemotely(ctx context.Context, from, to uint32) error {
+// missing returns the nonce groups to solve. Without any, the job counts as work that its disks have.
+func (p *solving) missing() []uint32 {
+	groups := p.work.Missing(p.nonces(p.job))
+	if len(groups) == 0 {
+		p.locked(func() { p.job.solving = false })
+	}
+	return groups
+}
+
+// locally solves one nonce group.
+func (p *solving) locally(ctx context.Context) error {
+	groups := p.missing()
+	if len(groups) == 0 {
+		return nil
+	}
+	group := groups[0]
+	if p.job.Remote > 0 {
+		group = groups[len(groups)-1]
+	}
+	var scanning time.Duration
+	p.locked(func() { scanning = p.speeds.scanning })
+	began := time.Now()
+	hashes, err := p.attempt(ctx, group, false)
+	p.locked(func() {
+		took, threads := time.Since(began), float64(p.threads)
+		p.speeds.hash.add(hashes/threads, took)
+		p.speeds.shared.add((p.speeds.scanning-scanning).Seconds()/threads, took)
+	})
+	return err
+}
+
+// remotely has other machines solve all nonce groups.
+func (p *solving) remotely(ctx context.Context) error {
 	requests, ctx := actor.NewGroup(ctx)
-	requests.SetLimit(p.cfg.RemotePows)
-	var mu sync.Mutex
-	found, next := make(map[uint32]uint64), from
-	for group := from; group < to && ctx.Err() == nil; group++ {
+	requests.SetLimit(p.job.Remote)
+	for _, group := range p.missing() {
 		requests.Go(func() error {
-			pow, err := p.solveGroup(ctx, group)
-			if err != nil {
-				return err
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			found[group] = pow
-			for pow, ok := found[next]; ok; pow, ok = found[next] {
-				p.solved(pow)
-				next++
-			}
-			return nil
+			hashes, err := p.attempt(ctx, group, true)
+			p.locked(func() { p.speeds.remote.add(hashes, 0) })
+			return err
 		})
 	}
 	return requests.Wait()
 }
 
-func (p *prover) solveGroup(ctx context.Context, group uint32) (uint64, error) {
-	task := post.PowTask{
-		Group: uint8(group), Challenge: [8]byte(p.challenge[:8]), NodeID: p.meta.NodeID, Difficulty: p.scaled,
+// attempt solves a nonce group unless the other solver is first. It returns the hashes that its own solution is worth.
+func (p *solving) attempt(ctx context.Context, group uint32, remote bool) (hashes float64, err error) {
+	attempt, stop := context.WithCancel(ctx)
+	defer stop()
+	p.guard.Lock()
+	if p.stops[group] = append(p.stops[group], stop); p.solved[group] {
+		stop()
 	}
-	pow, err := p.cfg.Solver.Solve(ctx, task)
-	if err == nil && p.cfg.Pow != nil {
-		var ok bool
-		if ok, err = task.Check(p.cfg.Pow, pow); err == nil && !ok {
-			err = fmt.Errorf("%d is no solution", pow)
-		}
+	p.guard.Unlock()
+	if err = attempt.Err(); err == nil {
+		err = p.work.Solve(attempt, group, remote)
+	}
+	p.guard.Lock()
+	defer p.guard.Unlock()
+	if p.solved[group] {
+		return 0, nil
 	}
 	if err != nil {
-		return 0, fmt.Errorf("solve pow of nonce group %d: %w", group, err)
+		return 0, err
 	}
-	return pow, nil
-}
-
-// solved records the solution of the next group.
-func (p *prover) solved(pow uint64) {
-	p.work.Pows = append(p.work.Pows, pow)
-	p.progress(p.work.pass(), 0)
-	p.save(p.cfg.SaveEvery)
+	p.solved[group] = true
+	for _, stop := range p.stops[group] {
+		stop()
+	}
+	p.locked(func() { p.job.solved++ })
+	return p.job.Hashes, nil
 }

@@ -20,7 +20,9 @@ func under(dir string, tops []string) bool {
 	return slices.ContainsFunc(tops, func(top string) bool { return dir == top || strings.HasPrefix(dir, top+"/") })
 }
 
-func isPure(dir string) bool { return strings.HasPrefix(dir, "pkg/") || dir == "internal/engine/forecast" }
+func isPure(dir string) bool {
+	return strings.HasPrefix(dir, "pkg/") || dir == "internal/engine/forecast"
+}
 
 func TestPurePackages_NoIO(t *testing.T) {
 	for _, f := range sources(t) {

@@ -27,7 +27,7 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 	return &pb.Work{
 		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
 		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks, CycleGap: w.CycleGap,
-		LabelsToInitialize: w.LabelsToInitialize,
+		LabelsToInitialize: w.LabelsToInitialize, K2Pow: w.K2Pow,
 	}
 }
 
@@ -63,6 +63,30 @@ func (v *Inventory) planWork() {
 		return cmp.Or(trueFirst(atRisk(a), atRisk(b)), trueFirst(a.State == running, b.State == running))
 	})
 	v.work.Workers = store.Column(f.workers, v.worker)
+	v.work.K2Pow = f.k2powWork()
+}
+
+// k2powWork returns nil if k2pow workers would get no task.
+func (f *facts) k2powWork() *pb.K2PowWork {
+	if !slices.ContainsFunc(f.workers, func(w activation.Worker) bool {
+		return w.Delegates && f.now.Sub(w.Seen) <= workerTimeout
+	}) {
+		return nil
+	}
+	out := new(pb.K2PowWork)
+	for i := range f.tasks {
+		if t := &f.tasks[i]; t.Kind == contract.K2Pow && t.Ended == nil {
+			out.Open++
+		}
+	}
+	for i := range f.steps {
+		s := &f.steps[i]
+		if s.Step == activation.StepWaitPoet && s.Units > 0 && !s.Connected && !s.Until.IsZero() &&
+			(out.Expected == nil || s.Until.Before(out.Expected.AsTime())) {
+			out.Expected = timestamppb.New(s.Until)
+		}
+	}
+	return out
 }
 
 // atRisk reports whether a late task costs rewards. New data that is late only joins a later round.

@@ -42,6 +42,19 @@ CREATE INDEX tasks_running ON tasks (heartbeat) WHERE state = 2;
 CREATE INDEX tasks_due ON tasks (deadline) WHERE state IN (1, 2);
 CREATE INDEX tasks_ended ON tasks (ended_at) WHERE state IN (3, 4);
 
+CREATE TABLE held_proofs (
+	worker    text PRIMARY KEY,
+	tasks     bigint[] NOT NULL,
+	heartbeat timestamptz NOT NULL
+);
+COMMENT ON TABLE held_proofs IS 'A worker''s last heartbeat for all its proofs that did not advance; their rows in tasks are not written.';
+
+CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint) LANGUAGE sql STABLE
+BEGIN ATOMIC
+	SELECT h.worker, unnest(h.tasks) FROM held_proofs AS h
+	WHERE h.heartbeat >= statement_timestamp() - milliseconds * interval '1 millisecond';
+END;
+
 CREATE TABLE post_data (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
 	-- The disk that the data lies on; NULL while no worker has begun.

@@ -169,10 +169,10 @@ func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
 	q.announce(t, "prover", "a", d)
 	q.submit(t, contract.PostProve, challenge(7))
 	proof := q.takeOne(t, "prover", "prover", contract.PostProve)
-	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID, Group: 3}
+	request := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID, Groups: []byte{3, 3}}
 	reply, err := q.RequestK2Pow(t.Context(), request)
 	require.NoError(t, err)
-	require.Nil(t, reply.Pow)
+	require.Empty(t, reply.Solutions)
 	task := q.takeOne(t, "solver", "", contract.TaskKinds()...)
 	require.Equal(t, node(1), task.Node)
 	require.Equal(t, protobuf.MustMarshal(&contract.K2PowInput{
@@ -183,7 +183,7 @@ func TestRequestK2Pow_DerivesTheTaskFromTheProof(t *testing.T) {
 	require.NoError(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{})))
 	reply, err = q.RequestK2Pow(t.Context(), request)
 	require.NoError(t, err)
-	require.Equal(t, new(uint64(0)), reply.Pow)
+	require.Equal(t, []contract.K2PowSolution{{Node: node(1), Challenge: [8]byte{7}, Group: 3}}, reply.Solutions)
 }
 
 func TestAttack_DiskOfAnotherWorker(t *testing.T) {

@@ -22,6 +22,7 @@
 // Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
 // in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.
 // A worker creates no task, except for the proofs of work of its own proof, and repairs of its own disks.
+// It is notified of each solved proof of work, so waiting for one costs no request.
 //
 // Notifications are best-effort; workers and waiters poll as well. Several activations may
 // serve one queue.

@@ -134,7 +134,11 @@ func (q *Queue) end(ctx context.Context, e *ending) error {
 	if e.Outcome == contract.TaskRetry || e.invalid != nil {
 		q.notifyWorkers(t.kind)
 	}
-	q.notifyWaiters()
+	if t.kind == contract.K2Pow && event == "done" {
+		q.notifySolved(t, e.Result)
+	} else {
+		q.notifyWaiters()
+	}
 	return nil
 }
 
@@ -187,7 +191,9 @@ func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 	case contract.PostDelete:
 		_, err = tx.Exec(ctx, deletedSQL, t.node[:])
 	case contract.PostProve:
-		_, err = tx.Exec(ctx, statement("proved_by"), t.node[:], e.disk)
+		if _, err = tx.Exec(ctx, statement("proved_by"), t.node[:], e.disk); err == nil {
+			_, err = tx.Exec(ctx, cancelSQL, [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
+		}
 	case contract.PostInit:
 		var data contract.PostData
 		if err = protobuf.Unmarshal(e.Result, &data); err == nil {

@@ -71,10 +71,12 @@ SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.disk
 	coalesce(nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
-	t.created_at, nullif(t.deadline, 'infinity'), t.heartbeat, t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir
+	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
+	t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)
+LEFT JOIN (SELECT worker, unnest(tasks) AS id, heartbeat FROM activation.held_proofs) AS h ON h.worker = t.worker AND h.id = t.id
 ORDER BY t.ended_at DESC, t.deadline, t.id
 
 -- name: workers

@@ -25,18 +25,26 @@ SELECT (
 		AND NOT EXISTS (SELECT FROM tasks WHERE kind = 7 AND node_id = $1 AND state = 3 AND ended_at > t.ended_at))
 
 -- name: heartbeat
+-- Most proofs of a gap wait for their disk. One row of held_proofs renews all of them that have not advanced.
 WITH beats AS (
 	SELECT * FROM unnest($1::bigint[], $2::integer[], $3::bigint[], $4::bigint[]) AS b (id, attempt, done, total)
 ), kept AS (
+	SELECT b.*, t.kind = 2 AND t.done = b.done AND t.total = b.total AS held
+	FROM beats AS b JOIN tasks AS t ON t.id = b.id AND t.attempts = b.attempt
+	WHERE t.worker = $5 AND t.state = 2 AND t.deadline > clock_timestamp()
+), renewed AS (
 	UPDATE tasks AS t SET heartbeat = clock_timestamp(), done = b.done, total = b.total,
 		advanced_at = CASE WHEN b.done = t.done THEN t.advanced_at ELSE now() END,
 		measured_at = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN now() ELSE t.measured_at END,
 		measured_done = CASE WHEN t.measured_done = 0 OR b.done < t.done THEN b.done ELSE t.measured_done END
-	FROM beats AS b
-	WHERE t.id = b.id AND t.worker = $5 AND t.attempts = b.attempt AND t.state = 2 AND t.deadline > clock_timestamp()
-	RETURNING t.id, t.attempts
+	FROM kept AS b
+	WHERE t.id = b.id AND NOT b.held AND t.worker = $5 AND t.attempts = b.attempt AND t.state = 2
+), held AS (
+	INSERT INTO held_proofs (worker, tasks, heartbeat)
+	SELECT $5, array_agg(DISTINCT id), clock_timestamp() FROM kept WHERE held HAVING count(*) > 0
+	ON CONFLICT (worker) DO UPDATE SET tasks = excluded.tasks, heartbeat = excluded.heartbeat
 )
-SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempts FROM kept)
+SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempt FROM kept)
 
 -- name: lock
 SELECT t.kind, t.node_id, t.input, t.state, t.attempts, coalesce(t.worker, ''),
@@ -70,12 +78,15 @@ WITH late AS (
 	FROM post_data AS s
 	WHERE t.kind = 1 AND t.state IN (1, 2) AND s.node_id = t.node_id AND s.commitment <> (
 		SELECT commitment FROM atxs_of(t.node_id) WHERE commitment IS NOT NULL ORDER BY publish_epoch DESC, seq DESC LIMIT 1)
+), released AS (
+	DELETE FROM held_proofs WHERE heartbeat < clock_timestamp() - $2::bigint * interval '1 millisecond'
 ), old AS (
 	DELETE FROM tasks WHERE state IN (3, 4) AND kind <> 1 AND ended_at < clock_timestamp() - $2::bigint * interval '1 millisecond'
 		AND deadline < clock_timestamp()
 )
 SELECT DISTINCT kind, true FROM tasks
 WHERE state = 2 AND deadline > clock_timestamp() AND heartbeat < clock_timestamp() - $1::bigint * interval '1 millisecond'
+	AND (worker, id) NOT IN (SELECT * FROM held_within($1))
 UNION ALL SELECT kind, false FROM late
 
 -- name: release
@@ -126,6 +137,7 @@ WITH next AS (
 	FROM tasks AS t
 	LEFT JOIN post_data AS s ON s.node_id = t.node_id
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $5::bigint * interval '1 millisecond')
+		AND (t.state = 1 OR (t.worker, t.id) NOT IN (SELECT * FROM held_within($5)))
 		AND t.kind = ANY ($2::smallint[])
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()
 		-- After an invalid result, other workers and disks have a minute to take the task.
@@ -163,6 +175,7 @@ WITH next AS (
 	SELECT t.id, t.state = 2 AS lost
 	FROM tasks AS t
 	WHERE (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timestamp() - $3::bigint * interval '1 millisecond')
+		AND (t.state = 1 OR (t.worker, t.id) NOT IN (SELECT * FROM held_within($3)))
 		AND t.kind = 2 AND t.node_id = ANY ($2::bytea[])
 		AND NOT EXISTS (SELECT FROM post_data AS s WHERE s.node_id = t.node_id AND s.complete)
 		AND t.not_before <= clock_timestamp() AND t.deadline > clock_timestamp()

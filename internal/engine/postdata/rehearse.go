@@ -1,0 +1,138 @@
+package postdata
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+const (
+	// RehearsalTime is enough to measure a hard disk and the cores.
+	RehearsalTime = time.Minute
+	// rehearsalPlaces is the number of places that are read: a hard disk is about twice as fast at its start as at its
+	// end.
+	rehearsalPlaces = 8
+	// rehearsalNonces are few enough that the cores do not limit a disk.
+	rehearsalNonces = 64
+)
+
+// errNoRehearsal is returned if there is nothing to measure.
+var errNoRehearsal = fmt.Errorf("%w: a rehearsal needs a directory, a Solver and a Pow", ErrConfig)
+
+// Rehearse measures for about a duration what a proof would get of a disk and of the cores, and writes nothing. dirs
+// are complete data on that disk. For two thirds of the time it reads and scans at places that are spread over them,
+// as a proof does. For one third it hashes, after cfg.Solver has built its dataset. Its turns come after those of all
+// proofs with a deadline. The scheduler continues with the measured rates.
+func Rehearse(ctx context.Context, dirs []Dir, duration time.Duration, cfg ProveConfig) (Rates, error) {
+	if len(dirs) == 0 || cfg.Solver == nil || cfg.Pow == nil {
+		return Rates{}, errNoRehearsal
+	}
+	cfg.setDefaults()
+	cfg.Deadline, cfg.Progress, cfg.Params.K2 = time.Time{}, nil, math.MaxUint32 // no nonce wins
+	r := &rehearsal{Scheduler: cfg.Scheduler, cfg: cfg, devices: make(map[string]uint64)}
+	for i := range rehearsalPlaces {
+		at, fraction := math.Modf((float64(i) + 0.5) / rehearsalPlaces * float64(len(dirs)))
+		if err := r.readAt(ctx, dirs[int(at)], fraction, duration*2/3/rehearsalPlaces); err != nil {
+			return Rates{}, fmt.Errorf("rehearse %s: %w", dirs[int(at)], err)
+		}
+	}
+	j, leave := r.enter(ctx, Job{Devices: r.devices})
+	defer leave()
+	err := r.hold(ctx, &j.local, func(ctx context.Context) (bool, error) {
+		err := r.hash(ctx, duration/3)
+		return err == nil, err
+	})
+	if err != nil {
+		return Rates{}, fmt.Errorf("rehearse k2pow: %w", err)
+	}
+	rates := Rates{Read: r.reading.rate()}
+	rates.CPU.Cores, rates.CPU.HashRate, rates.CPU.ScanRate = r.threads, r.hashing.rate(), r.scanning.rate()
+	r.locked(func() {
+		r.speeds.hash, r.speeds.scan, r.speeds.shared = r.hashing, r.scanning, meter{0, r.hashing.seconds}
+		for _, p := range j.parts {
+			p.disk.rate = r.reading
+		}
+	})
+	return rates, nil
+}
+
+type rehearsal struct {
+	*Scheduler
+	cfg                        ProveConfig
+	devices                    map[string]uint64
+	reading, scanning, hashing meter
+}
+
+// readAt reads a directory from a fraction of its labels on, for a duration or until they end.
+func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, duration time.Duration) error {
+	p, err := newProver(dir, wire.Hash32{}, r.cfg)
+	if err != nil {
+		return err
+	}
+	label := uint64(fraction*float64(p.layout.Labels)) / SectorLabels * SectorLabels
+	first := label / p.layout.LabelsPerFile
+	p.work = provingWork{End: rehearsalNonces, Scanned: make([]uint64, p.layout.Files)}
+	for k := range first + 1 {
+		p.work.Scanned[k] = min(p.layout.InFile(k), label-p.layout.FirstOf(k)) * post.LabelSize
+	}
+	var device string
+	for name, files := range p.disks {
+		if slices.Contains(files, first) {
+			device = name
+		}
+	}
+	r.devices[device] = 0
+	j, leave := r.enter(ctx, Job{Devices: map[string]uint64{device: 0}})
+	defer leave()
+	return r.hold(ctx, &j.parts[0].claim, func(ctx context.Context) (bool, error) {
+		reading, stop := context.WithTimeout(ctx, duration)
+		defer stop()
+		turn := r.turn(j.parts[0])
+		turn.reading, turn.scanning = &r.reading, &r.scanning
+		_, err := p.Read(reading, turn)
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			err = nil
+		}
+		return err == nil, err
+	})
+}
+
+// hash counts the hashes of all threads in a duration.
+func (r *rehearsal) hash(ctx context.Context, duration time.Duration) error {
+	var easy post.PowTask
+	for i := range easy.Difficulty {
+		easy.Difficulty[i] = 0xff
+	}
+	if _, err := r.cfg.Solver.Solve(ctx, easy); err != nil {
+		return err
+	}
+	threads, hashing := actor.NewGroup(ctx)
+	var hashes atomic.Uint64
+	began := time.Now()
+	for thread := range r.threads {
+		threads.Go(func() error {
+			cpu.Nice(r.cfg.Nice)
+			r.cfg.Cores.Pin(thread)
+			for {
+				if _, err := easy.Check(r.cfg.Pow, hashes.Add(1)); err != nil || time.Since(began) >= duration {
+					return err
+				}
+				if hashing.Err() != nil {
+					return canceled(hashing)
+				}
+			}
+		})
+	}
+	err := threads.Wait()
+	r.hashing = meter{float64(hashes.Load()) / float64(r.threads), time.Since(began).Seconds()}
+	return err
+}

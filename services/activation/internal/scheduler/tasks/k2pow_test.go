@@ -1,0 +1,106 @@
+package tasks
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+)
+
+// countWrites returns a function that returns how many rows of tasks were written since its last call.
+func (q *Queue) countWrites(t *testing.T) func() int {
+	versions := make(map[string]bool)
+	return func() (written int) {
+		rows, err := q.db.Query(t.Context(), "SELECT id || '/' || xmin FROM tasks")
+		require.NoError(t, err)
+		for rows.Next() {
+			var version string
+			require.NoError(t, rows.Scan(&version))
+			if !versions[version] {
+				versions[version] = true
+				written++
+			}
+		}
+		require.NoError(t, rows.Err())
+		return written
+	}
+}
+
+func (q *Queue) openK2Pow(t *testing.T) (open int) {
+	row := q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 3 AND state < 3")
+	require.NoError(t, row.Scan(&open))
+	return open
+}
+
+func TestRequestK2Pow_WritesOnlyChanges(t *testing.T) {
+	q, solved := queue(t, Config{}), make(chan contract.K2PowSolution, 1)
+	_, err := bus.Subscribe(t.Context(), q.bus, contract.K2PowSolved(), false, bus.Queue{Length: 4, Full: actor.Reject},
+		func(_ context.Context, s contract.K2PowSolution) { solved <- s })
+	require.NoError(t, err)
+	woken := make(chan struct{}, 64)
+	require.NoError(t, q.OnWork(t.Context(), contract.K2Pow, func() { woken <- struct{}{} }))
+	q.announce(t, "prover", "a", data(1))
+	q.submit(t, contract.PostProve, challenge(7))
+	proof, writes := q.takeOne(t, "prover", "prover", contract.PostProve), q.countWrites(t)
+	request := func(groups int) []contract.K2PowSolution {
+		r := contract.K2PowRequest{Worker: proof.worker, Task: proof.ID}
+		for group := range groups {
+			r.Groups = append(r.Groups, byte(group))
+		}
+		reply, err := q.RequestK2Pow(t.Context(), r)
+		require.NoError(t, err)
+		return reply.Solutions
+	}
+	writes()
+	require.Empty(t, request(18))
+	require.Equal(t, 18, writes())
+	<-woken
+	require.Empty(t, request(18))
+	require.Zero(t, writes())
+
+	task := q.takeOne(t, "solver", "", contract.K2Pow)
+	require.NoError(t, q.Finish(t.Context(), done(task, &contract.K2PowResult{Pow: 9})))
+	expected := contract.K2PowSolution{Node: node(1), Challenge: [8]byte{7}, Group: 0, Pow: 9}
+	require.Equal(t, expected, <-solved)
+	require.Equal(t, []contract.K2PowSolution{expected}, request(17), "the prover has solved the last group")
+	require.Equal(t, 2, writes())
+	require.Equal(t, 16, q.openK2Pow(t))
+	request(0)
+	require.Zero(t, q.openK2Pow(t))
+	request(3)
+	require.Equal(t, 2, q.openK2Pow(t))
+	require.NoError(t, q.Finish(t.Context(), done(proof, proofOf(data(1), 1))))
+	require.Zero(t, q.openK2Pow(t), "k2pow workers are not kept for a proof that is done")
+}
+
+func TestHeartbeat_WritesOnlyProofsThatAdvance(t *testing.T) {
+	q := queue(t, Config{WorkerTimeout: 10 * time.Minute})
+	q.announce(t, "prover", "a", data(1))
+	var beats []contract.Heartbeat
+	for n := range byte(16) {
+		q.submit(t, contract.PostProve, challenge(n))
+		task := q.takeOne(t, "prover", "prover", contract.PostProve)
+		beats = append(beats, contract.Heartbeat{ID: task.ID, Attempt: task.Attempt})
+	}
+	age := func(table string) {
+		_, err := q.db.Exec(t.Context(), "UPDATE "+table+" SET heartbeat = heartbeat - interval '1 hour'")
+		require.NoError(t, err)
+	}
+	age("tasks")
+	writes := q.countWrites(t)
+	writes()
+	beats[0].Done = 1
+	stop, err := q.Heartbeat(t.Context(), worker("prover").Name(), beats[:15])
+	require.NoError(t, err)
+	require.Empty(t, stop)
+	require.Equal(t, 1, writes())
+	require.Equal(t, beats[15].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID, "its reply was lost")
+	require.Nil(t, q.takeOne(t, "other", "prover", contract.PostProve))
+	age("held_proofs")
+	require.Equal(t, beats[1].ID, q.takeOne(t, "other", "prover", contract.PostProve).ID)
+}
