@@ -4,9 +4,15 @@ import (
 	"errors"
 	"io"
 	"math/rand/v2"
+	"sync"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
+
+const sector = SectorLabels * post.LabelSize
+
+// sectors has buffers on the heap, where they are aligned. A read into another one would fall back to the cache.
+var sectors = sync.Pool{New: func() any { return new([sector]byte) }}
 
 // Probe reads a random sector of a file from the device. The kernel's cache still answers for a disk that has died.
 func Probe(dir Dir, name string) error {
@@ -25,8 +31,9 @@ func Probe(dir Dir, name string) error {
 	if err != nil {
 		return err
 	}
-	const sector = SectorLabels * post.LabelSize
-	_, err = uncached(file).ReadAt(make([]byte, sector), rand.Int64N(max(1, info.Size()/sector))*sector)
+	buffer := sectors.Get().(*[sector]byte)
+	defer sectors.Put(buffer)
+	_, err = uncached(file).ReadAt(buffer[:], rand.Int64N(max(1, info.Size()/sector))*sector)
 	if errors.Is(err, io.EOF) {
 		return nil
 	}
