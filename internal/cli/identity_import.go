@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/tools/importer"
@@ -219,6 +220,16 @@ func (m *moveFlags) read(
 	})
 }
 
+// onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
+func onDisk(cfg *config.Config, data *importer.Data) bool {
+	target, err := filepath.EvalSymlinks(data.Dir)
+	return err == nil && slices.ContainsFunc(cfg.Disks(), func(d config.Disk) bool {
+		root, _ := filepath.EvalSymlinks(d.Path) // no data is below a disk that is missing
+		_, err := postdata.Roots{root}.Dir(target)
+		return err == nil
+	})
+}
+
 // apply imports signing records, then PoST data, then keys. Each step can be repeated.
 func (m *moveFlags) apply(
 	ctx context.Context, e *env, t activation.Transfer, cfg *config.Config, plans []*importer.Plan, keys *importer.Keys,
@@ -229,7 +240,7 @@ func (m *moveFlags) apply(
 	}
 	all := identitiesOf(plans)
 	for _, i := range all {
-		if i.Data != nil && i.Data.Stored.Complete && m.post != "leave" {
+		if i.Data != nil && i.Data.Stored.Complete && (m.post == "move" || m.post == "link" && !onDisk(cfg, i.Data)) {
 			if err := i.Data.Use(cfg.Smeshing.Opts.DataDir, m.post == "move"); err != nil {
 				return fmt.Errorf("identity %s: %w; repeat the same command to resume", i.Name, err)
 			}

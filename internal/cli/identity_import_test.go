@@ -149,6 +149,17 @@ func TestIdentityImport_SeveralDirectories(t *testing.T) {
 	require.Equal(t, []string{"local.key.moved"}, filesIn(t, filepath.Join(first, keyfile.Dir)))
 }
 
+func TestIdentityImport_WritesNothingToADiskWithTheData(t *testing.T) {
+	dir := place(t)
+	params := prepared(t, dir)
+	command := commandsOf(t, "--data-dir", dir)
+	command(exitOK, "migrate")
+	old, _, postDir := formerNode(t, &params, keyfile.LocalName)
+	before := filesIn(t, postDir)
+	command(exitOK, "identity", "import", "--yes", old, "--post-dir", postDir, "--disk", postDir)
+	require.Equal(t, before, filesIn(t, postDir))
+}
+
 // --post=move moves PoST data; --post=leave leaves it to a post-service.
 func TestIdentityImport_PostData(t *testing.T) {
 	for _, where := range []string{"move", "leave"} {
