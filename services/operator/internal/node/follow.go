@@ -102,7 +102,7 @@ func (s *session) add(c *pb.IdentityChanges) {
 		delete(next, id)
 	}
 	for _, i := range s.update.Identities {
-		if delete(next, i.Id); i.Options.GetVolume() != "" {
+		if delete(next, i.Id); i.Options.GetPlacement() != "" {
 			next[i.Id] = identityOf(i, old[i.Id].Progress, time.Now())
 		}
 	}
