@@ -93,8 +93,11 @@ func scanPause(interval, took time.Duration, proving bool) time.Duration {
 
 // update scans the disk if that is due or requested, and announces what has changed.
 func (w *watcher) update(ctx context.Context, requested bool) error {
-	fresh := requested || w.scan == nil || w.scan.status.Error != "" ||
-		time.Since(w.scannedAt) >= scanPause(w.cfg.Scan, w.took, w.running.proving(w.disk))
+	pause := scanPause(w.cfg.Scan, w.took, w.running.proving(w.disk))
+	if w.announced.Status.Error != "" { // it is used again as soon as possible
+		pause = 20 * w.took
+	}
+	fresh := requested || w.scan == nil || time.Since(w.scannedAt) >= pause
 	if fresh {
 		w.rescan(ctx)
 	}

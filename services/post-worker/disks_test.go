@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
@@ -124,6 +125,27 @@ func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
 	s := (<-start(t, disk.Dir, nil).queue.announced).Status
 	require.EqualValues(t, 1<<20, s.Size)
 	require.Equal(t, s.Free-2048-s.Size/1000, s.Room)
+}
+
+// BenchmarkScan scans a disk of the farm, with cached inodes: 16 identities with 256 files each.
+func BenchmarkScan(b *testing.B) {
+	cfg := Config{Network: small(), Disks: []Disk{{Path: b.TempDir()}}, DiskTimeout: time.Minute}
+	cfg.Network.Post.LabelsPerUnit = 8192
+	params := paramsOf(&cfg.Network)
+	for n := range byte(16) {
+		session, err := postdata.Open(postdata.Options{
+			Dir: postdata.At(filepath.Join(cfg.Disks[0].Path, node(n).String())), NodeID: node(n), NumUnits: 2,
+			MaxFileSize: 1024, BatchSize: 64, Params: params, Engine: cpu.New(1),
+		})
+		require.NoError(b, err)
+		require.NoError(b, session.Run(b.Context()))
+	}
+	require.NoError(b, createSecret(cfg.Disks[0].Path))
+	d := newDisk(&cfg, 0, &params)
+	require.Len(b, d.scan(b.Context()).readable, 16)
+	for b.Loop() {
+		d.scan(b.Context())
+	}
 }
 
 func TestScanPause_LeavesProofsTheirDisk(t *testing.T) {
