@@ -43,6 +43,15 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 	return c
 }
 
+// needSpace returns the directories whose disks must not fill up. Those with PoST data are meant to be full, and a
+// storage worker may have its data directory on one.
+func (c *Config) needSpace() map[string]string {
+	if slices.Equal(c.Settings.Smeshery.Targets, []string{contract.PostWorkerService}) {
+		return nil
+	}
+	return map[string]string{"data": c.DataDir, "poet": c.poet().Dir}
+}
+
 func (c *selfCheck) run(ctx context.Context) error {
 	for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
 		c.check(time.Now())
