@@ -36,15 +36,15 @@ func (o *objects) own(call string, h handle, code *int32, release func(handle) i
 type driver struct {
 	lib     *library
 	device  *Device
-	gap     uint64
+	variant Variant
 	kernel  handle
 	context handle
 	// Results are read on a queue of their own, while the next launch runs.
 	launches, reads handle
 	local           uint64 // work items of a group
-	fixed           bool   // the gap is never changed
-	chosen          uint64 // scrypt cost that the gap was chosen for
-	gaps            gaps
+	fixed           bool   // the variant is never changed
+	chosen          uint64 // scrypt cost that the variant was chosen for
+	variants        variants
 	program         objects
 
 	n       uint64 // scrypt cost; 0 without memory
@@ -86,7 +86,22 @@ func (d *driver) open() (err error) {
 			nil)); err != nil {
 		return err
 	}
-	d.local = max(uint64(multiple), 1)
+	if d.local = max(uint64(multiple), 1); d.variant.Teams {
+		return d.formTeams()
+	}
+	return nil
+}
+
+// formTeams makes groups of whole teams, and provides their local memory: for each work item a row of 9 × 16 bytes,
+// and a slot of 4.
+func (d *driver) formTeams() error {
+	d.local = roundUp(d.local, 8)
+	for i, bytes := range []uint64{9 * 16, 4} {
+		code := d.lib.setArgument(d.kernel, uint32(7+maxBuffers+i), uintptr(d.local*bytes), nil)
+		if err := status("clSetKernelArg", code); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
@@ -100,7 +115,10 @@ func (d *driver) compile() (handle, error) {
 	if err != nil {
 		return 0, err
 	}
-	options := fmt.Sprintf("-D GAP=%d", d.gap)
+	options := fmt.Sprintf("-D GAP=%d", d.variant.Gap)
+	if d.variant.Teams {
+		options += " -D TEAMS"
+	}
 	if err := status("clBuildProgram", l.build(program, 1, &d.device.handle, options, 0, 0)); err != nil {
 		return 0, fmt.Errorf("%w: %s", err, buildLog(l, program, d.device.handle))
 	}
@@ -114,7 +132,7 @@ func buildLog(l *library, program, device handle) string {
 }
 
 // states returns the size in bytes of the stored states of a label.
-func (d *driver) states(n uint64) uint64 { return (n + d.gap - 1) / d.gap * 128 }
+func (d *driver) states(n uint64) uint64 { return (n + d.variant.Gap - 1) / d.variant.Gap * 128 }
 
 // prepare opens the device, if it is closed, with memory for the labels of a call.
 func (d *driver) prepare(c *call) error {
@@ -145,8 +163,7 @@ func (d *driver) allocate(c *call) (err error) {
 			return nil
 		}
 		d.release()
-		d.size.share = d.size.share * 3 / 4 / d.local * d.local
-		d.size.width = d.size.share * d.size.buffers
+		d.size = d.device.sized(d.size.share*3/4/d.local*d.local, d.size.buffers, d.local)
 		if !errors.Is(err, errMemory) || d.size.share == 0 {
 			return err
 		}

@@ -20,11 +20,9 @@ var (
 
 // Options of an engine. Zero values take the defaults.
 type Options struct {
-	// Gap is the lookup gap, a power of two: the device stores every Gap-th state of a label
-	// and computes the others again. By default the fastest is measured once, and stored in
-	// Cache.
-	Gap uint64
-	// Cache is the file with measured gaps; default CacheFile.
+	// Variant is that of the kernel. By default the fastest is measured once, and stored in Cache.
+	Variant Variant
+	// Cache is the file with the fastest variants; default CacheFile.
 	Cache string
 	// Timeout is how long a launch may take, and opening the device; default 2 minutes.
 	Timeout time.Duration
@@ -59,9 +57,13 @@ func New(device Device, opts Options) (*Engine, error) {
 
 func (e *Engine) reset() {
 	e.driver = &driver{
-		lib: e.lib, device: &e.device, gap: max(e.opts.Gap, 1), fixed: e.opts.Gap > 0, gaps: gaps{path: e.opts.Cache},
+		lib: e.lib, device: &e.device, variants: variants{path: e.opts.Cache},
+		variant: cmp.Or(e.opts.Variant, Variant{Gap: 1}), fixed: e.opts.Variant != Variant{},
 	}
 }
+
+// Launch returns the number of labels in a launch of the last call.
+func (e *Engine) Launch() uint64 { return e.driver.size.width }
 
 // Close releases the device and its memory. Labels opens it again.
 func (e *Engine) Close() { e.driver.close() }

@@ -17,7 +17,7 @@ import (
 func engine(t testing.TB, opts Options) *Engine {
 	t.Helper()
 	if opts.Cache == "" {
-		opts.Gap = max(opts.Gap, 1) // no measurement in the user's cache
+		opts.Variant.Gap = max(opts.Variant.Gap, 1) // no measurement in the user's cache
 	}
 	devices, err := Devices()
 	require.NoError(t, err)
@@ -45,7 +45,7 @@ func TestLabels_Vectors(t *testing.T) {
 }
 
 func TestLabelRanges_Vectors(t *testing.T) {
-	e := engine(t, Options{Gap: 2})
+	e := engine(t, Options{Variant: Variant{Gap: 2, Teams: true}})
 	type labels struct {
 		Commitment   vectors.Hex
 		N            uint64 `json:"scrypt_n"`
@@ -88,8 +88,8 @@ func TestVRFSearch_Vectors(t *testing.T) {
 	})
 }
 
-// TestEngine_MatchesCPU compares labels and nonces with those of the cores, for all lookup
-// gaps and for ranges of one or many launches.
+// TestEngine_MatchesCPU compares labels and nonces with those of the cores, for variants of
+// the kernel and for ranges of one or many launches.
 func TestEngine_MatchesCPU(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
 
 func FuzzEngine_MatchesCPU(f *testing.F) {
@@ -98,11 +98,12 @@ func FuzzEngine_MatchesCPU(f *testing.F) {
 }
 
 func matchesCPU(t testing.TB) func(*rapid.T) {
-	engines := make(map[uint64]*Engine)
-	for _, gap := range []uint64{1, 2, 4, 8} {
-		engines[gap] = engine(t, Options{Gap: gap})
+	all := []Variant{{1, false}, {2, false}, {8, false}, {1, true}, {2, true}, {8, true}}
+	engines := make(map[Variant]*Engine)
+	for _, v := range all {
+		engines[v] = engine(t, Options{Variant: v})
 		// Compiling the kernel may take longer than the fuzzer allows for an input.
-		_, err := engines[gap].Labels(post.LabelJob{N: 64}, make([]byte, 500*post.LabelSize))
+		_, err := engines[v].Labels(post.LabelJob{N: 64}, make([]byte, 500*post.LabelSize))
 		require.NoError(t, err)
 	}
 	return func(t *rapid.T) {
@@ -114,7 +115,7 @@ func matchesCPU(t testing.TB) func(*rapid.T) {
 		job.Commitment = blake3.Sum256([]byte{rapid.Byte().Draw(t, "commitment")})
 		got := make([]byte, rapid.IntRange(0, 500).Draw(t, "count")*post.LabelSize)
 		expected := make([]byte, len(got))
-		search, err := engines[1<<rapid.IntRange(0, 3).Draw(t, "log gap")].Labels(job, got)
+		search, err := engines[rapid.SampledFrom(all).Draw(t, "variant")].Labels(job, got)
 		require.NoError(t, err)
 		expectedSearch, err := cpu.New(2).Labels(job, expected)
 		require.NoError(t, err)
@@ -129,12 +130,17 @@ func TestEngine_RejectsInvalidCost(t *testing.T) {
 }
 
 func BenchmarkInitMainnet(b *testing.B) {
-	e := engine(b, Options{})
-	out := make([]byte, 1024*post.LabelSize)
-	var limit [32]byte
-	for b.Loop() {
-		_, err := e.Labels(post.LabelJob{N: 8192, Difficulty: &limit}, out)
-		require.NoError(b, err)
+	for name, teams := range map[string]bool{"plain": false, "teams": true} {
+		b.Run(name, func(b *testing.B) {
+			e := engine(b, Options{Variant: Variant{Teams: teams}})
+			job, out := post.LabelJob{N: 8192, Difficulty: new([32]byte)}, make([]byte, 1024*post.LabelSize)
+			_, err := e.Labels(job, out[:post.LabelSize]) // compiles the kernel
+			require.NoError(b, err)
+			for b.Loop() {
+				_, err := e.Labels(job, out)
+				require.NoError(b, err)
+			}
+			b.ReportMetric(float64(1024*b.N)/b.Elapsed().Seconds(), "labels/s")
+		})
 	}
-	b.ReportMetric(float64(1024*b.N)/b.Elapsed().Seconds(), "labels/s")
 }

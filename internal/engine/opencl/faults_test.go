@@ -3,6 +3,7 @@ package opencl
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 	"unsafe"
@@ -15,7 +16,7 @@ import (
 
 // faulty returns an engine whose copy of the library may be changed.
 func faulty(t *testing.T) *Engine {
-	e := engine(t, Options{Gap: 1})
+	e := engine(t, Options{})
 	e.lib = new(*e.lib)
 	e.reset()
 	return e
@@ -109,21 +110,42 @@ func TestEngine_UsesFreeMemory(t *testing.T) {
 	require.Greater(t, e.driver.size.share*8*128, uint64(free/2))
 }
 
-func TestGap_MeasuredOnce(t *testing.T) {
+func TestVariant_MeasuredOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "smeshery", "opencl.json")
 	first := engine(t, Options{Cache: path})
 	requireLabels(t, first, minCost)
-	gap, ok := gaps{path}.get(gapKey(&first.device, minCost))
+	key := variantKey(&first.device, minCost)
+	v, ok := variants{path}.get(key)
 	require.True(t, ok)
-	require.Equal(t, first.driver.gap, gap)
+	require.Equal(t, first.driver.variant, v)
 
-	other := gap%maxGap*2 + gap/maxGap // another valid one
-	require.NoError(t, gaps{path}.put(gapKey(&first.device, minCost), other))
+	other := Variant{Gap: 2, Teams: !v.Teams}
+	require.NoError(t, variants{path}.put(key, other))
 	second := engine(t, Options{Cache: path})
 	requireLabels(t, second, minCost)
-	require.Equal(t, other, second.driver.gap)
+	require.Equal(t, other, second.driver.variant)
 
 	require.NoError(t, os.WriteFile(path, []byte("{"), 0o600))
-	_, ok = gaps{path}.get(gapKey(&first.device, minCost))
+	_, ok = variants{path}.get(key)
 	require.False(t, ok)
+}
+
+// A variant that a driver compiles wrongly may well be the fastest.
+func TestVariant_WrongOneIsNotChosen(t *testing.T) {
+	e := engine(t, Options{Cache: filepath.Join(t.TempDir(), "opencl.json")})
+	e.lib = new(*e.lib)
+	e.reset()
+	sound, teams := *e.lib, false
+	e.lib.build = func(program handle, count uint32, devices *handle, options string, notify, data uintptr) int32 {
+		teams = strings.Contains(options, "TEAMS")
+		return sound.build(program, count, devices, options, notify, data)
+	}
+	e.lib.setArgument = func(kernel handle, index uint32, size uintptr, value unsafe.Pointer) int32 {
+		if teams && index == 0 {
+			value = unsafe.Pointer(new(uint32(2))) // the scrypt cost
+		}
+		return sound.setArgument(kernel, index, size, value)
+	}
+	requireLabels(t, e, minCost)
+	require.False(t, e.driver.variant.Teams)
 }

@@ -3,6 +3,9 @@
 //
 // GAP, a power of two, trades memory for time: only every GAP-th of the n states of a
 // label is stored. The others are computed again when they are needed.
+//
+// With TEAMS, eight neighbouring work items move each state together, through local memory.
+// Without it, each work item moves its own states.
 
 #define INNER 0x3636363636363636UL
 #define OUTER 0x5c5c5c5c5c5c5c5cUL
@@ -160,21 +163,60 @@ void mix(uint4 *x)
 	chacha(x + 4);
 }
 
-// labels writes the labels from start on. Each of the four buffers has the stored states of
-// share work items. In units of 16 bytes, place is the distance between work items, and step
-// the one between states of a work item.
-kernel void labels(
-	uint n, ulong start, ulong4 commitment, uint share, ulong place, ulong step, global uint4 *out,
-	global uint4 *states0, global uint4 *states1, global uint4 *states2, global uint4 *states3)
-{
-	const size_t item = get_global_id(0);
-	const ulong index = start + item;
-	global uint4 *states = item < share ? states0 : item < 2 * (size_t)share ? states1 : item < 3 * (size_t)share ? states2 : states3;
-	states += item % share * place;
+#ifdef TEAMS
 
-	uint4 x[8], y[8];
-	derive(x, commitment, index, 1);
-	derive(x + 4, commitment, index, 2);
+// ROW is the distance between the states of two work items in local memory, in units of 16
+// bytes. It is one more than a state, so that neighbours use different banks.
+#define ROW 9
+
+// romix turns the first state of a label into the last. Each item of a team moves the same
+// 16 bytes of the states of all eight, so that the team accesses 128 contiguous bytes at once.
+// An item reads only what it has written to global memory, which therefore needs no fence.
+void romix(uint4 *x, uint n, global uint4 *states, ulong place, ulong step, local uint4 *rows, local uint *slots)
+{
+	const uint item = get_local_id(0), lane = item % 8, team = item - lane;
+	global uint4 *column = states - lane * place + lane;
+	for (uint k = 0; k < n; k += GAP) {
+#pragma unroll
+		for (int i = 0; i < 8; i++)
+			rows[item * ROW + i] = x[i];
+		barrier(CLK_LOCAL_MEM_FENCE);
+#pragma unroll
+		for (int member = 0; member < 8; member++)
+			column[member * place + k / GAP * step] = rows[(team + member) * ROW + lane];
+		barrier(CLK_LOCAL_MEM_FENCE);
+		for (uint left = min((uint)GAP, n); left > 0; left--)
+			mix(x);
+	}
+
+	// All items of a group must reach the same barriers. So they wait for the one that computes
+	// the most states again.
+	for (uint k = 0; k < n; k++) {
+		const uint j = x[4].x & (n - 1);
+		slots[item] = j / GAP;
+		barrier(CLK_LOCAL_MEM_FENCE);
+#pragma unroll
+		for (int member = 0; member < 8; member++)
+			rows[(team + member) * ROW + lane] = column[member * place + slots[team + member] * step];
+		barrier(CLK_LOCAL_MEM_FENCE);
+		uint4 y[8];
+#pragma unroll
+		for (int i = 0; i < 8; i++)
+			y[i] = rows[item * ROW + i];
+		for (uint again = j % GAP; again > 0; again--)
+			mix(y);
+#pragma unroll
+		for (int i = 0; i < 8; i++)
+			x[i] ^= y[i];
+		mix(x);
+	}
+}
+
+#else
+
+// romix turns the first state of a label into the last.
+void romix(uint4 *x, uint n, global uint4 *states, ulong step)
+{
 	for (uint k = 0; k < n; k++) {
 		if (k % GAP == 0) {
 #pragma unroll
@@ -186,6 +228,7 @@ kernel void labels(
 
 	// Every pass of this loop mixes once, either to compute a state again or to go on with
 	// the label. So work items that run in lockstep do not wait for each other at every state.
+	uint4 y[8];
 	uint again = 0, left = n + 1;
 #pragma unroll
 	for (int i = 0; i < 8; i++)
@@ -210,5 +253,33 @@ kernel void labels(
 		}
 		mix(y);
 	}
+}
+
+#endif
+
+// labels writes the labels from start on. Each of the four buffers has the stored states of
+// share work items, which are whole groups. In units of 16 bytes, place is the distance between
+// work items, and step the one between states of a work item.
+kernel void labels(
+	uint n, ulong start, ulong4 commitment, uint share, ulong place, ulong step, global uint4 *out,
+	global uint4 *states0, global uint4 *states1, global uint4 *states2, global uint4 *states3
+#ifdef TEAMS
+	, local uint4 *rows, local uint *slots
+#endif
+	)
+{
+	const size_t item = get_global_id(0);
+	const ulong index = start + item;
+	global uint4 *states = item < share ? states0 : item < 2 * (size_t)share ? states1 : item < 3 * (size_t)share ? states2 : states3;
+	states += item % share * place;
+
+	uint4 x[8];
+	derive(x, commitment, index, 1);
+	derive(x + 4, commitment, index, 2);
+#ifdef TEAMS
+	romix(x, n, states, place, step, rows, slots);
+#else
+	romix(x, n, states, step);
+#endif
 	out[item] = conclude(x, commitment, index);
 }

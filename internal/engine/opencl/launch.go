@@ -57,14 +57,14 @@ func (d *driver) compute(c *call) (err error) {
 	return nil
 }
 
-// step divides the labels of a call into launches of about the same size.
+// step divides the labels of a call into launches of about the same size, which give each compute unit the
+// same number of work groups.
 func (d *driver) step(total uint64) uint64 {
 	launches := max((total+d.size.width-1)/d.size.width, 1)
-	return d.round((total + launches - 1) / launches)
+	return roundUp((total+launches-1)/launches, d.device.wave(d.size.width, d.local))
 }
 
-// round returns the next multiple of a work group.
-func (d *driver) round(labels uint64) uint64 { return (labels + d.local - 1) / d.local * d.local }
+func roundUp(n, multiple uint64) uint64 { return (n + multiple - 1) / multiple * multiple }
 
 // describe sets the arguments that all launches of a call have in common.
 func (d *driver) describe(job *post.LabelJob) error {
@@ -100,7 +100,7 @@ func (d *driver) start(l *launch, first uint64) error {
 	if err := argument(d, 6, l.result); err != nil {
 		return err
 	}
-	global, local := uintptr(d.round(l.count)), uintptr(d.local)
+	global, local := uintptr(roundUp(l.count, d.local)), uintptr(d.local)
 	if err := status("clEnqueueNDRangeKernel",
 		d.lib.launch(d.launches, d.kernel, 1, nil, &global, &local, 0, nil, &l.event)); err != nil {
 		return err
@@ -108,9 +108,9 @@ func (d *driver) start(l *launch, first uint64) error {
 	return status("clFlush", d.lib.flush(d.launches))
 }
 
-// complete runs one launch from the first label on, and reads as many labels as out has room for.
+// complete runs one launch from the first label of a call on, and reads as many labels as out has room for.
 func (d *driver) complete(l launch, out []byte, c *call) error {
-	if err := d.start(&l, 0); err != nil {
+	if err := d.start(&l, c.job.Start); err != nil {
 		return err
 	}
 	defer d.lib.releaseEvent(l.event)

@@ -31,5 +31,21 @@ func (d *Device) fit(scratch, local uint64) (size, error) {
 	if share == 0 { // several buffers, but too few labels for them
 		buffers, share = 1, min(width/local*local, most)
 	}
-	return size{width: share * buffers, share: share, buffers: buffers}, nil
+	return d.sized(share, buffers, local), nil
+}
+
+// sized returns the size of a launch with buffers for share labels each, in whole waves. With a part of a wave, most
+// compute units would wait for the few that have one group more.
+func (d *Device) sized(share, buffers, local uint64) size {
+	wave := d.wave(share*buffers, local)
+	return size{width: share * buffers / wave * wave, share: share, buffers: buffers}
+}
+
+// wave returns the number of labels in one work group for each compute unit; in a single group if width labels are too
+// few for that.
+func (d *Device) wave(width, local uint64) uint64 {
+	if wave := uint64(d.ComputeUnits) * local; wave > 0 && wave <= width {
+		return wave
+	}
+	return local
 }

@@ -12,7 +12,7 @@ func TestFit_MainnetLabels(t *testing.T) {
 	large := Device{Kind: GPU, Memory: 24 * gib, MaxAlloc: 6 * gib, ComputeUnits: 128}
 	got, err := large.fit(mib, 32)
 	require.NoError(t, err)
-	require.Equal(t, size{width: 4 * 5760, share: 5760, buffers: 4}, got,
+	require.Equal(t, size{width: 5 * 128 * 32, share: 5760, buffers: 4}, got,
 		"memory is the limit, and a buffer is too small")
 	got, err = large.fit(128, 32)
 	require.NoError(t, err)
@@ -41,10 +41,18 @@ func TestFit_StaysWithinDevice(t *testing.T) {
 			return
 		}
 		require.Positive(t, got.width)
-		require.Equal(t, got.width, got.share*got.buffers)
+		require.LessOrEqual(t, got.width, got.share*got.buffers)
+		require.Greater(t, 2*got.width, got.share*got.buffers)
+		require.Zero(t, got.width%local)
+		step := (&driver{device: &d, size: got, local: local}).step(rapid.Uint64Range(1, 1<<24).Draw(t, "labels"))
+		require.LessOrEqual(t, step, got.width)
+		if wave := uint64(d.ComputeUnits) * local; wave > 0 && got.width >= wave {
+			require.Zero(t, got.width%wave)
+			require.Zero(t, step%wave)
+		}
 		require.Zero(t, got.share%local)
 		require.LessOrEqual(t, got.buffers, uint64(maxBuffers))
 		require.LessOrEqual(t, got.share*scratch, d.MaxAlloc)
-		require.LessOrEqual(t, got.width*scratch, d.Memory)
+		require.LessOrEqual(t, got.share*got.buffers*scratch, d.Memory)
 	})
 }

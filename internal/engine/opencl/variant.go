@@ -1,0 +1,159 @@
+package opencl
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// maxGap is the largest lookup gap that is measured, and minCost the least scrypt cost for
+// which that is worth the time.
+const (
+	maxGap  = 16
+	minCost = 1024
+)
+
+// Variant is a way to compile the kernel. All variants compute the same labels.
+type Variant struct {
+	// Gap is the lookup gap, a power of two: the device stores every Gap-th state of a label
+	// and computes the others again.
+	Gap uint64 `json:"gap"`
+	// Teams lets eight neighbouring work items move each state together, through local memory.
+	Teams bool `json:"teams"`
+}
+
+// variants are the fastest variants by device and scrypt cost, in a file.
+type variants struct{ path string }
+
+// writing serializes updates of the file by this process. Those of others may be lost, and are
+// then measured again.
+var writing sync.Mutex
+
+// CacheFile returns where the fastest variants are stored; empty if the user has no directory
+// for caches.
+func CacheFile() string {
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(dir, "smeshery", "opencl.json")
+}
+
+func variantKey(d *Device, n uint64) string {
+	return fmt.Sprintf("%s, %s, %d bytes, N %d", d, d.Driver, d.Memory, n)
+}
+
+func (g variants) load() map[string]Variant {
+	all := make(map[string]Variant)
+	raw, err := os.ReadFile(g.path)
+	if err != nil || json.Unmarshal(raw, &all) != nil {
+		return make(map[string]Variant) // measured again
+	}
+	return all
+}
+
+func (g variants) get(key string) (v Variant, ok bool) {
+	v = g.load()[key]
+	return v, v.Gap > 0 && v.Gap <= maxGap && v.Gap&(v.Gap-1) == 0
+}
+
+func (g variants) put(key string, v Variant) error {
+	writing.Lock()
+	defer writing.Unlock()
+	all := g.load()
+	all[key] = v
+	raw, err := json.MarshalIndent(all, "", "  ")
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(g.path), 0o700); err != nil {
+		return err
+	}
+	return atomicfile.Replace(g.path, raw, 0o600)
+}
+
+// choose sets the variant for a scrypt cost: the stored one, or the fastest.
+func (d *driver) choose(c *call) error {
+	if d.fixed || d.chosen == c.job.N {
+		return nil
+	}
+	v, key := Variant{Gap: 1}, variantKey(d.device, c.job.N)
+	if c.job.N >= minCost {
+		var ok bool
+		if v, ok = d.variants.get(key); !ok {
+			var err error
+			if v, err = d.measure(c); err != nil {
+				return fmt.Errorf("measure variants of the kernel: %w", err)
+			}
+			_ = d.variants.put(key, v) // without the file, the next process measures again
+		}
+	}
+	if v != d.variant {
+		d.close()
+		d.variant = v
+	}
+	d.chosen = c.job.N
+	return nil
+}
+
+// measure returns the fastest variant.
+func (d *driver) measure(c *call) (Variant, error) {
+	d.close() // the trials need its memory
+	plain, plainSpeed, err := d.measureGaps(c, false)
+	if err != nil {
+		return plain, err
+	}
+	// After an error the speed is 0: a driver that gets barriers wrong can still compute labels.
+	teams, teamsSpeed, err := d.measureGaps(c, true)
+	switch {
+	case errors.Is(err, ErrHung):
+		return plain, err
+	case teamsSpeed > plainSpeed:
+		return teams, nil
+	}
+	return plain, nil
+}
+
+// measureGaps returns the fastest lookup gap. A larger gap needs less memory, so that more work
+// items run at once, but more computation.
+func (d *driver) measureGaps(c *call, teams bool) (best Variant, fastest float64, err error) {
+	for gap := uint64(1); gap <= maxGap; gap *= 2 {
+		trial := &driver{lib: d.lib, device: d.device, variant: Variant{Gap: gap, Teams: teams}}
+		speed, err := trial.speed(c)
+		trial.close()
+		c.advance()
+		if err != nil {
+			return best, 0, err
+		}
+		if speed > fastest {
+			fastest, best = speed, trial.variant
+		} else if speed < fastest/2 {
+			break
+		}
+	}
+	return best, fastest, nil
+}
+
+// speed returns the labels per second of a full launch, or an error if its labels are wrong.
+func (d *driver) speed(c *call) (float64, error) {
+	if err := d.prepare(c); err != nil {
+		return 0, err
+	}
+	out := make([]byte, d.size.width*post.LabelSize)
+	var took time.Duration
+	for range 2 { // drivers do some work in the first launch
+		began := time.Now()
+		if err := d.complete(launch{count: d.size.width, result: d.results[0]}, out, c); err != nil {
+			return 0, err
+		}
+		took = time.Since(began)
+	}
+	return float64(d.size.width) / max(took.Seconds(), 1e-9), c.sample(0, out)
+}
