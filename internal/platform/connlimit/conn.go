@@ -154,6 +154,18 @@ func (c *conn) complete() {
 	c.touch()
 }
 
+// Authenticated is for servers of other protocols than gRPC and HTTP. It reports that the client of an accepted
+// connection has shown its certificate. From then on the server limits what it receives, and the connection is not
+// closed for others.
+func Authenticated(accepted net.Conn) {
+	if c, ok := accepted.(*conn); ok {
+		c.trusted.Store(true)
+		c.complete()
+		c.hold(-int(c.held.Load()))
+		c.release()
+	}
+}
+
 // end records that a complete request has ended.
 func (c *conn) end() {
 	c.active.Add(-1)

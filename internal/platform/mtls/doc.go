@@ -1,3 +1,5 @@
 // Package mtls reads the files of listeners and clients with mutual TLS: those of the API and of
 // post-services (spec 09 §2.1). Settings are checked by reading the files in the same way.
+//
+// NewPair creates certificates for users without an authority.
 package mtls

@@ -1,0 +1,117 @@
+package gpuworker
+
+import (
+	"log/slog"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// rangeTime is how long a device should need for a range. Longer ranges would need more memory in the client, and
+// shorter ones more pauses of the device.
+const rangeTime = 500 * time.Millisecond
+
+// deviceBackoff is for failed devices.
+var deviceBackoff = actor.Backoff{Initial: 10 * time.Second, Max: 10 * time.Minute, ResetAfter: 10 * time.Minute}
+
+// penalty is the time for which a device or a server is not used after failures.
+type penalty struct {
+	failures int
+	until    time.Time
+}
+
+// add records a failure, and returns the pause. A success in between does not shorten it: what fails every other time
+// must not be retried at once.
+func (p *penalty) add(b actor.Backoff) time.Duration {
+	if time.Since(p.until) > b.ResetAfter {
+		p.failures = 0
+	}
+	p.failures++
+	pause := b.Longest(p.failures)
+	p.until = time.Now().Add(pause)
+	return pause
+}
+
+func (p *penalty) active() bool { return time.Now().Before(p.until) }
+
+// device is a device of a server.
+type device struct {
+	provider.Device
+	log              *slog.Logger
+	labels, failures prometheus.Counter
+	// busy has a value while the engine is in use.
+	busy chan struct{}
+
+	mu      sync.Mutex
+	n       uint64  // scrypt cost that it is prepared for; 0 after a failure
+	launch  uint64  // labels
+	speed   float64 // labels per second
+	penalty penalty
+	err     error
+}
+
+func newDevice(d provider.Device, log *slog.Logger, m *serverMetrics) *device {
+	id := strconv.FormatUint(uint64(d.ID), 10)
+	return &device{
+		Device: d, log: log, busy: make(chan struct{}, 1),
+		labels: m.labels.WithLabelValues(id), failures: m.failures.WithLabelValues(id),
+	}
+}
+
+// prepare computes a first label, which may take minutes for compiling and measuring kernels. It also keeps a device
+// that has failed away from clients until it works.
+func (d *device) prepare(n uint64) error {
+	d.mu.Lock()
+	prepared := d.n == n
+	d.mu.Unlock()
+	if prepared {
+		return nil
+	}
+	_, err := d.compute(post.LabelJob{N: n}, 1)
+	return err
+}
+
+// offer returns the number of labels for the next range: whole launches, for about rangeTime.
+func (d *device) offer() uint32 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	launches := max(uint64(d.speed*rangeTime.Seconds())/d.launch, (minOffer+d.launch-1)/d.launch)
+	launches = min(launches, max(maxOffer/d.launch, 1))
+	return uint32(min(launches*d.launch, maxOffer))
+}
+
+func (d *device) compute(job post.LabelJob, count uint32) ([]byte, error) {
+	labels := make([]byte, uint64(count)*post.LabelSize)
+	d.busy <- struct{}{}
+	defer func() { <-d.busy }()
+	began := time.Now()
+	_, err := d.Labels(job, labels)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err != nil {
+		d.n, d.err = 0, err
+		d.failures.Inc()
+		d.log.Error("device failed", "device", d.ID, telemetry.KeyErr, err, "retry", d.penalty.add(deviceBackoff))
+		return nil, err
+	}
+	d.n, d.launch, d.speed = job.N, max(d.Launch(), 1), float64(count)/max(time.Since(began).Seconds(), 1e-3)
+	d.labels.Add(float64(count))
+	return labels, nil
+}
+
+// failure returns the error of a device that is not used at present.
+func (d *device) failure() error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.penalty.active() {
+		return d.err
+	}
+	return nil
+}

@@ -1,0 +1,23 @@
+// Package gpuworker computes PoST labels on other machines (docs/adr/0057-gpu-workers-serve-labels.md).
+//
+// A Server has devices, and no disk or state. A Client uses all servers behind some names. Its Stream is a post.Engine
+// that requests ranges ahead of its caller and returns them in order, so that servers of any speed work for one file.
+//
+// A connection has mutual TLS, and carries one range at a time:
+//
+//	server: hello     the number of its devices, once
+//	client: request   a rank and the scrypt cost
+//	server: waiting   every 5 s, while better ranks use the devices
+//	server: offer     a device is reserved, for so many labels
+//	client: order     the range; it is empty if the client has none any more
+//	server: labels    or failure, with a text
+//
+// A range is assigned only after an offer. So a client may wait for its turn for days, while a server that has a range
+// has seconds.
+//
+// Invariants of the client, which trusts no server:
+//   - Of each range it recomputes at least one label in 16,384, chosen at random after the range has arrived.
+//   - It finds the VRF nonce in the received labels, and recomputes each candidate.
+//   - A server that fails, stalls, trickles or returns a wrong label is dropped, and others get its ranges.
+//   - A stream buffers about 256 MiB at most, and one server has no more than half of that assigned.
+package gpuworker

@@ -1,0 +1,67 @@
+package provider
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/opencl"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// Engine is the post.Engine of one provider. After an error or Close, Labels opens the provider again.
+type Engine interface {
+	post.Engine
+	// Launch returns the number of labels that the last call computed at once. Multiples of it are fastest.
+	Launch() uint64
+	Close()
+}
+
+// Device is a provider that is used on its own: unlike in a Pool, nothing replaces it when it fails.
+type Device struct {
+	Provider
+	Engine
+}
+
+// Devices returns the providers with some ids; threads is for the cores. Without ids it returns all GPUs, or else all
+// OpenCL devices. The other devices of a machine with GPUs are its cores, which their drivers need.
+func Devices(ids []uint32, threads int) (devices []Device, err error) {
+	all, missing := List()
+	if len(ids) == 0 {
+		for _, p := range all {
+			if p.device != nil && p.GPU == all[0].GPU { // GPUs are first
+				ids = append(ids, p.ID)
+			}
+		}
+	}
+	if len(ids) == 0 {
+		return nil, fmt.Errorf("no OpenCL device: %w", cmp.Or(missing, errors.New("the drivers list none")))
+	}
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(ids))) {
+		if id == CPU {
+			devices = append(devices, Device{all[len(all)-1], cores{cpu.New(threads)}})
+			continue
+		}
+		found, err := find(id)
+		if err != nil {
+			return nil, err
+		}
+		e, err := opencl.New(*found, opencl.Options{})
+		if err != nil {
+			return nil, err
+		}
+		devices = append(devices, Device{all[id], e})
+	}
+	return devices, nil
+}
+
+// cores is the Engine of the CPU.
+type cores struct{ *cpu.Engine }
+
+// Launch implements Engine.
+func (cores) Launch() uint64 { return coresStep }
+
+// Close implements Engine.
+func (cores) Close() {}
