@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -27,15 +26,17 @@ type initFlags struct {
 	files          fileFlags
 	threads        *int
 	providers      *[]uint
+	remote         *[]string
+	certs          *string
 	yes            *bool
 }
 
 func postInit(e *env) *cobra.Command {
 	f := newInitFlags("init --dir DIR [flags]", "initialize PoST data, or resume",
-		"Initializes PoST data on the CPU, or on the devices of --provider. Existing data is resumed, "+
-			"so it can be interrupted at\nany time. Without an identity a new one is created, in identity.key. "+
-			"Several runs can share a directory, each with\nits own --from-file and --to-file. "+
-			"It asks before it deletes labels, or begins data that the network rejects.\n\n"+
+		"Initializes PoST data on the CPU, on the devices of --provider, or on the GPU workers of --remote.\n"+
+			"Existing data is resumed, so it can be interrupted at any time. Without an identity a new one is\n"+
+			"created, in identity.key. Several runs can share a directory, each with its own --from-file and\n"+
+			"--to-file. It asks before it deletes labels, or begins data that the network rejects.\n\n"+
 			"If labels exist but postdata_metadata.json is missing or damaged, --id, --commitment and\n"+
 			"--num-units restore it, after they were verified against the labels.\n\n"+
 			"It also accepts the flags of smeshery postcli.")
@@ -52,6 +53,9 @@ func newInitFlags(use, summary, text string) *initFlags {
 	f.files = newFileFlags(f.set, "initialize")
 	f.threads = f.set.Int("threads", postThreads(), "`cores` to use")
 	f.providers = providerFlag(f.set)
+	f.remote = f.set.StringSlice("remote", nil,
+		"`hosts` that run smeshery gpu-worker, as HOST or HOST:PORT; all their addresses are used")
+	f.certs = f.set.String("certs", "", "`directory` with the client certificate for --remote")
 	f.yes = f.yesFlag("deleting labels, or using other parameters than the network's")
 	f.jsonFlag()
 	return f
@@ -66,17 +70,16 @@ func (f *initFlags) initialize(ctx context.Context, e *env, params post.Params) 
 	if err != nil {
 		return err
 	}
-	engine, err := openProviders(e, *f.providers, *f.threads, cpu.InitializingNice)
+	where, release, err := f.openEngine(ctx, e, opts)
 	if err != nil {
 		return err
 	}
-	defer engine.Close()
-	opts.Engine, opts.BatchSize = engine.Until(ctx.Done()), engine.BatchSize(opts.Params.Scrypt.N)
+	defer release()
 	if err := f.prepare(ctx, e, opts); err != nil {
 		return err
 	}
 	var first uint64
-	bar := newBar(e, "labels on "+providerNames(*f.providers), 0)
+	bar := newBar(e, "labels on "+where, 0)
 	bar.itemSize, opts.Progress = post.LabelSize, func(position uint64) { bar.to(position - first) }
 	session, err := postdata.Open(*opts)
 	if err != nil {

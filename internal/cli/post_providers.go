@@ -26,13 +26,22 @@ func openProviders(e *env, ids []uint, threads, nice int) (*provider.Pool, error
 	opts := provider.Options{Threads: threads, Nice: nice, Failed: func(err error, retry time.Duration) {
 		fmt.Fprintf(e.stderr, "\n%v; others continue, it is tried again in %s\n", err, retry)
 	}}
-	for _, id := range ids {
+	var err error
+	if opts.IDs, err = providerIDs(ids); err != nil {
+		return nil, err
+	}
+	return provider.Open(opts)
+}
+
+// providerIDs validates the values of --provider.
+func providerIDs(values []uint) (ids []uint32, _ error) {
+	for _, id := range values {
 		if id > uint(provider.CPU) {
 			return nil, usagef("--provider: %d is not an id", id)
 		}
-		opts.IDs = append(opts.IDs, uint32(id))
+		ids = append(ids, uint32(id))
 	}
-	return provider.Open(opts)
+	return ids, nil
 }
 
 // providerNames returns the names of what --provider selects.

@@ -83,7 +83,7 @@ func postcliCommand(e *env) *cobra.Command {
 		if home, err := os.UserHomeDir(); err == nil && !f.isSet("dir") {
 			*f.dir = filepath.Join(home, "post", "data")
 		}
-		if p.selected() == "" && !f.isSet("provider") {
+		if p.selected() == "" && !f.isSet("provider") && !f.isSet("remote") {
 			return exitError, usagef("-provider is missing; -printProviders lists the ids")
 		}
 		return p.run(ctx, e, args)

@@ -30,7 +30,7 @@ func rootCommand(e *env) *cobra.Command {
 		{
 			accounts, []*cobra.Command{
 				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),
-				k2powCommand(e), certifierCommand(e),
+				k2powCommand(e), gpuWorkerCommand(e), certifierCommand(e),
 			},
 		},
 		{

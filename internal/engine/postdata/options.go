@@ -43,6 +43,16 @@ func (o *Options) Validate() error {
 	return err
 }
 
+// End returns the index after the last label of a run, or the error of Validate.
+func (o *Options) End() (uint64, error) {
+	layout, err := o.layout()
+	if err != nil {
+		return 0, err
+	}
+	_, to, err := o.files(layout)
+	return layout.FirstOf(to) + layout.InFile(to), err
+}
+
 func (o *Options) layout() (post.Layout, error) {
 	if err := o.validate(); err != nil {
 		return post.Layout{}, err

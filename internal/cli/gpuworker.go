@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/engine/gpuworker"
+	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
+)
+
+type gpuWorkerFlags struct {
+	server    gpuworker.ServerConfig
+	admin     string
+	providers []uint
+	threads   int
+	logs      telemetry.LogConfig
+}
+
+func gpuWorkerCommand(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "gpu-worker --certs DIR [flags]", Short: "compute labels for disks on other machines",
+		Long: "Computes labels on this machine's GPUs, for run --gpu-workers and for post init --remote.\n" +
+			"It needs no disk, no key and no node. Both sides need certificates, which gpu-worker certs creates.",
+	}
+	f, set := &gpuWorkerFlags{logs: telemetry.DefaultLogConfig()}, c.Flags()
+	set.StringVar(&f.server.Certs, "certs", "", "`directory` with ca.crt, tls.crt and tls.key")
+	set.StringVar(&f.server.Address, "listen", ":"+gpuworker.Port, "`address` for clients")
+	set.StringVar(&f.admin, "admin", "", "`address` that serves /metrics, /healthz and /readyz, without authentication")
+	set.UintSliceVar(&f.providers, "provider", nil,
+		"`ids` of the devices, as in post providers; default is all GPUs, or else all OpenCL devices")
+	set.IntVar(&f.threads, "threads", postThreads(), "`cores` to use if --provider selects the CPU")
+	set.TextVar(&f.logs.Level, "log-level", f.logs.Level, "`level`: debug, info, warn or error")
+	set.StringVar(&f.logs.Format, "log-format", f.logs.Format, "`format`: text or json")
+	c.AddCommand(gpuWorkerCerts(e))
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if err := f.parse(args); err != nil {
+			return exitError, err
+		}
+		return exitOK, f.serve(ctx, e)
+	})
+}
+
+func (f *gpuWorkerFlags) parse(args []string) error {
+	if err := noArguments(args); err != nil {
+		return err
+	}
+	if f.server.Certs == "" {
+		return usagef("--certs is missing; smeshery gpu-worker certs creates certificates")
+	}
+	if f.logs.Format != "text" && f.logs.Format != "json" {
+		return usagef("--log-format: %q, expected text or json", f.logs.Format)
+	}
+	ids, err := providerIDs(f.providers)
+	if err == nil {
+		f.server.Devices, err = provider.Devices(ids, f.threads)
+	}
+	return err
+}
+
+// serve serves until ctx ends and the ranges in progress are sent.
+func (f *gpuWorkerFlags) serve(ctx context.Context, e *env) error {
+	log := telemetry.NewLogger(e.stderr, f.logs)
+	registry := telemetry.NewProcessRegistry(version.Get().Version, version.Get().Commit)
+	f.server.Log, f.server.Registry = log, registry
+	var probes net.Listener
+	if f.admin != "" {
+		var err error
+		if probes, err = new(net.ListenConfig).Listen(ctx, "tcp", f.admin); err != nil {
+			return fmt.Errorf("--admin: %w", err)
+		}
+		defer probes.Close()
+	}
+	server, err := gpuworker.Listen(ctx, f.server)
+	if err != nil {
+		return err
+	}
+	group, background, ctx := actor.NewBackground(ctx)
+	defer group.Stop()
+	if probes != nil {
+		checks := map[string]func() error{"gpu-worker": server.Ready}
+		admin := telemetry.Admin{Metrics: registry, Ready: checks, Log: log}
+		group.Spawn(func() { _ = admin.Serve(background, probes) }) // labels do not depend on it
+		log.Info("admin port opened", "address", probes.Addr().String())
+	}
+	for _, d := range f.server.Devices {
+		log.Info("device selected", "device", d.ID, "name", d.Name)
+	}
+	log.Info("gpu-worker ready", "address", server.Addr().String())
+	return server.Run(ctx)
+}
+
+func gpuWorkerCerts(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "certs DIR", Short: "create the certificates for GPU workers and their clients",
+		Long: "Creates DIR/worker for all GPU workers, and DIR/client for storage workers and post init --remote.\n" +
+			"They are valid for ten years, at any address. Anyone with DIR/client can use the GPUs.",
+	}
+	return e.withRun(c, func(_ context.Context, args []string) (int, error) {
+		if len(args) != 1 {
+			return exitError, usagef("expected one directory, got %d arguments", len(args))
+		}
+		workerDir, clientDir := filepath.Join(args[0], "worker"), filepath.Join(args[0], "client")
+		for _, dir := range []string{workerDir, clientDir} {
+			if _, err := os.Lstat(dir); err == nil {
+				return exitError, fmt.Errorf("%s exists; use another directory for new certificates", dir)
+			}
+		}
+		worker, client, err := mtls.NewPair(gpuworker.ServerName)
+		if err == nil {
+			err = worker.Write(workerDir)
+		}
+		if err == nil {
+			err = client.Write(clientDir)
+		}
+		if err != nil {
+			return exitError, err
+		}
+		fmt.Fprintf(e.stdout, `Copy %[1]s to each machine with GPUs, and run there:
+  smeshery gpu-worker --certs %[1]s
+Copy %[2]s to each machine with disks, and run there one of:
+  smeshery post init --remote HOST,... --certs %[2]s ...
+  smeshery run --gpu-workers HOST,... --gpu-certs %[2]s ...
+`, workerDir, clientDir)
+		return exitOK, nil
+	})
+}

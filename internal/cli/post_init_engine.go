@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/gpuworker"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+)
+
+// openEngine sets the engine and the batch size, and returns where the labels are computed.
+func (f *initFlags) openEngine(
+	ctx context.Context, e *env, opts *postdata.Options,
+) (where string, release func(), err error) {
+	switch remote := len(*f.remote) > 0; {
+	case remote && f.isSet("provider"):
+		return "", nil, usagef("--remote and --provider exclude each other; run a gpu-worker here, too")
+	case remote && *f.certs == "":
+		return "", nil, usagef("--certs is missing; smeshery gpu-worker certs creates certificates")
+	case remote:
+		stream, err := f.openRemote(ctx, e, *opts)
+		if err != nil {
+			return "", nil, err
+		}
+		opts.Engine, opts.BatchSize = stream, stream.BatchSize()
+		return strings.Join(*f.remote, " and "), stream.Close, nil
+	case f.isSet("certs") || f.isSet("remote"):
+		return "", nil, usagef("--remote needs the hosts of GPU workers")
+	}
+	pool, err := openProviders(e, *f.providers, *f.threads, cpu.InitializingNice)
+	if err != nil {
+		return "", nil, err
+	}
+	opts.Engine, opts.BatchSize = pool.Until(ctx.Done()), pool.BatchSize(opts.Params.Scrypt.N)
+	return providerNames(*f.providers), pool.Close, nil
+}
+
+// openRemote fails if no worker can be reached, which is most likely a mistake in the flags. Later the stream waits.
+func (f *initFlags) openRemote(ctx context.Context, e *env, opts postdata.Options) (*gpuworker.Stream, error) {
+	// Unusual units are confirmed later, and the batch size depends on the result.
+	opts.Params.MinNumUnits, opts.Params.MaxNumUnits, opts.BatchSize = opts.NumUnits, opts.NumUnits, 1
+	end, err := opts.End()
+	if err != nil {
+		return nil, err
+	}
+	client, err := gpuworker.NewClient(gpuworker.ClientConfig{
+		Names: *f.remote, Certs: *f.certs, Log: logger(e, slog.LevelWarn),
+	})
+	if err == nil {
+		err = client.Probe(ctx)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--remote: %w", err)
+	}
+	return client.Open(ctx, gpuworker.Data{N: opts.Params.Scrypt.N, End: end})
+}
