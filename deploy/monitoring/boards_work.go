@@ -132,6 +132,12 @@ func postBoard() Dashboard {
 				},
 			},
 			{
+				Title: "GPU workers", Unit: "short", Queries: []Query{
+					{"max(smeshery_post_worker_gpu_workers)", "connected"},
+					{"max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)", "{{worker}} {{reason}}"},
+				},
+			},
+			{
 				Title: "Data read for proofs", Unit: "Bps", Queries: []Query{
 					{"sum(rate(smeshery_post_worker_scanned_bytes_total" + rate + "))", "read"},
 				},

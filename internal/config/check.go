@@ -105,6 +105,7 @@ func (c *Config) Check() error {
 	k.tls()
 	k.operators()
 	k.paths()
+	k.gpuWorkers()
 	k.servers()
 	k.logs()
 	k.recovery()

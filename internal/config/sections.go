@@ -467,6 +467,8 @@ type Smeshery struct {
 	PostInitKeys          []string      `mapstructure:"post-init-keys"`
 	Disks                 []string      `mapstructure:"disks"`
 	PostCheckInterval     time.Duration `mapstructure:"post-check-interval"`
+	GPUWorkers            []string      `mapstructure:"gpu-workers"`
+	GPUCerts              string        `mapstructure:"gpu-certs"`
 	RemoteK2Pow           string        `mapstructure:"remote-k2pow"`
 	Targets               []string      `mapstructure:"targets"`
 	Name                  string        `mapstructure:"name"`

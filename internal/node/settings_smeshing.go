@@ -83,6 +83,7 @@ func (c *Config) worker() postworker.Config {
 	if own.RemoteK2Pow == config.ClusterPow {
 		out.RemotePow, out.DelegatePow = "", true
 	}
+	out.GPUWorkers, out.GPUCerts = own.GPUWorkers, own.GPUCerts
 	if id, ok := data.Provider.ID(); ok && id != provider.CPU {
 		out.Providers = []uint32{id}
 	}

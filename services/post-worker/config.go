@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -43,6 +44,10 @@ type Config struct {
 	// Providers are the OpenCL devices that initialize data, by their ids (package provider);
 	// default are the cores, which also replace devices that are missing or fail.
 	Providers []uint32
+	// GPUWorkers are hosts of GPU workers (package gpuworker), which then compute all labels in place of Providers and
+	// the cores. GPUCerts is the directory with the certificate for them.
+	GPUWorkers []string
+	GPUCerts   string
 	// Nonces is how many nonces one pass over the data tries, a multiple of 16; by default the scheduler chooses.
 	Nonces uint32
 	// MaxFileSize is the size of label files in bytes; default 4 GiB.
@@ -113,6 +118,7 @@ type Service struct {
 	lifecycle telemetry.Lifecycle
 	devices   devices
 	disks     []*disk
+	gpus      *gpuworker.Client // nil without GPU workers
 	running   *running
 	delegates delegates
 }
@@ -141,6 +147,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		s.pow = s.localPow
 	}
 	var err error
+	if s.gpus, err = newGPUs(&cfg, &deps); err != nil {
+		return nil, err
+	}
 	if s.metrics, err = newMetrics(deps.Registry); err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -16,8 +17,16 @@ type devices struct {
 	pool *provider.Pool
 }
 
-// engine returns what computes the labels of a task, its batch size, and a function to call
-// at the end.
+// setEngine sets what computes the labels of a task, and its batch size. The caller must call release at the end.
+func (s *Service) setEngine(ctx context.Context, o *postdata.Options, rank uint64) (release func(), _ error) {
+	if s.gpus != nil {
+		return s.useGPUs(ctx, o, rank)
+	}
+	o.Engine, o.BatchSize, release = s.engine(ctx)
+	return release, nil
+}
+
+// engine returns the engine of this machine, its batch size, and a function to call at the end.
 func (s *Service) engine(ctx context.Context) (engine post.Engine, batch uint64, release func()) {
 	if s.deps.Engine != nil {
 		return s.deps.Engine(), s.cfg.Batch, func() {}

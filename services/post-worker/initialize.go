@@ -48,8 +48,10 @@ func (s *Service) initializeIn(
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
 	}
-	var release func()
-	opts.Engine, opts.BatchSize, release = s.engine(ctx)
+	release, err := s.setEngine(ctx, &opts, in.Rank)
+	if err != nil {
+		return nil, err
+	}
 	defer release()
 	if err := s.adopt(ctx, j.disk, &opts); err != nil {
 		return nil, s.classifyInit(&opts, err)

@@ -43,6 +43,9 @@ func (s *Service) deviceNames() (names []string) {
 		}
 		names = append(names, name)
 	}
+	for _, name := range s.cfg.GPUWorkers {
+		names = append(names, "[GPU workers] "+name)
+	}
 	return append(names, fmt.Sprintf("[CPU] %d of %d cores", s.cfg.Threads, runtime.NumCPU()))
 }
 

@@ -29,6 +29,9 @@ var workProblems = []*Problem{
 	},
 	TaskStalled,
 	WorkerLost,
+	gpuWorkersMissing,
+	gpuWorkerDropped,
+	gpuWorkerWrong,
 	{
 		Name: "TaskRequeued", Severity: Warning,
 		Check:      rises(metric("activation_tasks_total").by("kind").where("event", "lost"), 0, 15*time.Minute),

@@ -3,6 +3,7 @@ package monitor
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -170,11 +171,20 @@ func (v *Inventory) checkTasks(all findings) {
 		case late[t.ID]:
 			found.note = "at the present speed, its proof ends after its deadline"
 			all.add(problems.ProofsLate, found)
-		case is == running && t.Kind != contract.PostCheck && t.Kind != contract.PostRepair && stalled:
+		case is == running && t.Kind != contract.PostCheck && t.Kind != contract.PostRepair && stalled &&
+			!f.awaitsGPUs(t):
 			found.note = "no progress on " + t.Worker
 			all.add(problems.TaskStalled, found)
 		}
 	}
+}
+
+// awaitsGPUs reports whether an initialization may only be waiting for its turn: GPU workers serve one at a time.
+func (f *facts) awaitsGPUs(t *activation.Task) bool {
+	return t.Kind == contract.PostInit && slices.ContainsFunc(f.tasks, func(other activation.Task) bool {
+		return other.Kind == t.Kind && other.Done > 0 && other.Advanced != nil &&
+			f.now.Sub(*other.Advanced) <= problems.ProgressWait
+	})
 }
 
 func (v *Inventory) checkMachines() {

@@ -46,6 +46,18 @@ func healthy() *facts {
 	return f
 }
 
+func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
+	f := healthy()
+	for i := range f.tasks {
+		task := &f.tasks[i]
+		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskRunning, &f.now
+		task.Done, task.Total, task.Advanced = 1, 2, &task.Created
+	}
+	require.Equal(t, "TaskStalled", newInventory(f).problems[0].Name)
+	f.tasks[0].Advanced = &f.now
+	require.Empty(t, newInventory(f).problems)
+}
+
 func TestForecast(t *testing.T) {
 	f := healthy()
 	v := newInventory(f)

@@ -1,0 +1,38 @@
+package problems
+
+import "time"
+
+var droppedGPUWorkers = metric("post_worker_gpu_worker_dropped")
+
+var (
+	gpuWorkersMissing = &Problem{
+		Name: "GPUWorkersMissing", For: 10 * time.Minute, Severity: Warning,
+		Check:   exceeds(metric("post_worker_gpu_waiting_seconds"), WorkerWait.Seconds()),
+		Summary: "New PoST data has waited {duration} for a GPU worker",
+		Meaning: "A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own " +
+			"cores would need months.",
+		Diagnosis: "The storage worker's logs `GPU workers not found` and `GPU worker dropped`; in a cluster, " +
+			"whether the pods of the GPU workers are ready.",
+		Resolution: "Start `smeshery gpu-worker` at one of the addresses. It is used within a minute.",
+	}
+	gpuWorkerDropped = &Problem{
+		Name: "GPUWorkerDropped", For: 5 * time.Minute, Severity: Warning,
+		Check:   exceeds(droppedGPUWorkers.by("worker", "reason").except("reason", "wrong_labels"), 0),
+		Summary: "A GPU worker is not used: {subject}",
+		Meaning: "The GPU worker accepts no connection, reports errors, or does not deliver its labels in time. The " +
+			"other GPU workers compute its labels.",
+		Diagnosis: "The storage worker's log `GPU worker dropped` has the error; the GPU worker's log `device failed`.",
+		Resolution: "Check its process, its devices, the network, and that both certificates have the same " +
+			"authority. It is tried again at least once a minute.",
+	}
+	gpuWorkerWrong = &Problem{
+		Name: "GPUWorkerWrongLabels", Severity: Critical,
+		Check:   exceeds(droppedGPUWorkers.by("worker").where("reason", "wrong_labels"), 0),
+		Summary: "The GPU worker {subject} returned wrong labels",
+		Meaning: "The GPU worker is faulty or compromised. The range was not stored, and the worker is not used " +
+			"for an hour. Samples limit its earlier wrong labels to about 8 MiB, which proofs skip.",
+		Diagnosis: "The storage worker's log `GPU worker dropped` has the label.",
+		Resolution: "Stop the GPU worker, and check its memory, its clock rates and its driver. If its machine is " +
+			"compromised, replace the certificates of all GPU workers and their clients.",
+	}
+)

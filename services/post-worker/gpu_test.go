@@ -1,0 +1,85 @@
+package postworker
+
+import (
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/prometheus/common/expfmt"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/gpuworker"
+	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/platform/mtls"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// hooked is a device that calls a function with each range that it has computed.
+type hooked struct {
+	provider.Engine
+	hook func(out []byte)
+}
+
+func (h hooked) Labels(job post.LabelJob, out []byte) (post.NonceSearch, error) {
+	defer h.hook(out)
+	return h.Engine.Labels(job, out)
+}
+
+// gpuWorker runs a GPU worker on the cores, and returns its address.
+func gpuWorker(t *testing.T, certs string, hook func(out []byte)) net.Addr {
+	devices, err := provider.Devices([]uint32{provider.CPU}, 1)
+	require.NoError(t, err)
+	devices[0].Engine = hooked{devices[0].Engine, hook}
+	s, err := gpuworker.Listen(t.Context(), gpuworker.ServerConfig{
+		Address: "127.0.0.1:0", Certs: certs, Devices: devices, Log: slog.New(slog.DiscardHandler),
+	})
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { assert.NoError(t, s.Run(t.Context())) })
+	t.Cleanup(running.Wait)
+	return s.Addr()
+}
+
+func TestPostData_OnGPUWorkers(t *testing.T) {
+	server, client, err := mtls.NewPair(gpuworker.ServerName)
+	require.NoError(t, err)
+	serverDir, clientDir := t.TempDir(), t.TempDir()
+	require.NoError(t, server.Write(serverDir))
+	require.NoError(t, client.Write(clientDir))
+	available := make(chan struct{})
+	liar := gpuWorker(t, serverDir, func(out []byte) { clear(out) }).String()
+	honest := gpuWorker(t, serverDir, func([]byte) {
+		select {
+		case <-available:
+		case <-t.Context().Done():
+		}
+	}).String()
+	registry := prometheus.NewPedanticRegistry()
+	w := start(t, t.TempDir(), func(cfg *Config, deps *Deps) {
+		cfg.GPUWorkers, cfg.GPUCerts, deps.Registry = []string{liar, honest}, clientDir, registry
+	})
+
+	w.give(initTask(1, 1, 2))
+	require.Eventually(t, func() bool { return strings.Contains(w.logs.text(), "GPU worker dropped") },
+		time.Minute, time.Millisecond)
+	require.Empty(t, w.queue.finished, "it does not use its own cores")
+	close(available)
+	end := <-w.queue.finished
+	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+	w.give(proveTask(2, 1))
+	end = <-w.queue.finished
+	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+
+	const name = prefix + "gpu_worker_dropped"
+	text, err := testutil.CollectAndFormat(registry, expfmt.TypeTextPlain, name)
+	require.NoError(t, err)
+	require.Contains(t, string(text), name+`{reason="wrong_labels",worker="`+liar+`"} 1`)
+	require.NotContains(t, string(text), honest+`"`)
+}
