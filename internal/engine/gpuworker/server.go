@@ -150,13 +150,15 @@ func (s *Server) await(ctx context.Context, conn net.Conn, client netip.Prefix, 
 	heartbeats, ctx := actor.NewGroup(ctx)
 	defer heartbeats.Stop()
 	heartbeats.Go(func() error {
-		for actor.Sleep(ctx, heartbeat) == nil {
+		for {
+			if err := actor.Sleep(ctx, heartbeat); err != nil {
+				return err
+			}
 			allow(conn, timeout)
 			if err := send(conn, reply{Kind: kindWaiting}); err != nil {
 				return err
 			}
 		}
-		return nil
 	})
 	return s.turns.acquire(ctx, client, r)
 }

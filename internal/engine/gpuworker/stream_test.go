@@ -38,7 +38,8 @@ func TestStream_WaitsForWorkers(t *testing.T) {
 	inFarm(t, func(t *testing.T, f *farm) {
 		c := f.client()
 		var reading sync.WaitGroup
-		reading.Go(func() { initialize(t, c, 10*speed) })
+		s := open(t, c, Data{End: 10 * speed})
+		reading.Go(func() { read(t, s, post.LabelJob{}, 10*speed) })
 		time.Sleep(time.Hour)
 		require.Equal(t, Status{Waiting: time.Hour, Dropped: map[string]Reason{}}, c.Status())
 		began := time.Now()
