@@ -40,12 +40,14 @@ written to the data directory for the next start.`)
 	f.set.StringVar(&r.Coinbase, "coinbase", "", "running node: `address` for their rewards; default the node's")
 	f.set.StringVar(&r.Placement, "placement", "",
 		"running node: `name` of a storage worker or a disk for their PoST data, or WORKER:DISK; default any disk")
+	f.set.StringVar(&r.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 0, -1); err != nil {
 			return exitError, err
 		}
-		needsNode := n.api != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != "" || r.Placement != ""
+		needsNode := n.api != "" || r.Prefix != "" || r.Units != 0 || r.Coinbase != "" || r.Placement != "" ||
+			r.Schedule != ""
 		if *total && needsNode {
 			return exitError, usagef("--total prepares a data directory, and has no flags for a running node")
 		}

@@ -206,12 +206,14 @@ func (m *moveFlags) read(
 	}
 	var poets []string
 	if !cfg.Main.Standalone {
-		for _, p := range cfg.Main.PoetServers {
-			client, err := poetclient.New(poetclient.Config{Address: p.Address})
-			if err != nil {
-				return nil, err
+		for _, s := range cfg.Schedules().All {
+			for _, address := range s.PoETs {
+				client, err := poetclient.New(poetclient.Config{Address: address})
+				if err != nil {
+					return nil, err
+				}
+				poets = append(poets, client.Address())
 			}
-			poets = append(poets, client.Address())
 		}
 	}
 	return importer.Read(ctx, importer.Options{

@@ -99,6 +99,7 @@ func (c *Config) Check() error {
 	k.beacon()
 	k.post()
 	k.poet()
+	k.schedules()
 	k.smeshing()
 	k.listeners()
 	k.peers()
@@ -295,9 +296,12 @@ func (c *checker) post() {
 	}
 }
 
+func (c *checker) epoch() time.Duration {
+	return c.Main.LayerDuration * time.Duration(min(c.Main.LayersPerEpoch, 1<<24))
+}
+
 func (c *checker) poet() {
-	epoch := c.Main.LayerDuration * time.Duration(min(c.Main.LayersPerEpoch, 1<<24))
-	gap, shift := c.Poet.CycleGap, c.Poet.PhaseShift
+	epoch, gap, shift := c.epoch(), c.Poet.CycleGap, c.Poet.PhaseShift
 	if gap >= epoch {
 		c.add("poet.cycle-gap", "%v, but an epoch is only %v: no time is left for PoET rounds", gap, epoch)
 	}
@@ -310,11 +314,11 @@ func (c *checker) poet() {
 	if grace := c.Poet.GracePeriod; grace < 0 || grace >= gap && gap > 0 {
 		c.add("poet.grace-period", "%v, expected 0 or more and less than the cycle gap, %v", grace, gap)
 	}
-	if c.Main.Standalone && len(c.PoetURLs()) == 0 {
+	if c.Main.Standalone && len(c.Schedules().Usable()) == 0 {
 		c.add("main.poet-servers", "empty, so identities cannot register; leave it out to run a PoET in this network")
 	}
 	for i, p := range c.Main.PoetServers {
-		if u, err := url.Parse(p.Address); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if !isPoetURL(p.Address) {
 			c.add("main.poet-servers", "address %d is %q, expected a URL such as https://poet.example", i, p.Address)
 		}
 	}

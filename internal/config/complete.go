@@ -22,6 +22,7 @@ func (c *Config) complete() error {
 	}
 	c.completeZeros()
 	c.removeRepetitions()
+	c.completeSchedules()
 	if c.Main.Standalone = c.Main.Standalone || c.in.Standalone; c.Main.Standalone {
 		c.completeStandalone()
 	} else {

@@ -9,8 +9,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// schedule is a rule of the protocol that changes at certain layers or epochs.
-type schedule struct {
+// upgradeSchedule is a rule of the protocol that changes at certain layers or epochs.
+type upgradeSchedule struct {
 	// paths are its settings, those that apply first at the front.
 	paths []string
 	// unit is "layer" or "epoch".
@@ -22,8 +22,8 @@ type schedule struct {
 }
 
 // schedules cover all settings of kind Scheduled.
-func schedules() []schedule {
-	return []schedule{
+func schedules() []upgradeSchedule {
+	return []upgradeSchedule{
 		{
 			paths: []string{"main.atx-versions"}, unit: "epoch",
 			changes: func(s *Settings) []uint32 { return slices.Collect(maps.Keys(s.Main.ATXVersions)) },
@@ -50,12 +50,12 @@ func schedules() []schedule {
 	}
 }
 
-func hareSchedule(name string, section func(*Settings) *Hare) schedule {
+func hareSchedule(name string, section func(*Settings) *Hare) upgradeSchedule {
 	var paths []string
 	for _, key := range []string{"enable", "enable-layer", "committee", "committeeupgrade", "disable-layer"} {
 		paths = append(paths, name+"."+key)
 	}
-	return schedule{
+	return upgradeSchedule{
 		paths: paths, unit: "layer",
 		changes: func(s *Settings) []uint32 {
 			h := section(s)
@@ -77,7 +77,7 @@ func hareSchedule(name string, section func(*Settings) *Hare) schedule {
 
 // divergence returns the first layer or epoch, up to last, in which two settings have different
 // rules.
-func (s *schedule) divergence(a, b *Settings, last uint32) (at uint32, found bool) {
+func (s *upgradeSchedule) divergence(a, b *Settings, last uint32) (at uint32, found bool) {
 	for _, at := range slices.Sorted(slices.Values(slices.Concat([]uint32{0}, s.changes(a), s.changes(b)))) {
 		if at <= last && s.rule(a, at) != s.rule(b, at) {
 			return at, true

@@ -481,6 +481,8 @@ type Smeshery struct {
 	LeaseTTL              time.Duration `mapstructure:"lease-ttl"`
 	Database              string        `mapstructure:"database"`
 	DatabaseAdmin         string        `mapstructure:"database-admin"`
+	PoetSchedules         PoetSchedules `mapstructure:"poet-schedules"`
+	PoetSchedule          string        `mapstructure:"poet-schedule"`
 	PoetListener          string        `mapstructure:"poet-listener"`
 	PoetRPCListener       string        `mapstructure:"poet-rpc-listener"`
 	APICores              int           `mapstructure:"api-cores"`

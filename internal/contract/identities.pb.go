@@ -123,6 +123,8 @@ type IdentityOptions struct {
 	Coinbase *wire.Address `json:"coinbase,omitzero"`
 	// Placement restricts new PoST data to the disks that it names: WORKER, DISK or WORKER:DISK.
 	Placement string `json:"placement,omitzero"`
+	// Schedule is the name of a PoET schedule, or auto. It applies to the next challenge.
+	Schedule string `json:"schedule,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -130,6 +132,7 @@ func (m *IdentityOptions) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 1, Name: "units"}, &m.Units, protobuf.Uint)
 	protobuf.Optional(c, protobuf.Field{Number: 2, Name: "coinbase"}, &m.Coinbase, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "placement"}, &m.Placement, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "schedule"}, &m.Schedule, protobuf.String)
 }
 
 // ConfigureIdentityRequest replaces all options of an identity.

@@ -9,3 +9,12 @@ func ConfigureIdentity(replica string) Endpoint[ConfigureIdentityRequest, None] 
 		Request: message[ConfigureIdentityRequest](), Reply: message[None](),
 	}
 }
+
+// SetSchedule replies when the change is stored; the holders of the identities read it from there. BadRequest: the
+// schedule cannot be used. Conflict: the change may cost an epoch. A repeat changes nothing.
+func SetSchedule() Endpoint[SetScheduleRequest, SetScheduleReply] {
+	return Endpoint[SetScheduleRequest, SetScheduleReply]{
+		subject: "activation.actions.schedule", owner: ActivationService,
+		Request: message[SetScheduleRequest](), Reply: message[SetScheduleReply](),
+	}
+}

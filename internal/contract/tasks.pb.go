@@ -101,6 +101,8 @@ type Task struct {
 	Input []byte `json:"input,omitzero"`
 	// Disk is the public name of the disk for the identity's data; empty for K2Pow.
 	Disk string `json:"disk,omitzero"`
+	// Due is the time until the cycle gap of a proof ends, in milliseconds; 0 if there is none, or if it has ended.
+	Due uint64 `json:"due,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -112,6 +114,7 @@ func (m *Task) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "timeout"}, &m.Timeout, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "input", MaxLen: 1048576}, &m.Input, protobuf.Bytes)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "due"}, &m.Due, protobuf.Uint)
 }
 
 // AcquireReply has the most urgent task first.

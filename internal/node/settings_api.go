@@ -15,6 +15,7 @@ func (c *Config) api() apigateway.Config {
 	s, own, build := c.Settings, &c.Settings.Smeshery, version.Get()
 	out := apigateway.Config{
 		Network: c.Network, Standalone: s.Main.Standalone, Version: build.Version, Build: build.Commit,
+		Schedules:      s.Schedules(),
 		PublicListener: s.API.PublicListener, PublicServices: s.API.PublicServices,
 		PrivateListener: s.API.PrivateListener, PrivateServices: s.API.PrivateServices,
 		JSONListener: s.API.JSONListener, CORSOrigins: s.API.CORSAllowedOrigins,

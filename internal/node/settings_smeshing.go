@@ -32,7 +32,7 @@ func (c *Config) activation() activation.Config {
 		Network: c.Network, Live: true, Identities: filepath.Join(c.DataDir, keyfile.Dir), Seed: c.Seed,
 		Replica: c.replica(contract.ActivationService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.identityLeaseTTL(),
 		Workers: verifying.Workers, MinWorkers: verifying.MinWorkers, SkipPosts: verifying.Disable,
-		PoETs: s.PoetURLs(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
+		Schedules: s.Schedules(), Coinbase: coinbase, Smeshing: c.smeshing(), WorkerTimeout: workerTimeout,
 		Retention:      activation.Retention{Epochs: s.Smeshery.RetainEpochs, Interval: s.Main.DBPruneInterval},
 		TransferSecret: keyfile.TransferSecret(s.Smeshery.KeyTransferSecretFile),
 		PostServices:   activation.PostServices{Plain: s.API.PostListener, Connections: c.connectionLimits()},

@@ -96,6 +96,7 @@ func otherValue(t *testing.T, s config.Setting, network string) any {
 		upgrade: file{"layer": 7, "size": 7}, "accounts": file{"a": 7}, "atx-versions": file{"7": 2},
 		"fetch.servers": file{"ax/1": file{"interval": "7s", "queue": 7, "requests": 7}},
 		"poet-servers":  []file{{"address": "http://poet.example"}}, "push-header": file{"a": "b"},
+		"poet-schedules":       []file{{"name": "late"}},
 		"historicalwindowsize": []file{{"window": 7}}, "minimalactivesetweight": []file{{"weight": 7}},
 		"beacon-q": "1/7", "beacon-theta": "1/7", "genesis-time": "2030-01-02T03:04:05Z", "preset": "fastnet",
 		"post-pow-difficulty": strings.Repeat("7", 64), "blocklist": "7.0.0.0/8", "p2p-reachability": "public",

@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -72,8 +73,8 @@ type Config struct {
 	// where something else prevents a second process with the same ID, such as the lock on a data
 	// directory.
 	ExclusiveID string
-	// PoETs are the addresses of the PoET servers that identities register with.
-	PoETs []string
+	// Schedules has the PoETs that identities register with; default the network's times without PoETs.
+	Schedules schedule.Set
 	// Coinbase receives the rewards of all identities.
 	Coinbase wire.Address
 	// Smeshing configures the identities' way to their ATXs.
@@ -175,6 +176,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.LeaseTTL <= 0 {
 		c.LeaseTTL = 15 * time.Second
+	}
+	if len(c.Schedules.All) == 0 {
+		c.Schedules = schedule.Only(&c.Network)
 	}
 	c.Smeshing.setDefaults(&c.Network)
 	if c.Drain <= 0 {

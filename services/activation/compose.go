@@ -72,10 +72,10 @@ func (c *Config) scheduler() scheduler.Config {
 		Network: c.Network, Replica: c.Replica, Exclusive: c.ExclusiveID != "", SettingsInterval: c.LeaseTTL / 5,
 		Off: s.Off, Coinbase: c.Coinbase, InitKeys: s.InitKeys, Units: s.Units, DataRoots: s.DataRoots,
 		RetryInterval: s.RetryInterval, KeysDir: c.Identities,
-		PoETAddresses: c.PoETs,
+		Schedules: c.Schedules,
 		PoETs: poets.Config{
-			PhaseShift: c.Network.Poet.PhaseShift, RequestTimeout: c.Network.Poet.RequestTimeout,
-			InfoTTL: s.InfoTTL, PowParamsTTL: s.PowParamsTTL, MaxRetries: s.MaxRetries, RetryDelay: s.RetryDelay,
+			RequestTimeout: c.Network.Poet.RequestTimeout,
+			InfoTTL:        s.InfoTTL, PowParamsTTL: s.PowParamsTTL, MaxRetries: s.MaxRetries, RetryDelay: s.RetryDelay,
 			Certifier: poetclient.CertifierConfig{
 				MaxRetries: s.CertifierRetries, RetryDelay: s.CertifierRetryDelay,
 				MaxRetryDelay: s.CertifierMaxRetryDelay,

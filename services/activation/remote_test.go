@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -226,7 +227,7 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 	f := &farm{t: t, params: n, setup: func(s *setup) {
 		s.url, s.clock, s.deps.Pow = url, clock, easyPow{}
 		s.config.Identities, s.config.Coinbase, s.config.ExclusiveID = dir, wire.Address{1}, "one"
-		s.config.PoETs = []string{poet.URL}
+		s.config.Schedules = schedule.Only(&n, poet.URL)
 		s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 		s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 	}}

@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -70,7 +71,8 @@ func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 			poet := poetstest.Start(t, clock, &n, 300)
 			f := &farm{t: t, params: n, setup: func(s *setup) {
 				s.clock, s.deps.Pow = clock, easyPow{}
-				s.config.Identities, s.config.Coinbase, s.config.PoETs = dir, wire.Address{1}, []string{poet.URL}
+				s.config.Identities, s.config.Coinbase = dir, wire.Address{1}
+				s.config.Schedules = schedule.Only(&n, poet.URL)
 				s.config.PostServices = PostServices{Plain: "127.0.0.1:0", PollInterval: 5 * time.Millisecond}
 				s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 			}}

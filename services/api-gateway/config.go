@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -26,6 +27,8 @@ import (
 type Config struct {
 	// Network has the parameters of the network; required.
 	Network network.Params
+	// Schedules are those of activation; default the network's times.
+	Schedules schedule.Set
 	// Standalone: the node is the whole network, so that having no peers is no problem.
 	Standalone bool
 	// Version and Build are those that NodeService returns.

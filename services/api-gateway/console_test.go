@@ -105,7 +105,7 @@ func TestConsole_Sessions(t *testing.T) {
 	}
 	v.expect(200, "Rewards per epoch", "GET /")
 	for _, action := range []string{
-		"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "log-level",
+		"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "schedule", "log-level",
 	} {
 		v.expect(403, "actions need the operator", "POST /actions/"+action)
 	}
@@ -179,6 +179,7 @@ func TestConsole_BadInput(t *testing.T) {
 
 		"POST /actions/add-identities count=101&prefix=a":   "expected 1 to 100",
 		"POST /actions/add-identities count=1&prefix=../a":  "prefix is",
+		"POST /actions/schedule schedule=late":              "expected default or auto",
 		"POST /actions/coinbase":                            "coinbase is missing",
 		"POST /actions/coinbase coinbase=sm1":               "expected an address",
 		"POST /actions/check-data percent=NaN":              "0.0001 to 100",

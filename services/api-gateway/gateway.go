@@ -80,7 +80,7 @@ func build(cfg Config, deps Deps) (*Service, error) {
 		return nil, err
 	}
 	s.node, err = node.New(node.Config{
-		Network: cfg.Network, Standalone: cfg.Standalone, Timeout: cfg.QueryTimeout,
+		Network: cfg.Network, Schedules: cfg.Schedules, Standalone: cfg.Standalone, Timeout: cfg.QueryTimeout,
 	}, node.Deps{DB: deps.DB, Bus: deps.Bus, Now: deps.Now})
 	if err != nil {
 		return nil, err

@@ -72,6 +72,9 @@ func (s *Service) proof(
 	labels, _ := post.NumLabels(units, s.params.LabelsPerUnit)
 	j.total.Store(labels * post.LabelSize)
 	deadline, _ := ctx.Deadline()
+	if j.task.Due > 0 { // the deadline is the same for all schedules
+		deadline = time.Now().Add(time.Duration(j.task.Due) * time.Millisecond)
+	}
 	cfg := postdata.ProveConfig{
 		Params: s.params, Nonces: s.cfg.Nonces, Threads: s.cfg.Threads, Solver: s.pow, Nice: s.nice(cpu.ProvingNice),
 		Scheduler: s.deps.Scheduler, Deadline: deadline, Finished: func(c postdata.Cost) { cost = c },

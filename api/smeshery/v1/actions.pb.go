@@ -22,6 +22,61 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// ScheduleCost is whether a change makes an identity skip an epoch.
+type ScheduleCost int32
+
+const (
+	ScheduleCost_SCHEDULE_COST_UNSPECIFIED ScheduleCost = 0
+	ScheduleCost_SCHEDULE_COST_FREE        ScheduleCost = 1
+	// An epoch is lost unless the pending ATX is published before registration_closes, which is within its gap.
+	ScheduleCost_SCHEDULE_COST_TIGHT ScheduleCost = 2
+	// There is no ATX in the epoch before publish_epoch, and so no reward in publish_epoch.
+	ScheduleCost_SCHEDULE_COST_LOSES_EPOCH ScheduleCost = 3
+)
+
+// Enum value maps for ScheduleCost.
+var (
+	ScheduleCost_name = map[int32]string{
+		0: "SCHEDULE_COST_UNSPECIFIED",
+		1: "SCHEDULE_COST_FREE",
+		2: "SCHEDULE_COST_TIGHT",
+		3: "SCHEDULE_COST_LOSES_EPOCH",
+	}
+	ScheduleCost_value = map[string]int32{
+		"SCHEDULE_COST_UNSPECIFIED": 0,
+		"SCHEDULE_COST_FREE":        1,
+		"SCHEDULE_COST_TIGHT":       2,
+		"SCHEDULE_COST_LOSES_EPOCH": 3,
+	}
+)
+
+func (x ScheduleCost) Enum() *ScheduleCost {
+	p := new(ScheduleCost)
+	*p = x
+	return p
+}
+
+func (x ScheduleCost) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ScheduleCost) Descriptor() protoreflect.EnumDescriptor {
+	return file_api_smeshery_v1_actions_proto_enumTypes[0].Descriptor()
+}
+
+func (ScheduleCost) Type() protoreflect.EnumType {
+	return &file_api_smeshery_v1_actions_proto_enumTypes[0]
+}
+
+func (x ScheduleCost) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ScheduleCost.Descriptor instead.
+func (ScheduleCost) EnumDescriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{0}
+}
+
 // Action is an entry of the audit.
 type Action struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -195,7 +250,9 @@ type AddIdentitiesRequest struct {
 	// Names of key files, such as a.key, instead of count and prefix.
 	Names []string `protobuf:"bytes,5,rep,name=names,proto3" json:"names,omitempty"`
 	// As in IdentityOptions.
-	Placement     string `protobuf:"bytes,7,opt,name=placement,proto3" json:"placement,omitempty"`
+	Placement string `protobuf:"bytes,7,opt,name=placement,proto3" json:"placement,omitempty"`
+	// The name of a PoET schedule, or auto; empty is the node's.
+	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -272,6 +329,13 @@ func (x *AddIdentitiesRequest) GetPlacement() string {
 	return ""
 }
 
+func (x *AddIdentitiesRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
 type SetCoinbaseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// With an identity, empty returns it to the node's coinbase.
@@ -326,6 +390,229 @@ func (x *SetCoinbaseRequest) GetIdentity() string {
 	return ""
 }
 
+type SetScheduleRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names, ids, or patterns of names such as rack7-*. Each must match an identity.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	// A name, or auto. Empty returns the identities to the node's setting.
+	Schedule string `protobuf:"bytes,2,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// Only return the consequences.
+	DryRun bool `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// Required unless all changes are free.
+	AcceptLostEpoch bool `protobuf:"varint,4,opt,name=accept_lost_epoch,json=acceptLostEpoch,proto3" json:"accept_lost_epoch,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *SetScheduleRequest) Reset() {
+	*x = SetScheduleRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetScheduleRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetScheduleRequest) ProtoMessage() {}
+
+func (x *SetScheduleRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetScheduleRequest.ProtoReflect.Descriptor instead.
+func (*SetScheduleRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *SetScheduleRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *SetScheduleRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *SetScheduleRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *SetScheduleRequest) GetAcceptLostEpoch() bool {
+	if x != nil {
+		return x.AcceptLostEpoch
+	}
+	return false
+}
+
+type SetScheduleResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not set for a dry run.
+	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	// Of the identities whose next schedule becomes another one, the most costly first. They include identities with
+	// auto that the node moves to make room.
+	Changes []*ScheduleChange `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`
+	// About PoETs that do not reply or that state other times, and about gaps that are too short for a disk.
+	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetScheduleResponse) Reset() {
+	*x = SetScheduleResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetScheduleResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetScheduleResponse) ProtoMessage() {}
+
+func (x *SetScheduleResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetScheduleResponse.ProtoReflect.Descriptor instead.
+func (*SetScheduleResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *SetScheduleResponse) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *SetScheduleResponse) GetChanges() []*ScheduleChange {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
+func (x *SetScheduleResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
+// ScheduleChange has the identities for which a change has the same consequences.
+type ScheduleChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	From  string                 `protobuf:"bytes,1,opt,name=from,proto3" json:"from,omitempty"`
+	To    string                 `protobuf:"bytes,2,opt,name=to,proto3" json:"to,omitempty"`
+	Cost  ScheduleCost           `protobuf:"varint,3,opt,name=cost,proto3,enum=smeshery.v1.ScheduleCost" json:"cost,omitempty"`
+	// Of the first ATX on the new schedule, and the end of the registration for it.
+	PublishEpoch       uint32                 `protobuf:"varint,4,opt,name=publish_epoch,json=publishEpoch,proto3" json:"publish_epoch,omitempty"`
+	RegistrationCloses *timestamppb.Timestamp `protobuf:"bytes,5,opt,name=registration_closes,json=registrationCloses,proto3" json:"registration_closes,omitempty"`
+	// Names of key files.
+	Identities    []string `protobuf:"bytes,6,rep,name=identities,proto3" json:"identities,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ScheduleChange) Reset() {
+	*x = ScheduleChange{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ScheduleChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ScheduleChange) ProtoMessage() {}
+
+func (x *ScheduleChange) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ScheduleChange.ProtoReflect.Descriptor instead.
+func (*ScheduleChange) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ScheduleChange) GetFrom() string {
+	if x != nil {
+		return x.From
+	}
+	return ""
+}
+
+func (x *ScheduleChange) GetTo() string {
+	if x != nil {
+		return x.To
+	}
+	return ""
+}
+
+func (x *ScheduleChange) GetCost() ScheduleCost {
+	if x != nil {
+		return x.Cost
+	}
+	return ScheduleCost_SCHEDULE_COST_UNSPECIFIED
+}
+
+func (x *ScheduleChange) GetPublishEpoch() uint32 {
+	if x != nil {
+		return x.PublishEpoch
+	}
+	return 0
+}
+
+func (x *ScheduleChange) GetRegistrationCloses() *timestamppb.Timestamp {
+	if x != nil {
+		return x.RegistrationCloses
+	}
+	return nil
+}
+
+func (x *ScheduleChange) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
 type InitializeDataRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A name or an id.
@@ -338,7 +625,7 @@ type InitializeDataRequest struct {
 
 func (x *InitializeDataRequest) Reset() {
 	*x = InitializeDataRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -350,7 +637,7 @@ func (x *InitializeDataRequest) String() string {
 func (*InitializeDataRequest) ProtoMessage() {}
 
 func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -363,7 +650,7 @@ func (x *InitializeDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeDataRequest.ProtoReflect.Descriptor instead.
 func (*InitializeDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *InitializeDataRequest) GetIdentity() string {
@@ -392,7 +679,7 @@ type CheckDataRequest struct {
 
 func (x *CheckDataRequest) Reset() {
 	*x = CheckDataRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -404,7 +691,7 @@ func (x *CheckDataRequest) String() string {
 func (*CheckDataRequest) ProtoMessage() {}
 
 func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -417,7 +704,7 @@ func (x *CheckDataRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckDataRequest.ProtoReflect.Descriptor instead.
 func (*CheckDataRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CheckDataRequest) GetIdentity() string {
@@ -439,18 +726,20 @@ type ImportKeyRequest struct {
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Of its key file: NAME.key.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// These three replace all options of the identity; see IdentityOptions.
-	Units         uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
-	Coinbase      string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
-	Placement     string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
-	Transfer      *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// These and schedule replace all options of the identity; see IdentityOptions.
+	Units     uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
+	Coinbase  string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
+	Placement string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
+	Transfer  *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
+	// It applies even if that costs an epoch; a dry run of SetSchedule returns whether it does.
+	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -462,7 +751,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -475,7 +764,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -520,6 +809,13 @@ func (x *ImportKeyRequest) GetTransfer() *KeyTransfer {
 	return nil
 }
 
+func (x *ImportKeyRequest) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
 // KeyTransfer is a key, with its owner's statement that no other node signs with it.
 type KeyTransfer struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -536,7 +832,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -548,7 +844,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -561,7 +857,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -606,7 +902,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -618,7 +914,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -631,7 +927,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -666,7 +962,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -678,7 +974,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -691,7 +987,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -720,7 +1016,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -732,7 +1028,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -745,7 +1041,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -772,7 +1068,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -784,7 +1080,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -797,7 +1093,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -817,7 +1113,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -829,7 +1125,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -842,7 +1138,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -864,7 +1160,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +1172,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +1185,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -916,7 +1212,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -928,7 +1224,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -941,7 +1237,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -961,7 +1257,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -973,7 +1269,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -986,7 +1282,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -1009,30 +1305,54 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05ended\x18\x05 \x01(\bR\x05ended\x12\x14\n" +
 	"\x05error\x18\x06 \x01(\tR\x05error\"\x16\n" +
 	"\x14StartSmeshingRequest\"\x15\n" +
-	"\x13StopSmeshingRequest\"\xaa\x01\n" +
+	"\x13StopSmeshingRequest\"\xc6\x01\n" +
 	"\x14AddIdentitiesRequest\x12\x14\n" +
 	"\x05count\x18\x01 \x01(\rR\x05count\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x14\n" +
 	"\x05names\x18\x05 \x03(\tR\x05names\x12\x1c\n" +
-	"\tplacement\x18\a \x01(\tR\tplacement\"L\n" +
+	"\tplacement\x18\a \x01(\tR\tplacement\x12\x1a\n" +
+	"\bschedule\x18\n" +
+	" \x01(\tR\bschedule\"L\n" +
 	"\x12SetCoinbaseRequest\x12\x1a\n" +
 	"\bcoinbase\x18\x01 \x01(\tR\bcoinbase\x12\x1a\n" +
-	"\bidentity\x18\x02 \x01(\tR\bidentity\"I\n" +
+	"\bidentity\x18\x02 \x01(\tR\bidentity\"\x95\x01\n" +
+	"\x12SetScheduleRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x12\x1a\n" +
+	"\bschedule\x18\x02 \x01(\tR\bschedule\x12\x17\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\x12*\n" +
+	"\x11accept_lost_epoch\x18\x04 \x01(\bR\x0facceptLostEpoch\"\x95\x01\n" +
+	"\x13SetScheduleResponse\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x125\n" +
+	"\achanges\x18\x02 \x03(\v2\x1b.smeshery.v1.ScheduleChangeR\achanges\x12\x1a\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\xf5\x01\n" +
+	"\x0eScheduleChange\x12\x12\n" +
+	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
+	"\x02to\x18\x02 \x01(\tR\x02to\x12-\n" +
+	"\x04cost\x18\x03 \x01(\x0e2\x19.smeshery.v1.ScheduleCostR\x04cost\x12#\n" +
+	"\rpublish_epoch\x18\x04 \x01(\rR\fpublishEpoch\x12K\n" +
+	"\x13registration_closes\x18\x05 \x01(\v2\x1a.google.protobuf.TimestampR\x12registrationCloses\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x06 \x03(\tR\n" +
+	"identities\"I\n" +
 	"\x15InitializeDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"\xbc\x01\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\"\xd8\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
 	"\x05units\x18\x03 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x04 \x01(\tR\bcoinbase\x12\x1c\n" +
 	"\tplacement\x18\x05 \x01(\tR\tplacement\x124\n" +
-	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\"|\n" +
+	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x12\x1a\n" +
+	"\bschedule\x18\n" +
+	" \x01(\tR\bschedule\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +
@@ -1060,12 +1380,18 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x12ListActionsRequest\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x03R\x06before\"D\n" +
 	"\x13ListActionsResponse\x12-\n" +
-	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions2\xd2\x06\n" +
+	"\aactions\x18\x01 \x03(\v2\x13.smeshery.v1.ActionR\aactions*}\n" +
+	"\fScheduleCost\x12\x1d\n" +
+	"\x19SCHEDULE_COST_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12SCHEDULE_COST_FREE\x10\x01\x12\x17\n" +
+	"\x13SCHEDULE_COST_TIGHT\x10\x02\x12\x1d\n" +
+	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xa4\a\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
 	"\rAddIdentities\x12!.smeshery.v1.AddIdentitiesRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
-	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12I\n" +
+	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
+	"\vSetSchedule\x12\x1f.smeshery.v1.SetScheduleRequest\x1a .smeshery.v1.SetScheduleResponse\x12I\n" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
 	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
@@ -1086,59 +1412,70 @@ func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 	return file_api_smeshery_v1_actions_proto_rawDescData
 }
 
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_api_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_api_smeshery_v1_actions_proto_goTypes = []any{
-	(*Action)(nil),                 // 0: smeshery.v1.Action
-	(*StartSmeshingRequest)(nil),   // 1: smeshery.v1.StartSmeshingRequest
-	(*StopSmeshingRequest)(nil),    // 2: smeshery.v1.StopSmeshingRequest
-	(*AddIdentitiesRequest)(nil),   // 3: smeshery.v1.AddIdentitiesRequest
-	(*SetCoinbaseRequest)(nil),     // 4: smeshery.v1.SetCoinbaseRequest
-	(*InitializeDataRequest)(nil),  // 5: smeshery.v1.InitializeDataRequest
-	(*CheckDataRequest)(nil),       // 6: smeshery.v1.CheckDataRequest
-	(*ImportKeyRequest)(nil),       // 7: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 8: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 9: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 10: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 11: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 12: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 13: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 14: smeshery.v1.SetLogLevelRequest
-	(*ListActionsRequest)(nil),     // 15: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 16: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 17: google.protobuf.Timestamp
+	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
+	(*Action)(nil),                 // 1: smeshery.v1.Action
+	(*StartSmeshingRequest)(nil),   // 2: smeshery.v1.StartSmeshingRequest
+	(*StopSmeshingRequest)(nil),    // 3: smeshery.v1.StopSmeshingRequest
+	(*AddIdentitiesRequest)(nil),   // 4: smeshery.v1.AddIdentitiesRequest
+	(*SetCoinbaseRequest)(nil),     // 5: smeshery.v1.SetCoinbaseRequest
+	(*SetScheduleRequest)(nil),     // 6: smeshery.v1.SetScheduleRequest
+	(*SetScheduleResponse)(nil),    // 7: smeshery.v1.SetScheduleResponse
+	(*ScheduleChange)(nil),         // 8: smeshery.v1.ScheduleChange
+	(*InitializeDataRequest)(nil),  // 9: smeshery.v1.InitializeDataRequest
+	(*CheckDataRequest)(nil),       // 10: smeshery.v1.CheckDataRequest
+	(*ImportKeyRequest)(nil),       // 11: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 12: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 13: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 14: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 15: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 16: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 17: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 18: smeshery.v1.SetLogLevelRequest
+	(*ListActionsRequest)(nil),     // 19: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 20: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 21: google.protobuf.Timestamp
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
-	17, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
-	8,  // 1: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	17, // 2: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	0,  // 3: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	1,  // 4: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	2,  // 5: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	3,  // 6: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	4,  // 7: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	5,  // 8: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	6,  // 9: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	7,  // 10: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	10, // 11: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	12, // 12: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	14, // 13: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	15, // 14: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	0,  // 15: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	0,  // 16: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	0,  // 17: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	0,  // 18: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	0,  // 19: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	0,  // 20: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	9,  // 21: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	11, // 22: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	13, // 23: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	0,  // 24: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	16, // 25: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	15, // [15:26] is the sub-list for method output_type
-	4,  // [4:15] is the sub-list for method input_type
-	4,  // [4:4] is the sub-list for extension type_name
-	4,  // [4:4] is the sub-list for extension extendee
-	0,  // [0:4] is the sub-list for field type_name
+	21, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
+	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
+	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
+	21, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	12, // 5: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	21, // 6: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	1,  // 7: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	2,  // 8: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	3,  // 9: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	4,  // 10: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	5,  // 11: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	6,  // 12: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	9,  // 13: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	10, // 14: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	11, // 15: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	14, // 16: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	16, // 17: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	18, // 18: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	19, // 19: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	1,  // 20: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	1,  // 21: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	1,  // 22: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	1,  // 23: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	7,  // 24: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	1,  // 25: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	1,  // 26: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	13, // 27: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	15, // 28: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	17, // 29: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	1,  // 30: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	20, // 31: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	20, // [20:32] is the sub-list for method output_type
+	8,  // [8:20] is the sub-list for method input_type
+	8,  // [8:8] is the sub-list for extension type_name
+	8,  // [8:8] is the sub-list for extension extendee
+	0,  // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_actions_proto_init() }
@@ -1151,13 +1488,14 @@ func file_api_smeshery_v1_actions_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   17,
+			NumEnums:      1,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_api_smeshery_v1_actions_proto_goTypes,
 		DependencyIndexes: file_api_smeshery_v1_actions_proto_depIdxs,
+		EnumInfos:         file_api_smeshery_v1_actions_proto_enumTypes,
 		MessageInfos:      file_api_smeshery_v1_actions_proto_msgTypes,
 	}.Build()
 	File_api_smeshery_v1_actions_proto = out.File

@@ -23,6 +23,7 @@ const (
 	ActionService_StopSmeshing_FullMethodName   = "/smeshery.v1.ActionService/StopSmeshing"
 	ActionService_AddIdentities_FullMethodName  = "/smeshery.v1.ActionService/AddIdentities"
 	ActionService_SetCoinbase_FullMethodName    = "/smeshery.v1.ActionService/SetCoinbase"
+	ActionService_SetSchedule_FullMethodName    = "/smeshery.v1.ActionService/SetSchedule"
 	ActionService_InitializeData_FullMethodName = "/smeshery.v1.ActionService/InitializeData"
 	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
@@ -49,6 +50,10 @@ type ActionServiceClient interface {
 	AddIdentities(ctx context.Context, in *AddIdentitiesRequest, opts ...grpc.CallOption) (*Action, error)
 	// SetCoinbase changes the account for rewards, from the next ATX whose proof is not stored yet.
 	SetCoinbase(ctx context.Context, in *SetCoinbaseRequest, opts ...grpc.CallOption) (*Action, error)
+	// SetSchedule changes the PoET schedule of identities, all or none. Each finishes its pending ATX first. A dry run is
+	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
+	// schedule state another phase shift.
+	SetSchedule(ctx context.Context, in *SetScheduleRequest, opts ...grpc.CallOption) (*SetScheduleResponse, error)
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are retained.
 	InitializeData(ctx context.Context, in *InitializeDataRequest, opts ...grpc.CallOption) (*Action, error)
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
@@ -112,6 +117,16 @@ func (c *actionServiceClient) SetCoinbase(ctx context.Context, in *SetCoinbaseRe
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(Action)
 	err := c.cc.Invoke(ctx, ActionService_SetCoinbase_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) SetSchedule(ctx context.Context, in *SetScheduleRequest, opts ...grpc.CallOption) (*SetScheduleResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetScheduleResponse)
+	err := c.cc.Invoke(ctx, ActionService_SetSchedule_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -205,6 +220,10 @@ type ActionServiceServer interface {
 	AddIdentities(context.Context, *AddIdentitiesRequest) (*Action, error)
 	// SetCoinbase changes the account for rewards, from the next ATX whose proof is not stored yet.
 	SetCoinbase(context.Context, *SetCoinbaseRequest) (*Action, error)
+	// SetSchedule changes the PoET schedule of identities, all or none. Each finishes its pending ATX first. A dry run is
+	// not audited. FAILED_PRECONDITION: the change may cost an epoch and that was not accepted, or all PoETs of the
+	// schedule state another phase shift.
+	SetSchedule(context.Context, *SetScheduleRequest) (*SetScheduleResponse, error)
 	// InitializeData requests that the missing PoST data of an identity is initialized. Labels on disk are retained.
 	InitializeData(context.Context, *InitializeDataRequest) (*Action, error)
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
@@ -245,6 +264,9 @@ func (UnimplementedActionServiceServer) AddIdentities(context.Context, *AddIdent
 }
 func (UnimplementedActionServiceServer) SetCoinbase(context.Context, *SetCoinbaseRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetCoinbase not implemented")
+}
+func (UnimplementedActionServiceServer) SetSchedule(context.Context, *SetScheduleRequest) (*SetScheduleResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetSchedule not implemented")
 }
 func (UnimplementedActionServiceServer) InitializeData(context.Context, *InitializeDataRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method InitializeData not implemented")
@@ -356,6 +378,24 @@ func _ActionService_SetCoinbase_Handler(srv interface{}, ctx context.Context, de
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ActionServiceServer).SetCoinbase(ctx, req.(*SetCoinbaseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_SetSchedule_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetScheduleRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).SetSchedule(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_SetSchedule_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).SetSchedule(ctx, req.(*SetScheduleRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -508,6 +548,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetCoinbase",
 			Handler:    _ActionService_SetCoinbase_Handler,
+		},
+		{
+			MethodName: "SetSchedule",
+			Handler:    _ActionService_SetSchedule_Handler,
 		},
 		{
 			MethodName: "InitializeData",

@@ -189,7 +189,9 @@ type Status struct {
 	// The size of a unit of PoST data.
 	UnitBytes uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
 	// Not set if the node is synced, or if that is unknown.
-	Sync          *Sync `protobuf:"bytes,23,opt,name=sync,proto3" json:"sync,omitempty"`
+	Sync *Sync `protobuf:"bytes,23,opt,name=sync,proto3" json:"sync,omitempty"`
+	// The configured ones, "default" first.
+	Schedules     []*Schedule `protobuf:"bytes,30,rep,name=schedules,proto3" json:"schedules,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -378,6 +380,109 @@ func (x *Status) GetSync() *Sync {
 	return nil
 }
 
+func (x *Status) GetSchedules() []*Schedule {
+	if x != nil {
+		return x.Schedules
+	}
+	return nil
+}
+
+// Schedule is a group of PoETs with the times of their rounds.
+type Schedule struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Name        string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	PhaseShift  *durationpb.Duration   `protobuf:"bytes,2,opt,name=phase_shift,json=phaseShift,proto3" json:"phase_shift,omitempty"`
+	CycleGap    *durationpb.Duration   `protobuf:"bytes,3,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
+	GracePeriod *durationpb.Duration   `protobuf:"bytes,4,opt,name=grace_period,json=gracePeriod,proto3" json:"grace_period,omitempty"`
+	// URLs.
+	Poets []string `protobuf:"bytes,5,rep,name=poets,proto3" json:"poets,omitempty"`
+	// How many smeshing identities have it as Identity.schedule.
+	Identities uint32 `protobuf:"varint,6,opt,name=identities,proto3" json:"identities,omitempty"`
+	// The present gap, or else the next one. Registration closes with it.
+	NextGap       *CycleGap `protobuf:"bytes,7,opt,name=next_gap,json=nextGap,proto3" json:"next_gap,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Schedule) Reset() {
+	*x = Schedule{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Schedule) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Schedule) ProtoMessage() {}
+
+func (x *Schedule) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Schedule.ProtoReflect.Descriptor instead.
+func (*Schedule) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Schedule) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Schedule) GetPhaseShift() *durationpb.Duration {
+	if x != nil {
+		return x.PhaseShift
+	}
+	return nil
+}
+
+func (x *Schedule) GetCycleGap() *durationpb.Duration {
+	if x != nil {
+		return x.CycleGap
+	}
+	return nil
+}
+
+func (x *Schedule) GetGracePeriod() *durationpb.Duration {
+	if x != nil {
+		return x.GracePeriod
+	}
+	return nil
+}
+
+func (x *Schedule) GetPoets() []string {
+	if x != nil {
+		return x.Poets
+	}
+	return nil
+}
+
+func (x *Schedule) GetIdentities() uint32 {
+	if x != nil {
+		return x.Identities
+	}
+	return 0
+}
+
+func (x *Schedule) GetNextGap() *CycleGap {
+	if x != nil {
+		return x.NextGap
+	}
+	return nil
+}
+
 // Sync is the step at which a node is that catches up with the network.
 type Sync struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -393,7 +498,7 @@ type Sync struct {
 
 func (x *Sync) Reset() {
 	*x = Sync{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -405,7 +510,7 @@ func (x *Sync) String() string {
 func (*Sync) ProtoMessage() {}
 
 func (x *Sync) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[3]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -418,7 +523,7 @@ func (x *Sync) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sync.ProtoReflect.Descriptor instead.
 func (*Sync) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{3}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Sync) GetStep() string {
@@ -446,7 +551,7 @@ type Clock struct {
 
 func (x *Clock) Reset() {
 	*x = Clock{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -458,7 +563,7 @@ func (x *Clock) String() string {
 func (*Clock) ProtoMessage() {}
 
 func (x *Clock) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[4]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -471,7 +576,7 @@ func (x *Clock) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Clock.ProtoReflect.Descriptor instead.
 func (*Clock) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{4}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Clock) GetGenesis() *timestamppb.Timestamp {
@@ -513,7 +618,7 @@ type Layer struct {
 
 func (x *Layer) Reset() {
 	*x = Layer{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -525,7 +630,7 @@ func (x *Layer) String() string {
 func (*Layer) ProtoMessage() {}
 
 func (x *Layer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[5]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -538,7 +643,7 @@ func (x *Layer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Layer.ProtoReflect.Descriptor instead.
 func (*Layer) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{5}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Layer) GetNumber() uint32 {
@@ -608,7 +713,7 @@ type IdentityStep struct {
 
 func (x *IdentityStep) Reset() {
 	*x = IdentityStep{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -620,7 +725,7 @@ func (x *IdentityStep) String() string {
 func (*IdentityStep) ProtoMessage() {}
 
 func (x *IdentityStep) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[6]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -633,7 +738,7 @@ func (x *IdentityStep) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityStep.ProtoReflect.Descriptor instead.
 func (*IdentityStep) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{6}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *IdentityStep) GetId() string {
@@ -695,7 +800,7 @@ type Deadline struct {
 
 func (x *Deadline) Reset() {
 	*x = Deadline{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -707,7 +812,7 @@ func (x *Deadline) String() string {
 func (*Deadline) ProtoMessage() {}
 
 func (x *Deadline) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[7]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -720,7 +825,7 @@ func (x *Deadline) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Deadline.ProtoReflect.Descriptor instead.
 func (*Deadline) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{7}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Deadline) GetName() string {
@@ -757,7 +862,7 @@ type Problem struct {
 
 func (x *Problem) Reset() {
 	*x = Problem{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -769,7 +874,7 @@ func (x *Problem) String() string {
 func (*Problem) ProtoMessage() {}
 
 func (x *Problem) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[8]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -782,7 +887,7 @@ func (x *Problem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Problem.ProtoReflect.Descriptor instead.
 func (*Problem) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{8}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Problem) GetAlert() string {
@@ -850,7 +955,7 @@ type Service struct {
 
 func (x *Service) Reset() {
 	*x = Service{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -862,7 +967,7 @@ func (x *Service) String() string {
 func (*Service) ProtoMessage() {}
 
 func (x *Service) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[9]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -875,7 +980,7 @@ func (x *Service) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Service.ProtoReflect.Descriptor instead.
 func (*Service) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{9}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Service) GetName() string {
@@ -923,7 +1028,7 @@ type Totals struct {
 
 func (x *Totals) Reset() {
 	*x = Totals{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -935,7 +1040,7 @@ func (x *Totals) String() string {
 func (*Totals) ProtoMessage() {}
 
 func (x *Totals) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -948,7 +1053,7 @@ func (x *Totals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Totals.ProtoReflect.Descriptor instead.
 func (*Totals) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Totals) GetIdentities() uint32 {
@@ -1008,7 +1113,7 @@ type StateCount struct {
 
 func (x *StateCount) Reset() {
 	*x = StateCount{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1020,7 +1125,7 @@ func (x *StateCount) String() string {
 func (*StateCount) ProtoMessage() {}
 
 func (x *StateCount) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1033,7 +1138,7 @@ func (x *StateCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StateCount.ProtoReflect.Descriptor instead.
 func (*StateCount) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *StateCount) GetState() string {
@@ -1094,7 +1199,7 @@ type Eligibilities struct {
 
 func (x *Eligibilities) Reset() {
 	*x = Eligibilities{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1106,7 +1211,7 @@ func (x *Eligibilities) String() string {
 func (*Eligibilities) ProtoMessage() {}
 
 func (x *Eligibilities) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1119,7 +1224,7 @@ func (x *Eligibilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Eligibilities.ProtoReflect.Descriptor instead.
 func (*Eligibilities) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Eligibilities) GetTotal() uint32 {
@@ -1170,7 +1275,7 @@ type Loss struct {
 
 func (x *Loss) Reset() {
 	*x = Loss{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1182,7 +1287,7 @@ func (x *Loss) String() string {
 func (*Loss) ProtoMessage() {}
 
 func (x *Loss) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1195,7 +1300,7 @@ func (x *Loss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Loss.ProtoReflect.Descriptor instead.
 func (*Loss) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Loss) GetReason() string {
@@ -1222,7 +1327,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1234,7 +1339,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1247,7 +1352,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1276,7 +1381,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1288,7 +1393,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1301,7 +1406,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1344,7 +1449,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1356,7 +1461,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1369,7 +1474,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -1427,7 +1532,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1439,7 +1544,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1452,7 +1557,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -1484,7 +1589,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1601,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1614,7 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
@@ -1528,7 +1633,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1540,7 +1645,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1553,7 +1658,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1603,15 +1708,19 @@ type Identity struct {
 	Failure string   `protobuf:"bytes,24,opt,name=failure,proto3" json:"failure,omitempty"`
 	Storage *Storage `protobuf:"bytes,25,opt,name=storage,proto3" json:"storage,omitempty"`
 	// The gap in which it has to prove; only set from its registration until it has the proof.
-	CycleGap      *CycleGap     `protobuf:"bytes,26,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
-	LastAtx       *PublishedATX `protobuf:"bytes,27,opt,name=last_atx,json=lastAtx,proto3" json:"last_atx,omitempty"`
+	CycleGap *CycleGap     `protobuf:"bytes,26,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
+	LastAtx  *PublishedATX `protobuf:"bytes,27,opt,name=last_atx,json=lastAtx,proto3" json:"last_atx,omitempty"`
+	// The PoET schedule of its pending ATX, or else of its next one. Its deadlines follow from it.
+	Schedule string `protobuf:"bytes,30,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// Only set if the ATX after the pending one has another schedule.
+	NextSchedule  string `protobuf:"bytes,31,opt,name=next_schedule,json=nextSchedule,proto3" json:"next_schedule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1623,7 +1732,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1636,7 +1745,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Identity) GetId() string {
@@ -1765,6 +1874,20 @@ func (x *Identity) GetLastAtx() *PublishedATX {
 	return nil
 }
 
+func (x *Identity) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *Identity) GetNextSchedule() string {
+	if x != nil {
+		return x.NextSchedule
+	}
+	return ""
+}
+
 // IdentityOptions are the settings of one identity. Zero values are those of the node.
 type IdentityOptions struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1773,14 +1896,16 @@ type IdentityOptions struct {
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	// Where new PoST data may be placed: the name of a storage worker, that of a disk, or WORKER:DISK. Empty is any
 	// disk. Existing data is used wherever it is.
-	Placement     string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
+	Placement string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
+	// The name of a PoET schedule, or auto.
+	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1792,7 +1917,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1805,7 +1930,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1829,6 +1954,13 @@ func (x *IdentityOptions) GetPlacement() string {
 	return ""
 }
 
+func (x *IdentityOptions) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
 // Signing is an identity's signing state with its reason.
 type Signing struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1844,7 +1976,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1856,7 +1988,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1869,7 +2001,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -1917,7 +2049,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1929,7 +2061,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1942,7 +2074,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2021,7 +2153,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2033,7 +2165,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2046,7 +2178,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2080,7 +2212,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2092,7 +2224,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2105,7 +2237,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2133,7 +2265,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2145,7 +2277,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2158,7 +2290,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2189,7 +2321,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2201,7 +2333,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2214,7 +2346,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2257,7 +2389,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2269,7 +2401,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2282,7 +2414,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2319,7 +2451,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2331,7 +2463,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2344,7 +2476,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2427,7 +2559,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2439,7 +2571,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2452,7 +2584,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2509,7 +2641,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2521,7 +2653,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2534,7 +2666,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Step) GetName() string {
@@ -2577,7 +2709,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2589,7 +2721,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2602,7 +2734,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2657,7 +2789,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2669,7 +2801,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2682,7 +2814,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2700,9 +2832,10 @@ type Work struct {
 	Waiting uint32  `protobuf:"varint,3,opt,name=waiting,proto3" json:"waiting,omitempty"`
 	Late    uint32  `protobuf:"varint,4,opt,name=late,proto3" json:"late,omitempty"`
 	// The last tasks that ended.
-	Ended    []*Task              `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
-	Workers  []*Worker            `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
-	Disks    []*Disk              `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
+	Ended   []*Task   `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
+	Workers []*Worker `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
+	Disks   []*Disk   `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
+	// The sum of the gaps of all phases in use.
 	CycleGap *durationpb.Duration `protobuf:"bytes,8,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
 	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
 	// disk is unavailable or no disk has room for it.
@@ -2715,7 +2848,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2727,7 +2860,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2740,7 +2873,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2828,7 +2961,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2840,7 +2973,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2853,7 +2986,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -2894,7 +3027,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2906,7 +3039,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2919,7 +3052,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Task) GetId() int64 {
@@ -3018,7 +3151,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3030,7 +3163,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3043,7 +3176,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Worker) GetName() string {
@@ -3116,7 +3249,7 @@ type Disk struct {
 	BytesPerSecond float64 `protobuf:"fixed64,5,opt,name=bytes_per_second,json=bytesPerSecond,proto3" json:"bytes_per_second,omitempty"`
 	// How long the proofs of all its identities take at that speed.
 	Proving *durationpb.Duration `protobuf:"bytes,6,opt,name=proving,proto3" json:"proving,omitempty"`
-	// That is longer than the cycle gap.
+	// The proofs of one schedule take longer than its gap.
 	TooSlow bool `protobuf:"varint,7,opt,name=too_slow,json=tooSlow,proto3" json:"too_slow,omitempty"`
 	// How many of its open proofs will be late, at their present speed.
 	Late          uint32 `protobuf:"varint,8,opt,name=late,proto3" json:"late,omitempty"`
@@ -3140,7 +3273,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3152,7 +3285,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3165,7 +3298,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3296,7 +3429,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3308,7 +3441,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3321,7 +3454,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3342,7 +3475,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3354,7 +3487,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3367,7 +3500,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3397,7 +3530,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3409,7 +3542,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3422,7 +3555,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3459,7 +3592,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xc4\x06\n" +
+	"\x12WatchStatusRequest\"\xf9\x06\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -3487,7 +3620,19 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x12\x1d\n" +
 	"\n" +
 	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\x12%\n" +
-	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\"M\n" +
+	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
+	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\"\xb8\x02\n" +
+	"\bSchedule\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12:\n" +
+	"\vphase_shift\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\n" +
+	"phaseShift\x126\n" +
+	"\tcycle_gap\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\x12<\n" +
+	"\fgrace_period\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\vgracePeriod\x12\x14\n" +
+	"\x05poets\x18\x05 \x03(\tR\x05poets\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x06 \x01(\rR\n" +
+	"identities\x120\n" +
+	"\bnext_gap\x18\a \x01(\v2\x15.smeshery.v1.CycleGapR\anextGap\"M\n" +
 	"\x04Sync\x12\x12\n" +
 	"\x04step\x18\x01 \x01(\tR\x04step\x121\n" +
 	"\bprogress\x18\x02 \x01(\v2\x15.smeshery.v1.ProgressR\bprogress\"\xa9\x01\n" +
@@ -3588,7 +3733,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xe5\x05\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xa6\x06\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -3609,11 +3754,15 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\afailure\x18\x18 \x01(\tR\afailure\x12.\n" +
 	"\astorage\x18\x19 \x01(\v2\x14.smeshery.v1.StorageR\astorage\x122\n" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
-	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\"a\n" +
+	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
+	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"}\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
-	"\tplacement\x18\x03 \x01(\tR\tplacement\"l\n" +
+	"\tplacement\x18\x03 \x01(\tR\tplacement\x12\x1a\n" +
+	"\bschedule\x18\n" +
+	" \x01(\tR\bschedule\"l\n" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -3780,139 +3929,145 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
 	(*WatchStatusRequest)(nil),     // 2: smeshery.v1.WatchStatusRequest
 	(*Status)(nil),                 // 3: smeshery.v1.Status
-	(*Sync)(nil),                   // 4: smeshery.v1.Sync
-	(*Clock)(nil),                  // 5: smeshery.v1.Clock
-	(*Layer)(nil),                  // 6: smeshery.v1.Layer
-	(*IdentityStep)(nil),           // 7: smeshery.v1.IdentityStep
-	(*Deadline)(nil),               // 8: smeshery.v1.Deadline
-	(*Problem)(nil),                // 9: smeshery.v1.Problem
-	(*Service)(nil),                // 10: smeshery.v1.Service
-	(*Totals)(nil),                 // 11: smeshery.v1.Totals
-	(*StateCount)(nil),             // 12: smeshery.v1.StateCount
-	(*Eligibilities)(nil),          // 13: smeshery.v1.Eligibilities
-	(*Loss)(nil),                   // 14: smeshery.v1.Loss
-	(*EpochRewards)(nil),           // 15: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 16: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 17: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 18: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 19: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 20: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 21: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 22: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 23: smeshery.v1.Signing
-	(*Storage)(nil),                // 24: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 25: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 26: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 27: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 28: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 29: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 30: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 31: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 32: smeshery.v1.Step
-	(*Signature)(nil),              // 33: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 34: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 35: smeshery.v1.Work
-	(*K2PowWork)(nil),              // 36: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 37: smeshery.v1.Task
-	(*Worker)(nil),                 // 38: smeshery.v1.Worker
-	(*Disk)(nil),                   // 39: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 40: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 41: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 42: smeshery.v1.Coinbase
-	nil,                            // 43: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 44: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 45: google.protobuf.Duration
+	(*Schedule)(nil),               // 4: smeshery.v1.Schedule
+	(*Sync)(nil),                   // 5: smeshery.v1.Sync
+	(*Clock)(nil),                  // 6: smeshery.v1.Clock
+	(*Layer)(nil),                  // 7: smeshery.v1.Layer
+	(*IdentityStep)(nil),           // 8: smeshery.v1.IdentityStep
+	(*Deadline)(nil),               // 9: smeshery.v1.Deadline
+	(*Problem)(nil),                // 10: smeshery.v1.Problem
+	(*Service)(nil),                // 11: smeshery.v1.Service
+	(*Totals)(nil),                 // 12: smeshery.v1.Totals
+	(*StateCount)(nil),             // 13: smeshery.v1.StateCount
+	(*Eligibilities)(nil),          // 14: smeshery.v1.Eligibilities
+	(*Loss)(nil),                   // 15: smeshery.v1.Loss
+	(*EpochRewards)(nil),           // 16: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 17: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 18: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 19: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 20: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 21: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 22: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 23: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 24: smeshery.v1.Signing
+	(*Storage)(nil),                // 25: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 26: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 27: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 28: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 29: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 30: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 31: smeshery.v1.IdentityHistory
+	(*IdentityEpoch)(nil),          // 32: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 33: smeshery.v1.Step
+	(*Signature)(nil),              // 34: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 35: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 36: smeshery.v1.Work
+	(*K2PowWork)(nil),              // 37: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 38: smeshery.v1.Task
+	(*Worker)(nil),                 // 39: smeshery.v1.Worker
+	(*Disk)(nil),                   // 40: smeshery.v1.Disk
+	(*ListCoinbasesRequest)(nil),   // 41: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 42: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 43: smeshery.v1.Coinbase
+	nil,                            // 44: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 45: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 46: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	44, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
-	8,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
-	9,  // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
-	10, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
-	11, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	15, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	5,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	6,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	7,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	4,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	28, // 10: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	44, // 11: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	45, // 12: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	44, // 13: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	44, // 14: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	44, // 15: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	12, // 16: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	13, // 17: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	44, // 18: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	14, // 19: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	44, // 20: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	21, // 21: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	21, // 22: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	44, // 23: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	28, // 24: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	13, // 25: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	16, // 26: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	8,  // 27: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	22, // 28: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	23, // 29: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	24, // 30: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	26, // 31: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	27, // 32: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 33: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	25, // 34: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	45, // 35: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	44, // 36: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	44, // 37: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	44, // 38: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	44, // 39: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	21, // 40: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	32, // 41: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	31, // 42: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	37, // 43: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	33, // 44: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	16, // 45: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	32, // 46: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	13, // 47: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	44, // 48: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	44, // 49: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	37, // 50: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	37, // 51: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	38, // 52: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	39, // 53: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	45, // 54: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	36, // 55: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	44, // 56: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	28, // 57: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	44, // 58: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	44, // 59: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	44, // 60: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	43, // 61: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	45, // 62: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	42, // 63: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 64: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 65: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	17, // 66: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	19, // 67: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	29, // 68: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	34, // 69: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	40, // 70: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 71: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 72: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	18, // 73: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	20, // 74: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	30, // 75: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	35, // 76: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	41, // 77: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	71, // [71:78] is the sub-list for method output_type
-	64, // [64:71] is the sub-list for method input_type
-	64, // [64:64] is the sub-list for extension type_name
-	64, // [64:64] is the sub-list for extension extendee
-	0,  // [0:64] is the sub-list for field type_name
+	45, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	9,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
+	10, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
+	11, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
+	12, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
+	16, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	6,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	7,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	8,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	5,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	4,  // 10: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	46, // 11: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	46, // 12: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	46, // 13: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	27, // 14: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	29, // 15: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	45, // 16: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	46, // 17: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	45, // 18: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	45, // 19: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	45, // 20: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	13, // 21: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	14, // 22: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	45, // 23: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	15, // 24: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	45, // 25: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	22, // 26: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	22, // 27: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	45, // 28: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	29, // 29: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	14, // 30: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	17, // 31: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	9,  // 32: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	23, // 33: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	24, // 34: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	25, // 35: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	27, // 36: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	28, // 37: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 38: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	26, // 39: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	46, // 40: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	45, // 41: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	45, // 42: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	45, // 43: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	45, // 44: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	22, // 45: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	33, // 46: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	32, // 47: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	38, // 48: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	34, // 49: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	17, // 50: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	33, // 51: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	14, // 52: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	45, // 53: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	45, // 54: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	38, // 55: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	38, // 56: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	39, // 57: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	40, // 58: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	46, // 59: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
+	37, // 60: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	45, // 61: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	29, // 62: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	45, // 63: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	45, // 64: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	45, // 65: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	44, // 66: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	46, // 67: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
+	43, // 68: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 69: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 70: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	18, // 71: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	20, // 72: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	30, // 73: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	35, // 74: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	41, // 75: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 76: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 77: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	19, // 78: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	21, // 79: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	31, // 80: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	36, // 81: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	42, // 82: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	76, // [76:83] is the sub-list for method output_type
+	69, // [69:76] is the sub-list for method input_type
+	69, // [69:69] is the sub-list for extension type_name
+	69, // [69:69] is the sub-list for extension extendee
+	0,  // [0:69] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -3920,15 +4075,15 @@ func file_api_smeshery_v1_node_proto_init() {
 	if File_api_smeshery_v1_node_proto != nil {
 		return
 	}
-	file_api_smeshery_v1_node_proto_msgTypes[6].OneofWrappers = []any{}
-	file_api_smeshery_v1_node_proto_msgTypes[11].OneofWrappers = []any{}
+	file_api_smeshery_v1_node_proto_msgTypes[7].OneofWrappers = []any{}
+	file_api_smeshery_v1_node_proto_msgTypes[12].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   43,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -130,8 +130,9 @@ func (v *divider) place() {
 	}
 }
 
-// tolerance is the difference in seconds below which two times are equal.
-const tolerance = 1e-6
+// tolerance is the difference in seconds below which two times are equal. The proofs of test networks take less
+// than a microsecond.
+const tolerance = 1e-9
 
 // move is a change of an identity's schedule, with its consequences in seconds.
 type move struct {

@@ -48,8 +48,19 @@ var identitiesProblems = []*Problem{
 			"PoET is enough for an ATX, but the identities then depend on it, and its proof may have fewer ticks.",
 		Diagnosis: "Logs `PoET request failed` with the PoET and the full error; the PoET's `/v1/info`.",
 		Resolution: "For a PoET of your own see dashboard PoET. Otherwise contact its operator, or replace it in " +
-			"`main.poet-servers`. The problem ends with the next request that succeeds, usually in the next round.",
+			"its schedule. The problem ends with the next request that succeeds, usually in the next round.",
 	},
+	{
+		Name: "PoetMismatch", Severity: Warning,
+		Check:   exceeds(metric("activation_poet_mismatch").by("poet", "setting"), 0),
+		Summary: "A PoET states other times than its schedule has: {subject}",
+		Meaning: "With another phase shift, no identity registers with this PoET. With another cycle gap they do, " +
+			"but its proof comes at another time than the node expects, so that its forecasts are wrong.",
+		Diagnosis: "Logs `PoET does not match its schedule` with both values; the PoET's `/v1/info`.",
+		Resolution: "Set `phase-shift` and `cycle-gap` as the PoET states them, or move the PoET to a schedule of " +
+			"its own in `smeshery.poet-schedules`. Then restart the node.",
+	},
+	ScheduleUnknown,
 	WrongCommitment,
 	{
 		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning,
@@ -131,6 +142,16 @@ var (
 		Diagnosis:  "The error beside each identity that needs attention; logs `ATX attempt failed`.",
 		Resolution: "Fix the cause before the identity's next deadline.",
 	}
+	ScheduleUnknown = &Problem{
+		Name: "ScheduleUnknown", Severity: Warning,
+		Summary: "The PoET schedule of {count} identities is not configured",
+		Meaning: "Their schedule was renamed or removed. They finish their pending ATXs, and the node chooses a " +
+			"schedule for them as for `auto`.",
+		Diagnosis: "`smeshery node schedules` for the configured schedules; `smeshery identity list` for the " +
+			"identities and their notes.",
+		Resolution: "Add the schedule to `smeshery.poet-schedules` again, or choose another one with " +
+			"`smeshery identity schedule`.",
+	}
 	RegistrationMissing = &Problem{
 		Name: "RegistrationMissing", Severity: Critical,
 		Summary: "An identity is not registered with any PoET and its round begins in {duration}",
@@ -138,8 +159,8 @@ var (
 			"epoch, and no rewards.",
 		Diagnosis: "Requests to PoETs on dashboard Identities; `smeshery identity list` for the identity and its " +
 			"note; logs `PoET request failed`.",
-		Resolution: "Check that this machine can reach the PoETs (`/v1/info`). Add another PoET to the configuration " +
-			"and restart activation, which resumes from the database.",
+		Resolution: "Check that this machine can reach the PoETs (`/v1/info`). Add another PoET to the schedule " +
+			"and restart activation, or choose a schedule with a later phase, which saves the epoch.",
 	}
 	ATXNotPublished = &Problem{
 		Name: "ATXNotPublished", Severity: Critical,

@@ -146,8 +146,9 @@ var (
 		Summary: "The proofs of a disk will take longer than the cycle gap",
 		Meaning: "An identity that proves after the cycle gap misses the next round, so it earns in every second " +
 			"epoch.",
-		Diagnosis:  "The speed of each disk on the console's page of work.",
-		Resolution: "Move some identities to another disk, or use a PoET with a longer cycle gap.",
+		Diagnosis: "The speed of each disk on the console's page of work.",
+		Resolution: "Divide the disk's identities among PoET schedules with `smeshery identity schedule auto`, move " +
+			"some to another disk, or use a PoET with a longer cycle gap.",
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning,

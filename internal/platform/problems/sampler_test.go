@@ -78,6 +78,7 @@ var checks = [][4]string{
 	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "291", "391", "NextBeaconMissing"},
 	{`activation_signing_records_repaired_total{copy="file"} %s`, "0", "1", "SigningRecordsRepaired"},
 	{`activation_signatures_total{outcome="not_held"} %s`, "5", "6", "SigningWithoutLease"},
+	{`activation_poet_mismatch{poet="http://a",setting="cycle-gap"} %s`, "0", "1", "PoetMismatch"},
 	{`activation_poet_failing_identities{poet="http://a",reason="HTTP status 403"} %s`, "0", "2",
 		"PoetFailing: A PoET fails for 2 identities: http://a: HTTP status 403"},
 	{"activation_post_data_other_size %s", "0", "1", "PostDataSizeDiffers"},

@@ -3,6 +3,7 @@
 //
 //	smeshing      a worker for each identity that this process holds
 //	  ├─ poets    registrations, certificates and proofs of PoET servers
+//	  ├─ schedules   which PoET schedule each identity has
 //	  └─ tasks    the queue of PoST work, taken by post-workers over the bus
 //	       └─ postservice   and by post-services that connect to the node
 //

@@ -5,6 +5,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/settings"
@@ -29,6 +30,8 @@ func (s *Scheduler) CheckOptions(o *contract.IdentityOptions) error {
 		return bus.Errorf(bus.BadRequest, "no PoST provider configured: post-init-keys must not be empty")
 	case o.Coinbase != nil && address.IsEmpty(*o.Coinbase):
 		return bus.Errorf(bus.BadRequest, "the coinbase is the empty address, whose rewards are lost")
+	case o.Schedule != "" && !schedule.ValidName(o.Schedule): // one that was removed must not block other options
+		return bus.Errorf(bus.BadRequest, "%.50q is not the name of a schedule", o.Schedule)
 	case !contract.ValidPlacement(o.Placement):
 		return bus.Errorf(bus.BadRequest, "placement %.80q, expected WORKER, DISK or WORKER:DISK", o.Placement)
 	}
@@ -46,5 +49,8 @@ func (s *Scheduler) SaveOptions(
 	if restart {
 		s.StopWorkers([]wire.NodeID{id}) // its lease is held, so another worker starts
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.schedules.SaveOption(ctx, id, o.Schedule)
 }

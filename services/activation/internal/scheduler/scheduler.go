@@ -16,12 +16,14 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/postservice"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/schedules"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/smeshing"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/tasks"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
@@ -45,10 +47,10 @@ type Config struct {
 	// KeysDir is the directory of the keys.
 	KeysDir string
 
-	PoETAddresses []string
-	PoETs         poets.Config
-	Tasks         tasks.Config
-	PostServices  postservice.Config
+	Schedules    schedule.Set
+	PoETs        poets.Config
+	Tasks        tasks.Config
+	PostServices postservice.Config
 }
 
 // Keys are the local identities. *keys.Keyring implements it.
@@ -81,10 +83,12 @@ type Deps struct {
 // Scheduler leads the identities that this process holds to their ATXs, and assigns the PoST work
 // that they need.
 type Scheduler struct {
-	cfg      Config
-	deps     Deps
-	tasks    *tasks.Queue
-	provider *tasks.Provider
+	cfg       Config
+	deps      Deps
+	tasks     *tasks.Queue
+	provider  *tasks.Provider
+	poets     *poets.Servers
+	schedules *schedules.Store
 	// smesher is nil where neither post-workers nor post-services are configured.
 	smesher *smeshing.Smesher
 	// listeners serve post-services; nil if none is configured, and before Start.
@@ -101,26 +105,24 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s := &Scheduler{cfg: cfg, deps: deps, tasks: queue, provider: &tasks.Provider{Queue: queue, Now: deps.Clock.Now}}
-	if len(cfg.InitKeys) == 0 && !s.listens() {
-		return s, nil
+	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
+	s.poets, err = poets.New(cfg.Schedules.All, cfg.PoETs, poets.Deps{
+		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
+		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
+	})
+	if err != nil || len(cfg.InitKeys) == 0 && !s.listens() {
+		return s, err
 	}
 	return s, s.newSmesher()
 }
 
-func (s *Scheduler) newSmesher() error {
+func (s *Scheduler) newSmesher() (err error) {
 	cfg, deps := &s.cfg, &s.deps
-	servers, err := poets.New(cfg.PoETAddresses, cfg.PoETs, poets.Deps{
-		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
-		Downloaded: func(address, round string, leaves uint64) { s.smesher.Downloaded(address, round, leaves) },
-	})
-	if err != nil {
-		return err
-	}
 	s.smesher, err = smeshing.New(smeshing.Config{
 		Network: cfg.Network, Coinbase: cfg.Coinbase, InitKeys: cfg.InitKeys, Units: cfg.Units,
-		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir, Reconcile: cfg.SettingsInterval,
+		RetryInterval: cfg.RetryInterval, Keys: cfg.KeysDir, Reconcile: cfg.SettingsInterval, Schedules: cfg.Schedules,
 	}, smeshing.Deps{
-		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: servers,
+		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
 	})
@@ -168,6 +170,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		group.Go(func() error { return s.smesher.Run(ctx) })
 		group.Go(func() error { return s.smesher.Regossip(ctx) })
 		group.Go(func() error { return s.followSettings(ctx) })
+		group.Spawn(func() { s.poets.Watch(ctx) })
 	}
 	return group.Wait()
 }
@@ -178,7 +181,8 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	_, e1 := bus.Serve(ctx, s.deps.Bus, contract.Smeshing(s.cfg.Replica), queue, s.smeshing)
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
-	return errors.Join(e1, e2, e3, s.tasks.Serve(ctx))
+	_, e4 := bus.Serve(ctx, s.deps.Bus, contract.SetSchedule(), queue, s.setSchedule)
+	return errors.Join(e1, e2, e3, e4, s.tasks.Serve(ctx))
 }
 
 // NotifyLeases implements keys.Scheduler.

@@ -30,7 +30,7 @@ var validPrefix = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_-]{0,39}$`)
 // AddIdentities implements ActionService.
 func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) (*pb.Action, error) {
 	coinbase, err := s.coinbase(r.Coinbase)
-	if err = cmp.Or(err, s.checkUnits(r.Units)); err != nil {
+	if err = cmp.Or(err, s.checkUnits(r.Units), s.checkSchedule(r.Schedule)); err != nil {
 		return nil, err
 	}
 	names, err := s.namesOf(ctx, r)
@@ -47,10 +47,15 @@ func (s *Server) AddIdentities(ctx context.Context, r *pb.AddIdentitiesRequest) 
 	if coinbase != nil {
 		description += ", coinbase: " + r.Coinbase
 	}
+	if r.Schedule != "" {
+		description += ", schedule: " + r.Schedule
+	}
 	if r.Placement != "" {
 		description += fmt.Sprintf(", placement: %.512q", r.Placement)
 	}
-	options := &contract.IdentityOptions{Units: r.Units, Coinbase: coinbase, Placement: r.Placement}
+	options := &contract.IdentityOptions{
+		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
+	}
 	return s.audited(ctx, description, func(ctx context.Context) error {
 		for i, name := range names {
 			if failure := statusOf(s.add(ctx, name, options)); failure != nil {

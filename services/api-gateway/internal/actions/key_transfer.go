@@ -30,11 +30,22 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 	if err := cmp.Or(e1, e2, e3); err != nil {
 		return nil, err
 	}
+	stored, err := activation.OptionsOf(ctx, s.Node.DB, id.Node)
+	if err != nil {
+		return nil, node.Failed(err)
+	}
+	// A schedule that was removed must not keep the key away from replicas.
+	if err := s.checkSchedule(r.Schedule); err != nil && r.Schedule != stored.Schedule {
+		return nil, err
+	}
 	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
-		Units: r.Units, Coinbase: coinbase, Placement: r.Placement,
+		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
 	}}}
 	options := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
 		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Placement)
+	if r.Schedule != "" {
+		options += ", schedule: " + r.Schedule
+	}
 	if t := r.Transfer; t != nil {
 		k.request.KeyTransfer = &contract.KeyTransfer{
 			Ticket: t.Ticket, Key: t.SealedKey, Records: t.Records, Generated: t.Generated,
@@ -46,13 +57,10 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 	if reply, err := k.dryRun(ctx); err != nil || !reply.Imported {
 		return &pb.ImportKeyResponse{Ticket: reply.Ticket, KeyMissing: reply.KeyMissing}, statusOf(err).Err()
 	}
-	switch stored, err := activation.OptionsOf(ctx, s.Node.DB, id.Node); {
-	case err != nil:
-		return nil, node.Failed(err)
-	case reflect.DeepEqual(stored, k.request.Options): // replicas only load the key, as they would at a restart
+	if reflect.DeepEqual(stored, k.request.Options) { // replicas only load the key, as they would at a restart
 		return &pb.ImportKeyResponse{Imported: true}, statusOf(k.run(ctx)).Err()
 	}
-	_, err := s.record(ctx, fmt.Sprintf("Set the options of %s to %s", describe(id), options), k.run)
+	_, err = s.record(ctx, fmt.Sprintf("Set the options of %s to %s", describe(id), options), k.run)
 	return &pb.ImportKeyResponse{Imported: true}, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/actions"
 )
@@ -48,7 +49,7 @@ func submit[T any](
 }
 
 func (c *Console) forms(now *pb.Status) []form {
-	return slices.Concat(c.smeshingForms(now), c.dataForms(), []form{c.logForm()})
+	return slices.Concat(c.smeshingForms(now), c.dataForms(), []form{c.scheduleForm(), c.logForm()})
 }
 
 func (c *Console) smeshingForms(now *pb.Status) []form {
@@ -156,6 +157,34 @@ func (c *Console) dataForms() []form {
 			in.Identity, in.Percent = r.text("identity"), r.decimal("percent")
 		}),
 	}}
+}
+
+func (c *Console) scheduleForm() form {
+	const refuse, accept = "change nothing", "change it anyway"
+	var names []string
+	for _, s := range c.Node.Schedules.All {
+		names = append(names, s.Name)
+	}
+	set := func(ctx context.Context, in *pb.SetScheduleRequest) (*pb.Action, error) {
+		reply, err := c.Actions.SetSchedule(ctx, in)
+		return reply.GetAction(), err
+	}
+	return form{
+		Name: "schedule", Title: "Change schedule", Summary: "Register with the PoETs of another phase.", Risky: true,
+		Effects: []string{
+			"Each identity finishes its pending ATX first. A change to an earlier phase usually costs an epoch.",
+			"With `auto`, the node divides each disk among the schedules so that every gap fits.",
+		},
+		Fields: []field{
+			{Name: "identity", Label: "Identities", Help: "Names, ids or patterns such as rack7-*."},
+			{Name: "schedule", Label: "Schedule", Choices: append(names, schedule.Auto)},
+			{Name: "loss", Label: "If it may cost an epoch", Choices: []string{refuse, accept}},
+		},
+		do: submit(set, func(r *request, in *pb.SetScheduleRequest) {
+			in.Identities, in.Schedule = strings.Fields(r.text("identity")), r.text("schedule")
+			in.AcceptLostEpoch = r.text("loss") == accept
+		}),
+	}
 }
 
 func (c *Console) logForm() form {

@@ -11,7 +11,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/problems"
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/rewards"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 )
@@ -24,7 +23,7 @@ type overviewView struct {
 }
 
 func (c *Console) overview(_ context.Context, r *request) (any, error) {
-	v := overviewView{Timeline: newTimeline(atx.CalendarOf(&c.Node.Network), r.now.Status.Time.AsTime())}
+	v := overviewView{Timeline: newTimeline(&c.Node.Network, r.now.SchedulesInUse(), r.now.Status.Time.AsTime())}
 	series := [2][]float64{{}, {}}
 	for _, e := range r.now.Status.Rewards {
 		series[0], series[1] = append(series[0], float64(e.Epoch)), append(series[1], float64(e.Amount)/rewards.SMH)

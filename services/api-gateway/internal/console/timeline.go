@@ -9,7 +9,9 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
 // timeline shows the present epoch with the start of the next. Positions are in percent.
@@ -31,37 +33,57 @@ type span struct {
 	Present  bool
 }
 
-func newTimeline(c atx.Calendar, now time.Time) *timeline {
+// timelineEvents is how many coming events are listed.
+const timelineEvents = 4
+
+func newTimeline(n *network.Params, schedules []schedule.Schedule, now time.Time) *timeline {
+	c := atx.CalendarOf(n)
 	epoch, length := c.EpochAt(now), c.EpochStart(1).Sub(c.EpochStart(0))
-	left := c.EpochStart(epoch).Add(-length / 20)
-	x := func(t time.Time) float64 {
-		return math.Round(1e4*min(1, max(0, t.Sub(left).Seconds()/length.Seconds()/1.4))) / 100
+	b := timelineBuilder{now: now, left: c.EpochStart(epoch).Add(-length / 20), length: length}
+	first, last := epoch-min(epoch, 2), epoch+2
+	b.Now, b.Lanes = b.x(now), []lane{{Name: "Epoch", Class: "epoch"}}
+	for e := first; e <= last; e++ {
+		b.add(0, fmt.Sprintf("Epoch %d", e), fmt.Sprintf("Epoch %d begins", e), c.EpochStart(e), c.EpochStart(e+1))
 	}
-	t := &timeline{Now: x(now), Lanes: []lane{
-		{Name: "Epoch", Class: "epoch"}, {Name: "PoET round", Class: "round"},
-		{Name: "Cycle gap", Class: "gap"}, {Name: "Registration", Class: "window"},
-	}}
-	add := func(i int, label, event string, from, to time.Time) {
-		if width := x(to) - x(from); width > 0 {
-			// An hour of mainnet's two weeks must remain visible.
-			width = max(width, 0.8)
-			t.Lanes[i].Spans = append(t.Lanes[i].Spans, span{
-				label, x(to) - width, width, !now.Before(from) && now.Before(to),
-			})
+	for _, s := range schedules {
+		c, at, of := s.Calendar(n), len(b.Lanes), ""
+		if len(schedules) > 1 {
+			of = " (" + s.Name + ")"
 		}
-		if from.After(now) {
-			t.Next = append(t.Next, &pb.Deadline{Name: event, Time: timestamppb.New(from)})
+		b.Lanes = append(b.Lanes, lane{Name: "PoET round" + of, Class: "round"},
+			lane{Name: "Cycle gap" + of, Class: "gap"}, lane{Name: "Registration" + of, Class: "window"})
+		for e := first; e <= last; e++ {
+			publish, round := e+1, fmt.Sprintf("Round %d", e) // the round begins in e
+			b.add(at, round, round+" begins"+of, c.RoundStart(publish), c.RoundEnds(publish))
+			b.add(at+1, "Proving", "Cycle gap begins"+of, c.RoundEnds(publish), c.RoundStart(publish+1))
+			b.add(at+2, "Open", "Registration opens"+of, c.WindowOpens(publish), c.RoundStart(publish))
 		}
 	}
-	for e := epoch - min(epoch, 2); e <= epoch+2; e++ {
-		publish := e + 1 // of the round that begins in e
-		add(0, fmt.Sprintf("Epoch %d", e), fmt.Sprintf("Epoch %d begins", e), c.EpochStart(e), c.EpochStart(e+1))
-		add(1, fmt.Sprintf("Round %d", e), fmt.Sprintf("Round %d begins", e), c.RoundStart(publish),
-			c.RoundEnds(publish))
-		add(2, "Proving", "Cycle gap begins", c.RoundEnds(publish), c.RoundStart(publish+1))
-		add(3, "Open", "Registration opens", c.WindowOpens(publish), c.RoundStart(publish))
+	slices.SortStableFunc(b.Next, func(a, b *pb.Deadline) int { return a.Time.AsTime().Compare(b.Time.AsTime()) })
+	b.Next = b.Next[:timelineEvents]
+	return &b.timeline
+}
+
+// timelineBuilder places times. left is that of the left edge, and length that of an epoch.
+type timelineBuilder struct {
+	timeline
+	now, left time.Time
+	length    time.Duration
+}
+
+func (b *timelineBuilder) x(t time.Time) float64 {
+	return math.Round(1e4*min(1, max(0, t.Sub(b.left).Seconds()/b.length.Seconds()/1.4))) / 100
+}
+
+func (b *timelineBuilder) add(lane int, label, event string, from, to time.Time) {
+	if width := b.x(to) - b.x(from); width > 0 {
+		// An hour of mainnet's two weeks must remain visible.
+		width = max(width, 0.8)
+		b.Lanes[lane].Spans = append(b.Lanes[lane].Spans, span{
+			label, b.x(to) - width, width, !b.now.Before(from) && b.now.Before(to),
+		})
 	}
-	slices.SortStableFunc(t.Next, func(a, b *pb.Deadline) int { return a.Time.AsTime().Compare(b.Time.AsTime()) })
-	t.Next = t.Next[:len(t.Lanes)]
-	return t
+	if from.After(b.now) {
+		b.Next = append(b.Next, &pb.Deadline{Name: event, Time: timestamppb.New(from)})
+	}
 }

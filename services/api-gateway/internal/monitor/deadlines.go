@@ -11,13 +11,15 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+const registrationCloses = "registration closes"
+
 func deadline(name string, at time.Time) *pb.Deadline {
 	return &pb.Deadline{Name: name, Time: timestamppb.New(at)}
 }
 
 // nextRegistration returns the end of the registration that an identity can still reach.
 func nextRegistration(c atx.Calendar, now time.Time) *pb.Deadline {
-	return deadline("registration closes", c.RoundStart(c.PlanChallenge(now, nil).Publish))
+	return deadline(registrationCloses, c.RoundStart(c.PlanChallenge(now, nil).Publish))
 }
 
 // nextDeadline returns the next time after which an identity that is late loses an epoch.
@@ -49,7 +51,7 @@ func deadlineOf(c atx.Calendar, s *activation.IdentityStep, now time.Time) *pb.D
 	case s.Publish == 0, s.Step == activation.StepPublished:
 		return nextRegistration(c, now)
 	case s.Step == activation.StepWaitWindow, s.Step == activation.StepRegister:
-		return deadline("registration closes", c.RoundStart(s.Publish))
+		return deadline(registrationCloses, c.RoundStart(s.Publish))
 	}
 	return deadline("ATX due", atxDue(c, s.Publish, now))
 }

@@ -91,7 +91,8 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 		i.Failure = s.Message
 	}
 	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {
-		opens, closes := f.calendar.RoundEnds(s.Publish), f.calendar.RoundStart(s.Publish+1)
+		c := f.calendarOf(s.Node)
+		opens, closes := c.RoundEnds(s.Publish), c.RoundStart(s.Publish+1)
 		i.CycleGap = &pb.CycleGap{Opens: timestamppb.New(opens), Closes: timestamppb.New(closes)}
 	}
 }

@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 
@@ -16,6 +17,8 @@ type diskState struct {
 	*pb.Disk
 	// needed is set if an identity cannot prove without it.
 	needed bool
+	// units are those of its identities that smesh, by the cycle gap in which they prove.
+	units map[gap]uint64
 }
 
 func (f *facts) unitBytes() uint64 { return f.labels(1) * post.LabelSize }
@@ -29,7 +32,7 @@ func (v *Inventory) describeDisks() {
 	for i := range f.disks {
 		d := f.disk(&f.disks[i])
 		if v.work.Disks = append(v.work.Disks, d); f.disks[i].Name != "" {
-			v.disks[f.disks[i].Name] = &diskState{Disk: d}
+			v.disks[f.disks[i].Name] = &diskState{Disk: d, units: make(map[gap]uint64)}
 		}
 	}
 }
@@ -49,8 +52,7 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 		out.Error, out.Room = "its storage worker is not running, or was started without it", 0
 	}
 	if out.BytesPerSecond > 0 {
-		takes := timeFor(float64(out.Bytes), out.BytesPerSecond)
-		out.Proving, out.TooSlow = durationpb.New(takes), takes > f.network.Poet.CycleGap
+		out.Proving = durationpb.New(timeFor(float64(out.Bytes), out.BytesPerSecond))
 	}
 	return out
 }
@@ -59,7 +61,22 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details *activation.LocalDetails) {
 	if d := v.disks[details.Disk]; d != nil {
 		data.StorageWorker, data.Disk, data.Directory = d.StorageWorker, d.Name, details.Dir
-		d.needed = d.needed || !s.Step.Silent() && s.Step != noKey && !s.Connected
+		if !s.Step.Silent() && s.Step != noKey && !s.Connected {
+			d.needed = true
+			v.facts.addProof(d, s)
+		}
+	}
+}
+
+// gap is the cycle gap of a schedule.
+type gap struct{ ends, length time.Duration }
+
+// addProof adds an identity to the gap of its schedule, for which the disk may then be too slow.
+func (f *facts) addProof(d *diskState, s *activation.IdentityStep) {
+	of := f.scheduleOf(s.Node)
+	in := gap{of.PhaseShift, of.CycleGap}
+	if d.units[in] += uint64(s.Units); d.BytesPerSecond > 0 {
+		d.TooSlow = d.TooSlow || timeFor(float64(d.units[in]*f.unitBytes()), d.BytesPerSecond) > in.length
 	}
 }
 

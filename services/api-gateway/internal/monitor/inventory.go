@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
-	"strings"
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
-	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -35,13 +32,14 @@ var states = []activation.Step{
 
 // facts are the rows from which an Inventory follows.
 type facts struct {
-	network  *network.Params
-	calendar atx.Calendar
-	now      time.Time
-	earnings *earnings
+	network   *network.Params
+	schedules schedule.Set
+	now       time.Time
+	earnings  *earnings
 
 	steps     []activation.IdentityStep
 	details   []activation.LocalDetails
+	scheduled map[wire.NodeID]activation.IdentitySchedule
 	copies    activation.KeyCopies
 	keys      map[wire.NodeID]bool
 	tasks     []activation.Task
@@ -52,7 +50,7 @@ type facts struct {
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [8]error
+	var errs [9]error
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
@@ -63,6 +61,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.addStepless()
 	f.refused, errs[6] = activation.UnknownPostServices(ctx, q)
 	f.disks, errs[7] = activation.Disks(ctx, q, nil)
+	f.scheduled, errs[8] = activation.Schedules(ctx, q)
 	return cmp.Or(errs[:]...)
 }
 
@@ -78,6 +77,9 @@ type Inventory struct {
 	totals     *pb.Totals
 	// steps are those of all identities, if they are few.
 	steps []*pb.IdentityStep
+	// followers counts the smeshing identities by the name of their schedule; inUse is for SchedulesInUse.
+	followers map[string]uint32
+	inUse     []schedule.Schedule
 	// work has no Queue; its pages are from queue.
 	work     *pb.Work
 	queue    []*pb.Task
@@ -104,11 +106,12 @@ func newInventory(f *facts) *Inventory {
 			Since: timestamppb.New(s.Since), Units: s.Units,
 			Data:   &pb.Progress{Done: labels, Total: labels},
 			Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.eligibilities[s.Node],
-			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendar, s, f.now),
+			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendarOf(s.Node), s, f.now),
 		}
 	}
 	v.describeDisks()
 	v.addDetails()
+	v.addSchedules()
 	v.planWork()
 	v.findProblems()
 	v.sum()
@@ -121,16 +124,4 @@ func (v *Inventory) Identity(id wire.NodeID) *pb.Identity {
 		return v.identities[i]
 	}
 	return nil
-}
-
-// Find returns the identity with an id or the name of a key file, or NotFound.
-func (v *Inventory) Find(text string) (*activation.IdentityStep, error) {
-	file, id := text+".key", strings.TrimPrefix(strings.ToLower(text), "0x")
-	for i, identity := range v.identities {
-		if text != "" && (identity.Id == id || identity.Name == text || identity.Name == file) {
-			return &v.facts.steps[i], nil
-		}
-	}
-	return nil, status.Errorf(codes.NotFound,
-		"identity %.80q is not on this node; expected the name of a key file, or an id", text)
 }

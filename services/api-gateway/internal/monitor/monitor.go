@@ -72,7 +72,7 @@ func New(n *node.Node, starting func() map[string]string) *Monitor {
 		unavailable: make(map[string]time.Time), tracker: problems.NewTracker(problems.NodeMetric),
 		used: make(chan struct{}, 1),
 	}
-	m.inventory = newInventory(&facts{network: &n.Network, calendar: m.calendar, earnings: m.earnings})
+	m.inventory = newInventory(&facts{network: &n.Network, schedules: n.Schedules, earnings: m.earnings})
 	return m
 }
 
@@ -196,7 +196,7 @@ func (m *Monitor) readParts(ctx context.Context, factor int) error {
 	if !newEpoch && !due(m.inventoryAt, interval, inventoryPause) {
 		return nil
 	}
-	f := &facts{network: &m.node.Network, calendar: m.calendar, now: m.node.Now()}
+	f := &facts{network: &m.node.Network, schedules: m.node.Schedules, now: m.node.Now()}
 	if err := f.read(ctx, m.node.DB); err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ var causes = []*problems.Problem{
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
 	problems.NoRoomForData,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
-	problems.StepFailing, problems.ATXMissedEarlier, problems.EligibilitiesLost,
+	problems.StepFailing, problems.ScheduleUnknown, problems.ATXMissedEarlier, problems.EligibilitiesLost,
 }
 
 // finding is the problem of one identity.
@@ -101,17 +101,19 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		all.add(problems.StepFailing, finding{identity: i, note: s.Message})
 	}
 	if s.Publish > 0 && s.Step != activation.StepPublished {
-		left := f.calendar.RoundStart(s.Publish).Sub(f.now)
-		overdue := s.Message != "" || left < f.network.Poet.GracePeriod/4
+		c := f.calendarOf(s.Node)
+		left := c.RoundStart(s.Publish).Sub(f.now)
+		overdue := s.Message != "" || left < c.Poet.GracePeriod/4
 		if s.Step == activation.StepRegister && left.Seconds() < epoch*problems.RegistrationShare && overdue {
 			note := cmp.Or(s.Message, "not registered yet")
 			all.add(problems.RegistrationMissing, finding{identity: i, note: note, duration: new(left)})
 		}
-		if left := f.calendar.PublishEnds(s.Publish).Sub(f.now); left.Seconds() < epoch*problems.PublishShare {
+		if left := c.PublishEnds(s.Publish).Sub(f.now); left.Seconds() < epoch*problems.PublishShare {
 			note := cmp.Or(s.Message, "its ATX is not published yet")
 			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})
 		}
 	}
+	v.checkSchedule(all, s.Node, i)
 	if l, ok := f.earnings.recentLosses[s.Node]; ok {
 		note := fmt.Sprintf("no reward in layer %d: %s", l.layer, strings.ReplaceAll(string(l.reason), "_", " "))
 		all.add(problems.EligibilitiesLost, finding{identity: i, note: note})

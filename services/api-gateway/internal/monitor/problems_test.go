@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/health"
@@ -22,15 +23,17 @@ import (
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
 
+var mainnet = atx.CalendarOf(new(network.Mainnet()))
+
 // healthy returns two identities of mainnet that prove on one disk, ten hours before the end of the
 // cycle gap. Each proof takes four hours.
 func healthy() *facts {
 	n := network.Mainnet()
 	f := &facts{
-		network: &n, calendar: atx.CalendarOf(&n),
+		network: &n, schedules: schedule.Only(&n),
 		earnings: new(earnings), keys: map[wire.NodeID]bool{{0}: true, {1}: true},
 	}
-	f.now = f.calendar.RoundStart(31).Add(-10 * time.Hour)
+	f.now = mainnet.RoundStart(31).Add(-10 * time.Hour)
 	for i := range byte(2) {
 		f.steps = append(f.steps, activation.IdentityStep{
 			Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4,
@@ -38,7 +41,7 @@ func healthy() *facts {
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
 			Disk: "disk", Units: 4,
-			Created: f.now.Add(-time.Hour), Deadline: new(f.calendar.PublishEnds(30)),
+			Created: f.now.Add(-time.Hour), Deadline: new(mainnet.PublishEnds(30)),
 		})
 	}
 	first := &f.tasks[0]
@@ -108,22 +111,23 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"Identities do not advance":      func(f *facts) { f.steps[0].Message = "PoET refused" },
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Disk = "another" },
-		"has 9h0m0s left to publish":     func(f *facts) { f.now = f.calendar.PublishEnds(30).Add(-9 * time.Hour) },
+		"has 9h0m0s left to publish":     func(f *facts) { f.now = mainnet.PublishEnds(30).Add(-9 * time.Hour) },
 		"A worker was lost": func(f *facts) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
 		"longer than the cycle gap": func(f *facts) {
 			f.disks = []activation.Disk{{Name: "slow", Units: 13, Mounted: true, Seen: f.now}}
 			f.earnings.diskSpeeds = map[string]float64{"slow": 1.0 / 3600}
+			f.details, f.steps[0].Units = []activation.LocalDetails{{Disk: "slow"}}, 13
 		},
 		"make no progress": func(f *facts) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
 		},
 		"1 identity lost eligibilities": func(f *facts) {
-			f.earnings.recentLosses = map[wire.NodeID]loss{{}: {f.calendar.Clock.LayerAt(f.now) - 1, hareFailed}}
+			f.earnings.recentLosses = map[wire.NodeID]loss{{}: {mainnet.Clock.LayerAt(f.now) - 1, hareFailed}}
 		},
 		"its round begins in 1m0s": func(f *facts) {
-			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, f.calendar.RoundStart(31).Add(-time.Minute),
+			f.tasks, f.now, f.steps[0].Step, f.steps[0].Publish = nil, mainnet.RoundStart(31).Add(-time.Minute),
 				activation.StepRegister, 31
 		},
 	} {
@@ -153,7 +157,7 @@ func TestProblems_OfTheNode(t *testing.T) {
 		"LayersEmpty":       func(v *vitals) { v.tip.empty = 2 },
 		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
 	} {
-		m := New(&node.Node{Network: *f.network}, nil)
+		m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, nil)
 		m.vitals = vitals{
 			signs:     health.Signs{Consensus: &f.now, State: &f.now, Activation: &f.now, Beacon: true, Now: f.now},
 			layers:    node.Status{Current: 9000, Processed: 9000, Applied: 9000},

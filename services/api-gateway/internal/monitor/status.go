@@ -109,7 +109,7 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		Epoch: uint32(m.calendar.EpochAt(now)), Layer: uint32(m.calendar.Clock.LayerAt(now)),
 		ProcessedLayer: uint32(v.layers.Processed), AppliedLayer: uint32(v.layers.Applied),
 		Synced: v.peers.Synced, Peers: v.peers.Peers,
-		NextDeadline: nextDeadline(m.calendar, now), Services: m.services(now),
+		NextDeadline: m.inventory.nextDeadline(now), Schedules: m.inventory.schedules(now), Services: m.services(now),
 		Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
 		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
 		Identities: m.inventory.steps,

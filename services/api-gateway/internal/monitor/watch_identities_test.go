@@ -10,6 +10,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -21,8 +22,8 @@ import (
 // initializing returns identities of mainnet that are queued behind the initialization of the first.
 func initializing(count int) *facts {
 	n := network.Mainnet()
-	f := &facts{network: &n, calendar: atx.CalendarOf(&n), earnings: new(earnings)}
-	f.now = f.calendar.EpochStart(9)
+	f := &facts{network: &n, schedules: schedule.Only(&n), earnings: new(earnings)}
+	f.now = atx.CalendarOf(f.network).EpochStart(9)
 	for i := range count {
 		var id wire.NodeID
 		binary.BigEndian.PutUint32(id[:], uint32(i))

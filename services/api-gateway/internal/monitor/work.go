@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -34,7 +35,11 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 // planWork describes tasks, workers and disks.
 func (v *Inventory) planWork() {
 	f := v.facts
-	v.work.CycleGap = durationpb.New(f.network.Poet.CycleGap)
+	var gaps time.Duration
+	for _, s := range v.inUse {
+		gaps += s.CycleGap
+	}
+	v.work.CycleGap = durationpb.New(gaps)
 	all := store.Column(f.tasks, v.task)
 	f.forecast(all)
 	late := make(map[lane]uint32)
@@ -109,14 +114,14 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 	case contract.PostInit:
 		out.Progress.Total = cmp.Or(t.Total, labels)
 		if t.Ended == nil {
-			out.Deadline = nextRegistration(f.calendar, f.now).Time
+			out.Deadline = nextRegistration(f.calendarOf(t.Node), f.now).Time
 		}
 	case contract.PostCheck:
 		out.Progress.Total = cmp.Or(t.Total, labels)
 	case contract.PostProve:
 		out.Progress.Total = cmp.Or(t.Total, labels*post.LabelSize)
 		if i, ok := v.index[t.Node]; ok && t.Deadline != nil && t.Ended == nil && f.steps[i].Publish > 0 {
-			out.Deadline = timestamppb.New(atxDue(f.calendar, f.steps[i].Publish, f.now))
+			out.Deadline = timestamppb.New(atxDue(f.calendarOf(t.Node), f.steps[i].Publish, f.now))
 		}
 	}
 	if t.State == contract.TaskCompleted { // it may have ended before its first heartbeat

@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
@@ -28,6 +29,8 @@ import (
 // Config configures a Node.
 type Config struct {
 	Network network.Params
+	// Schedules is optional.
+	Schedules schedule.Set
 	// Standalone: the node is the whole network, and has no peers.
 	Standalone bool
 	// Timeout is the longest duration of a unary call.
@@ -49,6 +52,8 @@ type Node struct {
 	Now func() time.Time
 	// Network has the parameters of the network.
 	Network network.Params
+	// Schedules are the PoET schedules of the node.
+	Schedules schedule.Set
 	// Standalone: the node is the whole network.
 	Standalone bool
 	// Cursors and those of other lists cache where pages ended.
@@ -71,10 +76,13 @@ func New(cfg Config, deps Deps) (*Node, error) {
 	}
 	n := &Node{
 		DB: deps.DB, Bus: deps.Bus, Now: deps.Now, Network: cfg.Network, Standalone: cfg.Standalone,
-		timeout: cfg.Timeout,
+		Schedules: cfg.Schedules, timeout: cfg.Timeout,
 		Cursors: state.NewCursors(), ATXCursors: activation.NewCursors(),
 		ProofCursors: activation.NewProofCursors(), LayerCursors: consensus.NewCursors(),
 		genesis: cfg.Network.Genesis.ID(),
+	}
+	if len(n.Schedules.All) == 0 {
+		n.Schedules = schedule.Only(&cfg.Network)
 	}
 	n.machine = vm.New(vm.ParamsOf(&cfg.Network), signing.NewVerifier(n.genesis[:]))
 	n.clock = cfg.Network.Clock()

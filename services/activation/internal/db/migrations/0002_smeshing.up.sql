@@ -98,3 +98,14 @@ CREATE TABLE members (
 	expires_at timestamptz NOT NULL
 );
 COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
+
+CREATE TABLE identity_schedules (
+	node_id        bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	option         text NOT NULL DEFAULT '',
+	assigned       text NOT NULL DEFAULT '',
+	changed        bigint NOT NULL DEFAULT 0,
+	last_challenge jsonb NOT NULL DEFAULT '{"publish_epoch": 0}'
+);
+COMMENT ON TABLE identity_schedules IS 'The schedule.State of identities. A file beside the keys has the same, and repairs this table.';
+COMMENT ON COLUMN identity_schedules.changed IS 'Microseconds since 1970. It grows in the order of commits, under the lock "schedules".';
+CREATE INDEX identity_schedules_changed ON identity_schedules (changed);

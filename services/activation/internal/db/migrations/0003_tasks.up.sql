@@ -9,6 +9,8 @@ CREATE TABLE tasks (
 	state      smallint NOT NULL DEFAULT 1 CHECK (state IN (1, 2, 3, 4)),
 	-- When the result is of no use any more.
 	deadline   timestamptz NOT NULL DEFAULT 'infinity',
+	-- The end of a proof's cycle gap, which depends on the identity's schedule.
+	due        timestamptz,
 	not_before timestamptz NOT NULL DEFAULT '-infinity',
 	attempts   integer NOT NULL DEFAULT 0,
 	worker     text,

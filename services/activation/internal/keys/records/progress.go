@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -23,6 +24,8 @@ type Progress struct {
 	Registrations []Registration `json:"registrations,omitempty"`
 	NIPoST        *NIPoST        `json:"nipost,omitempty"`
 	Certificates  []Certificate  `json:"certificates,omitempty"`
+	// Schedule has the identity's PoET schedule, and the times of its challenge.
+	Schedule *schedule.State `json:"schedule,omitempty"`
 	// Data is set if the identity has PoST data, which is then never initialized again.
 	Data *Data `json:"data,omitempty"`
 	// PoetProof is the encoded proof that the challenge refers to: the ATX is not valid on a node
@@ -147,6 +150,9 @@ func (p *Progress) check() error {
 			problems = append(problems, errors.New("the NIPoST has no challenge with a PoET proof"))
 		}
 	}
+	if p.Schedule != nil {
+		problems = append(problems, p.Schedule.Check())
+	}
 	if p.Challenge == nil && len(p.Registrations) > 0 {
 		problems = append(problems, errors.New("registrations have no challenge"))
 	}
@@ -229,5 +235,8 @@ func importProgress(ctx context.Context, tx pgx.Tx, doc *Document) error {
 			return fmt.Errorf("%s progress: %w", name, err)
 		}
 	}
-	return nil
+	if p.Schedule != nil {
+		_, err = db.MergeScheduleTx(ctx, tx, doc.Identity, p.Schedule)
+	}
+	return err
 }

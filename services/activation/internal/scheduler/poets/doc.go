@@ -6,6 +6,8 @@
 // membership tree that proves every identity's challenge. No lock is held during a
 // request; concurrent callers wait for its response.
 //
+// Each server belongs to a schedule, with which its description is compared.
+//
 // Servers are not trusted (ADR 0039). Each has its own connections, slots for requests and cache of
 // rounds, an equal part of the cores for proofs of work, and one row for each identity's certificate.
 // What a server returns is validated before it is used or stored.

@@ -11,9 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -27,13 +26,8 @@ const MaxTry = 20 * time.Second
 // errorTTL is how long the failure of a request for all identities is their result.
 const errorTTL = time.Second
 
-// ErrPhaseShift means that the PoET's rounds begin at other times than the network requires (spec 03 §14.5).
-var ErrPhaseShift = errors.New("PoET has another phase shift than this network")
-
 // Config is the same for all PoETs.
 type Config struct {
-	// PhaseShift is the network's.
-	PhaseShift time.Duration
 	// RequestTimeout bounds all requests except registrations. It is required.
 	RequestTimeout time.Duration
 	// InfoTTL and PowParamsTTL are how long replies are cached.
@@ -60,57 +54,15 @@ type Deps struct {
 	Certificates Certificates
 }
 
-// Servers are the configured PoETs.
-type Servers struct {
-	list   []*Server
-	byName map[string]*Server
-	names  []string
-}
-
-// New returns the servers at the addresses; it sends no request.
-func New(addresses []string, cfg Config, deps Deps) (*Servers, error) {
-	all := &Servers{byName: make(map[string]*Server)}
-	cfg.PowWorkers, cfg.Certifier.Now = max(cfg.PowWorkers, 1), deps.Now
-	cores := semaphore.NewWeighted(cfg.PowWorkers)
-	for _, address := range addresses {
-		client, err := poetclient.New(poetclient.Config{
-			Address: address, MaxRetries: cfg.MaxRetries, RetryDelay: cfg.RetryDelay,
-			Requests: cfg.Registrations, Certifier: cfg.Certifier, Transport: cfg.Transport,
-		})
-		if err != nil {
-			return nil, err
-		}
-		name := client.Address()
-		if all.byName[name] != nil {
-			return nil, fmt.Errorf("poet %s is configured twice", name)
-		}
-		s := &Server{
-			cfg: cfg, deps: deps, name: name, client: client,
-			solver: solver{searches: semaphore.NewWeighted(cfg.PowWorkers), cores: cores},
-			rounds: make(map[roundKey]*shared.Value[*Round]), accepted: make(map[wire.EpochID][]string),
-		}
-		s.info.ErrorTTL, s.pow.ErrorTTL = errorTTL, errorTTL
-		all.list, all.names, all.byName[name] = append(all.list, s), append(all.names, name), s
-	}
-	return all, nil
-}
-
-// Names returns the normalised addresses, in the configured order.
-func (s *Servers) Names() []string { return s.names }
-
-// All returns the servers.
-func (s *Servers) All() []*Server { return s.list }
-
-// Server returns the server with a normalised address, or nil.
-func (s *Servers) Server(name string) *Server { return s.byName[name] }
-
 // Server is one PoET. It is safe for concurrent use.
 type Server struct {
-	cfg    Config
-	deps   Deps
-	name   string
-	client *poetclient.Client
-	solver solver
+	cfg  Config
+	deps Deps
+	name string
+	// schedule is the one that the PoET is configured in; zero if there is none.
+	schedule schedule.Schedule
+	client   *poetclient.Client
+	solver   solver
 
 	info shared.Value[rest.Info]
 	pow  shared.Value[poet.PowParams]
@@ -120,6 +72,8 @@ type Server struct {
 	// accepted has the rounds that registrations were accepted for, by publish epoch.
 	accepted map[wire.EpochID][]string
 	failures failures
+	// mismatch is how the last description differed from the schedule.
+	mismatch error
 }
 
 // Name returns the normalised address.
@@ -135,8 +89,8 @@ func (s *Server) Info(ctx context.Context) (rest.Info, error) {
 		if err != nil {
 			return info, fmt.Errorf("info: %w", err)
 		}
-		if info.PhaseShift != s.cfg.PhaseShift {
-			return info, fmt.Errorf("%w: %v instead of %v", ErrPhaseShift, info.PhaseShift, s.cfg.PhaseShift)
+		if err := s.compare(&info); errors.Is(err, ErrPhaseShift) {
+			return info, err
 		}
 		if len(info.ServicePubkey) != ed25519.PublicKeySize {
 			info.ServicePubkey = nil

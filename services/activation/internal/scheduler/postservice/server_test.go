@@ -201,7 +201,7 @@ type proved struct {
 func (w *world) prove(t *testing.T, challenge byte, within time.Duration) chan proved {
 	c := make(chan proved, 1)
 	go func() {
-		p, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{challenge}, time.Now().Add(within))
+		p, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{challenge}, time.Time{}, time.Now().Add(within))
 		c <- proved{p, err}
 	}()
 	return c
@@ -317,7 +317,7 @@ func TestProofs_LateAreDropped(t *testing.T) {
 	require.Equal(t, byte(2), challenge[0])
 	s.reply(t, w.honest(t, challenge))
 	require.NoError(t, (<-pending).err)
-	_, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{1}, time.Now().Add(-time.Second))
+	_, err := w.provider.Prove(t.Context(), w.id, wire.Hash32{1}, time.Time{}, time.Now().Add(-time.Second))
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 }
 

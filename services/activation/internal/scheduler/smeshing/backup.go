@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
@@ -29,6 +30,8 @@ type backup struct {
 	// Challenge is without its PoET proof, which is fetched again.
 	Challenge     *challenge     `json:"challenge,omitempty"`
 	Registrations []registration `json:"registrations,omitempty"`
+	// Schedule is written before a challenge leaves the node, so that no other one is built for its epoch.
+	Schedule schedule.State `json:"schedule,omitzero"`
 }
 
 type signedATX struct {
@@ -48,11 +51,16 @@ func (w *worker) readBackup() (b backup, err error) {
 	if json.Unmarshal(raw, &b) != nil || b.Restored != w.cfg.Network.Restored {
 		b = backup{Restored: w.cfg.Network.Restored}
 	}
+	if b.Schedule.Check() != nil {
+		b.Schedule = schedule.State{}
+	}
 	return b, nil
 }
 
 // backUp changes the backup durably.
 func (w *worker) backUp(change func(*backup)) error {
+	w.backingUp.Lock()
+	defer w.backingUp.Unlock()
 	_ = w.files.Acquire(context.Background(), 1) // it fails only with its context
 	defer w.files.Release(1)
 	b, err := w.readBackup()
@@ -87,14 +95,27 @@ func (w *worker) backUpChallenge(c *challenge, registered []registration) error 
 	})
 }
 
+func (w *worker) backUpSchedule(st *schedule.State) error {
+	return w.backUp(func(b *backup) {
+		if !b.Schedule.IsAheadOf(st) {
+			b.Schedule = *st
+		}
+	})
+}
+
 // progress returns the identity's rows, after it has given the database what only the backup has.
 func (w *worker) progress(ctx context.Context) (*rows, error) {
+	st, err := w.scheduleState(ctx)
+	if err != nil {
+		return nil, err
+	}
 	b, err := w.readBackup()
 	for err == nil {
 		var rows *rows
 		var last *atx.Row
 		if err := w.inTurn(ctx, "progress", func(ctx context.Context) (err error) {
 			if rows, err = w.load(ctx); err == nil {
+				rows.schedule = st
 				last, err = w.lastATX(ctx)
 			}
 			return err
@@ -106,7 +127,7 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 			err = w.waitSynced(ctx)
 		case b.hasUnpublishedATX(rows.challenge, last):
 			err, b.ATX = w.release(ctx, b.ATX), nil
-		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.calendar.EpochAt(w.now()):
+		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):
 			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
 			err, b.Challenge = w.restoreChallenge(ctx, &b, rows.challenge), nil
 		case last != nil && (b.ATX == nil || b.ATX.Publish < last.PublishEpoch):

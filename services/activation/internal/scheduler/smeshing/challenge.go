@@ -10,9 +10,11 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
 )
 
 // hash is what the identity registers with PoETs.
@@ -99,63 +101,95 @@ func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
 	}, nil
 }
 
+// errSpent: the identity had another challenge for the epoch.
+var errSpent = errors.New("another challenge was built for this epoch")
+
 // challenge waits until registration opens, chooses what to build on, and stores it (spec 04 §5.6).
 func (w *worker) challenge(ctx context.Context) (*challenge, error) {
+	var spent wire.EpochID
 	for {
+		st, err := w.followNext(ctx) // again after waiting: another schedule or a newer ATX changes the plan
+		if err != nil {
+			return nil, err
+		}
 		var c *challenge
 		var plan atx.Plan
-		err := w.inTurn(ctx, "challenge", func(ctx context.Context) error {
-			prev, err := w.previous(ctx) // again after waiting: a newer ATX changes the plan
+		err = w.inTurn(ctx, "challenge", func(ctx context.Context) error {
+			prev, err := w.previous(ctx)
 			if err != nil {
 				return err
 			}
-			if plan = w.calendar.PlanChallenge(w.now(), epochOf(prev)); !plan.Wait {
-				c, err = w.build(ctx, plan.Publish, prev)
+			if plan = st.Plan(w.times(), w.now(), max(epochOf(prev), spent)); !plan.Wait {
+				c, err = w.build(ctx, plan.Publish, prev, &st)
 			}
 			return err
 		})
-		if err != nil || !plan.Wait {
-			return c, err
-		}
-		if err := w.waitWindow(ctx, &plan); err != nil {
+		switch {
+		case errors.Is(err, errSpent):
+			spent = plan.Publish
+		case err != nil:
 			return nil, err
+		case !plan.Wait:
+			return c, w.backUpSchedule(&st)
+		default:
+			if err := w.waitWindow(ctx, &plan); err != nil {
+				return nil, err
+			}
 		}
 	}
 }
 
-func epochOf(prev *atx.Row) *wire.EpochID {
+func epochOf(prev *atx.Row) wire.EpochID {
 	if prev == nil {
-		return nil
+		return 0
 	}
-	return &prev.PublishEpoch
+	return prev.PublishEpoch
 }
 
-// waitWindow gets certificates while it waits.
+// errReplan ends the wait for a window.
+var errReplan = errors.New("the schedule may have changed")
+
+// waitWindow gets certificates while it waits. It returns early if the schedule may have changed.
 func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 	group, certifying := actor.NewGroup(ctx)
 	defer group.Stop()
+	group.Go(func() error {
+		select {
+		case <-w.replan:
+			return errReplan
+		case <-certifying.Done():
+			return nil
+		}
+	})
 	w.certify(certifying, group)
 	w.setStep(ctx, read.StepWaitWindow, plan.Publish, plan.WaitUntil)
-	w.emit(ctx, fmt.Sprint(plan.Publish), &events.PoetWaitRound{
+	w.emit(ctx, fmt.Sprintf("%d/%s", plan.Publish, w.schedule().Name), &events.PoetWaitRound{
 		Node: w.id, Current: plan.Registration, Publish: plan.Publish,
 		Wait: plan.WaitUntil.Sub(w.now()), Until: plan.WaitUntil,
 	})
-	if err := w.sleepers.Sleep(certifying, w.deps.Clock, plan.WaitUntil); err != nil {
+	err := w.sleepers.Sleep(certifying, w.deps.Clock, plan.WaitUntil)
+	if errors.Is(err, errReplan) {
+		return nil
+	}
+	if err != nil {
 		return err
 	}
 	group.Stop()
 	if !w.deps.Synced() {
 		// The node fell behind meanwhile. If that lasts, what it has is still better than losing the epoch.
-		syncing, cancel := w.deps.Clock.WithDeadline(ctx, plan.WaitUntil.Add(w.cfg.Network.Poet.GracePeriod/2))
+		syncing, cancel := w.deps.Clock.WithDeadline(ctx, plan.WaitUntil.Add(w.schedule().GracePeriod/2))
 		defer cancel()
 		_ = w.waitSynced(syncing)
 	}
-	w.setStep(ctx, read.StepRegister, plan.Publish, w.calendar.RoundStart(plan.Publish))
+	w.setStep(ctx, read.StepRegister, plan.Publish, w.times().RoundStart(plan.Publish))
 	return context.Cause(ctx)
 }
 
-func (w *worker) build(ctx context.Context, publish wire.EpochID, prev *atx.Row) (*challenge, error) {
-	w.setStep(ctx, read.StepRegister, publish, w.calendar.RoundStart(publish))
+// build stores a challenge, and updates the state of the identity's schedule.
+func (w *worker) build(
+	ctx context.Context, publish wire.EpochID, prev *atx.Row, st *schedule.State,
+) (*challenge, error) {
+	w.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
 	c := &challenge{Publish: publish, Sequence: atx.NextSequence(prev)}
 	if prev == nil {
 		if err := w.initial(ctx, c); err != nil {
@@ -164,23 +198,45 @@ func (w *worker) build(ctx context.Context, publish wire.EpochID, prev *atx.Row)
 	} else {
 		c.Previous = &prev.ID
 	}
-	ends, _ := w.calendar.SelectionEnds(publish)
-	if w.cfg.Network.Poet.PositioningATXSelectionTimeout <= 0 {
-		ends = time.Time{}
-	}
-	found, err := w.search.find(ctx, w.Smesher, searchKey{limit: publish - 1}, w.id, ends)
-	if err != nil {
+	if err := w.choosePositioning(ctx, c, prev, &st.Last); err != nil {
 		return nil, err
 	}
-	c.Positioning = atx.ChoosePositioning(w.cfg.Network.Genesis.GoldenATX(), found, prev)
 	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
-	stored := new(challenge)
-	return stored, w.tx(ctx, "challenge", func(tx pgx.Tx) error {
+	stored, noted := new(challenge), *st
+	err := w.tx(ctx, "challenge", func(tx pgx.Tx) error {
 		if err := w.insertChallenge(ctx, tx, c); err != nil {
 			return err
 		}
-		return scanChallenge(tx.QueryRow(ctx, selectChallenge, w.id[:]), stored)
+		err := scanChallenge(tx.QueryRow(ctx, selectChallenge, w.id[:]), stored)
+		if err == nil {
+			w.noteChallenge(&noted, stored)
+			noted, err = db.MergeScheduleTx(ctx, tx, w.id, &noted)
+		}
+		return err
 	})
+	if err == nil {
+		*st = noted
+	}
+	return stored, err
+}
+
+// choosePositioning completes a challenge. One that has missed its registration may try a later phase, but only
+// unchanged.
+func (w *worker) choosePositioning(ctx context.Context, c *challenge, prev *atx.Row, last *schedule.Challenge) error {
+	if c.Publish == last.Publish {
+		if c.Positioning = last.Positioning; c.hash(w.cfg.Network.ATXVersionAt(c.Publish)) != last.Hash {
+			return errSpent
+		}
+		return nil
+	}
+	ends, limited := w.times().SelectionEnds(c.Publish)
+	if !limited {
+		ends = time.Time{}
+	}
+	key := searchKey{limit: c.Publish - 1, phase: w.schedule().PhaseShift}
+	found, err := w.search.find(ctx, w.Smesher, key, w.id, ends)
+	c.Positioning = atx.ChoosePositioning(w.cfg.Network.Genesis.GoldenATX(), found, prev)
+	return err
 }
 
 // initial adds the initial PoST proof, if it is still valid.

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -23,6 +24,8 @@ import (
 // Config of a Smesher.
 type Config struct {
 	Network network.Params
+	// Schedules has the PoETs and their times.
+	Schedules schedule.Set
 	// Coinbase receives the rewards of identities without their own. An ATX has the one that was
 	// set when its PoST proof was stored.
 	Coinbase wire.Address
@@ -33,7 +36,7 @@ type Config struct {
 	// RetryInterval is the pause after all PoETs failed; default 25 s.
 	RetryInterval time.Duration
 	// Reconcile is how often workers are compared with leases without a Notify, since the end of a
-	// trust window causes none; default 100 ms.
+	// trust window causes none, and how often changes of schedules are read; default 100 ms.
 	Reconcile time.Duration
 	// Keys is the directory of the keys. It retains the progress that a restored database may lack.
 	Keys string

@@ -19,7 +19,7 @@ const (
 
 // untilRound returns the time until the next PoET round begins.
 func (w *worker) untilRound(now time.Time) time.Duration {
-	return w.calendar.RoundStart(w.calendar.PlanChallenge(now, nil).Publish).Sub(now)
+	return w.times().RoundStart(w.times().PlanChallenge(now, nil).Publish).Sub(now)
 }
 
 // retryAt returns the end of a pause of d after a failure. It is earlier if a round begins soon.

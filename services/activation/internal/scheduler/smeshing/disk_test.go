@@ -77,7 +77,9 @@ func (d *disk) Initialize(ctx context.Context, setup PostSetup) (PostInfo, error
 }
 
 // Prove implements Space.
-func (d *disk) Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, limit time.Time) (PostProof, error) {
+func (d *disk) Prove(
+	ctx context.Context, id wire.NodeID, challenge wire.Hash32, _, limit time.Time,
+) (PostProof, error) {
 	info, _, err := d.Info(ctx, id)
 	if err != nil {
 		return PostProof{}, err

@@ -10,6 +10,9 @@
 // a restart, or in another process, it resumes and makes the same ATX byte by byte. The
 // guard signs; what it refuses is aborted.
 //
+// A worker follows one PoET schedule at a time (ADR 0058). It takes another one only between two challenges, and
+// never builds two challenges for one publish epoch.
+//
 // A worker talks to each PoET in a child of its own, so none waits for another (ADR 0039). It gets
 // certificates while it waits for the window. It concludes that an ATX does not exist only
 // when the node is synced.

@@ -30,7 +30,7 @@ type found struct {
 
 // waitForRound reports that the identity is registered.
 func (w *worker) waitForRound(ctx context.Context, c *challenge) {
-	ends, before := w.calendar.RoundEnds(c.Publish), w.lastStep
+	ends, before := w.times().RoundEnds(c.Publish), w.lastStep
 	if w.setStep(ctx, read.StepWaitPoet, c.Publish, ends); before != read.StepWaitPoet {
 		w.emit(ctx, fmt.Sprint(c.Publish), &events.PoetWaitProof{
 			Node: w.id, Publish: c.Publish, Target: c.Publish + 1, Wait: max(0, ends.Sub(w.now())), Until: ends,
@@ -43,25 +43,26 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 	began := w.now()
 	w.waitForRound(ctx, c)
 	registered = slices.DeleteFunc(slices.Clone(registered), func(r registration) bool { return r.Challenge != hash })
-	begins := w.calendar.RoundEnds(c.Publish)
+	begins := w.times().RoundEnds(c.Publish)
 	for i := range registered {
-		begins = earliest(begins, w.calendar.ProofDue(c.Publish, registered[i].End))
+		begins = earliest(begins, w.times().ProofDue(c.Publish, registered[i].End))
 	}
 	if err := w.sleepers.Sleep(ctx, w.deps.Clock, begins); err != nil {
 		return err
 	}
 	group, asking := actor.NewGroup(ctx)
 	defer group.Stop()
-	servers := w.deps.PoETs.All()
+	servers := w.poets(registered)
 	all := newProofs(w, len(servers))
 	moved := slices.ContainsFunc(registered, w.isMoved)
 	for _, server := range servers {
 		own := slices.IndexFunc(registered, func(r registration) bool { return r.Poet == server.Name() })
-		due := w.calendar.RoundEnds(c.Publish)
+		due := w.times().RoundEnds(c.Publish)
 		if own >= 0 {
-			due = w.calendar.ProofDue(c.Publish, registered[own].End)
+			due = w.times().ProofDue(c.Publish, registered[own].End)
 		}
-		all.expect(server, own >= 0 || moved)
+		// An address that was removed is not awaited if its PoET may be at another one.
+		all.expect(server, len(w.schedule().PoETs) == 0 || (own >= 0 || moved) && !w.isRemoved(server.Name()))
 		group.Spawn(func() { w.fetchFrom(asking, server, c.Publish, due, registered, all.outcomes) })
 	}
 	best, err := all.best(asking, c, began)
@@ -72,15 +73,17 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 	return w.choose(ctx, c, best.poet, &best.value)
 }
 
-// isMoved reports whether the address of a registration is not configured any more.
-func (w *worker) isMoved(r registration) bool { return w.deps.PoETs.Server(r.Poet) == nil }
+// isMoved reports whether the address of a registration is not in the identity's schedule any more.
+func (w *worker) isMoved(r registration) bool { return w.isRemoved(r.Poet) }
+
+func (w *worker) isRemoved(address string) bool { return !slices.Contains(w.poetNames(nil), address) }
 
 // fetchFrom asks one server until it has a final reply or ctx ends.
 func (w *worker) fetchFrom(
 	ctx context.Context, server *poets.Server, publish wire.EpochID, due time.Time, registered []registration,
 	outcomes chan<- outcome[found],
 ) {
-	due = due.Add(poets.Jitter(w.calendar.ProofJitter()))
+	due = due.Add(poets.Jitter(w.times().ProofJitter()))
 	for tries := 1; w.deps.Clock.Sleep(ctx, due) == nil; tries++ {
 		o := outcome[found]{poet: server.Name()}
 		if o.value, o.err = w.find(ctx, server, publish, registered); ctx.Err() != nil {

@@ -22,6 +22,11 @@ import (
 // post-service only when there is something to prove: some are started when PostInfoService reports
 // that.
 func (w *worker) prepare(ctx context.Context) error {
+	st, err := w.scheduleState(ctx)
+	if err != nil {
+		return err
+	}
+	w.follow(w.cfg.Schedules.Next(&st)) // its registrations decide how urgent its data is
 	options, err := read.OptionsOf(ctx, w.deps.DB, w.id)
 	if err != nil {
 		return err
@@ -90,7 +95,7 @@ func (w *worker) initialize(ctx context.Context, units uint32) error {
 	} else if !errors.Is(err, pgx.ErrNoRows) {
 		return err
 	}
-	setup.Registration = w.calendar.RoundStart(w.calendar.EpochAt(w.now()) + 1)
+	setup.Registration = w.times().RoundStart(w.calendar.EpochAt(w.now()) + 1)
 	w.compareSize(setup.Units, units)
 	w.setStep(ctx, read.StepInit, 0, time.Time{})
 	if !complete {
@@ -175,7 +180,7 @@ func (w *worker) chooseCommitment(ctx context.Context) (wire.ATXID, error) {
 	if known != nil {
 		return w.commitment(ctx)
 	}
-	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.calendar.EpochAt(w.now())},
+	found, err := w.search.find(ctx, w.Smesher, searchKey{commitment: true, limit: w.times().EpochAt(w.now())},
 		wire.NodeID{}, time.Time{})
 	if err != nil || found == nil {
 		return w.cfg.Network.Genesis.GoldenATX(), err
@@ -197,7 +202,7 @@ func (w *worker) commitment(ctx context.Context) (wire.ATXID, error) {
 // initialPost has no deadline: no epoch waits for the proof, which may take days.
 func (w *worker) initialPost(ctx context.Context) error {
 	w.setStep(ctx, read.StepInitialPost, 0, time.Time{})
-	proof, err := w.provePost(ctx, wire.Hash32{}, time.Time{})
+	proof, err := w.provePost(ctx, wire.Hash32{}, time.Time{}, time.Time{})
 	if err != nil {
 		return err
 	}

@@ -194,7 +194,7 @@ func (a anyPost) Info(_ context.Context, id wire.NodeID) (PostInfo, bool, error)
 
 func (anyPost) Initialize(context.Context, PostSetup) (PostInfo, error) { return PostInfo{}, nil }
 
-func (a anyPost) Prove(ctx context.Context, id wire.NodeID, _ wire.Hash32, _ time.Time) (PostProof, error) {
+func (a anyPost) Prove(ctx context.Context, id wire.NodeID, _ wire.Hash32, _, _ time.Time) (PostProof, error) {
 	info, _, err := a.Info(ctx, id)
 	return PostProof{Post: wire.PostV1{Indices: []byte{1}}, Info: info}, err
 }

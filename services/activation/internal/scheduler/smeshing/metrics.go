@@ -10,6 +10,7 @@ import (
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 )
 
 // metrics of a Smesher. Gauges of workers are computed when they are collected.
@@ -21,7 +22,7 @@ type metrics struct {
 	restarts  prometheus.Counter
 	searches  prometheus.Histogram
 
-	steps, closes, ends, failing, otherSize *prometheus.Desc
+	steps, closes, ends, failing, mismatch, otherSize *prometheus.Desc
 }
 
 // Labels of requests to PoETs.
@@ -58,9 +59,11 @@ func newMetrics(s *Smesher) *metrics {
 		steps: desc("identity_steps", "Identities by step towards their next ATX.", "step"),
 		failing: desc("poet_failing_identities",
 			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
+		mismatch: desc("poet_mismatch", "1 for a PoET that states another value of a setting than its schedule has.",
+			"poet", "setting"),
 		otherSize: desc("post_data_other_size", "Identities whose PoST data lacks the size that the settings request."),
 		closes: desc("registration_closes_seconds",
-			"Time until the next PoET round begins, which ends registration for it."),
+			"Time until the next PoET round of any schedule begins, which ends registration for it."),
 		ends: desc("publish_ends_seconds",
 			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
 	}
@@ -121,6 +124,7 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- m.closes
 	ch <- m.ends
 	ch <- m.failing
+	ch <- m.mismatch
 	ch <- m.otherSize
 }
 
@@ -137,6 +141,11 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 	for _, server := range m.s.deps.PoETs.All() {
 		if identities, reason := server.Failing(); identities > 0 {
 			gauge(m.failing, float64(identities), server.Name(), reason)
+		}
+		if err := server.Mismatch(); errors.Is(err, poets.ErrPhaseShift) {
+			gauge(m.mismatch, 1, server.Name(), "phase-shift")
+		} else if err != nil {
+			gauge(m.mismatch, 1, server.Name(), "cycle-gap")
 		}
 	}
 	otherSize := 0
@@ -164,12 +173,12 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 }
 
 // nextRound returns when the next PoET round begins.
-func (m *metrics) nextRound(now time.Time) time.Time {
-	publish := m.s.calendar.EpochAt(now) + 1
-	for !m.s.calendar.RoundStart(publish).After(now) {
-		publish++
+func (m *metrics) nextRound(now time.Time) (next time.Time) {
+	for _, s := range m.s.cfg.Schedules.All {
+		c := s.Calendar(&m.s.cfg.Network)
+		next = earliest(next, c.RoundStart(c.PlanChallenge(now, nil).Publish))
 	}
-	return m.s.calendar.RoundStart(publish)
+	return next
 }
 
 var allSteps = [...]read.Step{

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -60,6 +61,8 @@ type rows struct {
 	challenge     *challenge
 	registrations []registration
 	nipost        *nipost
+	// schedule is only set by worker.progress.
+	schedule schedule.State
 }
 
 const selectChallenge = `SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,

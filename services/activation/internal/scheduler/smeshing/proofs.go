@@ -40,8 +40,8 @@ func (p *proofs) expect(server *poets.Server, awaited bool) {
 // best waits for the first proof as long as it is of use, for a better one only briefly, and longer if the best
 // one would lose most of the identity's weight.
 func (p *proofs) best(ctx context.Context, c *challenge, began time.Time) (outcome[found], error) {
-	w, last := p.w, p.w.calendar.ProofDeadline(c.Publish)
-	usual, longest := w.calendar.ProofPatience(c.Publish, began)
+	w, last := p.w, p.w.times().ProofDeadline(c.Publish)
+	usual, longest := w.times().ProofPatience(c.Publish, began)
 	p.collect(ctx, c, last, func() bool { return len(p.fetched) > 0 || len(p.silent) == 0 })
 	if len(p.fetched) == 0 && p.open > 0 && ctx.Err() == nil {
 		w.setMessage(ctx, fmt.Errorf("no PoET has returned a proof: %w", errors.Join(p.errs...)))

@@ -28,7 +28,7 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 	if err != nil {
 		return nil, err
 	}
-	proof, err := w.provePost(ctx, wire.Hash32(*c.Ref), abort)
+	proof, err := w.provePost(ctx, wire.Hash32(*c.Ref), w.times().RoundStart(c.Publish+1), abort)
 	if err == nil {
 		err = w.fits(ctx, c, initial, &proof.Info)
 	}
@@ -73,14 +73,14 @@ func (w *worker) fits(ctx context.Context, c *challenge, initial *initialPost, i
 }
 
 // provePost requests a proof and validates it as the network does.
-func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, abort time.Time) (PostProof, error) {
+func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, abort time.Time) (PostProof, error) {
 	w.emit(ctx, challenge.String(), &events.PostStart{Node: w.id, Challenge: challenge})
 	if !abort.IsZero() {
 		var cancel context.CancelFunc
 		ctx, cancel = w.deps.Clock.WithDeadline(ctx, abort)
 		defer cancel()
 	}
-	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, abort)
+	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, due, abort)
 	if err == nil {
 		err = w.usable(ctx, challenge, &proof)
 	}

@@ -18,8 +18,8 @@ type PostProvider interface {
 	Initialize(ctx context.Context, setup PostSetup) (PostInfo, error)
 	// Prove returns the proof for a challenge. It waits for a worker or a post-service until the
 	// deadline; the zero time is none. A repeat for the same challenge joins or returns the stored
-	// proof.
-	Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time) (PostProof, error)
+	// proof. due is the end of the identity's cycle gap, by which workers order the proofs of a disk.
+	Prove(ctx context.Context, id wire.NodeID, challenge wire.Hash32, due, deadline time.Time) (PostProof, error)
 }
 
 // PostSetup describes the data to initialize for an identity. The worker chooses Dir and

@@ -22,7 +22,7 @@ import (
 
 // publish waits for the ATX's epoch, signs it and releases it (spec 04 §5.11).
 func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err error) {
-	start := w.calendar.EpochStart(c.Publish)
+	start := w.times().EpochStart(c.Publish)
 	if w.now().Before(start) {
 		w.setStep(ctx, read.StepWaitPublish, c.Publish, start)
 		if err := w.sleepers.Sleep(ctx, w.deps.Clock, start); err != nil {
@@ -57,7 +57,7 @@ func (w *worker) release(ctx context.Context, a *signedATX) error {
 	if err != nil {
 		return err
 	}
-	end := w.calendar.PublishEnds(a.Publish)
+	end := w.times().PublishEnds(a.Publish)
 	err = w.tx(ctx, "publish", func(tx pgx.Tx) error {
 		if err := outbox.AddTx(ctx, tx, gossip); err != nil {
 			return err

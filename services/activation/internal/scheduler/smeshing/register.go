@@ -88,7 +88,7 @@ func (w *worker) collectRegistrations(
 func (w *worker) registerAt(
 	ctx context.Context, server *poets.Server, request *poets.Registration, outcomes chan<- outcome[registration],
 ) error {
-	attempt, closes := server.Attempt(request), w.calendar.RoundStart(request.Publish)
+	attempt, closes := server.Attempt(request), w.times().RoundStart(request.Publish)
 	o := outcome[registration]{poet: server.Name(), err: atx.ErrChallengeExpired}
 	for tries, timeouts := 1, 0; w.now().Before(closes); tries++ {
 		now := w.now()
@@ -145,11 +145,11 @@ func (w *worker) storeRegistration(ctx context.Context, publish wire.EpochID, r 
 	}
 }
 
-// certify gets certificates from the certifiers of all PoETs, in the group. A registration without one
+// certify gets certificates from the certifiers of the schedule's PoETs, in the group. A registration without one
 // requests it again, or uses a proof of work.
 func (w *worker) certify(ctx context.Context, group *actor.Group) {
 	request := w.certifyRequest(nil)
-	for _, server := range w.deps.PoETs.All() {
+	for _, server := range w.poets(nil) {
 		group.Spawn(func() {
 			if err := server.Certify(ctx, w.id, request); err != nil && ctx.Err() == nil {
 				w.log.Warn("PoET certificate not available", "poet", server.Name(), "err", fmt.Sprintf("%.500s", err))

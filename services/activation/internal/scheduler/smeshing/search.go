@@ -3,6 +3,7 @@ package smeshing
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
 	"sync"
 	"time"
@@ -24,14 +25,13 @@ type search struct {
 }
 
 // searchKey is the newest publish epoch to search, and the purpose: a positioning ATX, or a
-// commitment ATX for new data, for which no identity's ATXs are trusted.
+// commitment ATX for new data, for which no identity's ATXs are trusted. Each phase has its own search,
+// because a later one can build on ATXs that an earlier one has not seen.
 type searchKey struct {
 	limit      wire.EpochID
+	phase      time.Duration
 	commitment bool
 }
-
-// maxSearches bounds the cache. Identities are rarely in more epochs at a time.
-const maxSearches = 4
 
 // find returns the best candidate, or nil for the golden ATX. A failed search is not cached. One
 // that ran out of time is, because there is no time for another.
@@ -48,7 +48,7 @@ func (s *search) find(
 	})
 }
 
-// result returns the cache entry of a key, for which it may evict the oldest.
+// result returns the cache entry of a key, for which it evicts those of past epochs.
 func (s *search) result(key searchKey) *shared.Value[*atx.Candidate] {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,18 +58,7 @@ func (s *search) result(key searchKey) *shared.Value[*atx.Candidate] {
 	if s.results == nil {
 		s.results = make(map[searchKey]*shared.Value[*atx.Candidate])
 	}
-	for len(s.results) >= maxSearches {
-		oldest := key
-		for k := range s.results {
-			if k.limit <= oldest.limit {
-				oldest = k
-			}
-		}
-		if oldest == key {
-			break
-		}
-		delete(s.results, oldest)
-	}
+	maps.DeleteFunc(s.results, func(k searchKey, _ *shared.Value[*atx.Candidate]) bool { return k.limit+1 < key.limit })
 	s.results[key] = new(shared.Value[*atx.Candidate])
 	return s.results[key]
 }
@@ -122,19 +111,25 @@ func (s *Smesher) assumed() time.Time {
 	return s.deps.Clock.Now().Add(-s.cfg.Network.Post.ValidDelay)
 }
 
-// candidates returns the highest ATXs of the newest epoch up to a limit that has any, in the order in which
-// they are tried, and which of them are known to be valid.
+// candidates returns the highest ATXs up to an epoch, in the order in which they are tried, and which of them are
+// known to be valid. The epoch before counts, too: at an early phase the newest one has few ATXs, which may all be
+// lower.
 func (s *Smesher) candidates(
 	ctx context.Context, limit wire.EpochID, onlyValid bool,
 ) ([]atx.Candidate, map[wire.ATXID]bool, error) {
 	var list []atx.Candidate
 	valid := make(map[wire.ATXID]bool)
 	l := db.NewLoader()
-	l.Candidates(limit, candidatesAtOnce, onlyValid, func(c atx.Candidate, known bool) {
-		list, valid[c.ID] = append(list, c), known
-	})
+	for _, epoch := range []wire.EpochID{limit, max(limit, 1) - 1} {
+		l.Candidates(epoch, candidatesAtOnce, onlyValid, func(c atx.Candidate, known bool) {
+			if _, listed := valid[c.ID]; !listed {
+				list, valid[c.ID] = append(list, c), known
+			}
+		})
+	}
 	if _, err := l.Run(ctx, s.deps.DB); err != nil {
 		return nil, nil, fmt.Errorf("read candidates: %w", err)
 	}
-	return atx.RankCandidates(list), valid, nil
+	list = atx.RankCandidates(list)
+	return list[:min(len(list), candidatesAtOnce)], valid, nil // beyond that, one epoch may have higher ones
 }

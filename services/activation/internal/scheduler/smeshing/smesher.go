@@ -18,24 +18,28 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/schedules"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// Smesher runs a worker for each identity that this process holds: one goroutine, which sleeps
+// Smesher runs a worker for each identity that this process holds: a few goroutines, which sleep
 // nearly all the time.
 type Smesher struct {
-	cfg      Config
-	deps     Deps
-	calendar atx.Calendar
-	search   search
-	metrics  *metrics
-	prefix   [20]byte
-	sleepers shared.Sleepers
-	signing  *batcher.Batcher[guard.Item, guard.SignResult]
-	storing  *batcher.Batcher[intake.Item, atx.Outcome]
-	stepping *batcher.Batcher[stepRow, struct{}]
-	emitting *batcher.Batcher[contract.Outgoing, struct{}]
+	cfg  Config
+	deps Deps
+	// calendar is for epochs and layers. The times of rounds are those of worker.times.
+	calendar  atx.Calendar
+	schedules *schedules.Store
+	division  shared.Value[struct{}]
+	search    search
+	metrics   *metrics
+	prefix    [20]byte
+	sleepers  shared.Sleepers
+	signing   *batcher.Batcher[guard.Item, guard.SignResult]
+	storing   *batcher.Batcher[intake.Item, atx.Outcome]
+	stepping  *batcher.Batcher[stepRow, struct{}]
+	emitting  *batcher.Batcher[contract.Outgoing, struct{}]
 	// registering has a batcher for each PoET.
 	registering map[string]*batcher.Batcher[registrationRow, bool]
 	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
@@ -66,6 +70,8 @@ type handle struct {
 	cancel   context.CancelFunc
 	done     chan struct{}
 	position *atomic.Pointer[position]
+	// changed is notified when the row of the identity's schedule has changed.
+	changed chan struct{}
 	// cancelled is guarded by Smesher.mu.
 	cancelled bool
 }
@@ -92,9 +98,11 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.stepping = batcher.New(1<<10, s.saveSteps)
 	s.emitting = batcher.New(1<<10, s.saveEvents)
 	s.registering = make(map[string]*batcher.Batcher[registrationRow, bool])
-	for _, name := range deps.PoETs.Names() {
-		s.registering[name] = batcher.New(1<<10, s.saveRegistrations)
+	for _, server := range deps.PoETs.All() {
+		s.registering[server.Name()] = batcher.New(1<<10, s.saveRegistrations)
 	}
+	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
+	s.division.ErrorTTL = cfg.RetryInterval
 	s.SetCoinbase(cfg.Coinbase)
 	s.SetDataOptions(contract.DataOptions{})
 	s.running.Store(true)
@@ -146,9 +154,11 @@ func (s *Smesher) SetSmeshing(on bool) {
 }
 
 // Notify makes Run compare workers with leases. It never blocks.
-func (s *Smesher) Notify() {
+func (s *Smesher) Notify() { notify(s.updates) }
+
+func notify(updates chan<- struct{}) {
 	select {
-	case s.updates <- struct{}{}:
+	case updates <- struct{}{}:
 	default:
 	}
 }
@@ -171,6 +181,9 @@ func (s *Smesher) Run(ctx context.Context) error {
 	tick := time.NewTicker(s.cfg.Reconcile)
 	defer tick.Stop()
 	defer s.endAll()
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
+	group.Spawn(func() { s.watchSchedules(ctx) })
 	for {
 		held := s.reconcile(ctx)
 		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // select checks ctx
@@ -212,14 +225,17 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 			continue // the old worker must end first
 		}
 		workerCtx, cancel := context.WithCancel(ctx)
-		r := &handle{term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position])}
+		r := &handle{
+			term: term, cancel: cancel, done: make(chan struct{}), position: new(atomic.Pointer[position]),
+			changed: make(chan struct{}, 1),
+		}
 		s.workers[id] = r
 		s.goroutines.Spawn(func() {
 			defer s.Notify() // its successor waits for its end
 			defer close(r.done)
 			defer cancel()
 			s.supervisor.Supervise(workerCtx, "identity/"+id.String(), func(ctx context.Context) error {
-				s.newWorker(id, term, r.position).run(ctx)
+				s.newWorker(id, term, r.position).run(ctx, r.changed)
 				return nil
 			})
 		})

@@ -254,6 +254,6 @@ func (ready) Info(context.Context, wire.NodeID) (PostInfo, bool, error) {
 
 func (ready) Initialize(context.Context, PostSetup) (PostInfo, error) { return PostInfo{}, nil }
 
-func (ready) Prove(context.Context, wire.NodeID, wire.Hash32, time.Time) (PostProof, error) {
+func (ready) Prove(context.Context, wire.NodeID, wire.Hash32, time.Time, time.Time) (PostProof, error) {
 	return PostProof{}, errors.New("no disk")
 }

@@ -3,11 +3,15 @@ package smeshing
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -40,18 +44,30 @@ type worker struct {
 	// written is the identity's row of steps, if it is known.
 	written  stepRow
 	position *atomic.Pointer[position]
+
+	// following is the schedule of the pending ATX, or else of the next one.
+	following atomic.Pointer[schedule.Schedule]
+	// replan is notified when the next schedule may have become another one.
+	replan chan struct{}
+	// backingUp is held while the backup is changed.
+	backingUp sync.Mutex
 }
 
 func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[position]) *worker {
-	return &worker{
+	w := &worker{
 		Smesher: s, id: id, term: term, lease: guard.LeaseName(id), position: at,
-		log: s.deps.Log.With("smesher", id.String()),
+		log: s.deps.Log.With("smesher", id.String()), replan: make(chan struct{}, 1),
 	}
+	w.follow(s.cfg.Schedules.Next(new(schedule.State)))
+	return w
 }
 
 // run publishes ATXs until ctx ends or the lease is lost.
-func (w *worker) run(ctx context.Context) {
+func (w *worker) run(ctx context.Context, changed <-chan struct{}) {
 	defer w.otherSize.Delete(w.id)
+	group, ctx := actor.NewGroup(ctx)
+	defer group.Stop()
+	group.Spawn(func() { w.watchSchedule(ctx, changed) })
 	next := w.prepare
 	for ctx.Err() == nil {
 		err := next(ctx)
@@ -115,7 +131,7 @@ func (w *worker) resetDone(ctx context.Context, err error) bool {
 func (w *worker) now() time.Time { return w.deps.Clock.Now() }
 
 func (w *worker) nextLayer() time.Time {
-	clock, now := w.calendar.Clock, w.now()
+	clock, now := w.times().Clock, w.now()
 	if now.Before(clock.Genesis) {
 		return clock.Genesis
 	}
@@ -150,18 +166,18 @@ func (w *worker) attempt(ctx context.Context) error {
 	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
 		return err
 	}
-	if c != nil && c.Publish < w.calendar.EpochAt(w.now()) {
+	if c != nil && c.Publish < w.times().EpochAt(w.now()) {
 		return atx.ErrChallengeExpired
 	}
 	if c == nil {
 		c, err = w.challenge(ctx)
 	} else {
-		err = w.inTurn(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
+		err = w.resume(ctx, c, rows)
 	}
 	if err != nil {
 		return err
 	}
-	end := w.calendar.PublishEnds(c.Publish)
+	end := w.times().PublishEnds(c.Publish)
 	ctx, cancel := w.deps.Clock.WithDeadline(ctx, end)
 	defer cancel()
 	err = w.advance(ctx, c, rows)
@@ -169,6 +185,17 @@ func (w *worker) attempt(ctx context.Context) error {
 		return errors.Join(atx.ErrChallengeExpired, err)
 	}
 	return err
+}
+
+// resume prepares the work on a stored challenge.
+func (w *worker) resume(ctx context.Context, c *challenge, rows *rows) error {
+	if err := w.followStored(ctx, c, rows); err != nil {
+		return err
+	}
+	if len(w.poetNames(rows.registrations)) == 0 && c.Ref == nil && len(w.cfg.Schedules.Usable()) > 0 {
+		return fmt.Errorf("%w: schedule %s is not configured any more", atx.ErrChallengeExpired, w.schedule().Name)
+	}
+	return w.inTurn(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
 }
 
 // advance does the steps that are missing.
@@ -180,7 +207,7 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 			return err
 		}
 		progress.Registered = w.registeredAt(c, rows.registrations)
-		step, err := w.calendar.NextStep(c.Publish, w.now(), w.deps.PoETs.Names(), progress)
+		step, err := w.times().NextStep(c.Publish, w.now(), w.poetNames(rows.registrations), progress)
 		if err != nil {
 			return err
 		}
@@ -205,8 +232,8 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 // registeredAt returns the addresses at which the identity need not register. Once the round has begun, a PoET that
 // accepted the challenge may be at any address.
 func (w *worker) registeredAt(c *challenge, registered []registration) []string {
-	if len(registered) > 0 && !w.now().Before(w.calendar.RoundStart(c.Publish)) {
-		return w.deps.PoETs.Names()
+	if len(registered) > 0 && !w.now().Before(w.times().RoundStart(c.Publish)) {
+		return w.poetNames(registered)
 	}
 	return store.Column(registered, func(r *registration) string { return r.Poet })
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -169,9 +170,16 @@ func (p *site) startWith(
 	if os.Getenv("SMESHING_LOG") != "" {
 		log = slog.New(slog.NewTextHandler(os.Stderr, nil))
 	}
-	servers, err := poets.New(slices.Concat(p.others, p.addresses()), poets.Config{
-		PhaseShift: p.network.Poet.PhaseShift, RequestTimeout: time.Minute,
-		InfoTTL: time.Minute, PowParamsTTL: time.Minute,
+	cfg := Config{
+		Network: p.network, Coinbase: wire.Address{1, 2, 3},
+		Schedules: schedule.Only(&p.network, slices.Concat(p.others, p.addresses())...),
+		InitKeys:  keyfile.Patterns{"*"}, RetryInterval: time.Second, Keys: p.homes[db],
+	}
+	if change != nil {
+		change(&cfg)
+	}
+	servers, err := poets.New(cfg.Schedules.All, poets.Config{
+		RequestTimeout: time.Minute, InfoTTL: time.Minute, PowParamsTTL: time.Minute,
 		MaxRetries: 1, RetryDelay: max(p.retryDelay, time.Millisecond),
 		Registrations: p.slots, PowWorkers: 1, Transport: p,
 		Certifier: poetclient.CertifierConfig{MaxRetries: 5, RetryDelay: time.Hour, MaxRetryDelay: time.Hour},
@@ -187,13 +195,6 @@ func (p *site) startWith(
 		Downloaded: func(a, r string, l uint64) { w.Downloaded(a, r, l) },
 	})
 	require.NoError(t, err)
-	cfg := Config{
-		Network: p.network, Coinbase: wire.Address{1, 2, 3},
-		InitKeys: keyfile.Patterns{"*"}, RetryInterval: time.Second, Keys: p.homes[db],
-	}
-	if change != nil {
-		change(&cfg)
-	}
 	w.Smesher, err = New(cfg, Deps{
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},

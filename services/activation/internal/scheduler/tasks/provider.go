@@ -76,18 +76,21 @@ func (s *Provider) initialize(ctx context.Context, task *submission) error {
 
 // Prove implements smeshing.PostProvider.
 func (s *Provider) Prove(
-	ctx context.Context, id wire.NodeID, challenge wire.Hash32, deadline time.Time,
+	ctx context.Context, id wire.NodeID, challenge wire.Hash32, due, deadline time.Time,
 ) (smeshing.PostProof, error) {
-	var timeout time.Duration
+	task := submission{
+		kind: contract.PostProve, node: id, input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}),
+		due: max(due.Sub(s.Now()), 0),
+	}
 	if !deadline.IsZero() {
-		if timeout = deadline.Sub(s.Now()); timeout <= 0 {
+		if task.timeout = deadline.Sub(s.Now()); task.timeout <= 0 {
 			return smeshing.PostProof{}, fmt.Errorf("prove: %w: the deadline has passed", context.DeadlineExceeded)
 		}
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, timeout)
+		ctx, cancel = context.WithTimeout(ctx, task.timeout)
 		defer cancel()
 	}
-	proof, stored, err := s.proof(ctx, id, challenge, timeout, false)
+	proof, stored, err := s.proof(ctx, &task)
 	if err != nil || !stored {
 		return proof, err
 	}
@@ -96,18 +99,14 @@ func (s *Provider) Prove(
 	if err != nil || !ok || now.Commitment == proof.Info.Commitment && now.Units == proof.Info.Units {
 		return proof, err
 	}
-	proof, _, err = s.proof(ctx, id, challenge, timeout, true)
+	task.again = true
+	proof, _, err = s.proof(ctx, &task)
 	return proof, err
 }
 
 // proof also reports whether the proof was stored before.
-func (s *Provider) proof(
-	ctx context.Context, id wire.NodeID, challenge wire.Hash32, timeout time.Duration, again bool,
-) (p smeshing.PostProof, stored bool, err error) {
-	raw, stored, err := s.do(ctx, &submission{
-		kind: contract.PostProve, node: id, input: protobuf.MustMarshal(&contract.PostProveInput{Challenge: challenge}),
-		timeout: timeout, again: again,
-	})
+func (s *Provider) proof(ctx context.Context, task *submission) (p smeshing.PostProof, stored bool, err error) {
+	raw, stored, err := s.do(ctx, task)
 	if err != nil {
 		return p, false, err
 	}

@@ -125,6 +125,8 @@ type submission struct {
 	again   bool
 	// phase is that of an initialization; nil retains the last one.
 	phase *int64
+	// due is the time until the cycle gap of a proof ends; 0 is none.
+	due time.Duration
 }
 
 func (q *Queue) enqueue(ctx context.Context, s *submission) (Status, error) {
@@ -162,7 +164,8 @@ func (s *submission) store(ctx context.Context, db store.Querier) (r Status, err
 	}
 	var same bool
 	err = db.QueryRow(ctx, submitSQL, int16(s.kind), s.node[:], s.key(), s.input, ms, s.again, int64(in.Units),
-		message(in.Dir), s.phase).Scan(store.Unsigned(&r.ID), (*uint8)(&r.State), &same, &r.Result, &r.Text)
+		message(in.Dir), s.phase, s.due.Milliseconds()).
+		Scan(store.Unsigned(&r.ID), (*uint8)(&r.State), &same, &r.Result, &r.Text)
 	if err != nil {
 		return r, fmt.Errorf("submit task: %w", err)
 	}
@@ -237,7 +240,8 @@ func (q *Queue) read(ctx context.Context, sql string, args ...any) ([]contract.T
 		var kind int16
 		var node []byte
 		var lost bool
-		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost, &t.Disk); err != nil {
+		if err := row.Scan(&id, &attempt, &kind, &node, &timeout, &t.Input, &lost, &t.Disk,
+			store.Unsigned(&t.Due)); err != nil {
 			return t, err
 		}
 		if lost {

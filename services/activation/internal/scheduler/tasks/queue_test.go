@@ -285,7 +285,8 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	proved := make(chan error, 1)
 	prove := func() {
-		p, err := provider.Prove(t.Context(), node(1), wire.Hash32{5}, time.Now().Add(time.Hour))
+		now := time.Now()
+		p, err := provider.Prove(t.Context(), node(1), wire.Hash32{5}, now.Add(time.Hour), now.Add(99*time.Hour))
 		if err == nil {
 			require.Equal(t, infoOf(&d), p.Info)
 			require.Equal(t, []byte{7}, p.Post.Indices)
@@ -294,6 +295,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	}
 	go prove()
 	task := take(contract.PostProve)
+	require.InDelta(t, time.Hour.Milliseconds(), task.Due, float64(10*time.Minute.Milliseconds()), "the end of its gap")
 	require.NoError(t, q.Finish(t.Context(), task.end(contract.TaskFailed, "file 3 is altered")))
 	err := <-proved
 	require.ErrorIs(t, err, ErrTask)
@@ -304,7 +306,7 @@ func TestProvider_WaitsForWorkers(t *testing.T) {
 	require.NoError(t, <-proved)
 	prove() // stored
 	require.NoError(t, <-proved)
-	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Now())
+	_, err = provider.Prove(t.Context(), node(1), wire.Hash32{6}, time.Time{}, time.Now())
 	require.ErrorIs(t, err, context.DeadlineExceeded)
 
 	// A proof of replaced data is made again.
@@ -364,7 +366,7 @@ func TestDelete_RemovesAllData(t *testing.T) {
 }
 
 func prove2(t *testing.T, provider *Provider, proved chan error) {
-	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Now().Add(time.Hour))
+	_, err := provider.Prove(t.Context(), node(1), wire.Hash32{77}, time.Time{}, time.Now().Add(time.Hour))
 	proved <- err
 }
 

@@ -2,9 +2,10 @@
 SELECT DISTINCT coinbase FROM activation.identity_options WHERE coinbase IS NOT NULL
 
 -- name: options
-SELECT units, coinbase, placement
-FROM activation.identity_options
-WHERE node_id = $1
+SELECT coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''), coalesce(s.option, '')
+FROM (SELECT $1::bytea AS node_id) AS n
+LEFT JOIN activation.identity_options AS o USING (node_id)
+LEFT JOIN activation.identity_schedules AS s USING (node_id)
 
 -- name: local_details
 WITH proofs AS (

@@ -5,6 +5,7 @@ SELECT jsonb_strip_nulls(jsonb_build_object(
 		'registrations', (SELECT jsonb_agg(to_jsonb(t) - 'node_id' ORDER BY poet) FROM registrations t WHERE node_id = $1),
 		'nipost', (SELECT to_jsonb(t) - 'node_id' FROM niposts t WHERE node_id = $1),
 		'certificates', (SELECT jsonb_agg(to_jsonb(t) - 'node_id' ORDER BY certifier) FROM certificates t WHERE node_id = $1),
+		'schedule', (SELECT to_jsonb(t) - 'node_id' FROM identity_schedules t WHERE node_id = $1),
 		'data', (SELECT to_jsonb(t) - 'node_id' FROM initializations t WHERE node_id = $1),
 		'poet_proof', (SELECT to_jsonb(p.blob) FROM challenges c JOIN poet_proofs p ON p.ref = c.poet_ref WHERE node_id = $1)
 	)), last.atx, last.publish_epoch

@@ -56,7 +56,7 @@ FROM tasks AS t LEFT JOIN post_data AS s USING (node_id) WHERE t.id = $1 FOR UPD
 -- Proofs that post-services make concurrently to workers with the same data: the first one
 -- is stored.
 SELECT t.id, 0, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false, ''
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, false, '', 0
 FROM tasks AS t JOIN post_data AS s ON s.node_id = t.node_id AND s.complete
 WHERE t.kind = 2 AND t.state IN (1, 2) AND t.node_id = ANY ($1::bytea[]) AND t.deadline > clock_timestamp()
 
@@ -111,14 +111,14 @@ WHERE id = $1
 -- name: submit
 -- Retries a failed task. Others are not changed, except for a later deadline. New options
 -- for data repeat the task, unless it is running.
-INSERT INTO tasks AS t (kind, node_id, key, input, deadline, units, dir, phase)
+INSERT INTO tasks AS t (kind, node_id, key, input, deadline, units, dir, phase, due)
 VALUES ($1, $2, $3, $4, coalesce(clock_timestamp() + $5::bigint * interval '1 millisecond', 'infinity'), $7, $8,
-	coalesce($9::bigint, 0))
+	coalesce($9::bigint, 0), clock_timestamp() + nullif($10::bigint, 0) * interval '1 millisecond')
 ON CONFLICT (kind, node_id, key) DO UPDATE SET
 	input = CASE WHEN t.state = 2 THEN t.input ELSE excluded.input END,
 	units = CASE WHEN t.state = 2 THEN t.units ELSE excluded.units END,
 	dir = CASE WHEN t.state = 2 THEN t.dir ELSE excluded.dir END,
-	phase = coalesce($9::bigint, t.phase),
+	phase = coalesce($9::bigint, t.phase), due = excluded.due,
 	deadline = CASE WHEN t.state = 4 THEN excluded.deadline ELSE greatest(t.deadline, excluded.deadline) END,
 	state = CASE WHEN t.state = 4 OR (t.state = 3 AND t.input <> excluded.input) OR (t.state = 3 AND $6) THEN 1 ELSE t.state END,
 	not_before = CASE WHEN t.state IN (3, 4) THEN '-infinity' ELSE t.not_before END,
@@ -162,10 +162,11 @@ WITH next AS (
 	UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = '',
 		taken_at = clock_timestamp(), advanced_at = clock_timestamp(), measured_done = 0
 	FROM next WHERE t.id = next.id
-	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost, next.disk
+	RETURNING t.id, t.attempts, t.kind, t.node_id, t.deadline, t.input, next.lost, next.disk, t.due
 )
 SELECT id, attempts, kind, node_id, CASE WHEN deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost, disk
+	ELSE greatest(1, extract(epoch FROM deadline - clock_timestamp()) * 1000)::bigint END, input, lost, disk,
+	greatest(0, extract(epoch FROM due - clock_timestamp()) * 1000)::bigint
 FROM taken ORDER BY deadline, id
 
 -- name: take_remote
@@ -185,4 +186,4 @@ WITH next AS (
 UPDATE tasks AS t SET state = 2, worker = $1, attempts = t.attempts + 1, heartbeat = clock_timestamp(), error = ''
 FROM next WHERE t.id = next.id
 RETURNING t.id, t.attempts, t.kind, t.node_id, CASE WHEN t.deadline = 'infinity' THEN 0
-	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost, ''
+	ELSE greatest(1, extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END, t.input, next.lost, '', 0

@@ -1,0 +1,11 @@
+-- name: merge_schedule
+INSERT INTO identity_schedules AS s VALUES ($1, $2, $3, $4, $5)
+ON CONFLICT (node_id) DO UPDATE SET
+	option = CASE WHEN excluded.changed > s.changed THEN excluded.option ELSE s.option END,
+	changed = greatest(excluded.changed, s.changed),
+	assigned = CASE WHEN excluded.changed > s.changed
+		OR excluded.last_challenge -> 'publish_epoch' >= s.last_challenge -> 'publish_epoch'
+		THEN excluded.assigned ELSE s.assigned END,
+	last_challenge = CASE WHEN excluded.last_challenge -> 'publish_epoch' >= s.last_challenge -> 'publish_epoch'
+		THEN excluded.last_challenge ELSE s.last_challenge END
+RETURNING option, assigned, changed, last_challenge

@@ -1,0 +1,57 @@
+package scheduler
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
+)
+
+func (s *Scheduler) setSchedule(
+	ctx context.Context, r contract.SetScheduleRequest,
+) (reply contract.SetScheduleReply, err error) {
+	if err := s.cfg.Schedules.Check(r.Schedule); err != nil {
+		return reply, bus.Errorf(bus.BadRequest, "%v", err)
+	}
+	warnings, err := s.askPoets(ctx, r.Schedule)
+	if err != nil {
+		return reply, err
+	}
+	reply, err = s.schedules.Change(ctx, &r)
+	reply.Warnings = append(reply.Warnings, warnings...)
+	reply.Warnings = reply.Warnings[:min(len(reply.Warnings), contract.MaxScheduleWarnings)]
+	return reply, err
+}
+
+// askPoets compares the schedules that an option may lead to with what their PoETs state. It fails if no PoET of one
+// would accept a registration. One that is unavailable may be back in time.
+func (s *Scheduler) askPoets(ctx context.Context, option string) (warnings []string, err error) {
+	targets := s.cfg.Schedules.Usable()
+	if chosen, ok := s.cfg.Schedules.Chosen(&schedule.State{Option: option}); ok {
+		targets = []schedule.Schedule{chosen}
+	}
+	var servers []*poets.Server
+	for _, target := range targets {
+		servers = append(servers, s.poets.Of(target)...)
+	}
+	all := poets.Ask(ctx, servers)
+	for _, err := range all {
+		if err != nil {
+			warnings = append(warnings, strings.ToValidUTF8(fmt.Sprintf("%.500s", err), "?"))
+		}
+	}
+	for _, target := range targets {
+		own := all[:len(target.PoETs)]
+		if len(own) > 0 && !slices.ContainsFunc(own, func(e error) bool { return !errors.Is(e, poets.ErrPhaseShift) }) {
+			return nil, bus.Errorf(bus.BadRequest, "%v; correct its phase-shift first", own[0])
+		}
+		all = all[len(own):]
+	}
+	return warnings, nil
+}

@@ -1,0 +1,141 @@
+package schedules
+
+import (
+	"context"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Divide assigns schedules to all identities for which the node chooses, and returns what has changed. held are the
+// caller's identities.
+func (s *Store) Divide(ctx context.Context, held []wire.NodeID) (changes []contract.ScheduleChange, err error) {
+	err = s.locked(ctx, func(tx pgx.Tx) error {
+		all, err := load(ctx, tx, held)
+		if err != nil {
+			return err
+		}
+		d := s.newDivider()
+		for _, onDevice := range byDevice(all) {
+			d.divide(onDevice)
+		}
+		changes = d.changes(all)
+		return save(ctx, tx, all)
+	})
+	return changes, err
+}
+
+// byDevice groups the identities that are ready.
+func byDevice(all []identity) map[string][]*identity {
+	groups := make(map[string][]*identity)
+	for n := range all {
+		if i := &all[n]; i.isReady() {
+			groups[i.device] = append(groups[i.device], i)
+		}
+	}
+	return groups
+}
+
+// divider decides at one instant, without I/O. Indices of schedules are those of usable.
+type divider struct {
+	*Store
+	now    time.Time
+	usable []schedule.Schedule
+	model  *forecast.Model
+}
+
+func (s *Store) newDivider() *divider {
+	return &divider{Store: s, now: s.Now(), usable: s.Set.Usable(), model: forecast.New(s.Network.Post)}
+}
+
+// divide assigns schedules to the identities of a device, and returns the margin of each schedule's gap.
+func (d *divider) divide(ids []*identity) []time.Duration {
+	if len(d.usable) == 0 {
+		return nil
+	}
+	in := d.division(ids)
+	out := d.hasten(ids, in, d.model.Divide(in))
+	for n, i := range ids {
+		if !in.Identities[n].Fixed {
+			i.state.Assigned = d.usable[out.Schedules[n]].Name
+		}
+	}
+	return out.Margins
+}
+
+func (d *divider) division(ids []*identity) forecast.Division {
+	in := forecast.Division{Epoch: d.Network.LayerDuration * time.Duration(d.Network.LayersPerEpoch)}
+	if ids[0].device == "" { // they are spread evenly, but no epoch is spent on a guess that they share a disk
+		in.Rate = forecast.AssumedReadRate * float64(len(ids))
+	}
+	for _, s := range d.usable {
+		in.Schedules = append(in.Schedules, forecast.Schedule{Phase: s.PhaseShift, Gap: s.CycleGap})
+	}
+	for _, i := range ids {
+		present, fixed := d.Set.Chosen(&i.state)
+		if !fixed {
+			present, _ = d.Set.Settled(&i.state)
+		}
+		in.Identities = append(in.Identities, forecast.Identity{
+			Units: max(i.units, d.Network.Post.MinNumUnits), Fixed: fixed,
+			Schedule: slices.IndexFunc(d.usable, func(s schedule.Schedule) bool { return s.Name == present.Name }),
+		})
+	}
+	return in
+}
+
+// hasten moves identities that would skip an epoch to a schedule whose registration they can still reach, as many as
+// its gap has room for. They are new, or they have missed a registration, as when all PoETs of their schedule failed.
+func (d *divider) hasten(ids []*identity, in forecast.Division, divided forecast.Divided) forecast.Divided {
+	type move struct{ identity, to int }
+	var moves []move
+	for n, i := range ids {
+		if in.Identities[n].Fixed || i.stored.Pending > 0 {
+			continue
+		}
+		if to := d.soonest(i, divided.Schedules[n]); to != divided.Schedules[n] {
+			moves = append(moves, move{n, to})
+		}
+	}
+	if len(moves) == 0 {
+		return divided
+	}
+	with := func(moves []move) forecast.Divided {
+		in.Identities = slices.Clone(in.Identities)
+		for n := range in.Identities {
+			in.Identities[n].Schedule, in.Identities[n].Fixed = divided.Schedules[n], true
+		}
+		for _, m := range moves {
+			in.Identities[m.identity].Schedule = m.to
+		}
+		return d.model.Divide(in)
+	}
+	return with(moves[:sort.Search(len(moves), func(last int) bool {
+		for s, margin := range with(moves[:last+1]).Margins {
+			if margin < min(divided.Margins[s]-time.Microsecond, 0) {
+				return true
+			}
+		}
+		return false
+	})])
+}
+
+// soonest returns the schedule on which an identity publishes first: its present one, or else the one whose
+// registration closes next.
+func (d *divider) soonest(i *identity, present int) int {
+	publish := func(s int) wire.EpochID { return i.state.Plan(d.usable[s].Calendar(d.Network), d.now, 0).Publish }
+	best, skips := present, publish(present)
+	for s := range d.usable {
+		if publish(s) < skips && (best == present || d.usable[s].PhaseShift < d.usable[best].PhaseShift) {
+			best = s
+		}
+	}
+	return best
+}

@@ -1,0 +1,116 @@
+package schedules
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// Store changes the schedules of identities. All fields are required.
+type Store struct {
+	DB      *store.DB
+	Network *network.Params
+	Set     schedule.Set
+	Now     func() time.Time
+}
+
+// identity is an identity during a change.
+type identity struct {
+	node wire.NodeID
+	// device names what reads its data; empty if that is not known.
+	device string
+	// units is 0 until its data is complete, and while its post-service is not connected.
+	units uint32
+	// stored is its row, and state what the change makes of it.
+	stored read.IdentitySchedule
+	state  schedule.State
+}
+
+// isReady reports whether the identity can register. Others do not count yet.
+func (i *identity) isReady() bool {
+	return i.units > 0 || i.stored.Pending > 0 || i.state.Last.Publish > 0
+}
+
+// locked runs f while no other transaction changes an option or an assignment.
+func (s *Store) locked(ctx context.Context, f func(pgx.Tx) error) error {
+	return store.RetryTx(ctx, s.DB, func(tx pgx.Tx) error {
+		if _, err := tx.Exec(ctx, statement("lock")); err != nil {
+			return fmt.Errorf("lock schedules: %w", err)
+		}
+		return f(tx)
+	})
+}
+
+// load returns the identities that smesh and the given ones, sorted by id.
+func load(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) ([]identity, error) {
+	states, err := read.Schedules(ctx, tx)
+	if err != nil {
+		return nil, err
+	}
+	all, err := store.Collect(ctx, tx, "identities", func(i *identity) []any {
+		return []any{store.Fixed(i.node[:]), &i.device, &i.units}
+	}, statement("identities"), store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
+	for i := range all {
+		all[i].stored = states[all[i].node]
+		all[i].state = all[i].stored.State
+	}
+	return all, err
+}
+
+// save stores the states that differ from their rows.
+func save(ctx context.Context, tx pgx.Tx, all []identity) error {
+	var ids [][]byte
+	var options, assigned []string
+	for n := range all {
+		if i := &all[n]; i.state != i.stored.State {
+			ids, options, assigned = append(ids, i.node[:]), append(options, i.state.Option),
+				append(assigned, i.state.Assigned)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	if _, err := tx.Exec(ctx, statement("save"), ids, options, assigned); err != nil {
+		return fmt.Errorf("store schedules: %w", err)
+	}
+	return nil
+}
+
+// SaveOption stores the option of one identity, whatever that costs. Its holder divides its disk, if necessary.
+func (s *Store) SaveOption(ctx context.Context, id wire.NodeID, option string) error {
+	if st, err := read.ScheduleOf(ctx, s.DB, id); err != nil || st.Option == option {
+		return err
+	}
+	return s.locked(ctx, func(tx pgx.Tx) (err error) {
+		i := identity{node: id}
+		if i.stored.State, err = read.ScheduleOf(ctx, tx, id); err != nil {
+			return err
+		}
+		i.state = i.stored.State
+		i.state.Option = option
+		return save(ctx, tx, []identity{i})
+	})
+}
+
+// ChangedAfter returns the identities whose State.Changed is after a time, and the time for the next call.
+func (s *Store) ChangedAfter(ctx context.Context, after int64) (ids []wire.NodeID, last int64, err error) {
+	type row struct {
+		node    wire.NodeID
+		changed int64
+	}
+	rows, err := store.Collect(ctx, s.DB, "changed schedules", func(r *row) []any {
+		return []any{store.Fixed(r.node[:]), &r.changed}
+	}, statement("changed_after"), after)
+	for _, r := range rows {
+		ids, after = append(ids, r.node), max(after, r.changed)
+	}
+	return ids, after, err
+}

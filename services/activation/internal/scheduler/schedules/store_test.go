@@ -1,0 +1,168 @@
+package schedules
+
+import (
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/db"
+)
+
+// farm is on mainnet, with a second schedule two days after the default one.
+type farm struct {
+	Store
+	t   *testing.T
+	now time.Time
+}
+
+func newFarm(t *testing.T, hour time.Duration) *farm {
+	n := network.Mainnet()
+	f := &farm{t: t, now: atx.CalendarOf(&n).EpochStart(30).Add(hour * time.Hour)}
+	f.Store = Store{
+		DB:      storetest.DB(t, store.Schema{Name: "activation", Parts: []store.Part{db.Part()}}),
+		Network: &n, Set: schedule.Only(&n, "https://default.example"), Now: func() time.Time { return f.now },
+	}
+	late := schedule.Schedule{Name: "late", PoetParams: n.Poet, PoETs: []string{"https://late.example"}}
+	late.PhaseShift = 288 * time.Hour
+	f.Set.All = append(f.Set.All, late)
+	return f
+}
+
+func (f *farm) exec(sql string, args ...any) {
+	_, err := f.DB.Exec(f.t.Context(), sql, args...)
+	require.NoError(f.t, err)
+}
+
+// disk adds identities of 1 TiB.
+func (f *farm) disk(name byte, count int) (ids []wire.NodeID) {
+	for i := range count {
+		id := wire.NodeID{name, byte(i)}
+		f.exec("INSERT INTO steps (node_id, name, step) VALUES ($1, '', 'waiting_for_window')", id[:])
+		f.exec(`INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete)
+			VALUES ($1, $2, $1, 16, 0, true)`, id[:], string(name))
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// register gives identities challenges for the present epoch.
+func (f *farm) register(name string, ids []wire.NodeID) {
+	s, _ := f.Set.Named(name)
+	for _, id := range ids {
+		f.exec(`INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning)
+			VALUES ($1, 30, 1, $1, $1)`, id[:])
+		require.NoError(f.t, store.InTx(f.t.Context(), f.DB, func(tx pgx.Tx) error {
+			last := schedule.Challenge{Publish: 30, Schedule: name, PhaseShift: s.PhaseShift, CycleGap: s.CycleGap}
+			_, err := db.MergeScheduleTx(f.t.Context(), tx, id, &schedule.State{Assigned: name, Last: last})
+			return err
+		}))
+	}
+}
+
+// late counts the identities whose next schedule is the late one.
+func (f *farm) late(ids []wire.NodeID) (count int) {
+	all, err := read.Schedules(f.t.Context(), f.DB)
+	require.NoError(f.t, err)
+	for _, id := range ids {
+		if st := all[id]; f.Set.Next(&st.State).Name == "late" {
+			count++
+		}
+	}
+	return count
+}
+
+func (f *farm) divide() []contract.ScheduleChange {
+	changes, err := f.Divide(f.t.Context(), nil)
+	require.NoError(f.t, err)
+	return changes
+}
+
+func TestDivide_EachDiskOnce(t *testing.T) {
+	f := newFarm(t, 10)
+	f.Set.Option = schedule.Auto
+	full, small, mixed := f.disk('a', 16), f.disk('b', 4), f.disk('c', 16)
+	f.register(schedule.Default, small)
+	for _, id := range mixed[:8] {
+		require.NoError(t, f.SaveOption(t.Context(), id, "late"))
+	}
+	f.divide()
+	require.Equal(t, []int{8, 0, 0}, []int{f.late(full), f.late(small), f.late(mixed[8:])})
+
+	changed, last, err := f.ChangedAfter(t.Context(), 0)
+	require.NoError(t, err)
+	require.ElementsMatch(t, append(full, mixed...), changed)
+	require.Empty(t, f.divide())
+	changed, _, err = f.ChangedAfter(t.Context(), last)
+	require.NoError(t, err)
+	require.Empty(t, changed)
+}
+
+func TestDivide_PartitionsShareTheirDevice(t *testing.T) {
+	f := newFarm(t, 10)
+	ids := append(f.disk('a', 8), f.disk('b', 8)...)
+	other := f.disk('c', 8)
+	f.register(schedule.Default, append(other, ids...))
+	f.exec(`INSERT INTO disks (name, place, status) VALUES ('a', 'w:a', $1), ('b', 'w:b', $1), ('c', 'x:c', $1)`,
+		contract.DiskStatus{Device: "sda"})
+	f.Set.Option = schedule.Auto
+	f.divide()
+	require.Equal(t, []int{8, 0}, []int{f.late(ids), f.late(other)})
+}
+
+func TestDivide_UsesTheRegistrationThatIsStillOpen(t *testing.T) {
+	f := newFarm(t, 10)
+	f.Set.Option = schedule.Auto
+	full, small := f.disk('a', 16), f.disk('b', 6)
+	f.divide()
+	require.Equal(t, 3, f.late(small))
+	f.now = f.now.Add(240 * time.Hour) // no identity has registered with the default schedule
+	f.divide()
+	require.Equal(t, []int{8, 6}, []int{f.late(full), f.late(small)})
+	require.Empty(t, f.divide())
+}
+
+func TestChange_StatesItsCostBeforehand(t *testing.T) {
+	f := newFarm(t, 10)
+	early, late := f.disk('a', 16), f.disk('b', 16)
+	f.register(schedule.Default, early)
+	f.register("late", late)
+	reply, err := f.Change(t.Context(), &contract.SetScheduleRequest{Nodes: late, Schedule: "late"})
+	require.NoError(t, err)
+	require.Equal(t, []string{"the gap of schedule late may be too short for the proofs of 1 disks"}, reply.Warnings)
+
+	r := &contract.SetScheduleRequest{Nodes: append(early, late...), Schedule: schedule.Auto, DryRun: true}
+	dryRun, err := f.Change(t.Context(), r)
+	require.NoError(t, err)
+	require.Empty(t, dryRun.Warnings)
+	require.Len(t, dryRun.Changes, 2)
+	costly, free := dryRun.Changes[0], dryRun.Changes[1]
+	require.Equal(t, []any{"late", schedule.LosesEpoch, wire.EpochID(32), 8},
+		[]any{costly.From, schedule.Cost(costly.Cost), costly.Publish, len(costly.Nodes)})
+	require.Equal(t, []any{"late", schedule.Free, wire.EpochID(31), 8},
+		[]any{free.To, schedule.Cost(free.Cost), free.Publish, len(free.Nodes)})
+
+	r.DryRun = false
+	_, err = f.Change(t.Context(), r)
+	require.ErrorIs(t, err, bus.Conflict)
+	require.Equal(t, []int{0, 16}, []int{f.late(early), f.late(late)})
+
+	r.AcceptLostEpoch = true
+	reply, err = f.Change(t.Context(), r)
+	require.NoError(t, err)
+	require.Equal(t, dryRun, reply)
+	require.Equal(t, []int{8, 8}, []int{f.late(early), f.late(late)})
+	reply, err = f.Change(t.Context(), r)
+	require.NoError(t, err)
+	require.Empty(t, reply.Changes)
+}
