@@ -13,8 +13,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/engine/forecast"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -227,5 +229,24 @@ func TestProve_SolvesWhatOtherMachinesDoNot(t *testing.T) {
 		require.Equal(t, [2]uint32{64, 1}, [2]uint32{cost.Nonces, cost.Passes})
 		require.Positive(t, cost.Bytes)
 		require.NotEmpty(t, cost.Device)
+	})
+}
+
+// growing is work for which a new choice of nonces would add a group just after it had all.
+type growing struct {
+	reading
+	asked atomic.Int32
+}
+
+func (g *growing) Missing(uint32) []uint32 { return make([]uint32, g.asked.Add(1)-1) }
+
+func TestScheduler_AddsNoNoncesToASolvedPass(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		work := new(growing)
+		_, err := NewScheduler(1).Run(t.Context(), Job{
+			Devices: map[string]uint64{"sda": 1}, Model: forecast.New(network.Mainnet().Post), Local: true, Remote: 1,
+		}, work)
+		require.NoError(t, err)
+		require.EqualValues(t, 1, work.asked.Load())
 	})
 }

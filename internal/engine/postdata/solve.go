@@ -20,6 +20,7 @@ type solving struct {
 	work Work
 
 	guard  sync.Mutex
+	final  bool
 	solved map[uint32]bool
 	// stops has the attempts in progress, by nonce group.
 	stops map[uint32][]context.CancelFunc
@@ -56,10 +57,16 @@ func (s *Scheduler) solve(ctx context.Context, j *job, w Work) error {
 	return nil
 }
 
-// missing returns the nonce groups to solve. Without any, the job counts as work that its disks have.
+// missing returns the nonce groups to solve. Once there are none, the number of nonces is final, and the job counts as
+// work that its disks have.
 func (p *solving) missing() []uint32 {
+	p.guard.Lock()
+	defer p.guard.Unlock()
+	if p.final {
+		return nil
+	}
 	groups := p.work.Missing(p.nonces(p.job))
-	if len(groups) == 0 {
+	if p.final = len(groups) == 0; p.final {
 		p.locked(func() { p.job.solving = false })
 	}
 	return groups
