@@ -39,7 +39,7 @@ func openPow(e *env, mode string, cfg *postdata.ProveConfig) (*randomx.Lazy, err
 	cfg.Threads = cmp.Or(len(cfg.Cores), max(cfg.Threads, 0), runtime.GOMAXPROCS(0))
 	pow := randomx.NewLazy(randomx.Config{
 		Key: []byte(post.PowKey), Mode: selected, VMs: cfg.Threads, InitCores: runtime.GOMAXPROCS(0), LargePages: true,
-		Pin: func(solver int) { cpu.Nice(cfg.Nice); cfg.Cores.Pin(solver) }, Log: logger(e, slog.LevelWarn),
+		Pin: cfg.Cores.Pin, Nice: cfg.Nice, Log: logger(e, slog.LevelWarn),
 	}, time.Minute)
 	cfg.Solver, cfg.Pow, cfg.Scheduler = pow, pow, postdata.NewScheduler(cfg.Threads)
 	return pow, nil

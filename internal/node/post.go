@@ -23,7 +23,7 @@ func (c *Config) pow() randomx.Config {
 		VMs: cores, InitCores: cores, LargePages: true,
 	}
 	if pow.Mode == randomx.Fast { // hours of k2pow at a higher priority than the scanning would leave the disks idle
-		pow.Pin = func(int) { cpu.Nice(cpu.ProvingNice) }
+		pow.Nice = cpu.ProvingNice
 	}
 	if c.Settings != nil {
 		proving := &c.Settings.Smeshing.ProvingOpts

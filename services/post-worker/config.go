@@ -142,7 +142,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if s.pow == nil {
 		s.localPow = randomx.NewLazy(randomx.Config{
 			Key: []byte(post.PowKey), Mode: randomx.ModeFor(s.params.PowDifficulty),
-			VMs: cfg.Threads, InitCores: cfg.Threads, Pin: func(int) { cpu.Nice(s.nice(cpu.ProvingNice)) },
+			VMs: cfg.Threads, InitCores: cfg.Threads, Nice: s.nice(cpu.ProvingNice),
 		}, time.Minute)
 		s.pow = s.localPow
 	}

@@ -83,6 +83,8 @@ type Config struct {
 	Solvers    int    // goroutines of Solve; default and at most VMs
 	// Pin, if set, is called on each goroutine of Solve, with its number.
 	Pin func(solver int)
+	// Nice is the level by which the priority of Solve is lowered (see cpu.Nice).
+	Nice int
 	// Verifying is for Lazy.Hash, whereas Mode is for Lazy.Solve.
 	Verifying Dataset
 	// Log is for a Lazy; it is optional.

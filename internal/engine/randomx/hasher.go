@@ -20,6 +20,7 @@ type Hasher struct {
 	count   int
 	solvers int
 	pin     func(solver int)
+	nice    int
 	closed  chan struct{}
 	once    sync.Once
 }
@@ -80,7 +81,7 @@ func fallbacks(requested Flags) []Flags {
 
 func open(ctx context.Context, lib *library, flags Flags, cfg Config) (*Hasher, error) {
 	h := &Hasher{lib: lib, flags: flags, count: max(cfg.VMs, 1), closed: make(chan struct{})}
-	h.solvers, h.pin = min(cmp.Or(cfg.Solvers, h.count), h.count), cfg.Pin
+	h.solvers, h.pin, h.nice = min(cmp.Or(cfg.Solvers, h.count), h.count), cfg.Pin, cfg.Nice
 	h.vms = make(chan vmPtr, h.count)
 	if h.cache = lib.newCache(flags, cfg.Key); h.cache == nil {
 		return nil, fmt.Errorf("%w a cache of 256 MiB (flags %d)", ErrMemory, flags)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -30,6 +31,7 @@ func (h *Hasher) Solve(ctx context.Context, task post.PowTask) (uint64, error) {
 		searches.Spawn(func() {
 			var r result
 			defer func() { results <- r }()
+			cpu.Nice(h.nice)
 			if h.pin != nil {
 				h.pin(int(w))
 			}
