@@ -34,6 +34,9 @@ func (c *Config) complete() error {
 	if c.Main.Metrics && !c.set["smeshery.metrics-listener"] {
 		c.Smeshery.MetricsListener = c.publicMetrics()
 	}
+	if !c.set["smeshing.smeshing-proving-opts.smeshing-opts-proving-nonces"] {
+		c.Smeshing.ProvingOpts.Nonces = 0 // the worker chooses them
+	}
 	// These ask for a value to be chosen, also where a printed configuration has them.
 	if c.Genesis.Time.IsZero() {
 		delete(c.set, "genesis.genesis-time")
@@ -65,7 +68,7 @@ func (c *Config) completeZeros() {
 		"poet.":                   {"poet-request-timeout", "retry-delay"},
 		"smeshery.":               {"api-cores"},
 		"smeshing.smeshing-opts.": {"smeshing-opts-maxfilesize"},
-		proving:                   {"nonces", "threads"},
+		proving:                   {"threads"},
 		verifying:                 {"workers", "min-workers"},
 	} {
 		for _, name := range names {

@@ -73,12 +73,9 @@ func (c *Config) worker() postworker.Config {
 		Place:    cmp.Or(own.Name, c.exclusiveID()), // survives a change of the host name
 		Disks:    store.Column(c.Settings.Disks(), func(d *config.Disk) postworker.Disk { return postworker.Disk(*d) }),
 		StateDir: filepath.Join(c.DataDir, diskStateDir), MaxFileSize: data.MaxFileSize,
-		Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
+		Nonces: uint32(proving.Nonces), Threads: int(proving.Threads), RemotePow: own.RemoteK2Pow,
 		Heartbeat: workerTimeout / 5, Retry: min(time.Minute, c.Network.LayerDuration),
 		DiskTimeout: min(diskwatch.DefaultTimeout, max(c.Network.LayerDuration, workerTimeout)),
-	}
-	if c.Settings.IsSet("smeshing.smeshing-proving-opts.smeshing-opts-proving-nonces") {
-		out.Nonces = uint32(proving.Nonces)
 	}
 	if own.RemoteK2Pow == config.ClusterPow {
 		out.RemotePow, out.DelegatePow = "", true
