@@ -6,7 +6,7 @@ var droppedGPUWorkers = metric("post_worker_gpu_worker_dropped")
 
 var (
 	gpuWorkersMissing = &Problem{
-		Name: "GPUWorkersMissing", For: 10 * time.Minute, Severity: Warning,
+		Name: "GPUWorkersMissing", For: 3 * time.Minute, Severity: Warning,
 		Check:   exceeds(metric("post_worker_gpu_waiting_seconds"), WorkerWait.Seconds()),
 		Summary: "New PoST data has waited {duration} for a GPU worker",
 		Meaning: "A storage worker with `--gpu-workers` is connected to no GPU worker. It waits, because its own " +
@@ -15,15 +15,23 @@ var (
 			"whether the pods of the GPU workers are ready.",
 		Resolution: "Start `smeshery gpu-worker` at one of the addresses. It is used within a minute.",
 	}
+	gpuWorkerUnreachable = &Problem{
+		Name: "GPUWorkerUnreachable", For: 2 * time.Minute, Severity: Warning,
+		Check:     exceeds(droppedGPUWorkers.by("worker").where("reason", "unreachable"), 0),
+		Summary:   "The GPU worker {subject} accepts no connection",
+		Meaning:   "An address of `--gpu-workers` is not used. The other GPU workers compute all labels.",
+		Diagnosis: "The storage worker's log `GPU worker dropped` has the error.",
+		Resolution: "Check its process, the network, and that both certificates have the same authority. It is " +
+			"tried again at least once a minute.",
+	}
 	gpuWorkerDropped = &Problem{
-		Name: "GPUWorkerDropped", For: 5 * time.Minute, Severity: Warning,
-		Check:   exceeds(droppedGPUWorkers.by("worker", "reason").except("reason", "wrong_labels"), 0),
-		Summary: "A GPU worker is not used: {subject}",
-		Meaning: "The GPU worker accepts no connection, reports errors, or does not deliver its labels in time. The " +
-			"other GPU workers compute its labels.",
-		Diagnosis: "The storage worker's log `GPU worker dropped` has the error; the GPU worker's log `device failed`.",
-		Resolution: "Check its process, its devices, the network, and that both certificates have the same " +
-			"authority. It is tried again at least once a minute.",
+		Name: "GPUWorkerDropped", Severity: Warning,
+		Check:   exceeds(droppedGPUWorkers.by("worker", "reason").where("reason", "failed|stalled"), 0),
+		Summary: "A GPU worker was dropped: {subject}",
+		Meaning: "The GPU worker reported an error, disconnected, or did not deliver its labels in time. The " +
+			"other GPU workers compute them.",
+		Diagnosis:  "The storage worker's log `GPU worker dropped`; the GPU worker's log `device failed`.",
+		Resolution: "Check its devices and the network. It is tried again at least once a minute.",
 	}
 	gpuWorkerWrong = &Problem{
 		Name: "GPUWorkerWrongLabels", Severity: Critical,

@@ -30,6 +30,7 @@ var workProblems = []*Problem{
 	TaskStalled,
 	WorkerLost,
 	gpuWorkersMissing,
+	gpuWorkerUnreachable,
 	gpuWorkerDropped,
 	gpuWorkerWrong,
 	{
