@@ -165,13 +165,14 @@ func TestSchedules_NeverTwoChallengesForAnEpoch(t *testing.T) {
 			p, random := newPhases(t, 3), rand.New(rand.NewPCG(seed, 58))
 			p.begin(early, byDefault, late)
 			p.runUntil("atxs", 3)
-			for step := range 40 {
-				p.disturb(random)
+			for step := range 27 {
+				next, phase := p.nextEvent()
+				p.disturb(random, phase)
 				// Another ATX becomes the highest, so that a challenge which is built again would differ.
 				_, err := p.db.Exec(t.Context(), `UPDATE atxs SET base_height = $1
-					WHERE seq = (SELECT max(seq) - $2 FROM atxs)`, 100*step, step%3)
+					WHERE seq = (SELECT max(seq) - $2 FROM atxs)`, 100*step, random.IntN(3))
 				require.NoError(t, err)
-				p.clock.Set(p.nextEvent(random))
+				p.clock.Set(next.Add(time.Minute + time.Duration(random.Int64N(int64(30*time.Minute)))))
 				p.settle()
 			}
 			p.verify()
@@ -179,12 +180,10 @@ func TestSchedules_NeverTwoChallengesForAnEpoch(t *testing.T) {
 	}
 }
 
-func (p *phases) disturb(random *rand.Rand) {
+// disturb prefers the phase whose event is next, as an operator does who tries to save an epoch.
+func (p *phases) disturb(random *rand.Rand, phase time.Duration) {
 	options := []string{"", schedule.Auto, schedule.Default, "early", "late", "renamed"}
 	p.silent.Store(random.IntN(3) > 0)
-	for i := range p.keys {
-		p.choose(i, options[random.IntN(len(options))])
-	}
 	switch random.IntN(6) {
 	case 0, 1: // the PoETs get other names, and one may be removed
 		p.set.All = slices.Clone(p.all)
@@ -201,22 +200,30 @@ func (p *phases) disturb(random *rand.Rand) {
 		require.NoError(p.t, err)
 		p.restart(p.db)
 	}
+	next := slices.IndexFunc(p.set.All, func(s schedule.Schedule) bool { return s.PhaseShift == phase })
+	for i := range p.keys {
+		option := options[random.IntN(len(options))]
+		if next >= 0 && random.IntN(3) > 0 {
+			option = p.set.All[next].Name
+		}
+		p.choose(i, option)
+	}
 }
 
-// nextEvent returns a time shortly after the next start of a window, a round or a gap.
-func (p *phases) nextEvent(random *rand.Rand) (next time.Time) {
+// nextEvent returns the next start of a window, a round or a gap, and its phase.
+func (p *phases) nextEvent() (next time.Time, phase time.Duration) {
 	now := p.clock.Now()
 	for _, s := range p.all {
 		c := s.Calendar(&p.network)
 		for publish := max(c.EpochAt(now), 1); publish <= c.EpochAt(now)+2; publish++ {
 			for _, at := range []time.Time{c.WindowOpens(publish), c.RoundStart(publish), c.RoundEnds(publish)} {
-				if at.After(now) {
-					next = earliest(next, at)
+				if at.After(now) && (next.IsZero() || at.Before(next)) {
+					next, phase = at, s.PhaseShift
 				}
 			}
 		}
 	}
-	return next.Add(time.Minute + time.Duration(random.Int64N(int64(30*time.Minute))))
+	return next, phase
 }
 
 // settle gives the identities some time for their steps. The property must hold wherever they are afterwards.
