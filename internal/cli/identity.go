@@ -16,7 +16,8 @@ func identityCommand(e *env) *cobra.Command {
 	return e.parent("identity", "inspect and change identities, their keys and their PoST data",
 		"Commands use the API of a running node. Only for a stopped node do they use its files and its database.",
 		identityList(e), identityInfo(e), identityCreate(e), identityInitialize(e), identityCheckData(e),
-		identitySchedule(e), identityExport(e), identityImport(e), identityResume(e))
+		identitySchedule(e), identityExport(e), identityImport(e), identityPack(e), identityUnits(e),
+		identityResume(e))
 }
 
 // identityFlags are the flags that identity commands share.

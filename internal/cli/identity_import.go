@@ -11,9 +11,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
-
-	"github.com/spf13/pflag"
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
@@ -27,10 +24,14 @@ import (
 	"github.com/smeshery/smeshery/services/activation"
 )
 
-const importText = `Imports identities from another node. This node must be stopped.
+const importText = `Imports identities from another node.
 
-FILE was written by identity export. Copy the key file to the identities directory of this
-node before the node starts. A FILE that lacks a signature which this node knows is refused.
+A FILE of identity pack is imported into a running node, with the size, the coinbase and the PoET
+schedule of each identity. For the other two sources this node must be stopped.
+
+A FILE of identity export has the records of one identity. Copy the key file to the identities
+directory of this node before the node starts. A FILE that lacks a signature which this node
+knows is refused.
 
 DIR is the data directory of a go-spacemesh node of the same network. All its identities are
 imported, with their keys, the records of everything that they signed, and their progress
@@ -45,17 +46,15 @@ See "Importing from go-spacemesh" in docs/operations.`
 // moveFlags are the flags for an import from a data directory.
 type moveFlags struct {
 	*identityFlags
+	oldNodeFlags
 	yes      *bool
 	postDirs []string
-	// settings are the flags of smeshery run.
-	settings                        []string
-	post                            string
-	dry, rename, ignoreRun, isOlder bool
+	post     string
+	rename   bool
 }
 
 func newMoveFlags(f *identityFlags) *moveFlags {
 	m := &moveFlags{identityFlags: f, yes: f.yesFlag()}
-	f.set.BoolVar(&m.dry, "dry-run", false, "show the plan without changing anything")
 	f.set.Func("post-dir", "`directory` with PoST data, or with directories of it; may be repeated (default post in "+
 		"DIR, smeshing-opts-datadir, and ~/post/data)", func(dir string) error {
 		m.postDirs = append(m.postDirs, dir)
@@ -65,16 +64,7 @@ func newMoveFlags(f *identityFlags) *moveFlags {
 		"move moves it to this node's directory on the same file system, leave leaves it to a post-service")
 	f.set.BoolVar(&m.rename, "rename-keys", false,
 		"rename the keys in DIR to *.key.moved, so that the old node cannot use them")
-	f.set.BoolVar(&m.ignoreRun, "ignore-running", false,
-		"import although a process, which is not the old node, has the databases open")
-	f.set.BoolVar(&m.isOlder, "older-copy", false,
-		"DIR is a copy from before the old node's last run: sign no ATX that it may have signed since")
-	recordSettings(&m.settings).VisitAll(func(s *pflag.Flag) {
-		if f.set.Lookup(s.Name) == nil && s.Name != "data-folder" {
-			s.Hidden = true
-			f.set.AddFlag(s)
-		}
-	})
+	m.add(f.set)
 	return m
 }
 
@@ -89,8 +79,8 @@ func (m *moveFlags) directoryFlag() string {
 			return name
 		}
 	}
-	if len(m.settings) > 0 {
-		name, _, _ := strings.Cut(m.settings[0][len("--"):], "=")
+	if len(m.runFlags) > 0 {
+		name, _, _ := strings.Cut(m.runFlags[0][len("--"):], "=")
 		return name
 	}
 	return ""
@@ -108,11 +98,12 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	if err != nil {
 		return exitError, err
 	}
-	params, err := cfg.Params()
+	options, err := m.options(cfg)
 	if err != nil {
 		return exitError, err
 	}
-	plans, err := m.readAll(ctx, cfg, params)
+	params := options.Network
+	plans, err := readPlans(m.rest, func(dir string) (*importer.Plan, error) { return m.read(ctx, dir, cfg, options) })
 	if err != nil {
 		return exitError, err
 	}
@@ -123,13 +114,8 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 	for _, plan := range plans {
 		m.show(e, plan, keys, &params)
 	}
-	switch {
-	case !m.ignoreRun && slices.ContainsFunc(plans, func(p *importer.Plan) bool { return len(p.Running) > 0 }):
-		return exitError,
-			errors.New("stop the old node first: the network permanently cancels an identity that two nodes use")
-	case m.dry:
-		fmt.Fprintln(e.stdout, "dry run: nothing was changed")
-		return exitOK, nil
+	if proceed, err := m.mayProceed(e, plans); !proceed {
+		return exitOK, err
 	}
 	if err := confirm(e, *m.yes, soleSigner); err != nil {
 		return exitError, err
@@ -143,7 +129,7 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 // nodeSettings returns the settings with which this node would start.
 func (m *moveFlags) nodeSettings() (*config.Config, error) {
 	cfg, _, err := config.Resolve(config.Input{
-		Path: *m.config, Optional: true, Environ: os.Environ(), Args: append(m.settings, "--data-dir", *m.dir),
+		Path: *m.config, Optional: true, Environ: os.Environ(), Args: append(m.runFlags, "--data-dir", *m.dir),
 	})
 	if err != nil {
 		return nil, errUsage{err}
@@ -151,60 +137,19 @@ func (m *moveFlags) nodeSettings() (*config.Config, error) {
 	return asStarted(cfg)
 }
 
-func (m *moveFlags) readAll(
-	ctx context.Context, cfg *config.Config, params network.Params,
-) (plans []*importer.Plan, err error) {
-	var seen []fs.FileInfo
-	for _, dir := range m.rest {
-		switch info, err := os.Stat(dir); {
-		case err != nil:
-			return nil, err
-		case !info.IsDir():
-			return nil, usagef("%s is a file; only directories are imported together", dir)
-		case slices.ContainsFunc(seen, func(other fs.FileInfo) bool { return os.SameFile(info, other) }):
-			return nil, usagef("%s is named twice", dir)
-		default:
-			seen = append(seen, info)
-		}
-		plan, err := m.read(ctx, dir, cfg, params)
-		if err != nil {
-			return nil, err
-		}
-		plans = append(plans, plan)
-	}
-	importer.Unite(plans)
-	return plans, nil
-}
-
-func identitiesOf(plans []*importer.Plan) (all []*importer.Identity) {
-	for _, p := range plans {
-		all = append(all, p.Identities...)
-	}
-	return all
-}
-
 func (m *moveFlags) read(
-	ctx context.Context, old string, cfg *config.Config, params network.Params,
+	ctx context.Context, old string, cfg *config.Config, o importer.Options,
 ) (*importer.Plan, error) {
-	dirs := m.postDirs
-	if dirs == nil {
+	if o.Dir, o.PostDirs = old, m.postDirs; o.PostDirs == nil {
 		home, _ := os.UserHomeDir()
 		for _, dir := range []string{
 			filepath.Join(old, "post"), cfg.Smeshing.Opts.DataDir, filepath.Join(home, "post", "data"),
 		} {
 			if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
-				dirs = append(dirs, dir)
+				o.PostDirs = append(o.PostDirs, dir)
 			}
 		}
 	}
-	var coinbase wire.Address
-	if text := cfg.Smeshing.Coinbase; text != "" {
-		var err error
-		if coinbase, err = address.Parse(params.HRP, text); err != nil {
-			return nil, fmt.Errorf("coinbase of this node: %w", err)
-		}
-	}
-	var poets []string
 	if !cfg.Main.Standalone {
 		for _, s := range cfg.Schedules().All {
 			for _, address := range s.PoETs {
@@ -212,14 +157,11 @@ func (m *moveFlags) read(
 				if err != nil {
 					return nil, err
 				}
-				poets = append(poets, client.Address())
+				o.PoETs = append(o.PoETs, client.Address())
 			}
 		}
 	}
-	return importer.Read(ctx, importer.Options{
-		Dir: old, Network: params, Coinbase: coinbase, PoETs: poets, Now: time.Now(),
-		Older: m.isOlder, PostDirs: dirs,
-	})
+	return importer.Read(ctx, o)
 }
 
 // onDisk reports whether the node finds data by itself. Then nothing is written to that disk, which may be read-only.
@@ -298,21 +240,7 @@ func importRecords(ctx context.Context, e *env, t activation.Transfer, plans []*
 
 // show prints the plan.
 func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, params *network.Params) {
-	at := func(l wire.LayerID) string {
-		return params.Genesis.Time.Add(time.Duration(l) * params.LayerDuration).Local().Format(time.DateTime)
-	}
-	fmt.Fprintf(e.stdout, "%s: recorded up to layer %d of %s\n", plan.Dir, plan.Recorded, at(plan.Recorded))
-	for _, n := range plan.Notes {
-		fmt.Fprintf(e.stdout, "  %s\n", n)
-	}
-	for _, r := range plan.Running {
-		fmt.Fprintf(e.stdout, "  the old node may still be running: %s\n", r)
-	}
-	if path, runs := importer.OnThisMachine(); runs {
-		fmt.Fprintf(e.stdout,
-			"  a go-spacemesh node is running on this machine (%s is locked); make sure that it is not this one\n",
-			path)
-	}
+	showOldNode(e, plan, params)
 	for _, i := range plan.Identities {
 		fmt.Fprintf(e.stdout, "identity %s %s\n", i.Name, i.Key.NodeID())
 		line := func(name, format string, args ...any) {
@@ -342,7 +270,7 @@ func (m *moveFlags) show(e *env, plan *importer.Plan, keys *importer.Keys, param
 		}
 		line("signed", "%s", signedSummary(i.Records))
 		line("signs again", "two layers after the sync, not before layer %d of %s; votes for beacons from epoch %d on",
-			plan.Layer+1, at(plan.Layer+1), plan.Epoch+1)
+			plan.Layer+1, layerTime(params, plan.Layer+1), plan.Epoch+1)
 		m.showData(line, i)
 		for _, missing := range i.Missing {
 			line("missing", "%s", missing)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,7 +61,8 @@ func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
 	for _, i := range r.Identities {
 		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Signing.Text(), i.Units, progressText(i.Data),
 			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
-			rewards.Coins(i.LastReward.GetAmount()), i.ScheduleText(), localTime(i.NextDeadline.GetTime()), i.Note)
+			rewards.Coins(i.LastReward.GetAmount()), i.ScheduleText(), localTime(i.NextDeadline.GetTime()),
+			cmp.Or(i.Note, i.Storage.GetChange()))
 	}
 	fmt.Fprintf(w, "identities: %d\n", r.Total)
 	for _, id := range r.RefusedPostServices {
@@ -110,6 +112,9 @@ func showKeyFile(n *nodeClient, args []string) error {
 func showHistory(w io.Writer, h *pb.IdentityHistory) {
 	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
 		h.DataLocation)
+	if change := h.Identity.GetStorage().GetChange(); change != "" {
+		printRow(w, "", change)
+	}
 	fmt.Fprintf(w, "schedule\t%s\nsigning\t%s\n", h.Identity.ScheduleText(), h.Identity.GetSigning().Text())
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
 		fmt.Fprintf(w, "\t%s\n", why)

@@ -21,6 +21,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/tools/importer"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 )
@@ -134,6 +135,9 @@ func isNew(path string) error {
 func identityImport(e *env) *cobra.Command {
 	f := newIdentityFlags("import FILE|DIR... [flags]", "import an identity, or all identities of go-spacemesh nodes",
 		importText).withDatabase()
+	u := &unpacker{nodeClient: newNodeClient(e, f.set, f.dir)}
+	f.set.StringVar((*string)(&u.secret), "key-transfer-secret-file", "",
+		"`file` of that setting, if the running node has it")
 	m := newMoveFlags(f)
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 1, -1); err != nil {
@@ -150,32 +154,48 @@ func identityImport(e *env) *cobra.Command {
 			return exitError, usagef("--%s is for the data directory of a go-spacemesh node, but %s is a file",
 				name, f.rest[0])
 		}
-		if st.Size() > maxDocument {
-			return exitError, fmt.Errorf("%s has %d bytes; files of identity export have at most %d",
-				f.rest[0], st.Size(), maxDocument)
-		}
-		raw, err := os.ReadFile(f.rest[0])
+		raw, err := readDocument(f.rest[0])
 		if err != nil {
 			return exitError, err
 		}
-		params, err := f.params()
-		if err != nil {
-			return exitError, err
+		switch packed, err := importer.Unpack(raw); {
+		case errors.Is(err, importer.ErrNoManifest):
+			return exitOK, f.importExported(ctx, e, raw, *m.yes)
+		case err != nil:
+			return exitError, fmt.Errorf("%s: %w", f.rest[0], err)
+		default:
+			return exitOK, u.run(ctx, packed, *m.yes)
 		}
-		description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
-		return exitOK, f.transfer(ctx, params, description, func(t activation.Transfer) error {
-			doc, err := t.Parse(raw)
-			if err == nil {
-				err = confirm(e, *m.yes, soleSigner)
-			}
-			if err == nil {
-				err = t.Import(ctx, doc)
-			}
-			if err == nil {
-				fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
-			}
-			return err
-		})
+	})
+}
+
+// readDocument reads a file of identity export or identity pack.
+func readDocument(path string) ([]byte, error) {
+	if st, err := os.Stat(path); err == nil && st.Size() > maxDocument {
+		return nil, fmt.Errorf("%s has %d bytes; files of identity export have at most %d",
+			path, st.Size(), maxDocument)
+	}
+	return os.ReadFile(path)
+}
+
+func (f *identityFlags) importExported(ctx context.Context, e *env, raw []byte, yes bool) error {
+	params, err := f.params()
+	if err != nil {
+		return err
+	}
+	description := fmt.Sprintf("Import the records of %.200q", f.rest[0])
+	return f.transfer(ctx, params, description, func(t activation.Transfer) error {
+		doc, err := t.Parse(raw)
+		if err == nil {
+			err = confirm(e, yes, soleSigner)
+		}
+		if err == nil {
+			err = t.Import(ctx, doc)
+		}
+		if err == nil {
+			fmt.Fprintf(e.stdout, "imported the records of %s; %s\n", doc.Identity, listensFirst)
+		}
+		return err
 	})
 }
 

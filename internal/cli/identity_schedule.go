@@ -105,11 +105,7 @@ func showScheduleChanges(w io.Writer, r *pb.SetScheduleResponse) {
 	for _, text := range r.Warnings {
 		printRow(w, "warning: "+text)
 	}
-	if r.Action == nil {
-		fmt.Fprintln(w, "dry run: nothing was changed")
-		return
-	}
-	showDone(w, r.Action)
+	showOutcome(w, r.Action)
 }
 
 func nodeSchedules(e *env) *cobra.Command {

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/node"
+	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
@@ -55,10 +56,17 @@ func TestIdentity_OfARunningAndAStoppedNode(t *testing.T) {
 	require.Contains(t, command(exitError, "identity", "export", "new", file+"2"), "it is listening")
 
 	stop = standalone()
+	flags := &identityFlags{dir: &dir, config: new(string)}
+	params, err := flags.params()
+	require.NoError(t, err)
+	old, _, _ := formerNode(t, &params, "old.key")
+	commandsOf(t, "--config", filepath.Join(dir, datadir.NetworkFile))(exitOK, "identity", "pack", old, "-o", file+"3")
+	require.Contains(t, command(exitOK, "identity", "import", file+"3", "--yes"), "imported 1 identities")
 	audit := command(exitOK, "node", "audit")
 	require.Zero(t, stop())
 	require.Regexp(t, `socket\) +Add identities new.key +done`, audit)
 	require.Regexp(t, `socket\) +Retire and export new.key \S+ +done`, audit)
+	require.Regexp(t, `socket\) +Import the key of old-\w{10}.key .* +done`, audit)
 	require.Regexp(t, `node stopped\) +Import the records of \S+ +done`, audit)
 }
 

@@ -24,6 +24,15 @@ func action(e *env, use, summary string, call actionMethod) *cobra.Command {
 
 func showDone(w io.Writer, a *pb.Action) { fmt.Fprintf(w, "done: %s\n", a.Description) }
 
+// showOutcome is showDone for a reply that has no action after a dry run.
+func showOutcome(w io.Writer, a *pb.Action) {
+	if a == nil {
+		fmt.Fprintln(w, "dry run: nothing was changed")
+		return
+	}
+	showDone(w, a)
+}
+
 func nodeActions(e *env) []*cobra.Command {
 	return []*cobra.Command{
 		action(e, "start", "start smeshing",
@@ -42,5 +51,6 @@ func nodeActions(e *env) []*cobra.Command {
 			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
 				return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})
 			}),
+		nodeDrain(e),
 	}
 }

@@ -124,8 +124,11 @@ func showDisks(w io.Writer, r *pb.Work) {
 		if d.Warning != "" {
 			state += "; " + d.Warning
 		}
+		if state = cmp.Or(d.Error, state); d.Drain != nil {
+			state = drainText(d.Drain) + "; " + state
+		}
 		printRow(w, d.Place, d.Device, humanize.IBytes(d.Size), humanize.IBytes(d.Free), humanize.IBytes(d.Room),
-			d.Identities, humanize.IBytes(d.Bytes), cmp.Or(d.Error, state))
+			d.Identities, humanize.IBytes(d.Bytes), state)
 	}
 	fmt.Fprintf(w, "%s wait to be initialized\n", humanize.IBytes(r.LabelsToInitialize*post.LabelSize))
 }

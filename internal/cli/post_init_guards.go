@@ -71,7 +71,8 @@ func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
 		return "", nil // the session refuses other sizes
 	}
 	if o.NumUnits > meta.NumUnits {
-		return "", fmt.Errorf("%s has %d units, and data cannot grow; initialize %d units in another directory",
+		return "", fmt.Errorf("%s has %d units, and this command cannot grow data to %d; a node does that with "+
+			`"smeshery identity units"`,
 			*f.dir, meta.NumUnits, o.NumUnits)
 	}
 	if o.NumUnits == meta.NumUnits && postdata.Surplus(o.Dir, meta) == nil {
@@ -80,6 +81,6 @@ func (f *initFlags) shrinking(o *postdata.Options) (string, error) {
 	layout, _ := post.NewLayout(o.Params.LabelsPerUnit, o.NumUnits, o.MaxFileSize) // o is valid
 	excess, err := postdata.Beyond(o.Dir, layout)
 	return fmt.Sprintf("This deletes %s in %s, and reduces the data of identity %s\n"+
-		"to %d units (%s has %d). It cannot grow again.",
+		"to %d units (%s has %d).",
 		excessText(excess), *f.dir, meta.NodeID, o.NumUnits, post.MetadataFile, meta.NumUnits), err
 }

@@ -80,7 +80,7 @@ func contracts() map[string]contract {
 			calls: []subject{
 				SubmitTransaction(), Projected(), GossipStatus(), Host(),
 				Smeshing("*"), AddIdentity("*"), ConfigureIdentity("*"), RequestData(), Audit(), EndSession(),
-				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(),
+				ImportKey("*"), RetireIdentity("*"), ExportIdentity("*"), SetSchedule(), DrainDisk(),
 			},
 			publishes:  []subject{LogLevels()},
 			subscribes: append(each(Services(), Problems), LayerTick()),

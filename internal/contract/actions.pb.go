@@ -63,6 +63,20 @@ func (m *DataRequest) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 2, Name: "check"}, &m.Check, protobuf.Nested)
 }
 
+// DrainRequest has all PoST data of a disk moved to other disks.
+type DrainRequest struct {
+	// Disk is its public name.
+	Disk string `json:"disk,omitzero"`
+	// Cancel ends the drain. Data that has moved stays on its new disk.
+	Cancel bool `json:"cancel,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *DrainRequest) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "disk", MaxLen: 128}, &m.Disk, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "cancel"}, &m.Cancel, protobuf.Bool)
+}
+
 // LogLevel has the arguments of telemetry.Levels.Set.
 type LogLevel struct {
 	Module string `json:"module,omitzero"`

@@ -116,7 +116,7 @@ func (m *SmeshingReply) Fields(c *protobuf.Coder) {
 
 // IdentityOptions are the settings of one identity. Zero values are those of the node.
 type IdentityOptions struct {
-	// Units is the size of new PoST data. Post-workers initialize the data of an identity with
+	// Units is the size of PoST data. Post-workers initialize the data of an identity with
 	// units, whatever the name of its key file is.
 	Units uint32 `json:"units,omitzero"`
 	// Coinbase is for ATXs whose PoST proof is not stored yet.
@@ -125,6 +125,8 @@ type IdentityOptions struct {
 	Placement string `json:"placement,omitzero"`
 	// Schedule is the name of a PoET schedule, or auto. It applies to the next challenge.
 	Schedule string `json:"schedule,omitzero"`
+	// Shrink confirms that labels are deleted if the data has more units.
+	Shrink bool `json:"shrink,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -133,6 +135,7 @@ func (m *IdentityOptions) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 2, Name: "coinbase"}, &m.Coinbase, protobuf.ID)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "placement"}, &m.Placement, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "schedule"}, &m.Schedule, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "shrink"}, &m.Shrink, protobuf.Bool)
 }
 
 // ConfigureIdentityRequest replaces all options of an identity.

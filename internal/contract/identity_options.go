@@ -2,7 +2,7 @@ package contract
 
 // ConfigureIdentity stores an identity's options for all replicas. An identity that waited for its
 // post-service starts to initialize only if the called replica holds it. NotFound: the replica lacks
-// the key. Conflict: initialization began with other units. A repeat changes nothing.
+// the key. A repeat changes nothing.
 func ConfigureIdentity(replica string) Endpoint[ConfigureIdentityRequest, None] {
 	return Endpoint[ConfigureIdentityRequest, None]{
 		subject: "activation.identity.configure." + replica, owner: ActivationService,

@@ -14,6 +14,7 @@ var messages = map[string]protobuf.Message{
 	"AuditReply":               new(contract.AuditReply),
 	"EndSessionRequest":        new(contract.EndSessionRequest),
 	"DataRequest":              new(contract.DataRequest),
+	"DrainRequest":             new(contract.DrainRequest),
 	"LogLevel":                 new(contract.LogLevel),
 	"SignItem":                 new(contract.SignItem),
 	"SignRequest":              new(contract.SignRequest),

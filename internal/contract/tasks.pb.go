@@ -12,7 +12,7 @@ type TaskKind uint8
 
 // Values of TaskKind.
 const (
-	// PostInit initializes an identity's PoST data: PostInitInput, PostData.
+	// PostInit initializes an identity's PoST data, changes its size, or moves it: PostInitInput, PostData.
 	PostInit TaskKind = 1
 	// PostProve makes a PoST proof: PostProveInput, PostProveResult.
 	PostProve TaskKind = 2
@@ -207,6 +207,8 @@ type PostData struct {
 	Complete bool `json:"complete,omitzero"`
 	// Dir is the path of its directory on the worker's machine.
 	Dir string `json:"dir,omitzero"`
+	// Growing is a larger size for which the directory has labels, too; 0 if there is none.
+	Growing uint32 `json:"growing,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -218,6 +220,7 @@ func (m *PostData) Fields(c *protobuf.Coder) {
 	protobuf.Optional(c, protobuf.Field{Number: 5, Name: "nonce"}, &m.Nonce, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "complete"}, &m.Complete, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "growing"}, &m.Growing, protobuf.Uint)
 }
 
 // DamagedData is PoST data that cannot be used.
@@ -354,7 +357,7 @@ func (m *K2PowReply) Fields(c *protobuf.Coder) {
 	protobuf.Repeated(c, protobuf.Field{Number: 1, Name: "solutions", MaxCount: 256}, &m.Solutions, protobuf.Nested)
 }
 
-// PostInitInput has the options of new data.
+// PostInitInput describes the data that a disk shall have.
 type PostInitInput struct {
 	Commitment wire.ATXID `json:"commitment,omitzero"`
 	Units      uint32     `json:"units,omitzero"`
@@ -365,6 +368,11 @@ type PostInitInput struct {
 	// Rank orders the running initializations of all workers, the lowest first. The queue sets it when it assigns the
 	// task.
 	Rank uint64 `json:"rank,omitzero"`
+	// Shrink allows to delete the labels beyond Units.
+	Shrink bool `json:"shrink,omitzero"`
+	// Source is the public name of a drained disk that has the data. A worker with that disk copies the labels. The queue
+	// sets it when it assigns the task.
+	Source string `json:"source,omitzero"`
 }
 
 // MaxDataDir limits PostInitInput.Dir.
@@ -377,6 +385,8 @@ func (m *PostInitInput) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "dir", MaxLen: 4096}, &m.Dir, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "max_file_size"}, &m.MaxFileSize, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "rank"}, &m.Rank, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 6, Name: "shrink"}, &m.Shrink, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "source", MaxLen: 128}, &m.Source, protobuf.String)
 }
 
 // PostProveInput has the challenge to prove.

@@ -42,7 +42,7 @@ type Config struct {
 	// DatabaseDir is the directory of a Postgres that belongs to this node alone; empty for an external one. By it
 	// the node notices that its data directory is a copy.
 	DatabaseDir string
-	// TransferSecret opens the keys of the Kubernetes operator; without it none is imported.
+	// TransferSecret opens the keys that are imported into the running node; default keyfile.SecretIn(Identities).
 	TransferSecret keyfile.TransferSecret
 	// Seed chooses which labels of others' PoST proofs are verified. Peers must not know it, or
 	// they could send proofs that are wrong elsewhere.

@@ -61,7 +61,14 @@ func TestIdentityOptions_UnitsAndPlacement(t *testing.T) {
 	added, err := add(options)
 	require.NoError(t, err)
 	require.EqualValues(t, 3, units(added.Node))
-	require.ErrorIs(t, configure(added.Node, contract.IdentityOptions{Units: 4}), bus.Conflict)
+	options.Units = 4
+	require.NoError(t, configure(added.Node, options))
+	require.Eventually(t, func() bool { // no disk has begun the data
+		var n uint32
+		err := w.db.QueryRow(t.Context(), "SELECT units FROM tasks WHERE kind = 1 AND node_id = $1",
+			added.Node[:]).Scan(&n)
+		return err == nil && n == 4
+	}, 20*time.Second, 10*time.Millisecond)
 	stored, err := read.OptionsOf(t.Context(), w.db, added.Node)
 	require.NoError(t, err)
 	require.Equal(t, options, stored)

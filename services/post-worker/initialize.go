@@ -18,7 +18,7 @@ import (
 // errLarger: only an operator may decide to shrink data.
 var errLarger = errors.New("the data is larger than requested")
 
-// initialize makes an identity's data, or completes it.
+// initialize gives a disk the data of an identity: it makes, completes, resizes or copies it.
 func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, error) {
 	var in contract.PostInitInput
 	if err := protobuf.Unmarshal(j.task.Input, &in); err != nil {
@@ -31,7 +31,7 @@ func (s *Service) initialize(ctx context.Context, j *job) (protobuf.Message, err
 	return s.inDir(ctx, j, dir, func(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 		// Data that was found meanwhile may be on a read-only disk.
 		if data, _, _, err := j.disk.data(dir); err == nil && data.Complete && data.Node == j.task.Node &&
-			data.Units == in.Units {
+			data.Units == in.Units && data.Growing == 0 {
 			return &data, nil
 		}
 		if err := s.checkWritable(ctx, j); err != nil {
@@ -53,9 +53,6 @@ func (s *Service) initializeIn(
 		return nil, err
 	}
 	defer release()
-	if err := s.adopt(ctx, j.disk, &opts); err != nil {
-		return nil, s.classifyInit(&opts, err)
-	}
 	total, _ := post.NumLabels(opts.NumUnits, s.params.LabelsPerUnit)
 	j.total.Store(total)
 	var last uint64
@@ -66,11 +63,7 @@ func (s *Service) initializeIn(
 		last = position
 		j.done.Store(min(position, total))
 	}
-	session, err := postdata.Open(opts)
-	if err != nil {
-		return nil, s.classifyInit(&opts, err)
-	}
-	if err := session.Run(ctx); err != nil {
+	if err := s.fill(ctx, j, &opts, in); err != nil {
 		return nil, s.classifyInit(&opts, err)
 	}
 	if err := s.checkWritable(ctx, j); err != nil {
@@ -86,9 +79,27 @@ func (s *Service) initializeIn(
 	return &data, nil
 }
 
+// fill writes the labels that the directory lacks.
+func (s *Service) fill(ctx context.Context, j *job, o *postdata.Options, in *contract.PostInitInput) error {
+	if err := s.copyLabels(ctx, j, o, in.Source); err != nil {
+		return err
+	}
+	if err := s.adopt(ctx, j.disk, o, in.Shrink); err != nil {
+		return err
+	}
+	if complete, err := s.resize(ctx, j, o); err != nil || complete {
+		return err
+	}
+	session, err := postdata.Open(*o)
+	if err != nil {
+		return err
+	}
+	return session.Run(ctx)
+}
+
 // adopt sets the options that existing data was initialized with: its commitment and file size. It fails
-// if the task would destroy data. Lost metadata is restored if the labels match the task.
-func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error {
+// if the task would destroy data without shrink. Lost metadata is restored if the labels match the task.
+func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options, shrink bool) error {
 	labels, err := postdata.HasLabels(o.Dir)
 	if err != nil {
 		return err
@@ -109,8 +120,8 @@ func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options) error
 	if data.Node != o.NodeID {
 		return fmt.Errorf("%w: %s has data of %s, expected %s", ErrOtherIdentity, o.Dir, data.Node, o.NodeID)
 	}
-	if data.Units > o.NumUnits {
-		return fmt.Errorf("%w: %s has %d units, the task %d; shrink it with \"smeshery post init\"",
+	if data.Units > o.NumUnits && !shrink {
+		return fmt.Errorf("%w: %s has %d units, the task %d; shrink it with \"smeshery identity units\"",
 			errLarger, o.Dir, data.Units, o.NumUnits)
 	}
 	if m.CommitmentATX != o.CommitmentATX {

@@ -139,10 +139,12 @@ func (d *disk) describe(dir postdata.Dir) (finding, error) {
 		return f, err
 	}
 	layout, err := m.Layout()
-	if f.files = layout.Files; err == nil && flaw != nil {
+	if f.files = layout.Files; err == nil && (flaw != nil || data.Growing > 0) {
 		var stored postdata.Stored
-		stored, err = postdata.Measure(dir, m)
-		f.missing = (layout.Labels - stored.Labels) * post.LabelSize
+		final := *m
+		final.NumUnits = max(m.NumUnits, data.Growing)
+		stored, err = postdata.Measure(dir, &final)
+		f.missing = (stored.Layout.Labels - stored.Labels) * post.LabelSize
 	}
 	if err == nil {
 		f.device, err = deviceOf(dir.String())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -77,11 +78,13 @@ func (r *running) stopAll(cause error) {
 	}
 }
 
-func (r *running) stop(id uint64, cause error) {
+func (r *running) stopMatching(match func(*job) bool, cause error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if j, ok := r.tasks[id]; ok {
-		j.stop(cause)
+	for _, j := range r.tasks {
+		if match(j) {
+			j.stop(cause)
+		}
 	}
 }
 
@@ -134,9 +137,7 @@ func (s *Service) heartbeat(ctx context.Context) {
 			s.deps.Log.Debug("heartbeat failed; retrying", "err", err)
 			continue
 		}
-		for _, id := range r.Stop {
-			s.running.stop(id, errSuperseded)
-		}
+		s.running.stopMatching(func(j *job) bool { return slices.Contains(r.Stop, j.task.ID) }, errSuperseded)
 	}
 }
 
@@ -220,6 +221,8 @@ func ending(t *contract.Task, result protobuf.Message, err, cause error) *contra
 		return nil
 	case errors.Is(cause, errStopping):
 		end.Outcome, err = contract.TaskRetry, errStopping
+	case errors.Is(cause, errResized):
+		end.Outcome, err = contract.TaskRetry, errResized
 	case isRetry:
 		end.Outcome, end.Delay, end.Release = contract.TaskRetry, uint64(retry.after.Milliseconds()), retry.release
 	}

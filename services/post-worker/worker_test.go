@@ -276,7 +276,6 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 		{initTask(1, 1, 2), "the data belongs to another identity"},
 		{proveTask(2, 1), "the data belongs to another identity"},
 		{initTask(3, 2, 2), "has 3 units, the task 2"},
-		{initTask(4, 3, 3), "NumUnits of the directory is 2, not 3"},
 		{initTask(5, 4, 2), "bad metadata"},
 		{initTask(6, 5, 99), "99 units, at most"},
 		{proveTask(7, 6), "metadata file is missing"},
@@ -291,6 +290,26 @@ func TestPostData_IsNeverHarmed(t *testing.T) {
 	require.Equal(t, before, []map[string]string{
 		snapshot(t, of(1)), snapshot(t, of(2)), snapshot(t, of(3)), snapshot(t, of(4)),
 	})
+}
+
+// A proof that is open retains its size, although the labels for more units are complete.
+func TestResize_WaitsForTheProof(t *testing.T) {
+	dir := t.TempDir()
+	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+	w := start(t, dir, nil)
+	proof := &job{task: new(proveTask(9, 1)), cancel: func(error) {}}
+	w.running.add(proof)
+	require.Contains(t, w.mustEnd(t, initTask(1, 1, 3), contract.TaskRetry).Text, "is being proved")
+	w.disks[0].rescan(t.Context())
+	announced := w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
+		return len(r.Data) == 1 && r.Data[0].Growing == 3
+	})
+	require.True(t, announced.Data[0].Complete)
+	require.EqualValues(t, 2, announced.Data[0].Units)
+	w.running.remove(proof)
+	var data contract.PostData
+	require.NoError(t, protobuf.Unmarshal(w.mustEnd(t, initTask(2, 1, 3), contract.TaskDone).Result, &data))
+	require.Equal(t, []uint32{3, 0}, []uint32{data.Units, data.Growing})
 }
 
 // Existing data retains its commitment, also in the layout of a node with one identity.

@@ -721,6 +721,352 @@ func (x *CheckDataRequest) GetPercent() float64 {
 	return 0
 }
 
+type SetUnitsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Names, ids, or patterns of names such as rack7-*.
+	Identities []string `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
+	Units      uint32   `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	// Confirms that labels are deleted.
+	Shrink bool `protobuf:"varint,3,opt,name=shrink,proto3" json:"shrink,omitempty"`
+	// Only returns the changes, and is not audited.
+	DryRun        bool `protobuf:"varint,4,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetUnitsRequest) Reset() {
+	*x = SetUnitsRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetUnitsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetUnitsRequest) ProtoMessage() {}
+
+func (x *SetUnitsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetUnitsRequest.ProtoReflect.Descriptor instead.
+func (*SetUnitsRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *SetUnitsRequest) GetIdentities() []string {
+	if x != nil {
+		return x.Identities
+	}
+	return nil
+}
+
+func (x *SetUnitsRequest) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *SetUnitsRequest) GetShrink() bool {
+	if x != nil {
+		return x.Shrink
+	}
+	return false
+}
+
+func (x *SetUnitsRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type SetUnitsResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not set for a dry run.
+	Action        *Action       `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	Changes       []*SizeChange `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SetUnitsResponse) Reset() {
+	*x = SetUnitsResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SetUnitsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SetUnitsResponse) ProtoMessage() {}
+
+func (x *SetUnitsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SetUnitsResponse.ProtoReflect.Descriptor instead.
+func (*SetUnitsResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *SetUnitsResponse) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *SetUnitsResponse) GetChanges() []*SizeChange {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
+// SizeChange is what SetUnits does to the data of an identity.
+type SizeChange struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Identity string                 `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
+	// In units. From is 0 if it has no data yet.
+	From uint32 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
+	To   uint32 `protobuf:"varint,3,opt,name=to,proto3" json:"to,omitempty"`
+	// The bytes of labels that are computed, or deleted.
+	Bytes uint64 `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// The machine and the directory of its data.
+	Location string `protobuf:"bytes,5,opt,name=location,proto3" json:"location,omitempty"`
+	// The change begins only after the identity's first ATX.
+	AfterFirstAtx bool `protobuf:"varint,6,opt,name=after_first_atx,json=afterFirstAtx,proto3" json:"after_first_atx,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SizeChange) Reset() {
+	*x = SizeChange{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SizeChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SizeChange) ProtoMessage() {}
+
+func (x *SizeChange) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SizeChange.ProtoReflect.Descriptor instead.
+func (*SizeChange) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *SizeChange) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
+}
+
+func (x *SizeChange) GetFrom() uint32 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *SizeChange) GetTo() uint32 {
+	if x != nil {
+		return x.To
+	}
+	return 0
+}
+
+func (x *SizeChange) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *SizeChange) GetLocation() string {
+	if x != nil {
+		return x.Location
+	}
+	return ""
+}
+
+func (x *SizeChange) GetAfterFirstAtx() bool {
+	if x != nil {
+		return x.AfterFirstAtx
+	}
+	return false
+}
+
+type DrainDiskRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A Disk.place, or a name that only one disk has. If a disk with data is missing at that place, that one is meant.
+	Disk string `protobuf:"bytes,1,opt,name=disk,proto3" json:"disk,omitempty"`
+	// Ends the drain. Identities that have moved stay on their new disks.
+	Cancel bool `protobuf:"varint,2,opt,name=cancel,proto3" json:"cancel,omitempty"`
+	// Only returns the forecast, and is not audited.
+	DryRun        bool `protobuf:"varint,3,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainDiskRequest) Reset() {
+	*x = DrainDiskRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainDiskRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainDiskRequest) ProtoMessage() {}
+
+func (x *DrainDiskRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainDiskRequest.ProtoReflect.Descriptor instead.
+func (*DrainDiskRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *DrainDiskRequest) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *DrainDiskRequest) GetCancel() bool {
+	if x != nil {
+		return x.Cancel
+	}
+	return false
+}
+
+func (x *DrainDiskRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+type DrainDiskResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not set for a dry run.
+	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
+	// The identities that will be copied within the machine, initialized anew, or wait for a disk with room.
+	Copied        uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
+	Initialized   uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
+	WithoutRoom   uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DrainDiskResponse) Reset() {
+	*x = DrainDiskResponse{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DrainDiskResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DrainDiskResponse) ProtoMessage() {}
+
+func (x *DrainDiskResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DrainDiskResponse.ProtoReflect.Descriptor instead.
+func (*DrainDiskResponse) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *DrainDiskResponse) GetAction() *Action {
+	if x != nil {
+		return x.Action
+	}
+	return nil
+}
+
+func (x *DrainDiskResponse) GetCopied() uint32 {
+	if x != nil {
+		return x.Copied
+	}
+	return 0
+}
+
+func (x *DrainDiskResponse) GetInitialized() uint32 {
+	if x != nil {
+		return x.Initialized
+	}
+	return 0
+}
+
+func (x *DrainDiskResponse) GetWithoutRoom() uint32 {
+	if x != nil {
+		return x.WithoutRoom
+	}
+	return 0
+}
+
 type ImportKeyRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -732,14 +1078,16 @@ type ImportKeyRequest struct {
 	Placement string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
 	Transfer  *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
 	// It applies even if that costs an epoch; a dry run of SetSchedule returns whether it does.
-	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// As in IdentityOptions.
+	Shrink        bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ImportKeyRequest) Reset() {
 	*x = ImportKeyRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -751,7 +1099,7 @@ func (x *ImportKeyRequest) String() string {
 func (*ImportKeyRequest) ProtoMessage() {}
 
 func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[10]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -764,7 +1112,7 @@ func (x *ImportKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyRequest.ProtoReflect.Descriptor instead.
 func (*ImportKeyRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{10}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ImportKeyRequest) GetId() string {
@@ -816,6 +1164,13 @@ func (x *ImportKeyRequest) GetSchedule() string {
 	return ""
 }
 
+func (x *ImportKeyRequest) GetShrink() bool {
+	if x != nil {
+		return x.Shrink
+	}
+	return false
+}
+
 // KeyTransfer is a key, with its owner's statement that no other node signs with it.
 type KeyTransfer struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
@@ -832,7 +1187,7 @@ type KeyTransfer struct {
 
 func (x *KeyTransfer) Reset() {
 	*x = KeyTransfer{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -844,7 +1199,7 @@ func (x *KeyTransfer) String() string {
 func (*KeyTransfer) ProtoMessage() {}
 
 func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[11]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -857,7 +1212,7 @@ func (x *KeyTransfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KeyTransfer.ProtoReflect.Descriptor instead.
 func (*KeyTransfer) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{11}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *KeyTransfer) GetTicket() string {
@@ -902,7 +1257,7 @@ type ImportKeyResponse struct {
 
 func (x *ImportKeyResponse) Reset() {
 	*x = ImportKeyResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -914,7 +1269,7 @@ func (x *ImportKeyResponse) String() string {
 func (*ImportKeyResponse) ProtoMessage() {}
 
 func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[12]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -927,7 +1282,7 @@ func (x *ImportKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportKeyResponse.ProtoReflect.Descriptor instead.
 func (*ImportKeyResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{12}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ImportKeyResponse) GetImported() bool {
@@ -962,7 +1317,7 @@ type RetireIdentityRequest struct {
 
 func (x *RetireIdentityRequest) Reset() {
 	*x = RetireIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -974,7 +1329,7 @@ func (x *RetireIdentityRequest) String() string {
 func (*RetireIdentityRequest) ProtoMessage() {}
 
 func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[13]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -987,7 +1342,7 @@ func (x *RetireIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityRequest.ProtoReflect.Descriptor instead.
 func (*RetireIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{13}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RetireIdentityRequest) GetId() string {
@@ -1016,7 +1371,7 @@ type RetireIdentityResponse struct {
 
 func (x *RetireIdentityResponse) Reset() {
 	*x = RetireIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1028,7 +1383,7 @@ func (x *RetireIdentityResponse) String() string {
 func (*RetireIdentityResponse) ProtoMessage() {}
 
 func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[14]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1041,7 +1396,7 @@ func (x *RetireIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetireIdentityResponse.ProtoReflect.Descriptor instead.
 func (*RetireIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{14}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RetireIdentityResponse) GetRecords() []byte {
@@ -1068,7 +1423,7 @@ type ExportIdentityRequest struct {
 
 func (x *ExportIdentityRequest) Reset() {
 	*x = ExportIdentityRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1080,7 +1435,7 @@ func (x *ExportIdentityRequest) String() string {
 func (*ExportIdentityRequest) ProtoMessage() {}
 
 func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1093,7 +1448,7 @@ func (x *ExportIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityRequest.ProtoReflect.Descriptor instead.
 func (*ExportIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ExportIdentityRequest) GetIdentity() string {
@@ -1113,7 +1468,7 @@ type ExportIdentityResponse struct {
 
 func (x *ExportIdentityResponse) Reset() {
 	*x = ExportIdentityResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1125,7 +1480,7 @@ func (x *ExportIdentityResponse) String() string {
 func (*ExportIdentityResponse) ProtoMessage() {}
 
 func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1138,7 +1493,7 @@ func (x *ExportIdentityResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportIdentityResponse.ProtoReflect.Descriptor instead.
 func (*ExportIdentityResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ExportIdentityResponse) GetRecords() []byte {
@@ -1160,7 +1515,7 @@ type SetLogLevelRequest struct {
 
 func (x *SetLogLevelRequest) Reset() {
 	*x = SetLogLevelRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1172,7 +1527,7 @@ func (x *SetLogLevelRequest) String() string {
 func (*SetLogLevelRequest) ProtoMessage() {}
 
 func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1185,7 +1540,7 @@ func (x *SetLogLevelRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLogLevelRequest.ProtoReflect.Descriptor instead.
 func (*SetLogLevelRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SetLogLevelRequest) GetModule() string {
@@ -1212,7 +1567,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +1579,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +1592,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -1257,7 +1612,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1269,7 +1624,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1282,7 +1637,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -1343,7 +1698,34 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x05units\x18\x02 \x01(\rR\x05units\"H\n" +
 	"\x10CheckDataRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\apercent\x18\x02 \x01(\x01R\apercent\"\xd8\x01\n" +
+	"\apercent\x18\x02 \x01(\x01R\apercent\"x\n" +
+	"\x0fSetUnitsRequest\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x01 \x03(\tR\n" +
+	"identities\x12\x14\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\x12\x16\n" +
+	"\x06shrink\x18\x03 \x01(\bR\x06shrink\x12\x17\n" +
+	"\adry_run\x18\x04 \x01(\bR\x06dryRun\"r\n" +
+	"\x10SetUnitsResponse\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x121\n" +
+	"\achanges\x18\x02 \x03(\v2\x17.smeshery.v1.SizeChangeR\achanges\"\xa6\x01\n" +
+	"\n" +
+	"SizeChange\x12\x1a\n" +
+	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
+	"\x02to\x18\x03 \x01(\rR\x02to\x12\x14\n" +
+	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12\x1a\n" +
+	"\blocation\x18\x05 \x01(\tR\blocation\x12&\n" +
+	"\x0fafter_first_atx\x18\x06 \x01(\bR\rafterFirstAtx\"W\n" +
+	"\x10DrainDiskRequest\x12\x12\n" +
+	"\x04disk\x18\x01 \x01(\tR\x04disk\x12\x16\n" +
+	"\x06cancel\x18\x02 \x01(\bR\x06cancel\x12\x17\n" +
+	"\adry_run\x18\x03 \x01(\bR\x06dryRun\"\x9d\x01\n" +
+	"\x11DrainDiskResponse\x12+\n" +
+	"\x06action\x18\x01 \x01(\v2\x13.smeshery.v1.ActionR\x06action\x12\x16\n" +
+	"\x06copied\x18\x02 \x01(\rR\x06copied\x12 \n" +
+	"\vinitialized\x18\x03 \x01(\rR\vinitialized\x12!\n" +
+	"\fwithout_room\x18\x04 \x01(\rR\vwithoutRoom\"\xf0\x01\n" +
 	"\x10ImportKeyRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -1352,7 +1734,8 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\tplacement\x18\x05 \x01(\tR\tplacement\x124\n" +
 	"\btransfer\x18\x06 \x01(\v2\x18.smeshery.v1.KeyTransferR\btransfer\x12\x1a\n" +
 	"\bschedule\x18\n" +
-	" \x01(\tR\bschedule\"|\n" +
+	" \x01(\tR\bschedule\x12\x16\n" +
+	"\x06shrink\x18\v \x01(\bR\x06shrink\"|\n" +
 	"\vKeyTransfer\x12\x16\n" +
 	"\x06ticket\x18\x01 \x01(\tR\x06ticket\x12\x1d\n" +
 	"\n" +
@@ -1385,7 +1768,7 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x19SCHEDULE_COST_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12SCHEDULE_COST_FREE\x10\x01\x12\x17\n" +
 	"\x13SCHEDULE_COST_TIGHT\x10\x02\x12\x1d\n" +
-	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xa4\a\n" +
+	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xb9\b\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -1393,7 +1776,9 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\vSetCoinbase\x12\x1f.smeshery.v1.SetCoinbaseRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vSetSchedule\x12\x1f.smeshery.v1.SetScheduleRequest\x1a .smeshery.v1.SetScheduleResponse\x12I\n" +
 	"\x0eInitializeData\x12\".smeshery.v1.InitializeDataRequest\x1a\x13.smeshery.v1.Action\x12?\n" +
-	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12J\n" +
+	"\tCheckData\x12\x1d.smeshery.v1.CheckDataRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
+	"\bSetUnits\x12\x1c.smeshery.v1.SetUnitsRequest\x1a\x1d.smeshery.v1.SetUnitsResponse\x12J\n" +
+	"\tDrainDisk\x12\x1d.smeshery.v1.DrainDiskRequest\x1a\x1e.smeshery.v1.DrainDiskResponse\x12J\n" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12C\n" +
@@ -1413,7 +1798,7 @@ func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(*Action)(nil),                 // 1: smeshery.v1.Action
@@ -1426,56 +1811,68 @@ var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*ScheduleChange)(nil),         // 8: smeshery.v1.ScheduleChange
 	(*InitializeDataRequest)(nil),  // 9: smeshery.v1.InitializeDataRequest
 	(*CheckDataRequest)(nil),       // 10: smeshery.v1.CheckDataRequest
-	(*ImportKeyRequest)(nil),       // 11: smeshery.v1.ImportKeyRequest
-	(*KeyTransfer)(nil),            // 12: smeshery.v1.KeyTransfer
-	(*ImportKeyResponse)(nil),      // 13: smeshery.v1.ImportKeyResponse
-	(*RetireIdentityRequest)(nil),  // 14: smeshery.v1.RetireIdentityRequest
-	(*RetireIdentityResponse)(nil), // 15: smeshery.v1.RetireIdentityResponse
-	(*ExportIdentityRequest)(nil),  // 16: smeshery.v1.ExportIdentityRequest
-	(*ExportIdentityResponse)(nil), // 17: smeshery.v1.ExportIdentityResponse
-	(*SetLogLevelRequest)(nil),     // 18: smeshery.v1.SetLogLevelRequest
-	(*ListActionsRequest)(nil),     // 19: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 20: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 21: google.protobuf.Timestamp
+	(*SetUnitsRequest)(nil),        // 11: smeshery.v1.SetUnitsRequest
+	(*SetUnitsResponse)(nil),       // 12: smeshery.v1.SetUnitsResponse
+	(*SizeChange)(nil),             // 13: smeshery.v1.SizeChange
+	(*DrainDiskRequest)(nil),       // 14: smeshery.v1.DrainDiskRequest
+	(*DrainDiskResponse)(nil),      // 15: smeshery.v1.DrainDiskResponse
+	(*ImportKeyRequest)(nil),       // 16: smeshery.v1.ImportKeyRequest
+	(*KeyTransfer)(nil),            // 17: smeshery.v1.KeyTransfer
+	(*ImportKeyResponse)(nil),      // 18: smeshery.v1.ImportKeyResponse
+	(*RetireIdentityRequest)(nil),  // 19: smeshery.v1.RetireIdentityRequest
+	(*RetireIdentityResponse)(nil), // 20: smeshery.v1.RetireIdentityResponse
+	(*ExportIdentityRequest)(nil),  // 21: smeshery.v1.ExportIdentityRequest
+	(*ExportIdentityResponse)(nil), // 22: smeshery.v1.ExportIdentityResponse
+	(*SetLogLevelRequest)(nil),     // 23: smeshery.v1.SetLogLevelRequest
+	(*ListActionsRequest)(nil),     // 24: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 25: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 26: google.protobuf.Timestamp
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
-	21, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	26, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
 	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	21, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
-	12, // 5: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	21, // 6: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
-	1,  // 7: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
-	2,  // 8: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
-	3,  // 9: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
-	4,  // 10: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
-	5,  // 11: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
-	6,  // 12: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
-	9,  // 13: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
-	10, // 14: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
-	11, // 15: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
-	14, // 16: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
-	16, // 17: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
-	18, // 18: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	19, // 19: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	1,  // 20: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	1,  // 21: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	1,  // 22: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	1,  // 23: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	7,  // 24: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	1,  // 25: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	1,  // 26: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	13, // 27: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	15, // 28: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	17, // 29: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	1,  // 30: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	20, // 31: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	20, // [20:32] is the sub-list for method output_type
-	8,  // [8:20] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	26, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	1,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
+	13, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
+	1,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
+	17, // 8: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
+	26, // 9: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	1,  // 10: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
+	2,  // 11: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
+	3,  // 12: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
+	4,  // 13: smeshery.v1.ActionService.AddIdentities:input_type -> smeshery.v1.AddIdentitiesRequest
+	5,  // 14: smeshery.v1.ActionService.SetCoinbase:input_type -> smeshery.v1.SetCoinbaseRequest
+	6,  // 15: smeshery.v1.ActionService.SetSchedule:input_type -> smeshery.v1.SetScheduleRequest
+	9,  // 16: smeshery.v1.ActionService.InitializeData:input_type -> smeshery.v1.InitializeDataRequest
+	10, // 17: smeshery.v1.ActionService.CheckData:input_type -> smeshery.v1.CheckDataRequest
+	11, // 18: smeshery.v1.ActionService.SetUnits:input_type -> smeshery.v1.SetUnitsRequest
+	14, // 19: smeshery.v1.ActionService.DrainDisk:input_type -> smeshery.v1.DrainDiskRequest
+	16, // 20: smeshery.v1.ActionService.ImportKey:input_type -> smeshery.v1.ImportKeyRequest
+	19, // 21: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
+	21, // 22: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
+	23, // 23: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
+	24, // 24: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	1,  // 25: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	1,  // 26: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	1,  // 27: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	1,  // 28: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	7,  // 29: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	1,  // 30: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	1,  // 31: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	12, // 32: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	15, // 33: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	18, // 34: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	20, // 35: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	22, // 36: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	1,  // 37: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	25, // 38: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	25, // [25:39] is the sub-list for method output_type
+	11, // [11:25] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_actions_proto_init() }
@@ -1489,7 +1886,7 @@ func file_api_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   20,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -26,6 +26,8 @@ const (
 	ActionService_SetSchedule_FullMethodName    = "/smeshery.v1.ActionService/SetSchedule"
 	ActionService_InitializeData_FullMethodName = "/smeshery.v1.ActionService/InitializeData"
 	ActionService_CheckData_FullMethodName      = "/smeshery.v1.ActionService/CheckData"
+	ActionService_SetUnits_FullMethodName       = "/smeshery.v1.ActionService/SetUnits"
+	ActionService_DrainDisk_FullMethodName      = "/smeshery.v1.ActionService/DrainDisk"
 	ActionService_ImportKey_FullMethodName      = "/smeshery.v1.ActionService/ImportKey"
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
@@ -59,6 +61,11 @@ type ActionServiceClient interface {
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
 	// that of a task in NodeService.GetIdentity.
 	CheckData(ctx context.Context, in *CheckDataRequest, opts ...grpc.CallOption) (*Action, error)
+	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
+	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
+	SetUnits(ctx context.Context, in *SetUnitsRequest, opts ...grpc.CallOption) (*SetUnitsResponse, error)
+	// DrainDisk moves all identities of a disk to other disks. Disk.drain in NodeService.GetWork has the progress.
+	DrainDisk(ctx context.Context, in *DrainDiskRequest, opts ...grpc.CallOption) (*DrainDiskResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -153,6 +160,26 @@ func (c *actionServiceClient) CheckData(ctx context.Context, in *CheckDataReques
 	return out, nil
 }
 
+func (c *actionServiceClient) SetUnits(ctx context.Context, in *SetUnitsRequest, opts ...grpc.CallOption) (*SetUnitsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(SetUnitsResponse)
+	err := c.cc.Invoke(ctx, ActionService_SetUnits_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *actionServiceClient) DrainDisk(ctx context.Context, in *DrainDiskRequest, opts ...grpc.CallOption) (*DrainDiskResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DrainDiskResponse)
+	err := c.cc.Invoke(ctx, ActionService_DrainDisk_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) ImportKey(ctx context.Context, in *ImportKeyRequest, opts ...grpc.CallOption) (*ImportKeyResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ImportKeyResponse)
@@ -229,6 +256,11 @@ type ActionServiceServer interface {
 	// CheckData requests that a sample of an identity's labels is computed again and compared. The result is
 	// that of a task in NodeService.GetIdentity.
 	CheckData(context.Context, *CheckDataRequest) (*Action, error)
+	// SetUnits changes the size of identities' PoST data. They prove with their old size until the change is complete.
+	// FAILED_PRECONDITION: a disk lacks room, or labels would be deleted without shrink; nothing was changed.
+	SetUnits(context.Context, *SetUnitsRequest) (*SetUnitsResponse, error)
+	// DrainDisk moves all identities of a disk to other disks. Disk.drain in NodeService.GetWork has the progress.
+	DrainDisk(context.Context, *DrainDiskRequest) (*DrainDiskResponse, error)
 	// ImportKey makes the node sign for an identity whose key is also stored elsewhere, and sets its options. Call it
 	// without a transfer first. Unless the node has the key and may use it, the reply has the ticket that a transfer
 	// needs. A call without a transfer is only audited if it changes options.
@@ -273,6 +305,12 @@ func (UnimplementedActionServiceServer) InitializeData(context.Context, *Initial
 }
 func (UnimplementedActionServiceServer) CheckData(context.Context, *CheckDataRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method CheckData not implemented")
+}
+func (UnimplementedActionServiceServer) SetUnits(context.Context, *SetUnitsRequest) (*SetUnitsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method SetUnits not implemented")
+}
+func (UnimplementedActionServiceServer) DrainDisk(context.Context, *DrainDiskRequest) (*DrainDiskResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DrainDisk not implemented")
 }
 func (UnimplementedActionServiceServer) ImportKey(context.Context, *ImportKeyRequest) (*ImportKeyResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ImportKey not implemented")
@@ -436,6 +474,42 @@ func _ActionService_CheckData_Handler(srv interface{}, ctx context.Context, dec 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_SetUnits_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(SetUnitsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).SetUnits(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_SetUnits_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).SetUnits(ctx, req.(*SetUnitsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ActionService_DrainDisk_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DrainDiskRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).DrainDisk(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_DrainDisk_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).DrainDisk(ctx, req.(*DrainDiskRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_ImportKey_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ImportKeyRequest)
 	if err := dec(in); err != nil {
@@ -560,6 +634,14 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CheckData",
 			Handler:    _ActionService_CheckData_Handler,
+		},
+		{
+			MethodName: "SetUnits",
+			Handler:    _ActionService_SetUnits_Handler,
+		},
+		{
+			MethodName: "DrainDisk",
+			Handler:    _ActionService_DrainDisk_Handler,
 		},
 		{
 			MethodName: "ImportKey",

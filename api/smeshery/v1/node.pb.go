@@ -1891,14 +1891,16 @@ func (x *Identity) GetNextSchedule() string {
 // IdentityOptions are the settings of one identity. Zero values are those of the node.
 type IdentityOptions struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The size of new PoST data.
+	// The size of its PoST data. Smaller data grows; larger data shrinks only with shrink.
 	Units    uint32 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
 	Coinbase string `protobuf:"bytes,2,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	// Where new PoST data may be placed: the name of a storage worker, that of a disk, or WORKER:DISK. Empty is any
 	// disk. Existing data is used wherever it is.
 	Placement string `protobuf:"bytes,3,opt,name=placement,proto3" json:"placement,omitempty"`
 	// The name of a PoET schedule, or auto.
-	Schedule      string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	// Confirms that the labels beyond units are deleted.
+	Shrink        bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1959,6 +1961,13 @@ func (x *IdentityOptions) GetSchedule() string {
 		return x.Schedule
 	}
 	return ""
+}
+
+func (x *IdentityOptions) GetShrink() bool {
+	if x != nil {
+		return x.Shrink
+	}
+	return false
 }
 
 // Signing is an identity's signing state with its reason.
@@ -2042,7 +2051,9 @@ type Storage struct {
 	Disk          string `protobuf:"bytes,7,opt,name=disk,proto3" json:"disk,omitempty"`
 	Directory     string `protobuf:"bytes,8,opt,name=directory,proto3" json:"directory,omitempty"`
 	// When a sample of its labels was last right.
-	Checked       *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=checked,proto3" json:"checked,omitempty"`
+	Checked *timestamppb.Timestamp `protobuf:"bytes,9,opt,name=checked,proto3" json:"checked,omitempty"`
+	// How its size or its disk is changing, or what that waits for; empty if no change is requested.
+	Change        string `protobuf:"bytes,10,opt,name=change,proto3" json:"change,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2138,6 +2149,13 @@ func (x *Storage) GetChecked() *timestamppb.Timestamp {
 		return x.Checked
 	}
 	return nil
+}
+
+func (x *Storage) GetChange() string {
+	if x != nil {
+		return x.Change
+	}
+	return ""
 }
 
 type OpenTask struct {
@@ -3266,7 +3284,9 @@ type Disk struct {
 	// No new data is placed on it.
 	ReadOnly bool `protobuf:"varint,16,opt,name=read_only,json=readOnly,proto3" json:"read_only,omitempty"`
 	// Why the search for PoST data may have missed some; empty if it was complete.
-	Warning       string `protobuf:"bytes,17,opt,name=warning,proto3" json:"warning,omitempty"`
+	Warning string `protobuf:"bytes,17,opt,name=warning,proto3" json:"warning,omitempty"`
+	// Set from DrainDisk on, in bytes. When done equals total, no identity needs the disk any more.
+	Drain         *Progress `protobuf:"bytes,18,opt,name=drain,proto3" json:"drain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3418,6 +3438,13 @@ func (x *Disk) GetWarning() string {
 		return x.Warning
 	}
 	return ""
+}
+
+func (x *Disk) GetDrain() *Progress {
+	if x != nil {
+		return x.Drain
+	}
+	return nil
 }
 
 type ListCoinbasesRequest struct {
@@ -3756,17 +3783,18 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\tcycle_gap\x18\x1a \x01(\v2\x15.smeshery.v1.CycleGapR\bcycleGap\x124\n" +
 	"\blast_atx\x18\x1b \x01(\v2\x19.smeshery.v1.PublishedATXR\alastAtx\x12\x1a\n" +
 	"\bschedule\x18\x1e \x01(\tR\bschedule\x12#\n" +
-	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"}\n" +
+	"\rnext_schedule\x18\x1f \x01(\tR\fnextSchedule\"\x95\x01\n" +
 	"\x0fIdentityOptions\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12\x1c\n" +
 	"\tplacement\x18\x03 \x01(\tR\tplacement\x12\x1a\n" +
 	"\bschedule\x18\n" +
-	" \x01(\tR\bschedule\"l\n" +
+	" \x01(\tR\bschedule\x12\x16\n" +
+	"\x06shrink\x18\v \x01(\bR\x06shrink\"l\n" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\xcb\x02\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xe3\x02\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
@@ -3776,7 +3804,9 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x0estorage_worker\x18\x06 \x01(\tR\rstorageWorker\x12\x12\n" +
 	"\x04disk\x18\a \x01(\tR\x04disk\x12\x1c\n" +
 	"\tdirectory\x18\b \x01(\tR\tdirectory\x124\n" +
-	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\"N\n" +
+	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\x12\x16\n" +
+	"\x06change\x18\n" +
+	" \x01(\tR\x06change\"N\n" +
 	"\bOpenTask\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -3869,7 +3899,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xd0\x03\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xfd\x03\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -3890,7 +3920,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04free\x18\x0e \x01(\x04R\x04free\x12\x12\n" +
 	"\x04room\x18\x0f \x01(\x04R\x04room\x12\x1b\n" +
 	"\tread_only\x18\x10 \x01(\bR\breadOnly\x12\x18\n" +
-	"\awarning\x18\x11 \x01(\tR\awarning\".\n" +
+	"\awarning\x18\x11 \x01(\tR\awarning\x12+\n" +
+	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\".\n" +
 	"\x14ListCoinbasesRequest\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\rR\x06offset\"b\n" +
 	"\x15ListCoinbasesResponse\x123\n" +
@@ -4048,26 +4079,27 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	45, // 65: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
 	44, // 66: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
 	46, // 67: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	43, // 68: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 69: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 70: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	18, // 71: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	20, // 72: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	30, // 73: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	35, // 74: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	41, // 75: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 76: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 77: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	19, // 78: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	21, // 79: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	31, // 80: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	36, // 81: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	42, // 82: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	76, // [76:83] is the sub-list for method output_type
-	69, // [69:76] is the sub-list for method input_type
-	69, // [69:69] is the sub-list for extension type_name
-	69, // [69:69] is the sub-list for extension extendee
-	0,  // [0:69] is the sub-list for field type_name
+	29, // 68: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	43, // 69: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 70: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 71: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	18, // 72: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	20, // 73: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	30, // 74: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	35, // 75: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	41, // 76: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 77: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 78: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	19, // 79: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	21, // 80: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	31, // 81: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	36, // 82: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	42, // 83: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	77, // [77:84] is the sub-list for method output_type
+	70, // [70:77] is the sub-list for method input_type
+	70, // [70:70] is the sub-list for extension type_name
+	70, // [70:70] is the sub-list for extension extendee
+	0,  // [0:70] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }

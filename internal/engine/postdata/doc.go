@@ -10,6 +10,9 @@
 // of a process share disks and cores through a Scheduler, which measures both and chooses the number of nonces. A proof
 // opens its directory and allocates buffers only while it has a disk. Rehearse measures the same speeds before a gap.
 //
+// Grow adds labels behind those that the metadata describes, while they are proved; SetUnits then changes the size in
+// one step. Copy brings data to another disk, file by file.
+//
 // System calls are marked for package diskwatch. When its context ends, a proof releases what it has of the Scheduler,
 // even if it hangs in one of them.
 //
@@ -20,7 +23,7 @@
 // Below a directory that the operator configured, no symbolic link is followed
 // (os.Root), even if files are replaced at the same time. Files must be regular; otherwise the error is ErrRefused.
 // Files that belong neither to the process's user nor to the directory's are only read (ErrForeign).
-// Only label files, the metadata and the work of a proof (postdata_proving.json) are written or deleted. A node's data
+// Only files named postdata_* are written or deleted. A node's data
 // is below its Roots, where Search finds it, and is changed only in directories of its user.
 //
 // Differences from older tools, for safety: a file that ends inside a label is repaired

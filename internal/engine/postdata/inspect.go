@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"sync"
 
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -61,8 +62,10 @@ func (f *folder) surplus(layout post.Layout) error {
 	if err != nil {
 		return err
 	}
+	limit := sync.OnceValue(func() post.Layout { return f.limit(layout) })
 	for _, file := range files {
-		if want := layout.InFile(file.number) * post.LabelSize; file.size > want {
+		want := layout.InFile(file.number) * post.LabelSize
+		if file.size > want && file.size > limit().InFile(file.number)*post.LabelSize {
 			return &AlteredError{
 				File: file.name, Offset: want, Reason: fmt.Sprintf("size is %d, but %s describes %d",
 					file.size, post.MetadataFile, want),
@@ -82,7 +85,7 @@ func (f *folder) checkSizes(layout post.Layout) error {
 		switch {
 		case k >= uint64(len(files)) || files[k].number != k:
 			return &AlteredError{File: FileName(k), Reason: "file is missing"}
-		case files[k].size != want:
+		case files[k].size < want, files[k].size > want && files[k].size > f.limit(layout).InFile(k)*post.LabelSize:
 			return &AlteredError{
 				File: files[k].name, Offset: min(files[k].size, want),
 				Reason: fmt.Sprintf("size is %d, should be %d", files[k].size, want),

@@ -33,8 +33,8 @@ func SaveMetadata(dir Dir, m *post.Metadata) error {
 	return f.saveMetadata(m)
 }
 
-// Reset deletes all label files, the metadata and the work of a proof, nothing else (spec 02 §5.9). If one is
-// a link or belongs to another user, it fails with ErrRefused and deletes nothing.
+// Reset deletes all label files, the metadata, and the work of a proof or a growth, nothing else (spec 02 §5.9). If one
+// is a link or belongs to another user, it fails with ErrRefused and deletes nothing.
 func Reset(dir Dir) error {
 	f, err := dir.open()
 	if err != nil {
@@ -58,7 +58,7 @@ func Reset(dir Dir) error {
 	if err := f.remove(post.MetadataFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("reset: %w", err)
 	}
-	if err := f.removeWork(); err != nil {
+	if err := errors.Join(f.removeWork(), f.removeLarger()); err != nil {
 		return fmt.Errorf("reset: %w", err)
 	}
 	return nil

@@ -30,22 +30,16 @@ type Session struct {
 	labeler    *post.Labeler // for reference labels, made when needed
 	folder     *folder       // during Open and Run
 	shared     bool          // other runs may use the folder
+	growing    bool          // meta is stored in resizeFile
 }
 
 // Open checks the options and the directory against each other and writes the metadata
 // (spec 02 §5.2). It fails with ErrConfig, ErrMetadataMissing, a *MismatchError or
 // ErrLocked, and then writes nothing.
 func Open(opts Options) (*Session, error) {
-	layout, err := opts.layout()
+	s, err := newSession(opts)
 	if err != nil {
 		return nil, err
-	}
-	s := &Session{
-		opts: opts, layout: layout, commitment: post.Commitment(opts.NodeID, opts.CommitmentATX),
-		meta: post.Metadata{
-			NodeID: opts.NodeID, CommitmentATX: opts.CommitmentATX, LabelsPerUnit: opts.Params.LabelsPerUnit,
-			NumUnits: opts.NumUnits, MaxFileSize: opts.MaxFileSize,
-		},
 	}
 	if s.folder, err = opts.Dir.openOrCreate(); err != nil {
 		return nil, fmt.Errorf("open data directory: %w", diskError(err))
@@ -66,6 +60,17 @@ func Open(opts Options) (*Session, error) {
 		}
 	}
 	return s, s.save()
+}
+
+func newSession(opts Options) (*Session, error) {
+	layout, err := opts.layout()
+	return &Session{
+		opts: opts, layout: layout, commitment: post.Commitment(opts.NodeID, opts.CommitmentATX),
+		meta: post.Metadata{
+			NodeID: opts.NodeID, CommitmentATX: opts.CommitmentATX, LabelsPerUnit: opts.Params.LabelsPerUnit,
+			NumUnits: opts.NumUnits, MaxFileSize: opts.MaxFileSize,
+		},
+	}, err
 }
 
 // adopt compares the options with the metadata of existing labels and retains its

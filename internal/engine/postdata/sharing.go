@@ -22,6 +22,9 @@ func (s *Session) lock() (unlock func(), err error) {
 // save stores the metadata. In a shared directory it retains the best nonce of all runs, and fails with a
 // *MismatchError if another run has begun other data.
 func (s *Session) save() error {
+	if s.growing {
+		return s.folder.saveLarger(&s.meta)
+	}
 	if !s.shared {
 		return s.folder.saveMetadata(&s.meta)
 	}

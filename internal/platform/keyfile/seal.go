@@ -5,10 +5,15 @@ import (
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hkdf"
+	"crypto/rand"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -18,6 +23,21 @@ const minSecret = 32
 // TransferSecret is the path of a file that only activation and the owner of the keys can read. A key that is sealed
 // with it passes the API gateway and NATS, which can neither read the key nor change its statement (ADR 0031).
 type TransferSecret string
+
+// SecretIn returns the secret of a node that is configured with none. It is beside the keys, so whoever can read it has
+// them already. The file exists only after the first import into the running node.
+func SecretIn(dir string) TransferSecret {
+	return TransferSecret(filepath.Join(dir, "transfer.secret"))
+}
+
+// Create generates the secret, unless it exists.
+func (t TransferSecret) Create() error {
+	err := atomicfile.Create(string(t), []byte(rand.Text()+rand.Text()), fileMode)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	return err
+}
 
 // Statement is what the owner of a key states with its transfer (ADR 0025).
 type Statement struct {

@@ -65,12 +65,11 @@ var identitiesProblems = []*Problem{
 	{
 		Name: "PostDataSizeDiffers", For: time.Minute, Severity: Warning,
 		Check:   exceeds(metric("activation_post_data_other_size"), 0),
-		Summary: "The PoST data of {count} identities has another size than the settings request",
-		Meaning: "`smeshing-opts-numunits`, or the units of `StartSmeshing`, apply to new data only. Existing data " +
-			"cannot grow, and no setting deletes labels. The identities smesh with the data that they have.",
-		Diagnosis: "Logs `PoST data cannot grow` and `PoST data is not shrunk by a setting` with both sizes.",
-		Resolution: "Set the size that the data has. For more space, add an identity. To shrink data, stop smeshing " +
-			"and run `smeshery post init` with fewer units.",
+		Summary: "The PoST data of {count} identities is larger than requested",
+		Meaning: "Their options, `smeshing-opts-numunits` or `StartSmeshing` have fewer units than their data. " +
+			"No setting deletes labels, so the identities smesh with the data that they have.",
+		Diagnosis:  "`smeshery identity list` has the units of the data.",
+		Resolution: "Set the size that the data has, or shrink the data with `smeshery identity units`.",
 	},
 }
 

@@ -129,8 +129,8 @@ var (
 	NoRoomForData = &Problem{
 		Name: "NoRoomForData", For: 10 * time.Minute, Severity: Warning,
 		Summary: "No disk has room for the PoST data of {count} identities",
-		Meaning: "These identities will not be initialized. The room of a disk allows for the data that is placed on " +
-			"it and for the data that waits before them.",
+		Meaning: "These identities will not be initialized, grow, or leave a drained disk. The room of a disk allows " +
+			"for the data that is placed on it and for the data that waits before them.",
 		Diagnosis: "`smeshery node disks` has the room of each disk. The placement in an identity's options may name " +
 			"a disk that is full, read-only or unknown.",
 		Resolution: "Add a disk with `--disk`, or free space on one.",

@@ -61,8 +61,25 @@ func (s Set) Usable() []Schedule {
 	return s.All
 }
 
-// Named returns the schedule with a name.
-func (s Set) Named(name string) (Schedule, bool) { return named(s.All, name) }
+// Named returns the schedule with a name, or else the first one whose PhaseName that is.
+func (s Set) Named(name string) (Schedule, bool) {
+	if found, ok := named(s.All, name); ok {
+		return found, true
+	}
+	return first(s.Usable(), func(s Schedule) bool { return PhaseName(s.PhaseShift) == name })
+}
+
+// PhaseName returns a name such as phase-288h. With it an identity retains its phase on a node whose names of
+// schedules are not known.
+func PhaseName(shift time.Duration) string {
+	switch {
+	case shift%time.Hour == 0:
+		return fmt.Sprintf("phase-%dh", shift/time.Hour)
+	case shift%time.Second == 0:
+		return fmt.Sprintf("phase-%ds", shift/time.Second)
+	}
+	return fmt.Sprintf("phase-%dms", shift.Milliseconds())
+}
 
 func named(list []Schedule, name string) (Schedule, bool) {
 	return first(list, func(s Schedule) bool { return s.Name == name })

@@ -36,6 +36,7 @@ func TestSet_FollowsRenamedAndRemovedSchedules(t *testing.T) {
 		{State{Option: Auto, Assigned: "late", Last: last("early", 96)}, "early", "late", 1},
 		{State{Option: "old", Assigned: "old", Last: last("old", 288)}, "late", "late", 1},
 		{State{Option: "old", Assigned: "old", Last: last("old", 100)}, "old", Default, 0},
+		{State{Option: PhaseName(288 * time.Hour)}, "late", "late", 1},
 		{State{Last: last(Default, 100)}, Default, Default, 0},
 	} {
 		present := set.Present(&c.state, c.state.Last.Publish)

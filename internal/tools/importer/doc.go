@@ -3,6 +3,10 @@
 //
 //	Read (each directory) ─► Unite ─► activation.Transfer.Import (one transaction) ─► Place
 //
+// On the old machine, without a database, the same records become a file for a node that runs elsewhere (ADR 0062):
+//
+//	Read ─► Unite ─► FindStorage ─► Pack ─► RenameKey ─► Manifest.Encode ─► kubectl, or Unpack ─► ImportKey
+//
 // Invariants:
 //   - The old directory is only read. Its keys are renamed if the operator requests it, and
 //     PoST data is used in place, or moved within a file system, but never copied or deleted.

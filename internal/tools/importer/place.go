@@ -4,17 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// movedSuffix is appended to the names of keys in the old directory, so that go-spacemesh
-// does not load them.
-const movedSuffix = ".moved"
 
 // Keys is this node's directory of key files.
 type Keys struct {
@@ -57,19 +51,4 @@ func (k *Keys) Place(i *Identity) error {
 		return nil // NameFor makes sure that it is the same key
 	}
 	return err
-}
-
-// RenameKey renames the key in the old directories, so that no old node can use it by
-// mistake.
-func (i *Identity) RenameKey() error {
-	for _, c := range append([]*Identity{i}, i.Copies...) {
-		path := filepath.Join(c.Dir, keyfile.Dir, c.Name)
-		if _, err := os.Lstat(path + movedSuffix); err == nil {
-			return fmt.Errorf("%s exists; rename %s manually", path+movedSuffix, c.Name)
-		}
-		if err := os.Rename(path, path+movedSuffix); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/node"
@@ -33,6 +32,8 @@ type Options struct {
 	Older bool
 	// PostDirs may contain PoST data, directly or in subdirectories.
 	PostDirs []string
+	// Renamed also reads the keys that Identity.RenameKey has renamed.
+	Renamed bool
 }
 
 // Plan describes an import.
@@ -102,12 +103,8 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if err := checkNetwork(o.Dir, o.Network.Genesis); err != nil {
 		return nil, err
 	}
-	keys, err := keyfile.Load(filepath.Join(o.Dir, keyfile.Dir))
+	keys, notes, err := o.keys()
 	if err != nil {
-		if moved, _ := filepath.Glob(filepath.Join(o.Dir, keyfile.Dir, "*.key"+movedSuffix)); len(moved) > 0 &&
-			errors.Is(err, keyfile.ErrNoKeys) {
-			err = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", err, movedSuffix)
-		}
 		return nil, fmt.Errorf("%s: %w", o.Dir, err)
 	}
 	running, err := findRunning(o.Dir)
@@ -125,7 +122,7 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	}
 	genesis := o.Network.Genesis.ID()
 	clock := o.Network.Clock()
-	p := &Plan{Dir: o.Dir, network: o.Network, Notes: old.Notes, Running: running}
+	p := &Plan{Dir: o.Dir, network: o.Network, Notes: append(notes, old.Notes...), Running: running}
 	if p.Recorded, err = old.LastLayer(ctx); err != nil {
 		return nil, err
 	}

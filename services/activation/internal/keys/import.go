@@ -95,7 +95,7 @@ func (h *Holder) keyFile(id contract.NamedIdentity) (*keyfile.Identity, error) {
 func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, record *signing.Record, stored bool) error {
 	t := r.KeyTransfer
 	statement := keyfile.Statement{Ticket: t.Ticket, Records: t.Records, Generated: t.Generated}
-	key, err := h.cfg.TransferSecret.Open(t.Key, statement)
+	key, err := cmp.Or(h.cfg.TransferSecret, keyfile.SecretIn(h.cfg.Dir)).Open(t.Key, statement)
 	if err != nil {
 		return bus.Errorf(bus.BadRequest, "%v", err)
 	}

@@ -52,5 +52,6 @@ func (s *Scheduler) SaveOptions(
 	if err != nil {
 		return err
 	}
+	s.notifyChanges()
 	return s.schedules.SaveOption(ctx, id, o.Schedule)
 }

@@ -95,6 +95,8 @@ type Scheduler struct {
 	listeners *postservice.Server
 	// settingsTurn is held from reading or writing the settings until identities follow them.
 	settingsTurn sync.Mutex
+	// changes wakes followChanges.
+	changes chan struct{}
 }
 
 // New returns a Scheduler; it does no I/O.
@@ -105,6 +107,7 @@ func New(cfg Config, deps Deps) (*Scheduler, error) {
 		return nil, err
 	}
 	s := &Scheduler{cfg: cfg, deps: deps, tasks: queue, provider: &tasks.Provider{Queue: queue, Now: deps.Clock.Now}}
+	s.changes = make(chan struct{}, 1)
 	s.schedules = &schedules.Store{DB: deps.DB, Network: &s.cfg.Network, Set: cfg.Schedules, Now: deps.Clock.Now}
 	s.poets, err = poets.New(cfg.Schedules.All, cfg.PoETs, poets.Deps{
 		Now: deps.Clock.Now, Log: deps.Log, Store: s.storePoet, Certificates: smeshing.Certificates{DB: deps.DB},
@@ -171,6 +174,7 @@ func (s *Scheduler) Run(ctx context.Context) error {
 		group.Go(func() error { return s.smesher.Regossip(ctx) })
 		group.Go(func() error { return s.followSettings(ctx) })
 		group.Spawn(func() { s.poets.Watch(ctx) })
+		group.Spawn(func() { s.followChanges(ctx) })
 	}
 	return group.Wait()
 }
@@ -182,7 +186,8 @@ func (s *Scheduler) Serve(ctx context.Context) error {
 	_, e2 := bus.Serve(ctx, s.deps.Bus, contract.ConfigureIdentity(s.cfg.Replica), queue, s.configureIdentity)
 	_, e3 := bus.Serve(ctx, s.deps.Bus, contract.RequestData(), queue, s.requestData)
 	_, e4 := bus.Serve(ctx, s.deps.Bus, contract.SetSchedule(), queue, s.setSchedule)
-	return errors.Join(e1, e2, e3, e4, s.tasks.Serve(ctx))
+	_, e5 := bus.Serve(ctx, s.deps.Bus, contract.DrainDisk(), queue, s.drainDisk)
+	return errors.Join(e1, e2, e3, e4, e5, s.tasks.Serve(ctx))
 }
 
 // NotifyLeases implements keys.Scheduler.

@@ -25,7 +25,7 @@ func (s *Server) InitializeData(ctx context.Context, r *pb.InitializeDataRequest
 			return s.configure(ctx, identity.Node, func(o *contract.IdentityOptions) { o.Units = r.Units })
 		})
 	case r.Units != 0:
-		return nil, invalid("units must be empty: the data of %s retains its size", identity.Name)
+		return nil, invalid("units must be empty: the size of %s is changed with SetUnits", identity.Name)
 	}
 	return s.requestData(ctx, description, contract.DataRequest{Node: identity.Node})
 }

@@ -39,12 +39,15 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		return nil, err
 	}
 	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
-		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule,
+		Units: r.Units, Coinbase: coinbase, Placement: r.Placement, Schedule: r.Schedule, Shrink: r.Shrink,
 	}}}
 	options := fmt.Sprintf("units: %d, coinbase: %s, placement: %.512q",
 		r.Units, cmp.Or(r.Coinbase, "the node's"), r.Placement)
 	if r.Schedule != "" {
 		options += ", schedule: " + r.Schedule
+	}
+	if r.Shrink {
+		options += ", deleting the labels beyond those units"
 	}
 	if t := r.Transfer; t != nil {
 		k.request.KeyTransfer = &contract.KeyTransfer{

@@ -54,12 +54,17 @@ func (s *Server) checkSchedule(option string) error {
 	return nil
 }
 
-func describeSchedule(r *pb.SetScheduleRequest, identities []*activation.IdentityStep) string {
-	whose := nameOf(identities[0])
-	if len(identities) > 1 {
-		whose = fmt.Sprintf("%d identities (%.200s)", len(identities), strings.Join(r.Identities, ", "))
+// whose names the identities that some texts have selected.
+func whose(identities []*activation.IdentityStep, texts []string) string {
+	if len(identities) == 1 {
+		return nameOf(identities[0])
 	}
-	text := fmt.Sprintf("Set the schedule of %s to %s", whose, cmp.Or(r.Schedule, "the node's"))
+	return fmt.Sprintf("%d identities (%.200s)", len(identities), strings.Join(texts, ", "))
+}
+
+func describeSchedule(r *pb.SetScheduleRequest, identities []*activation.IdentityStep) string {
+	text := fmt.Sprintf("Set the schedule of %s to %s", whose(identities, r.Identities),
+		cmp.Or(r.Schedule, "the node's"))
 	if r.AcceptLostEpoch {
 		text += ", even if that costs an epoch"
 	}

@@ -15,6 +15,7 @@ import (
 // diskState is a disk with what follows from the other rows.
 type diskState struct {
 	*pb.Disk
+	row *activation.Disk
 	// needed is set if an identity cannot prove without it.
 	needed bool
 	// units are those of its identities that smesh, by the cycle gap in which they prove.
@@ -32,7 +33,7 @@ func (v *Inventory) describeDisks() {
 	for i := range f.disks {
 		d := f.disk(&f.disks[i])
 		if v.work.Disks = append(v.work.Disks, d); f.disks[i].Name != "" {
-			v.disks[f.disks[i].Name] = &diskState{Disk: d, units: make(map[gap]uint64)}
+			v.disks[f.disks[i].Name] = &diskState{Disk: d, row: &f.disks[i], units: make(map[gap]uint64)}
 		}
 	}
 }
@@ -44,6 +45,9 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 		Size: s.Size, Free: s.Free, Room: d.Room(f.unitBytes()), ReadOnly: s.ReadOnly, Error: s.Error,
 		Warning: s.Warning, Identities: d.Identities, Bytes: d.Units * f.unitBytes(),
 		BytesPerSecond: f.earnings.diskSpeeds[d.Name] * float64(f.unitBytes()),
+	}
+	if d.Draining {
+		out.Drain = &pb.Progress{Total: d.DrainUnits * f.unitBytes()}
 	}
 	switch {
 	case !d.Mounted && s.Error == "":
@@ -80,31 +84,69 @@ func (f *facts) addProof(d *diskState, s *activation.IdentityStep) {
 	}
 }
 
+// usableDisks returns a copy of the disks, in which those without a running worker have no room.
+func (f *facts) usableDisks() []activation.Disk {
+	disks := slices.Clone(f.disks)
+	for i := range disks {
+		if !f.served(&disks[i]) {
+			disks[i].Capacity = 0
+		}
+	}
+	return disks
+}
+
 // placeData places all waiting data as the queue would. It counts the labels that can be initialized, and finds the
 // data that has no room months before its turn.
 func (v *Inventory) placeData() {
 	f := v.facts
-	disks := slices.DeleteFunc(slices.Clone(f.disks), func(d activation.Disk) bool { return !f.served(&d) })
-	v.homeless = make(map[int64]bool)
-	for i := range f.tasks {
-		t := &f.tasks[i]
-		if t.Kind != contract.PostInit || t.Ended != nil {
-			continue
-		}
-		labels, identity := f.labels(uint64(t.Units)), v.Identity(t.Node)
-		demand := activation.Demand{Units: t.Units, Dir: t.Dir, Placement: identity.GetOptions().GetPlacement()}
-		if t.Disk != "" {
-			d := v.disks[t.Disk]
-			if d != nil && d.Error == "" && !d.ReadOnly && identity.GetStorage().GetError() == "" {
-				v.work.LabelsToInitialize += labels - min(labels, t.Done)
+	v.planned, v.homeless = f.usableDisks(), make(map[int64]bool)
+	// Otherwise workers are missing, not disks.
+	served := slices.ContainsFunc(f.disks, func(d activation.Disk) bool { return f.served(&d) })
+	for _, moves := range []bool{true, false} {
+		for i := range f.tasks {
+			t := &f.tasks[i]
+			drained := v.disks[t.Disk] != nil && v.disks[t.Disk].Drain != nil
+			if t.Kind == contract.PostInit && t.Ended == nil && moves == drained {
+				v.homeless[t.ID] = !v.placeTask(t, moves) && served
 			}
-		} else if d := demand.Choose(disks, f.unitBytes()); d != nil {
-			d.Units += uint64(t.Units)
-			v.work.LabelsToInitialize += labels
-		} else {
-			v.homeless[t.ID] = len(disks) > 0 // otherwise workers are missing, not disks
 		}
 	}
+}
+
+// placeTask adds an initialization to the planned disks. It returns false if that lacks room.
+func (v *Inventory) placeTask(t *activation.Task, moves bool) bool {
+	f, identity, at := v.facts, v.Identity(t.Node), v.disks[t.Disk]
+	if t.Disk != "" && !moves && (at == nil || at.Error != "" || identity.GetStorage().GetError() != "") {
+		return true // it waits for its disk
+	}
+	demand := activation.Demand{
+		Units: t.Units, Dir: t.Dir, Placement: identity.GetOptions().GetPlacement(),
+		Disk: t.Disk, MovingTo: t.MovingTo, Reserved: t.Reserved,
+	}
+	to := demand.Target(v.planned, v.planned, f.unitBytes(), f.now)
+	if to == nil {
+		return false
+	}
+	labels, done := f.labels(uint64(t.Units)), t.Done
+	switch complete := identity.GetStorage().GetComplete(); {
+	case t.Disk == "":
+		to.Units, done = to.Units+uint64(t.Units), 0
+	case !moves:
+		if to.Units += uint64(t.Units - min(t.Units, t.Reserved)); complete {
+			done = max(done, f.labels(uint64(identity.Units)))
+		}
+	case complete && at.row.CopiesTo(to, f.now):
+		done = labels
+		fallthrough
+	default:
+		if t.MovingTo != to.Name { // otherwise its room allows for the copy
+			to.Units += uint64(t.Units)
+		}
+	}
+	if !to.Status.ReadOnly {
+		v.work.LabelsToInitialize += labels - min(labels, done)
+	}
+	return true
 }
 
 // unavailableDisks describes the disks that cannot be used. One that no worker reports matters only for its identities.
@@ -122,6 +164,9 @@ func (v *Inventory) unavailableDisks() (texts []string) {
 // turnOf returns the lane in which a task waits for its turn. A storage worker proves on all its disks at once, and
 // does other work for one after another.
 func (v *Inventory) turnOf(t *activation.Task) lane {
+	if d := v.disks[t.Disk]; d != nil && d.Drain != nil && t.Kind == contract.PostInit { // any worker may take it
+		return lane{kind: t.Kind}
+	}
 	if d := v.disks[t.Disk]; d != nil && d.Error == "" && t.Kind != contract.PostProve {
 		return lane{t.Kind, d.StorageWorker + ":"}
 	}

@@ -62,7 +62,7 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 		f.keys[id], f.steps = true, append(f.steps, activation.IdentityStep{Node: id, Step: activation.StepInit})
 		f.tasks = append(f.tasks, activation.Task{
 			ID: int64(id[0]), Kind: contract.PostInit, State: contract.TaskWaiting, Node: id, Units: 4, Disk: disk,
-			Created: f.now.Add(-time.Hour),
+			Reserved: 4, Created: f.now.Add(-time.Hour),
 		})
 		return &f.tasks[len(f.tasks)-1]
 	}

@@ -87,6 +87,8 @@ type Inventory struct {
 	// disks are by their names in the queue. homeless are the initializations for which no disk has room.
 	disks    map[string]*diskState
 	homeless map[int64]bool
+	// planned are the disks when all open initializations are done.
+	planned []activation.Disk
 }
 
 // newInventory does no I/O.
@@ -113,6 +115,7 @@ func newInventory(f *facts) *Inventory {
 	v.addDetails()
 	v.addSchedules()
 	v.planWork()
+	v.describeChanges()
 	v.findProblems()
 	v.sum()
 	return v

@@ -162,7 +162,8 @@ func (v *Inventory) checkTasks(all findings) {
 	for i := range f.tasks {
 		t := &f.tasks[i]
 		found := finding{identity: v.Identity(t.Node), subject: t.Kind.String()}
-		stalled := t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
+		stalled := t.MovingTo == "" && // a copy yields to proofs
+			t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
 		switch is, waited := f.stateOf(t), f.now.Sub(t.Created); {
 		case v.homeless[t.ID]:
 			found.note = fmt.Sprintf("no disk that it may use has room for %d units", t.Units)

@@ -56,7 +56,11 @@ func (v *Inventory) planWork() {
 			late[lane{f.tasks[i].Kind, f.tasks[i].Disk}]++
 		}
 		if identity := v.Identity(f.tasks[i].Node); identity != nil && f.tasks[i].Kind == contract.PostInit {
-			identity.Units, identity.Data = f.tasks[i].Units, t.Progress
+			if !identity.GetStorage().GetComplete() {
+				identity.Units, identity.Data = f.tasks[i].Units, t.Progress
+			} else if t.State == running {
+				identity.Data = t.Progress
+			}
 		}
 	}
 	for i, d := range f.disks {
@@ -113,7 +117,7 @@ func (v *Inventory) task(t *activation.Task) *pb.Task {
 	switch labels := f.labels(uint64(t.Units)); t.Kind {
 	case contract.PostInit:
 		out.Progress.Total = cmp.Or(t.Total, labels)
-		if t.Ended == nil {
+		if t.Ended == nil && !v.Identity(t.Node).GetStorage().GetComplete() {
 			out.Deadline = nextRegistration(f.calendarOf(t.Node), f.now).Time
 		}
 	case contract.PostCheck:

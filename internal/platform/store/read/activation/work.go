@@ -28,6 +28,9 @@ type Task struct {
 	Units        uint32
 	// Dir is the directory that was requested for new data.
 	Dir string
+	// Reserved and MovingTo are as in Demand.
+	Reserved uint32
+	MovingTo string
 	// Done, Total and PerSecond are in a unit of the kind; 0 is unknown.
 	Done, Total uint64
 	PerSecond   float64
@@ -47,6 +50,7 @@ func (t *Task) columns() []any {
 		&t.ID, (*uint8)(&t.Kind), (*uint8)(&t.State), store.Fixed(t.Node[:]), &t.Worker, &t.Disk, &t.Units,
 		store.Unsigned(&t.Done), store.Unsigned(&t.Total), &t.PerSecond,
 		&t.Created, &t.Deadline, &t.Heartbeat, &t.Advanced, &t.Ended, &t.Error, &t.Delayed, &t.Dir,
+		&t.Reserved, &t.MovingTo,
 	}
 }
 

@@ -72,6 +72,10 @@ CREATE TABLE post_data (
 	dir             text NOT NULL DEFAULT '',
 	-- When the last sample of its labels began, or they were made.
 	sampled_at      timestamptz NOT NULL DEFAULT '-infinity',
+	-- A larger size for which its disk has labels or reserves room; 0 is none.
+	growing         bigint NOT NULL DEFAULT 0,
+	-- The disk that receives it from a drained one.
+	moving_to       text,
 	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
 );
 COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';

@@ -28,3 +28,10 @@ CREATE TABLE disks (
 );
 COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';
 CREATE INDEX disks_by_place ON disks (place);
+
+CREATE TABLE drains (
+	disk  text PRIMARY KEY,
+	-- Those of its data when the drain began.
+	units bigint NOT NULL
+);
+COMMENT ON TABLE drains IS 'Disks whose data moves to others. A row outlasts the drain: the disk still has the old copies.';

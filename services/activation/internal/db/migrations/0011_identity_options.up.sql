@@ -3,7 +3,9 @@ CREATE TABLE identity_options (
 	key_file text NOT NULL,
 	units    bigint NOT NULL CHECK (units >= 0),
 	coinbase bytea CHECK (length(coinbase) = 24),
-	placement text NOT NULL
+	placement text NOT NULL,
+	-- An operator has confirmed that the labels beyond units are deleted.
+	shrink   boolean NOT NULL DEFAULT false
 );
 COMMENT ON TABLE identity_options IS 'Settings of single identities; 0, NULL and the empty text are those of the node.';
 

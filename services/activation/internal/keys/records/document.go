@@ -110,6 +110,18 @@ func (doc *Document) record() *signing.Record {
 	return r
 }
 
+// Encode returns the file of a document that another program's records were collected in. Like that of an export, it
+// has only the highest slots.
+func (doc *Document) Encode(genesis [20]byte, exported time.Time) ([]byte, error) {
+	if err := doc.Check(); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
+	}
+	out := *doc
+	out.Version, out.Network, out.Exported = version, hex.EncodeToString(genesis[:]), exported.UTC()
+	out.Signed, out.Closed = slotsOf(doc.record())
+	return json.Marshal(&out)
+}
+
 func nameOf(kind int16) string {
 	rule, _ := signing.RuleOf(signing.SlotKind(kind))
 	return rule.Name

@@ -7,13 +7,12 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// SaveIdentity replaces the options of an identity. restart is set if it has units now, but waits
-// for a post-service. The error is bus.Conflict if its initialization began with other units.
+// SaveIdentity replaces the options of an identity. restart is set if its worker waits for something that they
+// no longer request: a post-service, or new data of another size.
 func SaveIdentity(
 	ctx context.Context, db *store.DB, id wire.NodeID, keyFile string, o *contract.IdentityOptions,
 ) (restart bool, err error) {
@@ -21,15 +20,10 @@ func SaveIdentity(
 	if o.Coinbase != nil {
 		coinbase = o.Coinbase[:]
 	}
-	var begun *int64
-	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Placement).
-		Scan(&begun, &restart)
-	switch {
-	case err != nil:
+	err = db.QueryRow(ctx, statement("save_identity"), id[:], keyFile, int64(o.Units), coinbase, o.Placement, o.Shrink).
+		Scan(&restart)
+	if err != nil {
 		return false, fmt.Errorf("store options of identity: %w", err)
-	case begun != nil:
-		return false, bus.Errorf(bus.Conflict, "%d units, but the identity's PoST data was begun with %d",
-			o.Units, *begun)
 	}
 	return restart, nil
 }

@@ -1,7 +1,6 @@
 package smeshing
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,26 +10,6 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
-
-// compareSize reports a setting that requests another size than the identity's data has. Data never grows
-// (spec 02 §5.7), and only an operator's command deletes labels. own are the units of the identity's options.
-func (w *worker) compareSize(has, own uint32) {
-	requested := cmp.Or(own, w.dataOptionsFor(w.id).Units, w.cfg.Units)
-	switch {
-	case requested == has:
-		w.otherSize.Delete(w.id)
-	case requested > has:
-		w.otherSize.Store(w.id, true)
-		w.log.Warn("PoST data cannot grow; add an identity, or delete the data and initialize it again",
-			"units", has, "requested", requested)
-	case w.isSupervised(w.id):
-		w.otherSize.Store(w.id, true)
-		w.log.Warn(`PoST data is not shrunk by a setting; run "smeshery post init" to delete labels`,
-			"units", has, "requested", requested)
-	default: // the setting is for the new identities of a farm
-		w.log.Info("PoST data retains its size", "units", has, "requested", requested)
-	}
-}
 
 // reportCommitment logs and publishes that the identity's data contradicts its ATXs. The worker continues,
 // because the right data may be back before it is needed. The status has the same finding from the rows.

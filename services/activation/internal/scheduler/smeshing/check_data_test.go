@@ -4,7 +4,6 @@ import (
 	"os"
 	"testing"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -80,26 +79,6 @@ func TestChallenge_WaitsForTheSyncInHalfOfTheWindow(t *testing.T) {
 	require.Zero(t, w.count(t, "challenges"))
 	p.clock.Set(w.calendar.WindowOpens(1).Add(p.network.Poet.GracePeriod / 2))
 	w.awaitRows(t, "registrations")
-}
-
-// A setting does not change the size of existing data, and the status reports that.
-func TestUnits_RaisedSettingIsReported(t *testing.T) {
-	p := newSite(t, testNetwork(), 1, 300)
-	db := newDB(t)
-	for _, c := range []struct {
-		units    uint32
-		reported float64
-	}{{3, 0}, {4, 1}, {2, 0}} {
-		w := p.start(t, db, func(cfg *Config) { cfg.Units = c.units }, nil)
-		w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
-		registry := prometheus.NewPedanticRegistry()
-		require.NoError(t, w.metrics.register(registry))
-		require.InDelta(t, c.reported, gathered(t, registry)["smeshery_activation_post_data_other_size"], 0)
-		info, _, err := p.disk.Info(t.Context(), p.keys[0].NodeID())
-		require.NoError(t, err)
-		require.EqualValues(t, 3, info.Units)
-		w.stop()
-	}
 }
 
 // A node without peers registers and proves for a stored challenge, and signs the ATX only when it is synced.

@@ -135,6 +135,27 @@ func (w *worker) find(
 	return f, err
 }
 
+// downloadProof asks the identity's PoETs for the proof that its challenge refers to, and reports whether it is stored.
+// An imported challenge may refer to one that this node lacks, and that no other ATX brings.
+func (w *worker) downloadProof(ctx context.Context) bool {
+	rows, err := w.load(ctx)
+	if err != nil || rows.challenge == nil || rows.challenge.Ref == nil {
+		return false
+	}
+	var calls []func(context.Context) (found, error)
+	for _, server := range w.poets(rows.registrations) {
+		calls = append(calls, func(ctx context.Context) (found, error) {
+			f, err := w.find(ctx, server, rows.challenge.Publish, rows.registrations)
+			if err == nil && f.Ref != *rows.challenge.Ref {
+				err = errOtherPoet
+			}
+			return f, err
+		})
+	}
+	_, err = shared.First(ctx, calls...)
+	return len(calls) > 0 && err == nil
+}
+
 func findIn(ctx context.Context, server *poets.Server, publish wire.EpochID, r *registration) (found, error) {
 	m, err := server.Find(ctx, publish, r.Round, r.Challenge)
 	return found{m, r.Round}, err

@@ -33,7 +33,7 @@ func (w *worker) prepare(ctx context.Context) error {
 	}
 	w.hasUnits = options.Units > 0
 	if !w.remote() {
-		if err := w.data(ctx, options.Units); err != nil {
+		if err := w.data(ctx); err != nil {
 			return err
 		}
 	}
@@ -60,14 +60,14 @@ func (w *worker) prepare(ctx context.Context) error {
 // remote reports whether the data is initialized by a post-service instead of the node's workers.
 func (w *worker) remote() bool { return !w.hasUnits && !w.cfg.InitKeys.Match(w.deps.Name(w.id)) }
 
-// data initializes the identity's data unless there is some. units are those of the identity's options.
-func (w *worker) data(ctx context.Context, units uint32) error {
-	info, ok, err := w.deps.PostProvider.Info(ctx, w.id)
+// data initializes the identity's data unless there is some.
+func (w *worker) data(ctx context.Context) error {
+	_, ok, err := w.deps.PostProvider.Info(ctx, w.id)
 	if err == nil && !ok {
 		// Only the network knows whether a key that is new here had data. What was begun here resumes at once.
 		if _, _, err = w.storedSetup(ctx); errors.Is(err, pgx.ErrNoRows) {
 			if err = w.waitSynced(ctx); err == nil {
-				info, ok, err = w.deps.PostProvider.Info(ctx, w.id)
+				_, ok, err = w.deps.PostProvider.Info(ctx, w.id)
 			}
 		}
 	}
@@ -75,16 +75,15 @@ func (w *worker) data(ctx context.Context, units uint32) error {
 	case err != nil:
 		return fmt.Errorf("PoST data: %w", err)
 	case ok:
-		w.compareSize(info.Units, units)
 		return nil
 	}
 	if never, err := w.neverHadData(ctx); err != nil || !never {
 		return err
 	}
-	return w.initialize(ctx, units)
+	return w.initialize(ctx)
 }
 
-func (w *worker) initialize(ctx context.Context, units uint32) error {
+func (w *worker) initialize(ctx context.Context) error {
 	setup, complete, err := w.setup(ctx)
 	if err != nil {
 		return err
@@ -96,7 +95,6 @@ func (w *worker) initialize(ctx context.Context, units uint32) error {
 		return err
 	}
 	setup.Registration = w.times().RoundStart(w.calendar.EpochAt(w.now()) + 1)
-	w.compareSize(setup.Units, units)
 	w.setStep(ctx, read.StepInit, 0, time.Time{})
 	if !complete {
 		w.emit(ctx, "init", &events.InitStart{Node: w.id, Commitment: setup.Commitment})
@@ -122,7 +120,7 @@ func (w *worker) initialize(ctx context.Context, units uint32) error {
 }
 
 // setup returns the stored options of the identity's data, or stores new ones. A size that an
-// operator sets replaces the stored one; existing labels never grow in size (spec 02 §5.7).
+// operator sets replaces the stored one. The queue changes the size of complete data.
 func (w *worker) setup(ctx context.Context) (PostSetup, bool, error) {
 	options := w.dataOptionsFor(w.id)
 	setup, complete, err := w.storedSetup(ctx)

@@ -22,7 +22,7 @@ type metrics struct {
 	restarts  prometheus.Counter
 	searches  prometheus.Histogram
 
-	steps, closes, ends, failing, mismatch, otherSize *prometheus.Desc
+	steps, closes, ends, failing, mismatch *prometheus.Desc
 }
 
 // Labels of requests to PoETs.
@@ -61,7 +61,6 @@ func newMetrics(s *Smesher) *metrics {
 			"Identities whose last registration or request for a proof failed at a PoET.", "poet", "reason"),
 		mismatch: desc("poet_mismatch", "1 for a PoET that states another value of a setting than its schedule has.",
 			"poet", "setting"),
-		otherSize: desc("post_data_other_size", "Identities whose PoST data lacks the size that the settings request."),
 		closes: desc("registration_closes_seconds",
 			"Time until the next PoET round of any schedule begins, which ends registration for it."),
 		ends: desc("publish_ends_seconds",
@@ -125,7 +124,6 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- m.ends
 	ch <- m.failing
 	ch <- m.mismatch
-	ch <- m.otherSize
 }
 
 // Collect implements prometheus.Collector.
@@ -148,11 +146,6 @@ func (m *metrics) Collect(ch chan<- prometheus.Metric) {
 			gauge(m.mismatch, 1, server.Name(), "cycle-gap")
 		}
 	}
-	otherSize := 0
-	for range m.s.otherSize.Range {
-		otherSize++
-	}
-	gauge(m.otherSize, float64(otherSize))
 	count := make(map[read.Step]int)
 	var ends time.Time
 	for _, p := range m.s.positions() {

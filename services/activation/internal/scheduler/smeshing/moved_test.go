@@ -54,6 +54,18 @@ func TestMoved_KeepsItsEpoch(t *testing.T) {
 	}
 }
 
+// The file of "identity pack" lacks the PoET proof, and no other ATX may bring it.
+func TestMoved_DownloadsItsPoetProof(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	old, other := p.startUntil(t, "after nipost", 1), newDB(t)
+	p.move(t, old, other)
+	_, err := other.Exec(t.Context(), "DELETE FROM poet_proofs")
+	require.NoError(t, err)
+	w := p.start(t, other, nil, nil)
+	w.drive(t, func() bool { return w.published(t) >= 1 })
+	require.EqualValues(t, 1, w.atxs(t)[0].Publish)
+}
+
 // An identity that has published does not start a second chain on a node that lacks its last ATX.
 func TestMoved_WaitsForItsLastATX(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)

@@ -90,6 +90,8 @@ func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) err
 		case out.Action == validation.Reject && len(out.Missing.ATXs)+len(out.Missing.Poets) == 0,
 			errors.Is(out.Err, atx.ErrLocalDoublePublish), errors.Is(out.Err, atx.ErrLocalWrongPrevious):
 			return fmt.Errorf("%w: ATX %v rejected: %w", errPermanent, id, out.Err)
+		case len(out.Missing.Poets) > 0 && w.downloadProof(ctx) && failures == 1:
+			continue
 		default:
 			err = out.Err
 		}

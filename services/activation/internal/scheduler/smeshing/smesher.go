@@ -44,8 +44,6 @@ type Smesher struct {
 	registering map[string]*batcher.Batcher[registrationRow, bool]
 	// turns is for inTurn. files bounds the backups that are written at a time, because each blocks a thread.
 	turns, files *semaphore.Weighted
-	// otherSize has the identities whose data lacks the size that the settings request.
-	otherSize sync.Map
 
 	coinbase atomic.Pointer[wire.Address]
 	options  atomic.Pointer[contract.DataOptions]

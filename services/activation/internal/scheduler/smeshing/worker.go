@@ -64,7 +64,6 @@ func (s *Smesher) newWorker(id wire.NodeID, term lease.Term, at *atomic.Pointer[
 
 // run publishes ATXs until ctx ends or the lease is lost.
 func (w *worker) run(ctx context.Context, changed <-chan struct{}) {
-	defer w.otherSize.Delete(w.id)
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { w.watchSchedule(ctx, changed) })

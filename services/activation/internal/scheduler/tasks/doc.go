@@ -19,6 +19,8 @@
 // connected for an identity proves concurrently to the disk with its data, or instead of it
 // if it proved before: the first proof is stored.
 //
+// A PostInit also resizes complete data, and moves it from a drained disk. Reconcile submits those (ADR 0062).
+//
 // Workers are not trusted (ADR 0037). The names of a worker and of a disk are hashes of secrets
 // in their requests. Proofs, proofs of work and VRF nonces are verified before they are stored.
 // A worker creates no task, except for the proofs of work of its own proof, and repairs of its own disks.

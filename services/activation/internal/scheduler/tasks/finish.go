@@ -197,10 +197,10 @@ func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 	case contract.PostInit:
 		var data contract.PostData
 		if err = protobuf.Unmarshal(e.Result, &data); err == nil {
-			_, err = putData(ctx, tx, e.disk, []contract.PostData{data})
+			_, err = tx.Exec(ctx, statement("initialized"), t.node[:], int64(data.Units))
 		}
-		if err == nil {
-			_, err = tx.Exec(ctx, statement("initialized"), t.node[:])
+		if err == nil { // data that has moved is sampled soon
+			_, err = putData(ctx, tx, e.disk, []contract.PostData{data})
 		}
 	}
 	if err == nil {

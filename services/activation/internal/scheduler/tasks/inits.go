@@ -28,9 +28,12 @@ const (
 type initialization struct {
 	id uint64
 	read.Demand
-	// disk is where its data is, or would be placed. done are the labels that are written there.
+	drained bool
+	// disk is where its data would be written. done are the labels that are there.
 	disk string
 	done uint64
+	// class orders tasks before their registrations do: lost data, then data that moves or shrinks, then new labels.
+	class int32
 	// phase is in milliseconds; see phaseOf. registration is the Unix time of the first one that it can reach.
 	phase, registration int64
 }
@@ -67,12 +70,19 @@ func (q *Queue) acquireInits(ctx context.Context, worker string, names []string,
 func (q *Queue) nextInit(ctx context.Context, worker string, names []string) (*initialization, []read.Disk, error) {
 	timeout := q.cfg.WorkerTimeout.Milliseconds()
 	open, err := store.Collect(ctx, q.db, "initializations", func(i *initialization) []any {
-		return []any{store.Unsigned(&i.id), &i.disk, &i.Units, &i.Placement, &i.Dir, &i.phase, store.Unsigned(&i.done)}
+		return []any{
+			store.Unsigned(&i.id), &i.Disk, &i.Units, &i.Placement, &i.Dir, &i.phase, store.Unsigned(&i.done),
+			&i.Reserved, &i.MovingTo, &i.drained, &i.class,
+		}
 	}, statement("init_candidates"), worker, names, timeout)
 	if err != nil || len(open) == 0 {
 		return nil, nil, err
 	}
 	disks, e1 := read.Disks(ctx, q.db, names)
+	all := disks
+	if e1 == nil && slices.ContainsFunc(open, func(i initialization) bool { return i.drained }) {
+		all, e1 = read.Disks(ctx, q.db, nil)
+	}
 	p := &progress{now: q.cfg.Now(), epoch: q.cfg.Epoch, unit: q.verifier.Params().LabelsPerUnit}
 	e2 := q.db.QueryRow(ctx, statement("init_speed")).Scan(&p.perSecond)
 	p.running, err = store.Collect(ctx, q.db, "running initializations", func(i *initialization) []any {
@@ -84,9 +94,10 @@ func (q *Queue) nextInit(ctx context.Context, worker string, names []string) (*i
 	var next *initialization
 	for i := range open {
 		candidate := &open[i]
-		if candidate.disk == "" {
-			d := candidate.Choose(disks, q.unitBytes())
-			if d == nil {
+		if candidate.disk = candidate.Disk; candidate.disk == "" || candidate.drained ||
+			candidate.Units > candidate.Reserved {
+			d := candidate.Target(disks, all, q.unitBytes(), time.Now())
+			if d == nil || !slices.Contains(names, d.Name) {
 				continue
 			}
 			candidate.disk = d.Name
@@ -120,6 +131,9 @@ func (q *Queue) takeInit(
 	// A worker does not know whose labels a directory has if their metadata is lost.
 	if slices.ContainsFunc(disks, func(d read.Disk) bool { return d.Name == i.disk && d.Has(dir) }) {
 		in.Dir = cmp.Or(in.Dir, dir)
+	}
+	if i.drained {
+		in.Source, in.Dir = i.Disk, ""
 	}
 	in.Rank = uint64(i.registration)<<rankIDBits | i.id%(1<<rankIDBits)
 	t.Input = protobuf.MustMarshal(&in)
@@ -166,6 +180,6 @@ func (p *progress) registrationAfter(phase int64, labels float64) int64 {
 // compare orders initializations by urgency. Of those for one registration, the shortest goes first, so that as many as
 // possible reach it.
 func (p *progress) compare(a, b *initialization) int {
-	return cmp.Or(cmp.Compare(a.registration, b.registration), cmp.Compare(p.left(a), p.left(b)),
-		cmp.Compare(a.id, b.id))
+	return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(a.registration, b.registration),
+		cmp.Compare(p.left(a), p.left(b)), cmp.Compare(a.id, b.id))
 }

@@ -19,6 +19,8 @@ type metrics struct {
 	done  *prometheus.GaugeVec
 	total *prometheus.GaugeVec
 	lost  prometheus.Gauge
+	// larger is set by Reconcile.
+	larger prometheus.Gauge
 }
 
 func newMetrics(registry prometheus.Registerer) (*metrics, error) {
@@ -46,6 +48,10 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 			Name: "smeshery_activation_post_data_unavailable",
 			Help: "Identities whose PoST data is missing or damaged.",
 		}),
+		larger: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "smeshery_activation_post_data_other_size",
+			Help: "Identities whose PoST data is larger than requested, and is not shrunk without a confirmation.",
+		}),
 	}
 	for _, kind := range contract.TaskKinds() {
 		for _, event := range []string{"taken", "done", "failed", "retry", eventInvalid, "lost", "late"} {
@@ -55,7 +61,7 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 	if registry == nil {
 		return m, nil
 	}
-	for _, c := range []prometheus.Collector{m.ended, m.open, m.age, m.done, m.total, m.lost} {
+	for _, c := range []prometheus.Collector{m.ended, m.open, m.age, m.done, m.total, m.lost, m.larger} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("task metrics: %w", err)
 		}

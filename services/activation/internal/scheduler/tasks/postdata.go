@@ -82,7 +82,8 @@ func putData(ctx context.Context, tx pgx.Tx, disk string, data []contract.PostDa
 		store.Column(data, func(s *contract.PostData) int64 { return int64(s.LabelsPerUnit) }),
 		store.Column(data, func(s *contract.PostData) *int64 { return signed(s.Nonce) }),
 		store.Column(data, func(s *contract.PostData) bool { return s.Complete && s.Nonce != nil }),
-		store.Column(data, func(s *contract.PostData) string { return message(s.Dir) }))
+		store.Column(data, func(s *contract.PostData) string { return message(s.Dir) }),
+		store.Column(data, func(s *contract.PostData) int64 { return int64(s.Growing) }))
 	if err != nil {
 		return nil, err
 	}

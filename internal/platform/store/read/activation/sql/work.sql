@@ -28,7 +28,7 @@ SELECT disk, units / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM u
 -- name: disks
 -- A disk that several workers share, or that has moved, is at the place where it was seen last.
 WITH stored AS (
-	SELECT disk, count(*) AS identities, sum(units) AS units FROM activation.post_data
+	SELECT disk, count(*) AS identities, sum(greatest(units, growing)) AS units FROM activation.post_data
 	WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk
 ), located AS (
 	SELECT DISTINCT ON (d.name, CASE WHEN d.name = '' THEN d.place END) d.name, d.place, d.present, d.status, d.capacity,
@@ -39,8 +39,8 @@ WITH stored AS (
 		greatest(d.seen, w.seen) > now() - interval '20 s' DESC, d.seen DESC
 )
 SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status, d.seen,
-	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity
-FROM located AS d LEFT JOIN stored AS s ON s.disk = d.name
+	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL, coalesce(r.units, 0)
+FROM located AS d LEFT JOIN stored AS s ON s.disk = d.name LEFT JOIN activation.drains AS r ON r.disk = d.name
 WHERE $1 IS NOT NULL OR s.identities > 0 OR (d.present OR d.name = '') AND d.seen > now() - interval '20 s'
 ORDER BY s.identities IS NULL LIMIT 10000
 
@@ -68,11 +68,12 @@ LEFT JOIN activation.initializations AS i USING (node_id)
 
 -- name: tasks
 SELECT t.id, t.kind, t.state, t.node_id, coalesce(t.worker, ''), coalesce(s.disk, ''),
-	coalesce(nullif(s.units, 0), i.units, 0), t.done, t.total,
+	coalesce(nullif(t.units, 0), nullif(s.units, 0), i.units, 0), t.done, t.total,
 	CASE WHEN t.state = 2 AND t.advanced_at > t.measured_at AND t.measured_done > 0
 		THEN (t.done - t.measured_done) / date_part('epoch', t.heartbeat - t.measured_at) ELSE 0 END,
 	t.created_at, nullif(t.deadline, 'infinity'), greatest(t.heartbeat, h.heartbeat),
-	t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir
+	t.advanced_at, t.ended_at, t.error, t.not_before > now(), t.dir,
+	coalesce(greatest(s.units, s.growing), 0), coalesce(s.moving_to, '')
 FROM chosen AS t
 LEFT JOIN activation.post_data AS s USING (node_id)
 LEFT JOIN activation.initializations AS i USING (node_id)

@@ -1,15 +1,17 @@
 -- name: save_identity
--- Options that did not change are no conflict: imported data may have another size.
-WITH other AS (
-	SELECT units FROM initializations WHERE node_id = $1 AND $3::bigint NOT IN (0, units)
-		AND NOT EXISTS (SELECT FROM identity_options WHERE node_id = $1 AND units = $3)
-), saved AS (
-	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement)
-	SELECT $1, $2, $3, $4, $5 WHERE NOT EXISTS (SELECT FROM other)
-	ON CONFLICT (node_id) DO UPDATE
-	SET key_file = excluded.key_file, units = excluded.units, coinbase = excluded.coinbase, placement = excluded.placement
+-- Data that no disk has begun gets the new size at once. It returns whether the identity's worker must start again:
+-- it waits for a post-service, or for such data with another size.
+WITH saved AS (
+	INSERT INTO identity_options AS o (node_id, key_file, units, coinbase, placement, shrink) VALUES ($1, $2, $3, $4, $5, $6)
+	ON CONFLICT (node_id) DO UPDATE SET key_file = excluded.key_file, units = excluded.units, coinbase = excluded.coinbase,
+		placement = excluded.placement, shrink = excluded.shrink
+), unbegun AS (
+	UPDATE initializations SET units = $3 WHERE node_id = $1 AND $3::bigint > 0 AND NOT complete
+		AND NOT EXISTS (SELECT FROM post_data WHERE node_id = $1 AND (disk IS NOT NULL OR commitment IS NOT NULL))
+	RETURNING node_id
 )
-SELECT (SELECT units FROM other), $3 > 0 AND EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
+SELECT $3 > 0 AND EXISTS (SELECT FROM steps WHERE node_id = $1 AND remote)
+	OR EXISTS (SELECT FROM unbegun JOIN tasks AS t USING (node_id) WHERE t.kind = 1 AND t.state = 1 AND t.units <> $3)
 
 -- name: with_units
 SELECT node_id FROM identity_options WHERE units > 0

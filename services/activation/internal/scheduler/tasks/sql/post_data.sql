@@ -17,7 +17,7 @@ WHERE s.node_id = d.node_id AND s.disk = $1 AND NOT s.reinitialize
 -- Progress on an earlier ATX is retained. Deleting data allows to initialize it again.
 WITH gone AS (
 	UPDATE post_data SET disk = NULL, commitment = NULL, units = 0, complete = false, nonce = NULL, finished = false, trouble = '', reinitialize = true,
-		proved_by = NULL, dir = ''
+		proved_by = NULL, dir = '', growing = 0, moving_to = NULL
 	WHERE node_id = $1
 ), first AS (
 	DELETE FROM challenges WHERE node_id = $1 AND previous IS NULL RETURNING node_id
@@ -45,6 +45,7 @@ ORDER BY rank LIMIT 1
 -- Identities whose data was at a place that has another disk now, or none.
 SELECT count(*) FROM post_data AS s JOIN disks AS d ON d.name = s.disk
 WHERE d.place = $1 AND d.name <> $2 AND NOT s.reinitialize AND (d.present OR NOT s.complete)
+	AND d.name NOT IN (SELECT disk FROM drains)
 
 -- name: missing_data
 -- Marks data that disk $1 does not have any more, or whose disk is not mounted where it was.
@@ -73,22 +74,28 @@ UPDATE post_data SET proved_by = disk WHERE node_id = $1 AND disk = $2
 -- Only a proof shows that a disk has what it announces. So complete data replaces that of another disk only if that
 -- was never complete, is missing, has returned an invalid proof, or has no running worker. The disk that proved last
 -- always gets its data back, and others need the same commitment and size. Tasks that run on the other disk are
--- requeued. Data that is back or has moved is sampled soon.
+-- requeued. Data that is back or has moved is sampled soon. A drained disk yields to any complete copy, except
+-- during a proof, and loses its claim as the disk that proved last.
 WITH announced AS (
-	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[], $8::text[])
-		AS w (node_id, commitment, units, labels_per_unit, nonce, complete, dir)
+	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[], $8::text[], $9::bigint[])
+		AS w (node_id, commitment, units, labels_per_unit, nonce, complete, dir, growing)
 ), put AS (
-	INSERT INTO post_data AS s (node_id, disk, commitment, units, labels_per_unit, nonce, complete, finished, dir)
-	SELECT node_id, $1, commitment, units, labels_per_unit, nonce, complete, complete, dir FROM announced
+	INSERT INTO post_data AS s (node_id, disk, commitment, units, labels_per_unit, nonce, complete, finished, dir, growing)
+	SELECT node_id, $1, commitment, units, labels_per_unit, nonce, complete, complete, dir, growing FROM announced
 	ON CONFLICT (node_id) DO UPDATE SET disk = excluded.disk, commitment = excluded.commitment, units = excluded.units,
 		labels_per_unit = excluded.labels_per_unit, nonce = excluded.nonce, complete = excluded.complete,
 		finished = s.finished OR excluded.complete, trouble = '', reinitialize = s.reinitialize AND NOT excluded.complete,
-		dir = excluded.dir, sampled_at = CASE WHEN s.trouble = '' AND s.disk = $1 THEN s.sampled_at ELSE '-infinity' END
+		dir = excluded.dir, sampled_at = CASE WHEN s.trouble = '' AND s.disk = $1 THEN s.sampled_at ELSE '-infinity' END,
+		growing = excluded.growing, moving_to = CASE WHEN s.disk = $1 THEN s.moving_to END,
+		proved_by = CASE WHEN s.disk = $1 OR s.disk NOT IN (SELECT disk FROM drains) THEN s.proved_by END
 	WHERE (coalesce(s.disk, $1) = $1 OR excluded.complete AND (NOT s.finished OR s.trouble <> '' OR s.proved_by = $1 OR EXISTS (
 			SELECT FROM tasks AS t WHERE t.kind = 2 AND t.node_id = s.node_id AND t.state IN (1, 2) AND t.suspect = s.disk)
 		OR (NOT s.complete OR s.commitment = excluded.commitment) AND NOT EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
 			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s')))
 		AND (coalesce(s.proved_by, $1) = $1 OR (excluded.commitment, excluded.units) = (s.commitment, s.units))
+		OR excluded.complete AND s.disk IN (SELECT disk FROM drains) AND $1 NOT IN (SELECT disk FROM drains)
+			AND excluded.commitment = s.commitment AND excluded.units >= s.units
+			AND NOT EXISTS (SELECT FROM tasks AS t WHERE t.kind = 2 AND t.node_id = s.node_id AND t.state = 2)
 	RETURNING node_id
 ), requeued AS (
 	UPDATE tasks AS t SET state = 1, worker = NULL, heartbeat = NULL
@@ -162,7 +169,7 @@ WITH unused AS (
 		AND NOT EXISTS (SELECT FROM post_data WHERE disk = d.name)
 )
 UPDATE disks SET capacity = least(1e18, $3::bigint + $5::bigint * (
-	SELECT coalesce(sum(units), 0) FROM post_data WHERE disk = $1 AND node_id = ANY ($4::bytea[])))
+	SELECT coalesce(sum(greatest(units, growing)), 0) FROM post_data WHERE disk = $1 AND node_id = ANY ($4::bytea[])))
 WHERE name = $1 AND place = $2
 
 -- name: unavailable

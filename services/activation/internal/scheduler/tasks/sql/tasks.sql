@@ -49,7 +49,7 @@ SELECT id FROM beats WHERE (id, attempt) NOT IN (SELECT id, attempt FROM kept)
 -- name: lock
 SELECT t.kind, t.node_id, t.input, t.state, t.attempts, coalesce(t.worker, ''),
 	CASE WHEN t.deadline <> 'infinity' THEN (extract(epoch FROM t.deadline - clock_timestamp()) * 1000)::bigint END,
-	coalesce(s.disk, ''), s.commitment, coalesce(s.units, 0)
+	coalesce(CASE WHEN t.kind = 1 THEN s.moving_to END, s.disk, ''), s.commitment, coalesce(s.units, 0)
 FROM tasks AS t LEFT JOIN post_data AS s USING (node_id) WHERE t.id = $1 FOR UPDATE OF t
 
 -- name: open_proofs

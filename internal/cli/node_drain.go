@@ -1,0 +1,69 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+	"google.golang.org/grpc"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+)
+
+func nodeDrain(e *env) *cobra.Command {
+	c := &cobra.Command{
+		Use: "drain DISK [flags]", Short: "move the identities of a disk to other disks",
+		Long: `Has a running node move all identities of a disk to disks with room. DISK is a name from
+"smeshery node disks", which also shows the progress.
+
+Data is copied and verified if the disk can be read and its machine has room. Otherwise it is
+initialized anew, and the command asks first. An identity proves from the old disk until its new
+data is complete. Nothing is deleted there.`,
+	}
+	n, r := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags())), &pb.DrainDiskRequest{DryRun: true}
+	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
+	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain, and use the disk again")
+	dryRun := c.Flags().Bool("dry-run", false, "only show what the drain would do")
+	yes := c.Flags().Bool("yes", false, "initialize data anew without a question")
+	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
+		if len(args) != 1 || args[0] == "" {
+			return exitError, usagef("expected one disk")
+		}
+		var reply *pb.DrainDiskResponse
+		r.Disk = args[0]
+		drain := func(ctx context.Context, conn *grpc.ClientConn) (err error) {
+			reply, err = pb.NewActionServiceClient(conn).DrainDisk(ctx, r)
+			return err
+		}
+		err := n.call(ctx, drain)
+		if err == nil && !*dryRun {
+			if err = confirm(e, *yes || reply.Initialized == 0, drainForecast(reply)); err == nil {
+				r.DryRun = false
+				err = n.call(ctx, drain)
+			}
+		}
+		if err != nil {
+			return exitError, err
+		}
+		return n.print(reply, func(w io.Writer) {
+			if !r.Cancel {
+				fmt.Fprintln(w, drainForecast(reply))
+			}
+			showOutcome(w, reply.Action)
+		})
+	})
+}
+
+func drainForecast(r *pb.DrainDiskResponse) string {
+	return fmt.Sprintf("%d identities are copied, %d are initialized anew, and %d wait for a disk with room.",
+		r.Copied, r.Initialized, r.WithoutRoom)
+}
+
+func drainText(p *pb.Progress) string {
+	if p.Done == p.Total {
+		return "drained: it can be removed"
+	}
+	return fmt.Sprintf("draining: %s, %s left", progressText(p), humanize.IBytes(p.Total-p.Done))
+}

@@ -1,0 +1,177 @@
+package postdata
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// copyFile is a label file until its copy is verified.
+const copyFile = "postdata_copy.tmp"
+
+// ErrCopy means that a disk returned other bytes than were written to it.
+var ErrCopy = errors.New("postdata: the copy differs from its source")
+
+// CopyConfig has the functions that Copy calls; all are required.
+type CopyConfig struct {
+	// Yield is called before each read. It may wait for more urgent work, until ctx ends.
+	Yield func(ctx context.Context)
+	// Progress gets the number of labels that are done.
+	Progress func(labels uint64)
+	// Skipped is called for each file that the source cannot provide.
+	Skipped func(error)
+}
+
+// Copy copies the metadata and the label files that a directory lacks. A file gets its name only after it was read back
+// from the disk and compared, so a repeat resumes. The source is only read. Files that are incomplete or unreadable
+// there are left to a Session.
+func Copy(ctx context.Context, from, to Dir, cfg CopyConfig) (err error) {
+	c := &copier{CopyConfig: cfg, buffer: make([]byte, maxUnsynced)}
+	if c.source, err = from.open(); err != nil {
+		return err
+	}
+	defer c.source.close()
+	m, layout, err := c.source.described()
+	if err != nil {
+		return err
+	}
+	if c.target, err = to.openOrCreate(); err != nil {
+		return diskError(err)
+	}
+	defer c.target.close()
+	unlock, err := c.target.lock()
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if err := c.describe(m); err != nil {
+		return err
+	}
+	for k := range layout.Files {
+		c.first = layout.FirstOf(k)
+		if err := c.file(ctx, FileName(k), layout.InFile(k)*post.LabelSize); err != nil {
+			return fmt.Errorf("copy %s to %s: %w", FileName(k), to, errors.Join(err, c.discard()))
+		}
+	}
+	return c.discard()
+}
+
+type copier struct {
+	CopyConfig
+	source, target *folder
+	buffer         []byte
+	// first is the index of the first label of the present file.
+	first uint64
+}
+
+// describe gives the target the metadata, unless it has labels of other data.
+func (c *copier) describe(m *post.Metadata) error {
+	labels, err := c.target.labels()
+	if err != nil {
+		return err
+	}
+	if labels == 0 {
+		return c.target.saveMetadata(m)
+	}
+	has, err := c.target.metadata()
+	if err != nil {
+		return err
+	}
+	return sameData(has, m)
+}
+
+func (c *copier) discard() error {
+	if err := c.target.remove(copyFile); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+func (c *copier) file(ctx context.Context, name string, size uint64) error {
+	if info, err := c.target.stat(name); err == nil && uint64(info.Size()) == size {
+		return nil
+	}
+	if err := c.discard(); err != nil {
+		return err
+	}
+	out, err := c.target.openLabels(copyFile)
+	if err != nil {
+		return diskError(err)
+	}
+	w := newWriter(out, c.target.path, min(size, maxUnsynced))
+	written, unreadable := c.read(ctx, c.source, name, size, func(end uint64, part []byte) bool {
+		buffer := w.buffer(uint64(len(part)))
+		if buffer != nil {
+			w.full <- buffer[:copy(buffer, part)]
+			c.Progress(c.first + end/post.LabelSize)
+		}
+		return buffer != nil
+	})
+	err = w.close()
+	c.evict(out)
+	switch {
+	case ctx.Err() != nil:
+		return canceled(ctx)
+	case err == nil && unreadable != nil:
+		c.Skipped(unreadable)
+		return nil
+	case err != nil:
+		return err
+	}
+	return c.accept(ctx, name, size, written)
+}
+
+// evict closes a written file, so that the next read comes from the disk.
+func (c *copier) evict(file *os.File) {
+	defer c.target.call()()
+	dropCache(file, 0, 0)
+	_ = file.Close() // it is synced
+}
+
+// accept gives the copy its name if the disk returns what was written.
+func (c *copier) accept(ctx context.Context, name string, size uint64, written []byte) error {
+	stored, err := c.read(ctx, c.target, copyFile, size, func(uint64, []byte) bool { return true })
+	if err != nil {
+		return err
+	}
+	if string(stored) != string(written) {
+		return ErrCopy
+	}
+	defer c.target.call()()
+	if err := c.target.root.Rename(copyFile, name); err != nil {
+		return err
+	}
+	return hostos.SyncDir(c.target.root)
+}
+
+// read returns the hash of the first bytes of a file. It passes them to use until that returns false.
+func (c *copier) read(
+	ctx context.Context, in *folder, name string, size uint64, use func(end uint64, part []byte) bool,
+) ([]byte, error) {
+	file, err := in.open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer in.closeFile(file)
+	direct, hash := uncached(file), sha256.New()
+	for at, more := uint64(0), true; at < size && more; {
+		if c.Yield(ctx); ctx.Err() != nil {
+			return nil, canceled(ctx)
+		}
+		part, done := c.buffer[:min(size-at, uint64(len(c.buffer)))], in.call()
+		_, err := direct.ReadAt(part, int64(at))
+		if done(); err != nil {
+			return nil, fmt.Errorf("%s at byte %d: %w", file.Name(), at, err)
+		}
+		hash.Write(part)
+		at += uint64(len(part))
+		more = use(at, part)
+	}
+	return hash.Sum(nil), nil
+}

@@ -1,0 +1,68 @@
+package apigateway_test
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+)
+
+func TestChanges_AreConfirmedAndAudited(t *testing.T) {
+	t.Parallel()
+	g, ctx := start(t), t.Context()
+	g.serveAudit(t)
+	_, err := storetest.Open(t, g.URL, "activation").Exec(ctx, `
+		INSERT INTO steps (node_id, name, step) VALUES (sha256('a'), 'a.key', 'waiting_for_window');
+		INSERT INTO members (instance, identities, expires_at) VALUES ('one', sha256('a'), now() + interval '1 day');
+		INSERT INTO disks (name, place) VALUES ('d', 'rack1:d1');
+		INSERT INTO post_data (node_id, disk, commitment, units, nonce, complete)
+		VALUES (sha256('a'), 'd', sha256('c'), 8, 1, true)`)
+	require.NoError(t, err)
+	var options atomic.Pointer[contract.IdentityOptions]
+	var drain atomic.Pointer[contract.DrainRequest]
+	conn, queue := g.Connect(contract.ActivationService), bus.Queue{Length: 1, Full: actor.Reject}
+	_, err = bus.Serve(ctx, conn, contract.ConfigureIdentity("one"), queue,
+		func(_ context.Context, r contract.ConfigureIdentityRequest) (contract.None, error) {
+			options.Store(&r.Options)
+			return contract.None{}, nil
+		})
+	require.NoError(t, err)
+	_, err = bus.Serve(ctx, conn, contract.DrainDisk(), queue,
+		func(_ context.Context, r contract.DrainRequest) (contract.None, error) {
+			drain.Store(&r)
+			return contract.None{}, nil
+		})
+	require.NoError(t, err)
+
+	client, r := pb.NewActionServiceClient(g.conn), &pb.SetUnitsRequest{Identities: []string{"a"}, Units: 4}
+	_, err = client.SetUnits(ctx, r)
+	require.Equal(t, codes.FailedPrecondition, status.Code(err), err)
+	require.Nil(t, options.Load())
+	r.Shrink = true
+	_, err = client.SetUnits(ctx, r)
+	require.NoError(t, err)
+	require.Equal(t, &contract.IdentityOptions{Units: 4, Shrink: true}, options.Load())
+
+	reply, err := client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "d1", DryRun: true})
+	require.NoError(t, err)
+	require.EqualValues(t, 1, reply.WithoutRoom)
+	require.Nil(t, drain.Load())
+	_, err = client.DrainDisk(ctx, &pb.DrainDiskRequest{Disk: "rack1:d1"})
+	require.NoError(t, err)
+	require.Equal(t, &contract.DrainRequest{Disk: "d"}, drain.Load())
+
+	g.audit.mu.Lock()
+	defer g.audit.mu.Unlock()
+	require.Equal(t, []string{
+		"Set the units of a.key (ca978112ca) to 4, deleting the labels beyond them", `Drain disk "rack1:d1"`,
+	}, g.audit.descriptions)
+}
