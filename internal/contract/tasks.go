@@ -8,7 +8,7 @@ import (
 
 // TaskKinds returns all kinds.
 func TaskKinds() []TaskKind {
-	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck, PostRepair}
+	return []TaskKind{PostInit, PostProve, K2Pow, PostDelete, PostCheck, PostRepair, PostRehearse}
 }
 
 // Known reports whether this release has the kind.
@@ -24,9 +24,12 @@ func (k TaskKind) String() string {
 	}
 	return [...]string{
 		PostInit: "PostInit", PostProve: "PostProve", K2Pow: "K2Pow",
-		PostDelete: "PostDelete", PostCheck: "PostCheck", PostRepair: "PostRepair",
+		PostDelete: "PostDelete", PostCheck: "PostCheck", PostRepair: "PostRepair", PostRehearse: "PostRehearse",
 	}[k]
 }
+
+// IsRehearsal reports whether the cost is not that of a proof.
+func (c *ProofCost) IsRehearsal() bool { return c.Passes == 0 }
 
 // FeedTasks is the feed of completed tasks.
 const FeedTasks = "tasks"

@@ -26,6 +26,9 @@ const (
 	PostCheck TaskKind = 6
 	// PostRepair rewrites the wrong labels of files in which a check has found some: PostRepairInput, PostData.
 	PostRepair TaskKind = 7
+	// PostRehearse measures the disk of an identity and the cores of its worker: no input, ProofCost. The result is
+	// empty if that was not possible.
+	PostRehearse TaskKind = 8
 )
 
 // TaskOutcome is how an attempt ended.
@@ -414,7 +417,8 @@ func (m *PostProveResult) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "cost"}, &m.Cost, protobuf.Nested)
 }
 
-// ProofCost is what a proof has used in its last attempt, as the worker reports it.
+// ProofCost is what a proof has used in its last attempt, as the worker reports it. A rehearsal has only the
+// rates of its machine, its cores, and as Nonces the number that its settings fix.
 type ProofCost struct {
 	// Device names the physical devices that were read, within the worker's machine.
 	Device string `json:"device,omitzero"`

@@ -13,9 +13,12 @@ type Schedule struct{ Phase, Gap time.Duration }
 // other round may begin before its pending ATX is published.
 func (s Schedule) CostsEpoch(to Schedule) bool { return to.Phase < s.Phase }
 
-// reserve is the part of a gap in which a disk does not read: for the PoET's proof and the first k2pow at its start,
-// and for the ATX and the registration at its end.
-func (s Schedule) reserve() time.Duration { return s.Gap / 24 }
+// Overhead is the part of a gap in which no proof is made: for the PoET's proof at its start, and for the ATX and the
+// registration at its end.
+func (s Schedule) Overhead() time.Duration { return s.Gap / 48 }
+
+// reserve is the part of a gap in which a disk does not read: the overhead, and as much for the first k2pow.
+func (s Schedule) reserve() time.Duration { return 2 * s.Overhead() }
 
 // Unassigned is the schedule of an identity that has none yet.
 const Unassigned = -1

@@ -83,7 +83,7 @@ func TestBest_FollowsTheHardware(t *testing.T) {
 	weak.CPU.RemoteHashRate = 100 * AssumedHashRate
 	require.Less(t, mainnet.Best(weak).Expected, alone.Expected)
 
-	laptop := Server{CPU: CPU{Cores: 4, HashRate: 500, ScanRate: 4e9}, Disks: []Disk{{100e6, []uint32{4}}}}
+	laptop := Server{CPU{Cores: 4, HashRate: 500, ScanRate: 4e9}, []Disk{{Rate: 100e6, Units: []uint32{4}}}}
 	slow := mainnet.Best(laptop)
 	laptop.Disks[0].Rate = 3e9
 	require.Less(t, mainnet.Best(laptop).Proof.Nonces, slow.Proof.Nonces)

@@ -45,6 +45,8 @@ type Disk struct {
 	Rate float64
 	// Units has an entry for each identity.
 	Units []uint32
+	// Read has the bytes that the first of these have read already, so their k2pow is solved.
+	Read []float64
 }
 
 // Server is a machine whose disks share its cores.
@@ -95,6 +97,20 @@ type demand struct {
 	reading, hashing, scanning float64
 }
 
+// work returns the bytes and the hashes that the proofs of a disk still need, and the hashes before it can read.
+func (m *Model) work(d *Disk, p *Proof) (bytes load, hashes, first float64) {
+	for k, units := range d.Units {
+		mean, deviation := m.Bytes(units)*p.Share, m.Bytes(units)*p.Deviation
+		if k < len(d.Read) { // one that has read more than the mean is not done either
+			mean = max(mean-d.Read[k], min(mean, deviation))
+		} else if hashes += float64(units) * p.Hashes; k == 0 {
+			first = hashes
+		}
+		bytes.add(mean, deviation)
+	}
+	return bytes, hashes, first
+}
+
 // Forecast returns the times of a server that reads each disk with one reader, and solves k2pow ahead for the disk
 // that will be idle soonest.
 func (m *Model) Forecast(s Server, nonces uint32) Forecast {
@@ -104,13 +120,9 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 	demands := make([]demand, len(s.Disks))
 	var lead, scanning float64 // any disk may be the last to get its first k2pow
 	for i, disk := range s.Disks {
-		d, hashes := &demands[i], 0.0
-		for k, units := range disk.Units {
-			d.bytes.add(m.Bytes(units)*f.Proof.Share, m.Bytes(units)*f.Proof.Deviation)
-			if hashes += float64(units) * f.Proof.Hashes; k == 0 {
-				lead += secondsFor(hashes, hashRate)
-			}
-		}
+		d := &demands[i]
+		bytes, hashes, first := m.work(&disk, &f.Proof)
+		d.bytes, lead = bytes, lead+secondsFor(first, hashRate)
 		d.reading, d.scanning = secondsFor(d.bytes.mean, disk.Rate), secondsFor(d.bytes.mean, scanRate)
 		// While the cores scan, k2pow workers hash.
 		d.hashing = secondsFor(max(hashes-d.scanning*s.CPU.RemoteHashRate, 0), hashRate)
@@ -125,8 +137,12 @@ func (m *Model) Forecast(s Server, nonces uint32) Forecast {
 		hashing, scanning := until(demands, d.reading)
 		// The last identity is read after the last k2pow.
 		busy, last := hashing+scanning, max(d.reading-scanning, 0)/float64(len(disk.Units))
-		expected := max(lead+secondsFor(d.bytes.mean, rate), busy+last)
-		safe := max(lead+secondsFor(d.bytes.at(safeDeviations), rate), busy/safeLoad+last)
+		waits := lead
+		if len(disk.Read) > 0 {
+			waits = 0
+		}
+		expected := max(waits+secondsFor(d.bytes.mean, rate), busy+last)
+		safe := max(waits+secondsFor(d.bytes.at(safeDeviations), rate), busy/safeLoad+last)
 		f.Disks[i] = DiskTimes{Times{duration(expected), duration(safe)}, duration(d.reading)}
 		if f.Safe = max(f.Safe, f.Disks[i].Safe); f.Disks[i].Expected > f.Expected {
 			f.Expected, f.CPUBound = f.Disks[i].Expected, busy > d.reading

@@ -61,6 +61,27 @@ func (st *State) Plan(c atx.Calendar, now time.Time, previous wire.EpochID) atx.
 	return c.PlanChallenge(now, new(max(previous, max(st.Last.Publish, 1)-1)))
 }
 
+// Window is the time in which an identity must prove, publish and register again, so that it skips no epoch.
+type Window struct {
+	// Schedule is the one whose registration closes the window.
+	Schedule      Schedule
+	Opens, Closes time.Time
+}
+
+// Window returns that for a publish epoch. It is the cycle gap, unless the identity changes to a later phase then.
+func (s Set) Window(n *network.Params, st *State, publish wire.EpochID) Window {
+	w := Window{Schedule: s.Present(st, publish)}
+	w.Opens = w.Schedule.Calendar(n).RoundEnds(publish)
+	if next := s.Next(st); next.PhaseShift > w.Schedule.PhaseShift {
+		w.Schedule = next
+	}
+	c := w.Schedule.Calendar(n)
+	if w.Closes = c.RoundStart(publish + 1); w.Closes.After(c.PublishEnds(publish)) {
+		w.Closes = c.PublishEnds(publish)
+	}
+	return w
+}
+
 // Cost is whether a change of schedule makes an identity skip an epoch.
 type Cost uint8
 

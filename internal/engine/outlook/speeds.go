@@ -1,0 +1,165 @@
+package outlook
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
+)
+
+// trustedRehearsals is the number of rehearsals whose best one counts. A single slow one may have met a backup or a
+// scrub.
+const trustedRehearsals = 2
+
+// RehearsalInterval returns the time between two rehearsals of a disk: 12 hours on mainnet.
+func RehearsalInterval(epoch time.Duration) time.Duration { return max(epoch/28, 30*time.Second) }
+
+// server is a storage worker.
+type server struct {
+	*Node
+	model *forecast.Model
+	now   time.Time
+	// cpu has no cores and no limits until it is measured. nonces is the number that its settings fix, or 0.
+	cpu     forecast.CPU
+	nonces  uint32
+	devices []*device
+}
+
+type device struct {
+	Device
+	// disks are indices of the input.
+	disks      []int
+	identities []Identity
+	// steady is the rate without what a running gap shows. Both rates are assumed unless measured is set.
+	steady   float64
+	measured bool
+}
+
+// servers groups disks, and derives their speeds.
+func (n *Node) servers(disks []Disk) (all []*server) {
+	type key struct {
+		worker, device string
+		disk           int
+	}
+	model, servers, devices := forecast.New(n.Network.Post), make(map[string]*server), make(map[key]*device)
+	for i := range disks {
+		disk := &disks[i]
+		s, k := servers[disk.Worker], key{worker: disk.Worker, device: disk.Device}
+		if s == nil {
+			s = &server{Node: n, model: model}
+			servers[disk.Worker], all = s, append(all, s)
+		}
+		if disk.Device == "" {
+			k.disk = i
+		}
+		d := devices[k]
+		if d == nil {
+			d = &device{Device: Device{Name: disk.Name}}
+			devices[k], s.devices = d, append(s.devices, d)
+		}
+		d.disks, d.identities = append(d.disks, i), append(d.identities, disk.Identities...)
+	}
+	for _, s := range all {
+		s.measure(disks)
+	}
+	return all
+}
+
+// measurements are the costs of a disk that count.
+type measurements struct {
+	rehearsals []contract.ProofCost
+	// proofs are those since the last rehearsal.
+	proofs []contract.ProofCost
+	// remote is the rate of k2pow workers. They run only in gaps, so an older proof counts, too.
+	remote uint64
+}
+
+func measurementsOf(costs []contract.ProofCost) (m measurements) {
+	for _, c := range costs {
+		switch {
+		case c.IsRehearsal() && len(m.rehearsals) < trustedRehearsals:
+			m.rehearsals = append(m.rehearsals, c)
+		case len(m.rehearsals) == 0:
+			m.proofs = append(m.proofs, c)
+		}
+	}
+	if i := slices.IndexFunc(costs, func(c contract.ProofCost) bool { return !c.IsRehearsal() }); i >= 0 {
+		m.remote = costs[i].RemoteHashRate
+	}
+	return m
+}
+
+// measure sets the speeds of the cores and of the devices.
+func (s *server) measure(disks []Disk) {
+	var all []measurements
+	for _, d := range s.devices {
+		first := len(all)
+		for _, disk := range d.disks {
+			all = append(all, measurementsOf(disks[disk].Costs))
+		}
+		d.measure(all[first:], s.epoch())
+	}
+	rehearsed := slices.ContainsFunc(all, func(m measurements) bool { return len(m.rehearsals) > 0 })
+	for _, m := range all {
+		costs := m.rehearsals
+		if !rehearsed {
+			costs = m.proofs
+		} else if len(costs) > 0 {
+			s.nonces = costs[0].Nonces
+		}
+		for _, c := range costs {
+			s.cpu.Cores = max(s.cpu.Cores, int(costs[0].Cores))
+			s.cpu.HashRate = max(s.cpu.HashRate, float64(c.HashRate))
+			s.cpu.ScanRate = max(s.cpu.ScanRate, float64(c.ScanRate))
+		}
+		s.cpu.RemoteHashRate = max(s.cpu.RemoteHashRate, float64(m.remote))
+	}
+	for _, d := range s.devices {
+		d.CPU = s.cpu
+	}
+	if s.cpu.HashRate+s.cpu.RemoteHashRate == 0 { // also before the first proof with a k2pow server
+		s.cpu = forecast.CPU{HashRate: math.MaxInt64, ScanRate: math.MaxInt64}
+		s.nonces = cmp.Or(s.nonces, forecast.AssumedNonces)
+	}
+}
+
+// measure sets the rates of a device. The rehearsals count as much as an hour of proofs does on mainnet, so a gap shows
+// soon that a disk has become slow, but the slow end of a hard disk does not decide at once.
+func (d *device) measure(disks []measurements, epoch time.Duration) {
+	var bytes, seconds float64
+	for _, m := range disks {
+		var best float64
+		for _, c := range m.rehearsals {
+			best = max(best, float64(c.ReadRate))
+		}
+		if best > 0 {
+			d.steady = min(cmp.Or(d.steady, best), best)
+		}
+		for _, c := range m.proofs {
+			bytes, seconds = bytes+float64(c.Bytes), seconds+float64(c.Bytes)/float64(max(c.ReadRate, 1))
+		}
+	}
+	for _, id := range d.identities {
+		if id.Speed > 0 {
+			bytes, seconds = bytes+id.Read, seconds+id.Read/id.Speed
+		}
+	}
+	if weight := epoch.Seconds() / (14 * 24); d.steady > 0 {
+		bytes, seconds = bytes+d.steady*weight, seconds+weight
+	}
+	if d.Rate, d.measured = forecast.AssumedReadRate, seconds > 0; d.measured {
+		d.Rate = bytes / seconds
+	}
+	d.steady = cmp.Or(d.steady, d.Rate)
+}
+
+// choose returns a fixed number of nonces, or for 0 the one that the storage worker would choose.
+func (s *server) choose(load forecast.Server, fixed uint32) uint32 {
+	if fixed > 0 {
+		return fixed
+	}
+	return s.model.Best(load).Proof.Nonces
+}

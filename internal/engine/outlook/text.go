@@ -1,0 +1,90 @@
+package outlook
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+)
+
+// Shortage describes the gaps with a negative margin.
+type Shortage struct {
+	// Devices counts those that have one. Detail and Advice describe the one that closes first, on its worst device.
+	Devices        int
+	Detail, Advice string
+}
+
+// Short returns the shortage among the gaps that match, for the result of Node.Forecast.
+func Short(devices []*Device, match func(*Gap) bool) (out Shortage) {
+	var device *Device
+	var worst *Gap
+	short := make(map[*Device]bool)
+	for _, d := range devices {
+		for i := 0; d != nil && i < len(d.Gaps); i++ {
+			g := &d.Gaps[i]
+			if g.Margin >= 0 || !match(g) {
+				continue
+			}
+			short[d] = true
+			if worst == nil || cmp.Or(g.Closes.Compare(worst.Closes), cmp.Compare(g.Margin, worst.Margin)) < 0 {
+				device, worst = d, g
+			}
+		}
+	}
+	if worst == nil {
+		return out
+	}
+	return Shortage{Devices: len(short), Advice: worst.Advice.Text(), Detail: fmt.Sprintf(
+		"%s lacks %s for its %s in the gap of schedule %s that closes %s, at %s/s and %d nonces",
+		device.Name, Duration(-worst.Margin), counted(worst.Proofs, "proof", "proofs"), worst.Schedule,
+		worst.Closes.UTC().Format("Jan 2 15:04:05 MST"), humanize.Bytes(uint64(device.Rate)), worst.Nonces)}
+}
+
+// Text returns the advice in sentences; it is empty for a gap that fits.
+func (a Advice) Text() string {
+	if a.Move == 0 {
+		return ""
+	}
+	var ways []string
+	if a.Nonces > 0 {
+		ways = append(ways, fmt.Sprintf("let the storage worker choose its nonces, or set %d", a.Nonces))
+	}
+	move := "move " + counted(a.Move, "identity", "identities") + " of the disk to "
+	switch {
+	case a.To == "":
+		ways = append(ways, move+"another disk, or to a new PoET schedule with another phase")
+	case a.CostsEpoch:
+		ways = append(ways, move+"the earlier schedule "+a.To+", which costs them an epoch")
+	default:
+		ways = append(ways, move+"schedule "+a.To)
+	}
+	if cores := counted(a.Cores, "more core", "more cores"); a.Remote {
+		ways = append(ways, "give the storage worker "+cores+", of its own or in k2pow workers")
+	} else if a.Cores > 0 {
+		ways = append(ways, "give the storage worker "+cores+" of its own")
+	}
+	text := strings.Join(ways, ". Or ") + "."
+	return strings.ToUpper(text[:1]) + text[1:]
+}
+
+func counted(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprint(n, " ", many)
+}
+
+// Duration returns a time as precisely as a forecast knows it.
+func Duration(d time.Duration) string {
+	switch abs := d.Abs(); {
+	case abs >= 100*time.Hour:
+		return fmt.Sprintf("%.1f days", d.Hours()/24)
+	case abs >= time.Hour:
+		return fmt.Sprintf("%.1f h", d.Hours())
+	case abs >= 2*time.Minute:
+		return fmt.Sprintf("%.0f min", d.Minutes())
+	}
+	return fmt.Sprintf("%.1f s", d.Seconds())
+}
