@@ -35,8 +35,8 @@ func rootCommand(e *env) *cobra.Command {
 		},
 		{
 			operation, []*cobra.Command{
-				nodeCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e), natsAccountsCommand(e),
-				natsServerCommand(e), waitCommand(e), benchCommand(e), versionCommand(e),
+				nodeCommand(e), planCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e),
+				natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), benchCommand(e), versionCommand(e),
 			},
 		},
 	} {
