@@ -130,4 +130,5 @@ func showHistory(w io.Writer, h *pb.IdentityHistory) {
 		steps(fmt.Sprintf("epoch %d: weight %d, rewards %s", e.Epoch, e.Weight, rewards.Coins(e.Rewards)), e.Steps)
 	}
 	showTasks(w, h.Tasks)
+	showProofs(w, h.Proofs)
 }

@@ -48,7 +48,7 @@ func nodeQueries(e *env) []*cobra.Command {
 	for c, offset := range map[*cobra.Command]*uint32{work: &queue.Offset, coinbases: &wallet.Offset} {
 		c.Flags().Uint32Var(offset, "offset", 0, "`number` of rows to skip")
 	}
-	return []*cobra.Command{overview, work, disks, nodeSchedules(e), coinbases, audit}
+	return []*cobra.Command{overview, work, disks, nodeForecast(e), nodeSchedules(e), coinbases, audit}
 }
 
 func localTime(t *timestamppb.Timestamp) string {

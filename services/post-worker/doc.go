@@ -19,6 +19,7 @@
 //     links (package postdata).
 //   - Nothing is written to a disk without a secret of its own, nor to files of another user.
 //   - Checks, repairs and scans yield to the proofs of their disk.
+//   - A rehearsal ends when any proof arrives.
 //   - Data is deleted only by a task that names the identity.
 //   - A proof is verified before it is returned.
 //   - Disks are used only through package diskwatch, so one that hangs affects only its identities.

@@ -94,6 +94,7 @@ func (s *Service) lanes() []*lane {
 	add(1, contract.K2Pow) // one uses all threads
 	add(1, contract.PostCheck)
 	add(1, contract.PostRepair)
+	add(contract.MaxDisks, contract.PostRehearse) // all disks at once, as in a gap: they may share a link
 	return lanes
 }
 
@@ -140,15 +141,14 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	for range l.slots {
 		free <- struct{}{}
 	}
-	solves, interval := slices.Contains(l.kinds, contract.K2Pow), s.cfg.Poll
-	if solves {
+	interval := s.cfg.Poll
+	if slices.Contains(l.kinds, contract.K2Pow) {
 		interval *= rarely
 	}
 	poll := time.NewTicker(interval)
 	defer poll.Stop()
 	for ctx.Err() == nil {
-		// A worker solves for others only while it has no proof of its own.
-		if room := len(free); room > 0 && (!solves || !s.deps.Scheduler.Proving()) {
+		if room := len(free); room > 0 && !s.yields(l) {
 			for _, j := range s.take(ctx, l, room) {
 				<-free
 				l.notify() // a reply may have only a part of the open tasks
@@ -165,6 +165,13 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 		case <-poll.C:
 		}
 	}
+}
+
+// yields reports whether a lane takes no tasks now. A worker solves for others only while it has no proof of its own,
+// and rehearses only while it does neither.
+func (s *Service) yields(l *lane) bool {
+	return slices.Contains(l.kinds, contract.K2Pow) && s.deps.Scheduler.Proving() ||
+		slices.Contains(l.kinds, contract.PostRehearse) && s.running.urgent()
 }
 
 func (s *Service) take(ctx context.Context, l *lane, room int) (jobs []*job) {

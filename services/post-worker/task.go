@@ -112,9 +112,11 @@ func (r *running) has(match func(*job) bool) bool {
 	return false
 }
 
-// proving reports whether a disk has an open proof.
+// proving reports whether a disk has an open proof, or rehearses one.
 func (r *running) proving(d *disk) bool {
-	return r.has(func(j *job) bool { return j.disk == d && j.task.Kind == contract.PostProve })
+	return r.has(func(j *job) bool {
+		return j.disk == d && (j.task.Kind == contract.PostProve || j.task.Kind == contract.PostRehearse)
+	})
 }
 
 // heartbeat renews tasks, and stops those that are not needed any more.
@@ -260,6 +262,8 @@ func (s *Service) runTask(ctx context.Context, j *job) (result protobuf.Message,
 		return s.check(ctx, j)
 	case contract.PostRepair:
 		return s.repair(ctx, j)
+	case contract.PostRehearse:
+		return s.rehearse(ctx, j), nil
 	}
 	return nil, fmt.Errorf("unknown kind %d", j.task.Kind)
 }

@@ -42,6 +42,10 @@ UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 1 TH
 INSERT INTO activation.tasks (kind, node_id, key, input, state, result, taken_at, ended_at)
 SELECT 2, id, 'last', '', 3, '', now() - n % 1250 * interval '1 min' - units * (1.5 + n / 1250 % 3 * 0.3) * interval '1 s', now() - n % 1250 * interval '1 min'
 FROM active WHERE n % 1250 > 0;
+INSERT INTO activation.proof_costs (node_id, ended_at, disk, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores)
+SELECT id, now() - interval '1 day' * 14 * k, rack, units * 57e9, 128, 1, units * 1500, units * 2850, 2e10, 500, 4e9, 0, 48
+FROM active, generate_series(1, {epochs}) AS k
+UNION ALL SELECT id, now() - interval '9 h', rack, 0, 0, 0, 0, 0, 2e10, 500, 4e9, 0, 48 FROM farm WHERE n % 1250 = 0;
 
 INSERT INTO activation.atxs (seq, id, publish_epoch, node_id, coinbase, weight, base_height, tick_count, sequence, vrf_nonce, effective_units, received, validity, version)
 SELECT e * 10000 + n, sha256(id || int4send(e)), e, id, coinbase, units * (9400 + e), 9400 * e, 9400 + e, e, 1, units,

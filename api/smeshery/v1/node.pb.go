@@ -2460,9 +2460,11 @@ type IdentityHistory struct {
 	Setup  []*Step          `protobuf:"bytes,5,rep,name=setup,proto3" json:"setup,omitempty"`
 	Epochs []*IdentityEpoch `protobuf:"bytes,6,rep,name=epochs,proto3" json:"epochs,omitempty"`
 	// These three have the newest entries, descending.
-	Tasks         []*Task      `protobuf:"bytes,7,rep,name=tasks,proto3" json:"tasks,omitempty"`
-	Signatures    []*Signature `protobuf:"bytes,8,rep,name=signatures,proto3" json:"signatures,omitempty"`
-	Rewards       []*Reward    `protobuf:"bytes,9,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	Tasks      []*Task      `protobuf:"bytes,7,rep,name=tasks,proto3" json:"tasks,omitempty"`
+	Signatures []*Signature `protobuf:"bytes,8,rep,name=signatures,proto3" json:"signatures,omitempty"`
+	Rewards    []*Reward    `protobuf:"bytes,9,rep,name=rewards,proto3" json:"rewards,omitempty"`
+	// Its last 32 proofs by storage workers, the newest first.
+	Proofs        []*Proof `protobuf:"bytes,30,rep,name=proofs,proto3" json:"proofs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2560,6 +2562,110 @@ func (x *IdentityHistory) GetRewards() []*Reward {
 	return nil
 }
 
+func (x *IdentityHistory) GetProofs() []*Proof {
+	if x != nil {
+		return x.Proofs
+	}
+	return nil
+}
+
+// Proof is what a proof has used, as its storage worker reports it. For one that was resumed, that is the last attempt.
+type Proof struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Ended *timestamppb.Timestamp `protobuf:"bytes,1,opt,name=ended,proto3" json:"ended,omitempty"`
+	// Disk.place; empty if that disk is no longer in use.
+	Disk string `protobuf:"bytes,2,opt,name=disk,proto3" json:"disk,omitempty"`
+	// Read in all passes.
+	Bytes  uint64 `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Passes uint32 `protobuf:"varint,4,opt,name=passes,proto3" json:"passes,omitempty"`
+	// Of the last pass.
+	Nonces uint32 `protobuf:"varint,5,opt,name=nonces,proto3" json:"nonces,omitempty"`
+	// Neither includes the time in which it waited for its turn.
+	K2Pow         *durationpb.Duration `protobuf:"bytes,6,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
+	Reading       *durationpb.Duration `protobuf:"bytes,7,opt,name=reading,proto3" json:"reading,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Proof) Reset() {
+	*x = Proof{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Proof) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Proof) ProtoMessage() {}
+
+func (x *Proof) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Proof.ProtoReflect.Descriptor instead.
+func (*Proof) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *Proof) GetEnded() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Ended
+	}
+	return nil
+}
+
+func (x *Proof) GetDisk() string {
+	if x != nil {
+		return x.Disk
+	}
+	return ""
+}
+
+func (x *Proof) GetBytes() uint64 {
+	if x != nil {
+		return x.Bytes
+	}
+	return 0
+}
+
+func (x *Proof) GetPasses() uint32 {
+	if x != nil {
+		return x.Passes
+	}
+	return 0
+}
+
+func (x *Proof) GetNonces() uint32 {
+	if x != nil {
+		return x.Nonces
+	}
+	return 0
+}
+
+func (x *Proof) GetK2Pow() *durationpb.Duration {
+	if x != nil {
+		return x.K2Pow
+	}
+	return nil
+}
+
+func (x *Proof) GetReading() *durationpb.Duration {
+	if x != nil {
+		return x.Reading
+	}
+	return nil
+}
+
 // IdentityEpoch is an epoch in which an identity participates, with the steps that led to its ATX.
 type IdentityEpoch struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2577,7 +2683,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2589,7 +2695,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2602,7 +2708,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2659,7 +2765,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2671,7 +2777,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2684,7 +2790,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Step) GetName() string {
@@ -2727,7 +2833,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2739,7 +2845,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2752,7 +2858,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2807,7 +2913,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2819,7 +2925,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2832,7 +2938,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2853,8 +2959,6 @@ type Work struct {
 	Ended   []*Task   `protobuf:"bytes,5,rep,name=ended,proto3" json:"ended,omitempty"`
 	Workers []*Worker `protobuf:"bytes,6,rep,name=workers,proto3" json:"workers,omitempty"`
 	Disks   []*Disk   `protobuf:"bytes,7,rep,name=disks,proto3" json:"disks,omitempty"`
-	// The sum of the gaps of all phases in use.
-	CycleGap *durationpb.Duration `protobuf:"bytes,8,opt,name=cycle_gap,json=cycleGap,proto3" json:"cycle_gap,omitempty"`
 	// The labels that are missing of all data that is being initialized or waits for it. Data is left out while its
 	// disk is unavailable or no disk has room for it.
 	LabelsToInitialize uint64 `protobuf:"varint,9,opt,name=labels_to_initialize,json=labelsToInitialize,proto3" json:"labels_to_initialize,omitempty"`
@@ -2866,7 +2970,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2878,7 +2982,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2891,7 +2995,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -2943,13 +3047,6 @@ func (x *Work) GetDisks() []*Disk {
 	return nil
 }
 
-func (x *Work) GetCycleGap() *durationpb.Duration {
-	if x != nil {
-		return x.CycleGap
-	}
-	return nil
-}
-
 func (x *Work) GetLabelsToInitialize() uint64 {
 	if x != nil {
 		return x.LabelsToInitialize
@@ -2979,7 +3076,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2991,7 +3088,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3004,7 +3101,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3024,7 +3121,7 @@ func (x *K2PowWork) GetExpected() *timestamppb.Timestamp {
 type Task struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// PostInit, PostProve, K2Pow, PostDelete, PostCheck or PostRepair.
+	// PostInit, PostProve, K2Pow, PostDelete, PostCheck, PostRepair or PostRehearse.
 	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	// waiting, running, done, failed or cancelled.
 	State        string    `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
@@ -3035,7 +3132,7 @@ type Task struct {
 	// For a proof, the end of the cycle gap; once that has passed, the end of the epoch. For new data, the end of
 	// the next registration.
 	Deadline *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=deadline,proto3" json:"deadline,omitempty"`
-	// Its ETA is after its deadline.
+	// Its ETA is after its deadline. A proof is late if it is expected after its cycle gap, or that has closed.
 	Late          bool                   `protobuf:"varint,9,opt,name=late,proto3" json:"late,omitempty"`
 	Ended         *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=ended,proto3" json:"ended,omitempty"`
 	Error         string                 `protobuf:"bytes,11,opt,name=error,proto3" json:"error,omitempty"`
@@ -3045,7 +3142,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3057,7 +3154,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3070,7 +3167,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Task) GetId() int64 {
@@ -3169,7 +3266,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3181,7 +3278,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3194,7 +3291,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Worker) GetName() string {
@@ -3263,13 +3360,9 @@ type Disk struct {
 	// The identities that are placed on it, and the size of their complete data.
 	Identities uint32 `protobuf:"varint,3,opt,name=identities,proto3" json:"identities,omitempty"`
 	Bytes      uint64 `protobuf:"varint,4,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	// The speed of its recent proofs, including proofs of work; 0 is unknown.
+	// How fast its physical device reads, by its last rehearsals and the proofs since; 0 is unknown.
 	BytesPerSecond float64 `protobuf:"fixed64,5,opt,name=bytes_per_second,json=bytesPerSecond,proto3" json:"bytes_per_second,omitempty"`
-	// How long the proofs of all its identities take at that speed.
-	Proving *durationpb.Duration `protobuf:"bytes,6,opt,name=proving,proto3" json:"proving,omitempty"`
-	// The proofs of one schedule take longer than its gap.
-	TooSlow bool `protobuf:"varint,7,opt,name=too_slow,json=tooSlow,proto3" json:"too_slow,omitempty"`
-	// How many of its open proofs will be late, at their present speed.
+	// How many of its open proofs will be late.
 	Late          uint32 `protobuf:"varint,8,opt,name=late,proto3" json:"late,omitempty"`
 	StorageWorker string `protobuf:"bytes,9,opt,name=storage_worker,json=storageWorker,proto3" json:"storage_worker,omitempty"`
 	// The name that it was given, or else its path.
@@ -3286,14 +3379,24 @@ type Disk struct {
 	// Why the search for PoST data may have missed some; empty if it was complete.
 	Warning string `protobuf:"bytes,17,opt,name=warning,proto3" json:"warning,omitempty"`
 	// Set from DrainDisk on, in bytes. When done equals total, no identity needs the disk any more.
-	Drain         *Progress `protobuf:"bytes,18,opt,name=drain,proto3" json:"drain,omitempty"`
+	Drain *Progress `protobuf:"bytes,18,opt,name=drain,proto3" json:"drain,omitempty"`
+	// The time of its last rehearsal or proof.
+	Measured *timestamppb.Timestamp `protobuf:"bytes,30,opt,name=measured,proto3" json:"measured,omitempty"`
+	// The cores with which its storage worker proves, the RandomX hashes of one in a second, and those that k2pow workers
+	// have added in the last proofs. 0 is unknown.
+	Cores                 uint32  `protobuf:"varint,31,opt,name=cores,proto3" json:"cores,omitempty"`
+	HashesPerSecond       float64 `protobuf:"fixed64,32,opt,name=hashes_per_second,json=hashesPerSecond,proto3" json:"hashes_per_second,omitempty"`
+	RemoteHashesPerSecond float64 `protobuf:"fixed64,33,opt,name=remote_hashes_per_second,json=remoteHashesPerSecond,proto3" json:"remote_hashes_per_second,omitempty"`
+	// The next gap of each schedule in which its physical device has proofs, the earliest first. Disks on one device have
+	// the same. Empty until its speed is known, and while it cannot be used.
+	Gaps          []*GapForecast `protobuf:"bytes,34,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3305,7 +3408,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3318,7 +3421,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3354,20 +3457,6 @@ func (x *Disk) GetBytesPerSecond() float64 {
 		return x.BytesPerSecond
 	}
 	return 0
-}
-
-func (x *Disk) GetProving() *durationpb.Duration {
-	if x != nil {
-		return x.Proving
-	}
-	return nil
-}
-
-func (x *Disk) GetTooSlow() bool {
-	if x != nil {
-		return x.TooSlow
-	}
-	return false
 }
 
 func (x *Disk) GetLate() uint32 {
@@ -3447,6 +3536,147 @@ func (x *Disk) GetDrain() *Progress {
 	return nil
 }
 
+func (x *Disk) GetMeasured() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Measured
+	}
+	return nil
+}
+
+func (x *Disk) GetCores() uint32 {
+	if x != nil {
+		return x.Cores
+	}
+	return 0
+}
+
+func (x *Disk) GetHashesPerSecond() float64 {
+	if x != nil {
+		return x.HashesPerSecond
+	}
+	return 0
+}
+
+func (x *Disk) GetRemoteHashesPerSecond() float64 {
+	if x != nil {
+		return x.RemoteHashesPerSecond
+	}
+	return 0
+}
+
+func (x *Disk) GetGaps() []*GapForecast {
+	if x != nil {
+		return x.Gaps
+	}
+	return nil
+}
+
+// GapForecast is the forecast of a physical device for a cycle gap. It is updated while the gap runs.
+type GapForecast struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Schedule string                 `protobuf:"bytes,1,opt,name=schedule,proto3" json:"schedule,omitempty"`
+	Gap      *CycleGap              `protobuf:"bytes,2,opt,name=gap,proto3" json:"gap,omitempty"`
+	// The proofs that are not made yet, and how many of them are expected after the gap.
+	Proofs uint32 `protobuf:"varint,3,opt,name=proofs,proto3" json:"proofs,omitempty"`
+	Late   uint32 `protobuf:"varint,4,opt,name=late,proto3" json:"late,omitempty"`
+	Nonces uint32 `protobuf:"varint,5,opt,name=nonces,proto3" json:"nonces,omitempty"`
+	// When the last proof is expected.
+	Expected *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=expected,proto3" json:"expected,omitempty"`
+	// What is left of the gap after a safe estimate for the proofs, the ATXs and the registrations. A negative margin is
+	// a problem.
+	Margin *durationpb.Duration `protobuf:"bytes,7,opt,name=margin,proto3" json:"margin,omitempty"`
+	// What makes a negative margin positive, in sentences.
+	Advice        string `protobuf:"bytes,8,opt,name=advice,proto3" json:"advice,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GapForecast) Reset() {
+	*x = GapForecast{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GapForecast) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GapForecast) ProtoMessage() {}
+
+func (x *GapForecast) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
+func (*GapForecast) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *GapForecast) GetSchedule() string {
+	if x != nil {
+		return x.Schedule
+	}
+	return ""
+}
+
+func (x *GapForecast) GetGap() *CycleGap {
+	if x != nil {
+		return x.Gap
+	}
+	return nil
+}
+
+func (x *GapForecast) GetProofs() uint32 {
+	if x != nil {
+		return x.Proofs
+	}
+	return 0
+}
+
+func (x *GapForecast) GetLate() uint32 {
+	if x != nil {
+		return x.Late
+	}
+	return 0
+}
+
+func (x *GapForecast) GetNonces() uint32 {
+	if x != nil {
+		return x.Nonces
+	}
+	return 0
+}
+
+func (x *GapForecast) GetExpected() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Expected
+	}
+	return nil
+}
+
+func (x *GapForecast) GetMargin() *durationpb.Duration {
+	if x != nil {
+		return x.Margin
+	}
+	return nil
+}
+
+func (x *GapForecast) GetAdvice() string {
+	if x != nil {
+		return x.Advice
+	}
+	return ""
+}
+
 type ListCoinbasesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offset        uint32                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
@@ -3456,7 +3686,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3468,7 +3698,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3481,7 +3711,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3502,7 +3732,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3514,7 +3744,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3527,7 +3757,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3557,7 +3787,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3569,7 +3799,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3582,7 +3812,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3825,7 +4055,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x03eta\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x03eta\"F\n" +
 	"\x12GetIdentityRequest\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\rR\x05epoch\"\x92\x03\n" +
+	"\x05epoch\x18\x02 \x01(\rR\x05epoch\"\xbe\x03\n" +
 	"\x0fIdentityHistory\x121\n" +
 	"\bidentity\x18\x01 \x01(\v2\x15.smeshery.v1.IdentityR\bidentity\x12\x1a\n" +
 	"\bcoinbase\x18\x02 \x01(\tR\bcoinbase\x12#\n" +
@@ -3839,7 +4069,16 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"signatures\x18\b \x03(\v2\x16.smeshery.v1.SignatureR\n" +
 	"signatures\x12-\n" +
-	"\arewards\x18\t \x03(\v2\x13.smeshery.v1.RewardR\arewards\"\xd4\x01\n" +
+	"\arewards\x18\t \x03(\v2\x13.smeshery.v1.RewardR\arewards\x12*\n" +
+	"\x06proofs\x18\x1e \x03(\v2\x12.smeshery.v1.ProofR\x06proofs\"\xf9\x01\n" +
+	"\x05Proof\x120\n" +
+	"\x05ended\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05ended\x12\x12\n" +
+	"\x04disk\x18\x02 \x01(\tR\x04disk\x12\x14\n" +
+	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\x12\x16\n" +
+	"\x06passes\x18\x04 \x01(\rR\x06passes\x12\x16\n" +
+	"\x06nonces\x18\x05 \x01(\rR\x06nonces\x12/\n" +
+	"\x05k2pow\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x05k2pow\x123\n" +
+	"\areading\x18\a \x01(\v2\x19.google.protobuf.DurationR\areading\"\xd4\x01\n" +
 	"\rIdentityEpoch\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12'\n" +
 	"\x05steps\x18\x02 \x03(\v2\x11.smeshery.v1.StepR\x05steps\x12\x10\n" +
@@ -3859,7 +4098,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04hash\x18\x05 \x01(\tR\x04hash\x12\x18\n" +
 	"\arefusal\x18\x06 \x01(\tR\arefusal\"(\n" +
 	"\x0eGetWorkRequest\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\rR\x06offset\"\x90\x03\n" +
+	"\x06offset\x18\x01 \x01(\rR\x06offset\"\xde\x02\n" +
 	"\x04Work\x12'\n" +
 	"\x05queue\x18\x01 \x03(\v2\x11.smeshery.v1.TaskR\x05queue\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\rR\arunning\x12\x18\n" +
@@ -3867,11 +4106,10 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04late\x18\x04 \x01(\rR\x04late\x12'\n" +
 	"\x05ended\x18\x05 \x03(\v2\x11.smeshery.v1.TaskR\x05ended\x12-\n" +
 	"\aworkers\x18\x06 \x03(\v2\x13.smeshery.v1.WorkerR\aworkers\x12'\n" +
-	"\x05disks\x18\a \x03(\v2\x11.smeshery.v1.DiskR\x05disks\x126\n" +
-	"\tcycle_gap\x18\b \x01(\v2\x19.google.protobuf.DurationR\bcycleGap\x120\n" +
+	"\x05disks\x18\a \x03(\v2\x11.smeshery.v1.DiskR\x05disks\x120\n" +
 	"\x14labels_to_initialize\x18\t \x01(\x04R\x12labelsToInitialize\x12,\n" +
 	"\x05k2pow\x18\n" +
-	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2pow\"W\n" +
+	" \x01(\v2\x16.smeshery.v1.K2PowWorkR\x05k2powJ\x04\b\b\x10\t\"W\n" +
 	"\tK2PowWork\x12\x12\n" +
 	"\x04open\x18\x01 \x01(\rR\x04open\x126\n" +
 	"\bexpected\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\"\xe0\x02\n" +
@@ -3899,7 +4137,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x10bytes_per_second\x18\b \x01(\x01R\x0ebytesPerSecond\x1a?\n" +
 	"\x11TemperaturesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\xfd\x03\n" +
+	"\x05value\x18\x02 \x01(\x01R\x05value:\x028\x01\"\x9a\x05\n" +
 	"\x04Disk\x12\x14\n" +
 	"\x05place\x18\x01 \x01(\tR\x05place\x12\x14\n" +
 	"\x05error\x18\x02 \x01(\tR\x05error\x12\x1e\n" +
@@ -3907,9 +4145,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x03 \x01(\rR\n" +
 	"identities\x12\x14\n" +
 	"\x05bytes\x18\x04 \x01(\x04R\x05bytes\x12(\n" +
-	"\x10bytes_per_second\x18\x05 \x01(\x01R\x0ebytesPerSecond\x123\n" +
-	"\aproving\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\aproving\x12\x19\n" +
-	"\btoo_slow\x18\a \x01(\bR\atooSlow\x12\x12\n" +
+	"\x10bytes_per_second\x18\x05 \x01(\x01R\x0ebytesPerSecond\x12\x12\n" +
 	"\x04late\x18\b \x01(\rR\x04late\x12%\n" +
 	"\x0estorage_worker\x18\t \x01(\tR\rstorageWorker\x12\x12\n" +
 	"\x04name\x18\n" +
@@ -3921,7 +4157,21 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x04room\x18\x0f \x01(\x04R\x04room\x12\x1b\n" +
 	"\tread_only\x18\x10 \x01(\bR\breadOnly\x12\x18\n" +
 	"\awarning\x18\x11 \x01(\tR\awarning\x12+\n" +
-	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\".\n" +
+	"\x05drain\x18\x12 \x01(\v2\x15.smeshery.v1.ProgressR\x05drain\x126\n" +
+	"\bmeasured\x18\x1e \x01(\v2\x1a.google.protobuf.TimestampR\bmeasured\x12\x14\n" +
+	"\x05cores\x18\x1f \x01(\rR\x05cores\x12*\n" +
+	"\x11hashes_per_second\x18  \x01(\x01R\x0fhashesPerSecond\x127\n" +
+	"\x18remote_hashes_per_second\x18! \x01(\x01R\x15remoteHashesPerSecond\x12,\n" +
+	"\x04gaps\x18\" \x03(\v2\x18.smeshery.v1.GapForecastR\x04gapsJ\x04\b\x06\x10\aJ\x04\b\a\x10\b\"\x99\x02\n" +
+	"\vGapForecast\x12\x1a\n" +
+	"\bschedule\x18\x01 \x01(\tR\bschedule\x12'\n" +
+	"\x03gap\x18\x02 \x01(\v2\x15.smeshery.v1.CycleGapR\x03gap\x12\x16\n" +
+	"\x06proofs\x18\x03 \x01(\rR\x06proofs\x12\x12\n" +
+	"\x04late\x18\x04 \x01(\rR\x04late\x12\x16\n" +
+	"\x06nonces\x18\x05 \x01(\rR\x06nonces\x126\n" +
+	"\bexpected\x18\x06 \x01(\v2\x1a.google.protobuf.TimestampR\bexpected\x121\n" +
+	"\x06margin\x18\a \x01(\v2\x19.google.protobuf.DurationR\x06margin\x12\x16\n" +
+	"\x06advice\x18\b \x01(\tR\x06advice\".\n" +
 	"\x14ListCoinbasesRequest\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\rR\x06offset\"b\n" +
 	"\x15ListCoinbasesResponse\x123\n" +
@@ -3960,7 +4210,7 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
@@ -3994,24 +4244,26 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*Progress)(nil),               // 29: smeshery.v1.Progress
 	(*GetIdentityRequest)(nil),     // 30: smeshery.v1.GetIdentityRequest
 	(*IdentityHistory)(nil),        // 31: smeshery.v1.IdentityHistory
-	(*IdentityEpoch)(nil),          // 32: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 33: smeshery.v1.Step
-	(*Signature)(nil),              // 34: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 35: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 36: smeshery.v1.Work
-	(*K2PowWork)(nil),              // 37: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 38: smeshery.v1.Task
-	(*Worker)(nil),                 // 39: smeshery.v1.Worker
-	(*Disk)(nil),                   // 40: smeshery.v1.Disk
-	(*ListCoinbasesRequest)(nil),   // 41: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 42: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 43: smeshery.v1.Coinbase
-	nil,                            // 44: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 45: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 46: google.protobuf.Duration
+	(*Proof)(nil),                  // 32: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 33: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 34: smeshery.v1.Step
+	(*Signature)(nil),              // 35: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 36: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 37: smeshery.v1.Work
+	(*K2PowWork)(nil),              // 38: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 39: smeshery.v1.Task
+	(*Worker)(nil),                 // 40: smeshery.v1.Worker
+	(*Disk)(nil),                   // 41: smeshery.v1.Disk
+	(*GapForecast)(nil),            // 42: smeshery.v1.GapForecast
+	(*ListCoinbasesRequest)(nil),   // 43: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 44: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 45: smeshery.v1.Coinbase
+	nil,                            // 46: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 47: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 48: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	45, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	47, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	9,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	10, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	11, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
@@ -4022,24 +4274,24 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	8,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
 	5,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
 	4,  // 10: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	46, // 11: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	46, // 12: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	46, // 13: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	48, // 11: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	48, // 12: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	48, // 13: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
 	27, // 14: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
 	29, // 15: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	45, // 16: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	46, // 17: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	45, // 18: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	45, // 19: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	45, // 20: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	47, // 16: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	48, // 17: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	47, // 18: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	47, // 19: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	47, // 20: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
 	13, // 21: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
 	14, // 22: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	45, // 23: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	47, // 23: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
 	15, // 24: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	45, // 25: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	47, // 25: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
 	22, // 26: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
 	22, // 27: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	45, // 28: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	47, // 28: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
 	29, // 29: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
 	14, // 30: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
 	17, // 31: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
@@ -4051,55 +4303,62 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	28, // 37: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	0,  // 38: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	26, // 39: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	46, // 40: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	45, // 41: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	45, // 42: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	45, // 43: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	45, // 44: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	48, // 40: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
+	47, // 41: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	47, // 42: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	47, // 43: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	47, // 44: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
 	22, // 45: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	33, // 46: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	32, // 47: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	38, // 48: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	34, // 49: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	34, // 46: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	33, // 47: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	39, // 48: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	35, // 49: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
 	17, // 50: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	33, // 51: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	14, // 52: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	45, // 53: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	45, // 54: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	38, // 55: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	38, // 56: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	39, // 57: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	40, // 58: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	46, // 59: smeshery.v1.Work.cycle_gap:type_name -> google.protobuf.Duration
-	37, // 60: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	45, // 61: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	29, // 62: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	45, // 63: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	45, // 64: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	45, // 65: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	44, // 66: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	46, // 67: smeshery.v1.Disk.proving:type_name -> google.protobuf.Duration
-	29, // 68: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	43, // 69: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 70: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 71: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	18, // 72: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	20, // 73: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	30, // 74: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	35, // 75: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	41, // 76: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 77: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 78: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	19, // 79: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	21, // 80: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	31, // 81: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	36, // 82: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	42, // 83: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	77, // [77:84] is the sub-list for method output_type
-	70, // [70:77] is the sub-list for method input_type
-	70, // [70:70] is the sub-list for extension type_name
-	70, // [70:70] is the sub-list for extension extendee
-	0,  // [0:70] is the sub-list for field type_name
+	32, // 51: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	47, // 52: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	48, // 53: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	48, // 54: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	34, // 55: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	14, // 56: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	47, // 57: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	47, // 58: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	39, // 59: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	39, // 60: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	40, // 61: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	41, // 62: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	38, // 63: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	47, // 64: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	29, // 65: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	47, // 66: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	47, // 67: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	47, // 68: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	46, // 69: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	29, // 70: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	47, // 71: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	42, // 72: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	27, // 73: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	47, // 74: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	48, // 75: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	45, // 76: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 77: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 78: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	18, // 79: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	20, // 80: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	30, // 81: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	36, // 82: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	43, // 83: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 84: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 85: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	19, // 86: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	21, // 87: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	31, // 88: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	37, // 89: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	44, // 90: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	84, // [84:91] is the sub-list for method output_type
+	77, // [77:84] is the sub-list for method input_type
+	77, // [77:77] is the sub-list for extension type_name
+	77, // [77:77] is the sub-list for extension extendee
+	0,  // [0:77] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -4115,7 +4374,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   44,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -106,7 +106,8 @@ func BenchmarkProveOnTwoDisks_AsRoot(b *testing.B) {
 		all.Wait()
 		proving += time.Since(began)
 	}
-	rates, err := Rehearse(b.Context(), []Dir{At(disks[0][0])}, 6*time.Second, ProveConfig{
+	of := Rehearsal{Dirs: []Dir{At(disks[0][0])}, Reading: 4 * time.Second, Hashing: 2 * time.Second}
+	rates, err := Rehearse(b.Context(), of, ProveConfig{
 		Params: params, Solver: trivialSolver{}, Pow: wrongPow{},
 	})
 	require.NoError(b, err)

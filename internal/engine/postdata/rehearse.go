@@ -16,8 +16,6 @@ import (
 )
 
 const (
-	// RehearsalTime is enough to measure a hard disk and the cores.
-	RehearsalTime = time.Minute
 	// rehearsalPlaces is the number of places that are read: a hard disk is about twice as fast at its start as at its
 	// end.
 	rehearsalPlaces = 8
@@ -26,14 +24,28 @@ const (
 )
 
 // errNoRehearsal is returned if there is nothing to measure.
-var errNoRehearsal = fmt.Errorf("%w: a rehearsal needs a directory, a Solver and a Pow", ErrConfig)
+var errNoRehearsal = fmt.Errorf("%w: a rehearsal needs a directory, and a Pow with its Solver", ErrConfig)
 
-// Rehearse measures for about a duration what a proof would get of a disk and of the cores, and writes nothing. dirs
-// are complete data on that disk. For two thirds of the time it reads and scans at places that are spread over them,
-// as a proof does. For one third it hashes, after cfg.Solver has built its dataset. Its turns come after those of all
-// proofs with a deadline. The scheduler continues with the measured rates.
-func Rehearse(ctx context.Context, dirs []Dir, duration time.Duration, cfg ProveConfig) (Rates, error) {
-	if len(dirs) == 0 || cfg.Solver == nil || cfg.Pow == nil {
+// errNothingRead is returned if no read has ended in the time of a rehearsal.
+var errNothingRead = errors.New("the rehearsal was too short to read anything")
+
+// Rehearsal describes a measurement of a disk and of the cores.
+type Rehearsal struct {
+	// Dirs are complete data on the disk.
+	Dirs []Dir
+	// Reading is the time in which it reads and scans, at places that are spread over the data, as a proof does.
+	Reading time.Duration
+	// Hashing is the time in which it hashes, after the solver has built its dataset. That takes gigabytes, so the
+	// result is used for all rehearsals of the scheduler within HashingTTL.
+	Hashing, HashingTTL time.Duration
+}
+
+// Rehearse measures what a proof would get of a disk and of the cores, and writes nothing. Without cfg.Solver the hash
+// rate is zero. Its turns come after those of all proofs with a deadline. The scheduler continues with the measured
+// rates.
+func Rehearse(ctx context.Context, of Rehearsal, cfg ProveConfig) (Rates, error) {
+	dirs := of.Dirs
+	if len(dirs) == 0 || cfg.Solver != nil && cfg.Pow == nil {
 		return Rates{}, errNoRehearsal
 	}
 	cfg.setDefaults()
@@ -41,23 +53,28 @@ func Rehearse(ctx context.Context, dirs []Dir, duration time.Duration, cfg Prove
 	r := &rehearsal{Scheduler: cfg.Scheduler, cfg: cfg, devices: make(map[string]uint64)}
 	for i := range rehearsalPlaces {
 		at, fraction := math.Modf((float64(i) + 0.5) / rehearsalPlaces * float64(len(dirs)))
-		if err := r.readAt(ctx, dirs[int(at)], fraction, duration*2/3/rehearsalPlaces); err != nil {
+		if err := r.readAt(ctx, dirs[int(at)], fraction, of.Reading/rehearsalPlaces); err != nil {
 			return Rates{}, fmt.Errorf("rehearse %s: %w", dirs[int(at)], err)
 		}
 	}
 	j, leave := r.enter(ctx, Job{Devices: r.devices})
 	defer leave()
-	err := r.hold(ctx, &j.local, func(ctx context.Context) (bool, error) {
-		err := r.hash(ctx, duration/3)
-		return err == nil, err
-	})
-	if err != nil {
-		return Rates{}, fmt.Errorf("rehearse k2pow: %w", err)
+	if cfg.Solver != nil {
+		err := r.hold(ctx, &j.local, func(ctx context.Context) (bool, error) {
+			err := r.hashUnlessKnown(ctx, &of)
+			return err == nil, err
+		})
+		if err != nil {
+			return Rates{}, fmt.Errorf("rehearse k2pow: %w", err)
+		}
 	}
 	rates := Rates{Read: r.reading.rate()}
 	rates.CPU.Cores, rates.CPU.HashRate, rates.CPU.ScanRate = r.threads, r.hashing.rate(), r.scanning.rate()
+	if rates.Read == 0 {
+		return Rates{}, errNothingRead
+	}
 	r.locked(func() {
-		r.speeds.hash, r.speeds.scan, r.speeds.shared = r.hashing, r.scanning, meter{0, r.hashing.seconds}
+		r.speeds.scan = r.scanning
 		for _, p := range j.parts {
 			p.disk.rate = r.reading
 		}
@@ -104,6 +121,23 @@ func (r *rehearsal) readAt(ctx context.Context, dir Dir, fraction float64, durat
 		}
 		return err == nil, err
 	})
+}
+
+// hashUnlessKnown sets the rate of hashing. The caller has the turn for k2pow, so one of many rehearsals hashes.
+func (r *rehearsal) hashUnlessKnown(ctx context.Context, of *Rehearsal) error {
+	var at time.Time
+	r.locked(func() { r.hashing, at = r.speeds.rehearsed, r.speeds.rehearsedAt })
+	if time.Since(at) < of.HashingTTL {
+		return nil
+	}
+	if err := r.hash(ctx, of.Hashing); err != nil {
+		return err
+	}
+	r.locked(func() {
+		r.speeds.hash, r.speeds.shared = r.hashing, meter{0, r.hashing.seconds}
+		r.speeds.rehearsed, r.speeds.rehearsedAt = r.hashing, time.Now()
+	})
+	return nil
 }
 
 // hash counts the hashes of all threads in a duration.

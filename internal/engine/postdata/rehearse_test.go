@@ -26,7 +26,8 @@ func TestRehearse_MeasuresAndWritesNothing(t *testing.T) {
 			Params: opts.Params, Solver: slowSolver{}, Pow: slowHasher{}, Scheduler: NewScheduler(2),
 			SaveEvery: time.Nanosecond,
 		}
-		rates, err := Rehearse(t.Context(), []Dir{At(dir), At(dir)}, 3*time.Second, cfg)
+		of := Rehearsal{[]Dir{At(dir), At(dir)}, time.Second, time.Second, time.Hour}
+		rates, err := Rehearse(t.Context(), of, cfg)
 		require.NoError(t, err)
 		require.Equal(t, 2, rates.CPU.Cores)
 		require.InEpsilon(t, 500, rates.CPU.HashRate, 0.01, "the minute for the dataset does not count")
@@ -35,7 +36,18 @@ func TestRehearse_MeasuresAndWritesNothing(t *testing.T) {
 		require.Equal(t, rates.CPU, cfg.Scheduler.cpu(&job{Job: Job{Local: true}}))
 		require.False(t, cfg.Scheduler.Proving())
 
-		_, err = Rehearse(t.Context(), []Dir{At(t.TempDir())}, RehearsalTime, cfg)
+		began := time.Now()
+		again, err := Rehearse(t.Context(), of, cfg)
+		require.NoError(t, err)
+		require.Equal(t, rates.CPU.HashRate, again.CPU.HashRate)
+		require.Less(t, time.Since(began), time.Second, "no dataset is built")
+
+		cfg.Solver, cfg.Pow = nil, nil
+		rates, err = Rehearse(t.Context(), of, cfg)
+		require.NoError(t, err)
+		require.Zero(t, rates.CPU.HashRate)
+
+		_, err = Rehearse(t.Context(), Rehearsal{Dirs: []Dir{At(t.TempDir())}}, cfg)
 		require.ErrorIs(t, err, ErrMetadataMissing)
 	})
 	after, err := os.ReadDir(dir)

@@ -40,6 +40,9 @@ type speeds struct {
 	scanning time.Duration
 	// asked is since when the time of other machines is not counted; zero while they have no work.
 	asked time.Time
+	// rehearsed is the hashing of the last rehearsal that has measured it.
+	rehearsed   meter
+	rehearsedAt time.Time
 }
 
 func assumedSpeeds() speeds {

@@ -137,19 +137,22 @@ var (
 	}
 	ProofsLate = &Problem{
 		Name: "ProofsLate", For: 10 * time.Minute, Severity: Critical,
-		Summary:    "Proofs will not be ready in time",
-		Meaning:    "Workers are too slow. Proofs must be ready within the cycle gap.",
-		Diagnosis:  "The estimates of the tasks on the console's page of work; dashboard PoST work.",
-		Resolution: "Add workers. Proofs have priority over initialization.",
+		Summary: "Proofs will not be ready in time",
+		Meaning: "Proofs are expected after the end of their cycle gap. Their identities publish late and miss the " +
+			"next round, so they lose the rewards of an epoch.",
+		Diagnosis: "`smeshery node forecast` and `smeshery node work`, or the console's page of work.",
+		Resolution: "Move the late identities to a schedule with a later phase: that saves their epoch as long as " +
+			"its registration is open. `smeshery node forecast` has the numbers, and other remedies.",
 	}
 	DiskTooSlow = &Problem{
 		Name: "DiskTooSlow", For: 10 * time.Minute, Severity: Warning,
-		Summary: "The proofs of a disk will take longer than the cycle gap",
-		Meaning: "An identity that proves after the cycle gap misses the next round, so it earns in every second " +
-			"epoch.",
-		Diagnosis: "The speed of each disk on the console's page of work.",
-		Resolution: "Divide the disk's identities among PoET schedules with `smeshery identity schedule auto`, move " +
-			"some to another disk, or use a PoET with a longer cycle gap.",
+		Summary: "The proofs of {count} disks may not fit into the cycle gap",
+		Meaning: "At the measured speeds of the disk and of its cores, a safe estimate ends after the gap. An " +
+			"identity that proves after the gap misses the next round, so it earns in every second epoch.",
+		Diagnosis: "`smeshery node forecast` has each disk's speed and margins. If a disk has become slower than the " +
+			"others, check its cable and its SMART values, and what else reads it.",
+		Resolution: "`smeshery node forecast` states how many identities to move to which schedule or to another " +
+			"disk, and whether more cores or other nonces are enough. `smeshery identity schedule` moves them.",
 	}
 	TaskStalled = &Problem{
 		Name: "TaskStalled", For: 10 * time.Minute, Severity: Warning,

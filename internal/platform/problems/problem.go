@@ -72,7 +72,7 @@ type Finding struct {
 var singular = strings.NewReplacer(
 	"{count} identities are", "1 identity is", "{count} identities sign", "1 identity signs",
 	"{count} identities", "1 identity", "{count} signatures", "1 signature", "{count} layers were", "1 layer was",
-	"{count} layers", "1 layer", "{count} messages", "1 message",
+	"{count} layers", "1 layer", "{count} messages", "1 message", "{count} disks", "1 disk",
 )
 
 // String returns the summary of the finding.

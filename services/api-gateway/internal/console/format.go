@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -81,6 +82,8 @@ func roundedCoins(smidge uint64) string {
 // duration has at most two units.
 func duration(of interface{ AsDuration() time.Duration }) string {
 	switch d := of.AsDuration(); {
+	case d < 0:
+		return "−" + duration(durationpb.New(d.Abs()))
 	case d < time.Minute:
 		return fmt.Sprintf("%.3g s", d.Seconds())
 	case d < time.Hour:
@@ -126,7 +129,7 @@ var wording = map[string]string{
 	"waiting_for_poet": "in PoET round", "waiting_for_window": "waiting to register",
 	"no_key": "key not loaded", monitor.Attention: "needs attention",
 	"PostInit": "Initialize", "PostProve": "Proof", "K2Pow": "Proof of work",
-	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data",
+	"PostDelete": "Delete data", "PostCheck": "Check data", "PostRepair": "Repair data", "PostRehearse": "Rehearsal",
 }
 
 // words returns the name of a state or a kind for people.

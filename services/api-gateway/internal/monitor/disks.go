@@ -2,9 +2,6 @@ package monitor
 
 import (
 	"slices"
-	"time"
-
-	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
@@ -16,10 +13,9 @@ import (
 type diskState struct {
 	*pb.Disk
 	row *activation.Disk
-	// needed is set if an identity cannot prove without it.
-	needed bool
-	// units are those of its identities that smesh, by the cycle gap in which they prove.
-	units map[gap]uint64
+	// needed is set if an identity cannot prove without it. smeshing are those with complete data that work on ATXs.
+	needed   bool
+	smeshing []*activation.IdentityStep
 }
 
 func (f *facts) unitBytes() uint64 { return f.labels(1) * post.LabelSize }
@@ -33,7 +29,7 @@ func (v *Inventory) describeDisks() {
 	for i := range f.disks {
 		d := f.disk(&f.disks[i])
 		if v.work.Disks = append(v.work.Disks, d); f.disks[i].Name != "" {
-			v.disks[f.disks[i].Name] = &diskState{Disk: d, row: &f.disks[i], units: make(map[gap]uint64)}
+			v.disks[f.disks[i].Name] = &diskState{Disk: d, row: &f.disks[i]}
 		}
 	}
 }
@@ -44,7 +40,6 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 		Place: place(worker, d.Place.Disk), StorageWorker: worker, Name: d.Place.Disk, Path: s.Path, Device: s.Device,
 		Size: s.Size, Free: s.Free, Room: d.Room(f.unitBytes()), ReadOnly: s.ReadOnly, Error: s.Error,
 		Warning: s.Warning, Identities: d.Identities, Bytes: d.Units * f.unitBytes(),
-		BytesPerSecond: f.earnings.diskSpeeds[d.Name] * float64(f.unitBytes()),
 	}
 	if d.Draining {
 		out.Drain = &pb.Progress{Total: d.DrainUnits * f.unitBytes()}
@@ -55,9 +50,6 @@ func (f *facts) disk(d *activation.Disk) *pb.Disk {
 	case !f.served(d):
 		out.Error, out.Room = "its storage worker is not running, or was started without it", 0
 	}
-	if out.BytesPerSecond > 0 {
-		out.Proving = durationpb.New(timeFor(float64(out.Bytes), out.BytesPerSecond))
-	}
 	return out
 }
 
@@ -66,21 +58,10 @@ func (v *Inventory) locate(data *pb.Storage, s *activation.IdentityStep, details
 	if d := v.disks[details.Disk]; d != nil {
 		data.StorageWorker, data.Disk, data.Directory = d.StorageWorker, d.Name, details.Dir
 		if !s.Step.Silent() && s.Step != noKey && !s.Connected {
-			d.needed = true
-			v.facts.addProof(d, s)
+			if d.needed = true; s.Units > 0 && s.Step != activation.StepStopped {
+				d.smeshing = append(d.smeshing, s)
+			}
 		}
-	}
-}
-
-// gap is the cycle gap of a schedule.
-type gap struct{ ends, length time.Duration }
-
-// addProof adds an identity to the gap of its schedule, for which the disk may then be too slow.
-func (f *facts) addProof(d *diskState, s *activation.IdentityStep) {
-	of := f.scheduleOf(s.Node)
-	in := gap{of.PhaseShift, of.CycleGap}
-	if d.units[in] += uint64(s.Units); d.BytesPerSecond > 0 {
-		d.TooSlow = d.TooSlow || timeFor(float64(d.units[in]*f.unitBytes()), d.BytesPerSecond) > in.length
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // onDisks returns the healthy identities between gaps, each on a disk of its own that has room for four more units.
 func onDisks() *facts {
 	f := healthy()
-	f.tasks = nil
+	f.tasks, f.details, f.disks = nil, nil, nil
 	for i, name := range []string{"a", "b"} {
 		f.details = append(f.details, activation.LocalDetails{Node: wire.NodeID{byte(i)}, Disk: name})
 		f.disks = append(f.disks, activation.Disk{

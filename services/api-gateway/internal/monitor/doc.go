@@ -6,8 +6,8 @@
 // It has three parts, which are read at intervals that grow with their cost:
 //
 //	status     services, layers, settings             every second
-//	inventory  steps, tasks, workers, incidents       1 s, and 1 s more for 1,000 identities
-//	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
+//	inventory  steps, tasks, disks, forecast          1 s, and 1 s more for 1,000 identities
+//	earnings   weights, eligibilities, rewards        2 s, and 6 s more for 1,000 identities
 //
 // Without an open page or a stream the intervals are up to ten times as long. Actions read all parts
 // at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do.

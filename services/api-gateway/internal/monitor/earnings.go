@@ -35,9 +35,7 @@ type earnings struct {
 	eligibilities map[wire.NodeID]*pb.Eligibilities
 	recentLosses  map[wire.NodeID]loss
 	lastRewards   map[wire.NodeID]*pb.Reward
-	// diskSpeeds are in units a second, by the names in the queue.
-	diskSpeeds map[string]float64
-	epochs     []epochEarnings
+	epochs        []epochEarnings
 	// coinbases are sorted; their balances are not set.
 	coinbases []*pb.Coinbase
 }
@@ -62,9 +60,8 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 	weights, e1 := activation.LocalWeights(ctx, n.DB, e.epoch)
 	e2 := e.readEligibilities(ctx, n, layer)
 	paid, e3 := state.LastRewards(ctx, n.DB)
-	speeds, e4 := activation.DiskSpeeds(ctx, n.DB)
-	configured, e5 := activation.Coinbases(ctx, n.DB)
-	if err := cmp.Or(e1, e2, e3, e4, e5, e.readEpochs(ctx, n, last.epochs, identities)); err != nil {
+	configured, e4 := activation.Coinbases(ctx, n.DB)
+	if err := cmp.Or(e1, e2, e3, e4, e.readEpochs(ctx, n, last.epochs, identities)); err != nil {
 		return nil, err
 	}
 	for _, w := range weights {
@@ -73,7 +70,7 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 	for _, r := range paid {
 		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
 	}
-	e.diskSpeeds, e.coinbases = speeds, e.perCoinbase(n, configured)
+	e.coinbases = e.perCoinbase(n, configured)
 	return e, nil
 }
 

@@ -2,58 +2,129 @@ package monitor
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
+	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/outlook"
+	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// lane has the tasks of a kind that share a disk. Without a disk it has those of all disks.
-type lane struct {
-	kind contract.TaskKind
-	disk string
+// forecastGaps has package outlook forecast the disks that can be used, and returns when their open proofs end.
+func (v *Inventory) forecastGaps() (ends map[int64]time.Time) {
+	f := v.facts
+	open := make(map[wire.NodeID]*activation.Task)
+	for i := range f.tasks {
+		if t := &f.tasks[i]; t.Kind == contract.PostProve && t.Ended == nil {
+			open[t.Node] = t
+		}
+	}
+	var disks []outlook.Disk
+	var shown []*pb.Disk
+	for i := range f.disks {
+		row := &f.disks[i]
+		d, measured := v.disks[row.Name], f.measured[row.Name]
+		if d == nil || d.Error != "" {
+			continue
+		}
+		if len(measured.Costs) > 0 {
+			d.Measured = timestamppb.New(measured.At)
+		}
+		disk := outlook.Disk{Name: d.Place, Worker: row.Worker, Device: row.Status.Device, Costs: measured.Costs}
+		for _, s := range d.smeshing {
+			disk.Identities = append(disk.Identities, f.nextProof(s, open[s.Node]))
+		}
+		disks, shown = append(disks, disk), append(shown, d.Disk)
+	}
+	node := &outlook.Node{Network: f.network, Schedules: f.schedules}
+	v.devices, ends = node.Forecast(disks, f.now), make(map[int64]time.Time)
+	for i, d := range v.devices {
+		if d == nil {
+			continue
+		}
+		out := shown[i]
+		out.BytesPerSecond, out.Gaps = d.Rate, store.Column(d.Gaps, gapForecast)
+		out.Cores, out.HashesPerSecond = uint32(d.CPU.Cores), d.CPU.HashRate
+		out.RemoteHashesPerSecond = d.CPU.RemoteHashRate
+		for _, g := range d.Gaps {
+			maps.Copy(ends, g.Ends)
+		}
+	}
+	return ends
 }
 
-// forecast sets ETA and Late of tasks, which are in the order of f.tasks. A running task continues
-// at its own speed. Others end when their lane has done them and all work before them, at the speed
-// of its running tasks, or for proofs without one at that of the disk's last proofs.
-func (f *facts) forecast(all []*pb.Task) {
-	speed, ahead := make(map[lane]float64), make(map[lane]float64)
-	left := func(p *pb.Progress) float64 { return float64(p.Total - min(p.Done, p.Total)) }
+// nextProof describes an identity on its way to its next proof. t is its open proof, or nil.
+func (f *facts) nextProof(s *activation.IdentityStep, t *activation.Task) outlook.Identity {
+	id := outlook.Identity{Units: s.Units, State: f.scheduled[s.Node].State}
+	switch s.Step {
+	case activation.StepWaitWindow, activation.StepRegister:
+		id.Proved = max(s.Publish, 1) - 1
+	case activation.StepWaitPoet, activation.StepProve:
+		id.Pending = s.Publish
+	default:
+		id.Proved = s.Publish
+	}
+	if t != nil && s.Step == activation.StepProve {
+		id.Task, id.Read = t.ID, min(float64(t.Done), float64(s.Units)*float64(f.unitBytes()))
+		if t.Advanced != nil && f.now.Sub(*t.Advanced) < workerTimeout { // others wait for their turn
+			id.Speed = t.PerSecond
+		}
+	}
+	return id
+}
+
+func gapForecast(g *outlook.Gap) *pb.GapForecast {
+	return &pb.GapForecast{
+		Schedule: g.Schedule, Gap: &pb.CycleGap{Opens: timestamppb.New(g.Opens), Closes: timestamppb.New(g.Closes)},
+		Proofs: uint32(g.Proofs), Late: uint32(g.Late), Nonces: g.Nonces, Expected: timestamppb.New(g.Expected),
+		Margin: durationpb.New(g.Margin), Advice: g.Advice.Text(),
+	}
+}
+
+// forecastProofs sets ETA and Late of the proofs for ATXs, which are in the order of facts.tasks. One without a
+// forecast, such as that of a post-service, is late when its gap has closed.
+func (v *Inventory) forecastProofs(all []*pb.Task) {
+	f, ends := v.facts, v.forecastGaps()
 	for i, t := range all {
-		if row := &f.tasks[i]; t.Progress.PerSecond > 0 {
-			f.expect(t, left(t.Progress), t.Progress.PerSecond)
-			lanes := []lane{{row.Kind, row.Disk}}
-			if row.Kind == contract.PostInit { // new data goes to any disk
-				lanes = append(lanes, lane{kind: row.Kind})
-			}
-			for _, l := range lanes {
-				speed[l] += t.Progress.PerSecond
-				ahead[l] += left(t.Progress)
+		row := &f.tasks[i]
+		at, ok := v.index[row.Node]
+		if !ok || row.Kind != contract.PostProve || row.Ended != nil || f.steps[at].Step != activation.StepProve {
+			continue
+		}
+		end, known := ends[row.ID]
+		if t.Progress.Eta = nil; known {
+			t.Progress.Eta = timestamppb.New(end)
+		}
+		st := f.scheduled[row.Node].State
+		t.Late = cmp.Or(end, f.now).After(f.schedules.Window(f.network, &st, f.steps[at].Publish).Closes)
+	}
+}
+
+// checkGaps finds negative margins. Those of gaps with late tasks complete the problem of these tasks.
+func (v *Inventory) checkGaps() {
+	lateTasks := func(g *outlook.Gap) bool { return g.Late > 0 && len(g.Ends) > 0 }
+	for i := range v.problems {
+		if p := &v.problems[i]; p.Problem == problems.ProofsLate {
+			if short := outlook.Short(v.devices, lateTasks); short.Devices > 0 {
+				p.detail = short.Detail
+				p.advice = short.Advice + " Move those whose proofs are late: `smeshery node work` lists them first."
 			}
 		}
 	}
-	for disk, units := range f.earnings.diskSpeeds {
-		l := lane{contract.PostProve, disk}
-		speed[l] = cmp.Or(speed[l], units*float64(f.unitBytes()))
+	short := outlook.Short(v.devices, func(g *outlook.Gap) bool {
+		// A gap that has opened without a task waits for its PoETs, and that is no fault of the disk.
+		return !lateTasks(g) && (len(g.Ends) > 0 || g.Opens.After(v.facts.now))
+	})
+	if short.Devices > 0 {
+		p := problemAt(problems.DiskTooSlow, "", short.Detail)
+		p.Value, p.advice, p.page = float64(short.Devices), short.Advice, "/work"
+		v.problems = append(v.problems, p)
 	}
-	for i, t := range all {
-		if l := (lane{f.tasks[i].Kind, f.tasks[i].Disk}); t.Ended == nil && t.Progress.Eta == nil && speed[l] > 0 {
-			ahead[l] += left(t.Progress)
-			f.expect(t, ahead[l], speed[l])
-		}
-	}
-}
-
-func (f *facts) expect(t *pb.Task, work, perSecond float64) {
-	eta := f.now.Add(timeFor(work, perSecond))
-	t.Progress.Eta, t.Late = timestamppb.New(eta), t.Deadline != nil && eta.After(t.Deadline.AsTime())
-}
-
-// timeFor returns at most a century, so that the duration does not overflow.
-func timeFor(work, perSecond float64) time.Duration {
-	const century = 100 * 365 * 24 * time.Hour
-	return time.Duration(min(work/perSecond*float64(time.Second), float64(century)))
 }

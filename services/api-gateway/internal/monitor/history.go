@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/hex"
 	"slices"
+	"time"
 
+	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -106,5 +108,19 @@ func (m *Monitor) readRecords(ctx context.Context, h *pb.IdentityHistory, id wir
 	paid, e3 := state.ListRewards(ctx, m.node.DB, state.RewardFilter{Layers: state.Everything(), Node: id[:]},
 		state.Page{Limit: historyRewards, Descending: true})
 	h.Rewards = store.Column(paid, func(r *wire.Reward) *pb.Reward { return rewardOf(&m.node.Network, r) })
-	return cmp.Or(e1, e2, e3)
+	proofs, e4 := activation.CostsOf(ctx, m.node.DB, id)
+	h.Proofs = store.Column(proofs, v.proof)
+	return cmp.Or(e1, e2, e3, e4)
+}
+
+func (v *Inventory) proof(c *activation.Cost) *pb.Proof {
+	milliseconds := func(n uint64) *durationpb.Duration { return durationpb.New(time.Duration(n) * time.Millisecond) }
+	out := &pb.Proof{
+		Ended: timestamppb.New(c.Ended), Bytes: c.Bytes, Passes: c.Passes, Nonces: c.Nonces,
+		K2Pow: milliseconds(c.Solving), Reading: milliseconds(c.Reading),
+	}
+	if d := v.disks[c.Disk]; d != nil {
+		out.Disk = d.Place
+	}
+	return out
 }

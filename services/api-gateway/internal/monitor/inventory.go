@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/engine/outlook"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -45,12 +46,13 @@ type facts struct {
 	tasks     []activation.Task
 	workers   []activation.Worker
 	disks     []activation.Disk
+	measured  map[string]activation.Measured
 	incidents []activation.Incident
 	refused   []activation.UnknownPostService
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [9]error
+	var errs [10]error
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
@@ -62,6 +64,7 @@ func (f *facts) read(ctx context.Context, q store.Querier) error {
 	f.refused, errs[6] = activation.UnknownPostServices(ctx, q)
 	f.disks, errs[7] = activation.Disks(ctx, q, nil)
 	f.scheduled, errs[8] = activation.Schedules(ctx, q)
+	f.measured, errs[9] = activation.Measurements(ctx, q)
 	return cmp.Or(errs[:]...)
 }
 
@@ -89,6 +92,8 @@ type Inventory struct {
 	homeless map[int64]bool
 	// planned are the disks when all open initializations are done.
 	planned []activation.Disk
+	// devices have the forecasts of the disks.
+	devices []*outlook.Device
 }
 
 // newInventory does no I/O.

@@ -1,6 +1,7 @@
 package monitor
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,8 @@ type problem struct {
 	problems.Finding
 	// detail is an example, such as an identity with its error; page is the console's page with more.
 	detail, page string
+	// advice replaces the resolution of the catalogue by one with numbers.
+	advice string
 }
 
 func problemAt(p *problems.Problem, service, detail string) problem {
@@ -45,8 +48,9 @@ func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Pro
 	}
 	for _, p := range all {
 		out = append(out, &pb.Problem{
-			Alert: p.Name, Critical: p.Severity == problems.Critical, Meaning: p.Meaning, Resolution: p.Resolution,
-			Summary: strings.ToValidUTF8(p.String(), "?"), Detail: strings.ToValidUTF8(p.detail, "?"), Page: p.page,
+			Alert: p.Name, Critical: p.Severity == problems.Critical, Meaning: p.Meaning,
+			Resolution: cmp.Or(p.advice, p.Resolution),
+			Summary:    strings.ToValidUTF8(p.String(), "?"), Detail: strings.ToValidUTF8(p.detail, "?"), Page: p.page,
 		})
 	}
 	slices.SortStableFunc(out, func(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) })

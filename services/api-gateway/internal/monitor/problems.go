@@ -59,6 +59,7 @@ func (v *Inventory) findProblems() {
 		}
 	}
 	v.checkMachines()
+	v.checkGaps()
 }
 
 func problemOf(cause *problems.Problem, found []finding) problem {
@@ -172,7 +173,7 @@ func (v *Inventory) checkTasks(all findings) {
 			found.note, found.duration = cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited)
 			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:
-			found.note = "at the present speed, its proof ends after its deadline"
+			found.note = "its proof ends after its cycle gap"
 			all.add(problems.ProofsLate, found)
 		case is == running && t.Kind != contract.PostCheck && t.Kind != contract.PostRepair && stalled &&
 			!f.awaitsGPUs(t):
@@ -198,18 +199,12 @@ func (v *Inventory) checkMachines() {
 			v.problems = append(v.problems, p)
 		}
 	}
-	var slow, lost []string
-	for _, d := range v.work.Disks {
-		if d.TooSlow {
-			slow = append(slow, d.Place)
-		}
-	}
+	var lost []string
 	for _, w := range v.work.Workers {
 		if w.UnavailableSince != nil {
 			lost = append(lost, w.Name+" at "+w.Place)
 		}
 	}
 	add(problems.DiskUnavailable, v.unavailableDisks())
-	add(problems.DiskTooSlow, slow)
 	add(problems.WorkerLost, lost)
 }

@@ -12,6 +12,7 @@ import (
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -26,7 +27,7 @@ import (
 var mainnet = atx.CalendarOf(new(network.Mainnet()))
 
 // healthy returns two identities of mainnet that prove on one disk, ten hours before the end of the
-// cycle gap. Each proof takes four hours.
+// cycle gap. The disk reads the data of each in four hours.
 func healthy() *facts {
 	n := network.Mainnet()
 	f := &facts{
@@ -38,19 +39,23 @@ func healthy() *facts {
 		f.steps = append(f.steps, activation.IdentityStep{
 			Node: wire.NodeID{i}, Name: fmt.Sprint(i, ".key"), Step: activation.StepProve, Publish: 30, Units: 4,
 		})
+		f.details = append(f.details, activation.LocalDetails{Node: wire.NodeID{i}, Disk: "disk"})
 		f.tasks = append(f.tasks, activation.Task{
-			ID: int64(i), Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
+			ID: int64(i) + 1, Kind: contract.PostProve, State: contract.TaskWaiting, Node: wire.NodeID{i},
 			Disk: "disk", Units: 4,
 			Created: f.now.Add(-time.Hour), Deadline: new(mainnet.PublishEnds(30)),
 		})
 	}
 	first := &f.tasks[0]
 	first.State, first.Heartbeat, first.PerSecond = contract.TaskRunning, &f.now, (256<<30)/(4*time.Hour).Seconds()
+	first.Done, first.Advanced = 1<<30, &f.now
+	f.disks = []activation.Disk{{Name: "disk", Mounted: true, Seen: f.now.Add(forecast.Never)}}
 	return f
 }
 
 func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 	f := healthy()
+	f.disks = nil
 	for i := range f.tasks {
 		task := &f.tasks[i]
 		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskRunning, &f.now
@@ -61,11 +66,12 @@ func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 	require.Empty(t, newInventory(f).problems)
 }
 
-func TestForecast(t *testing.T) {
+func TestTasks_HaveAnETA(t *testing.T) {
 	f := healthy()
 	v := newInventory(f)
 	require.Empty(t, v.problems)
-	require.WithinDuration(t, f.now.Add(8*time.Hour), v.queue[1].Progress.Eta.AsTime(), time.Second)
+	require.WithinDuration(t, f.now.Add(400*time.Minute), v.queue[1].Progress.Eta.AsTime(), 10*time.Minute,
+		"a proof reads five sixths of its data")
 	require.WithinDuration(t, f.now.Add(10*time.Hour), v.queue[1].Deadline.AsTime(), 0)
 
 	f.tasks[0].PerSecond /= 2
@@ -75,6 +81,7 @@ func TestForecast(t *testing.T) {
 
 	f.tasks[0].Kind, f.tasks[1].Kind, f.tasks[1].Disk, f.tasks[0].PerSecond =
 		contract.PostInit, contract.PostInit, "", 1e-9
+	f.disks = nil
 	v = newInventory(f)
 	require.EqualValues(t, 2, v.work.Late)
 	require.Empty(t, v.problems, "new data only joins a later round")
@@ -111,15 +118,13 @@ func TestProblems_OfIdentities(t *testing.T) {
 		"Identities do not advance":      func(f *facts) { f.steps[0].Message = "PoET refused" },
 		"will not be ready in time":      func(f *facts) { f.tasks[0].PerSecond /= 2 },
 		"waited 1h0m0s without a worker": func(f *facts) { f.tasks[1].Disk = "another" },
-		"has 9h0m0s left to publish":     func(f *facts) { f.now = mainnet.PublishEnds(30).Add(-9 * time.Hour) },
+		"has 9h0m0s left to publish": func(f *facts) {
+			f.tasks, f.steps, f.now = nil, f.steps[:1], mainnet.PublishEnds(30).Add(-9*time.Hour)
+		},
 		"A worker was lost": func(f *facts) {
 			f.workers = []activation.Worker{{Seen: f.now.Add(-time.Minute)}}
 		},
-		"longer than the cycle gap": func(f *facts) {
-			f.disks = []activation.Disk{{Name: "slow", Units: 13, Mounted: true, Seen: f.now}}
-			f.earnings.diskSpeeds = map[string]float64{"slow": 1.0 / 3600}
-			f.details, f.steps[0].Units = []activation.LocalDetails{{Disk: "slow"}}, 13
-		},
+		"1 disk may not fit": func(f *facts) { f.tasks[0].PerSecond *= 0.7 },
 		"make no progress": func(f *facts) {
 			f.tasks[0].Done, f.tasks[0].Total, f.tasks[0].Advanced = 1, 2, &f.tasks[0].Created
 		},

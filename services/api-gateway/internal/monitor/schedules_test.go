@@ -45,16 +45,6 @@ func TestSchedules_EachIdentityHasItsDeadlines(t *testing.T) {
 	require.Equal(t, "registration of late closes", v.nextDeadline(f.now.Add(11*time.Hour)).Name)
 }
 
-func TestSchedules_DiskMustFitEachGap(t *testing.T) {
-	f := twoPhases("late")
-	f.disks = []activation.Disk{{Name: "disk", Mounted: true, Seen: f.now, Identities: 2, Units: 8}}
-	f.details[0].Disk, f.details[1].Disk = "disk", "disk"
-	for hours, tooSlow := range map[float64]bool{11: false, 13: true} { // for each identity
-		f.earnings.diskSpeeds = map[string]float64{"disk": 4 / (hours * 3600)}
-		require.Equal(t, tooSlow, newInventory(f).work.Disks[0].TooSlow)
-	}
-}
-
 func TestSchedules_UnknownOneIsAProblem(t *testing.T) {
 	found := newInventory(twoPhases("old")).problems
 	require.Len(t, found, 1)

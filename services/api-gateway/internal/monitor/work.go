@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"encoding/hex"
 	"slices"
-	"time"
 
-	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -27,7 +25,7 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 	w := v.work
 	return &pb.Work{
 		Queue: Window(v.queue, offset, PageSize), Running: w.Running, Waiting: w.Waiting, Late: w.Late,
-		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks, CycleGap: w.CycleGap,
+		Ended: w.Ended, Workers: w.Workers, Disks: w.Disks,
 		LabelsToInitialize: w.LabelsToInitialize, K2Pow: w.K2Pow,
 	}
 }
@@ -35,13 +33,9 @@ func (v *Inventory) Work(offset uint32) *pb.Work {
 // planWork describes tasks, workers and disks.
 func (v *Inventory) planWork() {
 	f := v.facts
-	var gaps time.Duration
-	for _, s := range v.inUse {
-		gaps += s.CycleGap
-	}
-	v.work.CycleGap = durationpb.New(gaps)
 	all := store.Column(f.tasks, v.task)
-	f.forecast(all)
+	f.extrapolate(all)
+	v.forecastProofs(all)
 	late := make(map[lane]uint32)
 	for i, t := range all {
 		if t.Ended != nil {

@@ -11,13 +11,15 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
 
-var disksSQL, diskSpeedsSQL = statement("disks"), statement("disk_speeds")
+var disksSQL = statement("disks")
 
 // Disk is a disk of a storage worker, or a place at which one is missing.
 type Disk struct {
 	// Name is that in the queue; empty for a place without a disk.
 	Name  string
 	Place contract.Place
+	// Worker is the name of the process that has announced it. Unlike a place, no other worker can claim it.
+	Worker string
 	// Mounted is false if the place has another disk now, or none.
 	Mounted bool
 	Status  contract.DiskStatus
@@ -37,7 +39,7 @@ func Disks(ctx context.Context, q store.Querier, names []string) (disks []Disk, 
 	rows, err := store.Collect(ctx, q, "disks", func(d *Disk) []any {
 		return []any{
 			&d.Name, &d.Place.Worker, &d.Place.Disk, &d.Mounted, &d.Status, &d.Seen, &d.Identities, &d.Units,
-			&d.Capacity, &d.Draining, &d.DrainUnits,
+			&d.Capacity, &d.Draining, &d.DrainUnits, &d.Worker,
 		}
 	}, disksSQL, names)
 	slices.SortFunc(rows, func(a, b Disk) int {
@@ -153,20 +155,4 @@ func (n *Demand) Choose(disks []Disk, unit uint64) (best *Disk) {
 		}
 	}
 	return best
-}
-
-// DiskSpeeds reads the speeds of the recent proofs of disks, in units a second, by their names.
-func DiskSpeeds(ctx context.Context, q store.Querier) (map[string]float64, error) {
-	type speed struct {
-		disk      string
-		perSecond float64
-	}
-	rows, err := store.Collect(ctx, q, "speeds of disks", func(s *speed) []any {
-		return []any{&s.disk, &s.perSecond}
-	}, diskSpeedsSQL)
-	speeds := make(map[string]float64, len(rows))
-	for _, s := range rows {
-		speeds[s.disk] = s.perSecond
-	}
-	return speeds, err
 }

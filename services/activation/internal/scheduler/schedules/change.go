@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -24,7 +25,11 @@ func (s *Store) Change(
 		if err != nil {
 			return err
 		}
-		if reply = s.newDivider().change(all, r); r.DryRun {
+		measured, err := read.Measurements(ctx, tx)
+		if err != nil {
+			return err
+		}
+		if reply = s.newDivider(all, measured).change(all, r); r.DryRun {
 			return nil
 		}
 		if err := checkCost(reply.Changes); err != nil && !r.AcceptLostEpoch {

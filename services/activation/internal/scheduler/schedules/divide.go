@@ -10,7 +10,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/engine/outlook"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -22,7 +24,11 @@ func (s *Store) Divide(ctx context.Context, held []wire.NodeID) (changes []contr
 		if err != nil {
 			return err
 		}
-		d := s.newDivider()
+		measured, err := read.Measurements(ctx, tx)
+		if err != nil {
+			return err
+		}
+		d := s.newDivider(all, measured)
 		for _, onDevice := range byDevice(all) {
 			d.divide(onDevice)
 		}
@@ -49,10 +55,36 @@ type divider struct {
 	now    time.Time
 	usable []schedule.Schedule
 	model  *forecast.Model
+	node   *outlook.Node
+	// paces are by device.
+	paces map[string]outlook.Pace
 }
 
-func (s *Store) newDivider() *divider {
-	return &divider{Store: s, now: s.Now(), usable: s.Set.Usable(), model: forecast.New(s.Network.Post)}
+// newDivider returns a divider for all identities, with the measurements of their disks.
+func (s *Store) newDivider(all []identity, measured map[string]read.Measured) *divider {
+	d := &divider{
+		Store: s, now: s.Now(), usable: s.Set.Usable(), model: forecast.New(s.Network.Post),
+		node: &outlook.Node{Network: s.Network, Schedules: s.Set}, paces: make(map[string]outlook.Pace),
+	}
+	var disks []outlook.Disk
+	index := make(map[string]int)
+	for n := range all {
+		i := &all[n]
+		if i.device == "" {
+			continue
+		}
+		if _, ok := index[i.disk]; !ok {
+			index[i.disk], disks = len(disks), append(disks, outlook.Disk{
+				Worker: i.worker, Device: i.device, Costs: measured[i.disk].Costs,
+			})
+		}
+		disk := &disks[index[i.disk]]
+		disk.Identities = append(disk.Identities, outlook.Identity{Units: i.units})
+	}
+	for n, pace := range d.node.Paces(disks) {
+		d.paces[disks[n].Device] = pace
+	}
+	return d
 }
 
 // divide assigns schedules to the identities of a device, and returns the margin of each schedule's gap.
@@ -71,12 +103,9 @@ func (d *divider) divide(ids []*identity) []time.Duration {
 }
 
 func (d *divider) division(ids []*identity) forecast.Division {
-	in := forecast.Division{Epoch: d.Network.LayerDuration * time.Duration(d.Network.LayersPerEpoch)}
+	in := d.node.Division(d.paces[ids[0].device])
 	if ids[0].device == "" { // they are spread evenly, but no epoch is spent on a guess that they share a disk
 		in.Rate = forecast.AssumedReadRate * float64(len(ids))
-	}
-	for _, s := range d.usable {
-		in.Schedules = append(in.Schedules, forecast.Schedule{Phase: s.PhaseShift, Gap: s.CycleGap})
 	}
 	for _, i := range ids {
 		present, fixed := d.Set.Chosen(&i.state)

@@ -27,6 +27,8 @@ type identity struct {
 	node wire.NodeID
 	// device names what reads its data; empty if that is not known.
 	device string
+	// disk and worker are the names in the queue for that device.
+	disk, worker string
 	// units is 0 until its data is complete, and while its post-service is not connected.
 	units uint32
 	// stored is its row, and state what the change makes of it.
@@ -56,7 +58,7 @@ func load(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) ([]identity, error)
 		return nil, err
 	}
 	all, err := store.Collect(ctx, tx, "identities", func(i *identity) []any {
-		return []any{store.Fixed(i.node[:]), &i.device, &i.units}
+		return []any{store.Fixed(i.node[:]), &i.device, &i.units, &i.disk, &i.worker}
 	}, statement("identities"), store.Column(ids, func(id *wire.NodeID) []byte { return id[:] }))
 	for i := range all {
 		all[i].stored = states[all[i].node]

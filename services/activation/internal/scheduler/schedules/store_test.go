@@ -1,6 +1,7 @@
 package schedules
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -113,11 +114,25 @@ func TestDivide_PartitionsShareTheirDevice(t *testing.T) {
 	ids := append(f.disk('a', 8), f.disk('b', 8)...)
 	other := f.disk('c', 8)
 	f.register(schedule.Default, append(other, ids...))
-	f.exec(`INSERT INTO disks (name, place, status) VALUES ('a', 'w:a', $1), ('b', 'w:b', $1), ('c', 'x:c', $1)`,
+	f.exec(`INSERT INTO disks (name, place, worker, status) -- the last worker claims the name of the first
+		VALUES ('a', 'w:a', 'w', $1), ('b', 'w:b', 'w', $1), ('c', 'w:c', 'x', $1)`,
 		contract.DiskStatus{Device: "sda"})
 	f.Set.Option = schedule.Auto
 	f.divide()
 	require.Equal(t, []int{8, 0}, []int{f.late(ids), f.late(other)})
+}
+
+func TestDivide_ByMeasuredSpeeds(t *testing.T) {
+	f := newFarm(t, 10)
+	fast, slow, unknown := f.disk('a', 12), f.disk('b', 6), f.disk('c', 6)
+	f.register(schedule.Default, slices.Concat(fast, slow, unknown))
+	f.exec("INSERT INTO disks (name, place) VALUES ('a', 'w:a'), ('b', 'w:b')")
+	f.exec(`INSERT INTO proof_costs (node_id, disk, read_rate, hash_rate, scan_rate, cores,
+			bytes, nonces, passes, solving, reading, remote_hash_rate)
+		SELECT $1, *, 500, 4e9, 32, 0, 0, 0, 0, 0, 0 FROM (VALUES ('a', 4e8), ('b', 1.1e8)) AS v`, fast[0][:])
+	f.Set.Option = schedule.Auto
+	f.divide()
+	require.Equal(t, []int{0, 2, 0}, []int{f.late(fast), f.late(slow), f.late(unknown)})
 }
 
 func TestDivide_UsesTheRegistrationThatIsStillOpen(t *testing.T) {

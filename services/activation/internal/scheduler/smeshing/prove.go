@@ -28,7 +28,12 @@ func (w *worker) prove(ctx context.Context, c *challenge, initial *initialPost, 
 	if err != nil {
 		return nil, err
 	}
-	proof, err := w.provePost(ctx, wire.Hash32(*c.Ref), w.times().RoundStart(c.Publish+1), abort)
+	st, err := read.ScheduleOf(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return nil, err
+	}
+	due := w.cfg.Schedules.Window(&w.cfg.Network, &st, c.Publish).Closes
+	proof, err := w.provePost(ctx, wire.Hash32(*c.Ref), due, abort)
 	if err == nil {
 		err = w.fits(ctx, c, initial, &proof.Info)
 	}

@@ -1,5 +1,5 @@
 // Package tasks is the queue of work for post-workers: PostInit, PostProve, K2Pow,
-// PostCheck, PostRepair and PostDelete (architecture §4).
+// PostCheck, PostRepair, PostRehearse and PostDelete (architecture §4).
 //
 // All state is in rows. Workers take tasks over the bus, send heartbeats while they work
 // and finish them. Each assignment is a numbered attempt, and only the worker of the last one

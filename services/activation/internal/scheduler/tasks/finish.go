@@ -122,6 +122,9 @@ func (q *Queue) end(ctx context.Context, e *ending) error {
 			return errSuperseded
 		}
 		event, err = e.apply(ctx, tx, t)
+		if err == nil && event == "done" && (t.kind == contract.PostProve || t.kind == contract.PostRehearse) {
+			err = q.recordCost(ctx, tx, t, e)
+		}
 		return err
 	})
 	if errors.Is(err, bus.Conflict) || errors.Is(err, bus.BadRequest) {

@@ -200,6 +200,11 @@ func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contr
 		if due, err = q.submitSample(ctx, disks); due {
 			return take()
 		}
+	case len(tasks) == 0 && slices.Contains(r.Kinds, contract.PostRehearse):
+		var due bool
+		if due, err = q.submitRehearsals(ctx, worker, disks); due {
+			return take()
+		}
 	}
 	if err != nil || !slices.Contains(r.Kinds, contract.PostInit) {
 		return tasks, err

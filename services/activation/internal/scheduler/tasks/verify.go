@@ -26,7 +26,7 @@ var errMismatch = errors.New("it does not match the task")
 // isInvalid reports whether an error of verify is the worker's, and not an internal one.
 func isInvalid(err error) bool { return errors.Is(err, errMismatch) || post.RuleOf(err) != "" }
 
-// verify verifies a result. Checks, repairs and deletions concern only the worker's disk: they have no proof.
+// verify verifies a result. The other kinds concern only the worker's disk: they have no proof.
 func (q *Queue) verify(t *task, result []byte) error {
 	switch t.kind {
 	case contract.PostInit:
@@ -35,6 +35,8 @@ func (q *Queue) verify(t *task, result []byte) error {
 		return verifyAs(t, result, q.verifyProof)
 	case contract.K2Pow:
 		return verifyAs(t, result, q.verifyK2Pow)
+	case contract.PostRehearse:
+		return verifyAs(t, result, func(*task, *contract.None, *contract.ProofCost) error { return nil })
 	}
 	var data contract.PostData
 	if protobuf.Unmarshal(result, &data) != nil || data.Node != t.node {

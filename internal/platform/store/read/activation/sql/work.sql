@@ -12,19 +12,6 @@ LEFT JOIN activation.post_services p ON p.node_id = n.node_id AND p.seen > clock
 LEFT JOIN activation.tasks t ON t.kind = 1 AND t.node_id = n.node_id
 WHERE i.node_id IS NOT NULL OR p.node_id IS NOT NULL OR s.complete OR s.trouble <> ''
 
--- name: disk_speeds
--- Proofs of a disk overlap, so its speed is their size by the time in which any of them ran.
-WITH proofs AS (
-	SELECT s.disk, sum(s.units) AS units, range_agg(tstzrange(t.taken_at, t.ended_at)) AS busy
-	FROM (
-		SELECT node_id, taken_at, ended_at FROM activation.tasks
-		WHERE state = 3 AND kind = 2 AND taken_at < ended_at ORDER BY ended_at DESC LIMIT 2000
-	) AS t JOIN activation.post_data AS s USING (node_id)
-	WHERE s.disk IS NOT NULL
-	GROUP BY s.disk
-)
-SELECT disk, units / (SELECT sum(date_part('epoch', upper(r) - lower(r))) FROM unnest(busy) AS r) FROM proofs
-
 -- name: disks
 -- A disk that several workers share, or that has moved, is at the place where it was seen last.
 WITH stored AS (
@@ -32,14 +19,14 @@ WITH stored AS (
 	WHERE $1::text[] IS NULL OR disk = ANY ($1) GROUP BY disk
 ), located AS (
 	SELECT DISTINCT ON (d.name, CASE WHEN d.name = '' THEN d.place END) d.name, d.place, d.present, d.status, d.capacity,
-		greatest(d.seen, w.seen) AS seen
+		d.worker, greatest(d.seen, w.seen) AS seen
 	FROM activation.disks AS d LEFT JOIN activation.workers AS w ON w.name = d.worker
 	WHERE $1 IS NULL OR d.name = ANY ($1)
 	ORDER BY d.name, CASE WHEN d.name = '' THEN d.place END, d.present DESC,
 		greatest(d.seen, w.seen) > now() - interval '20 s' DESC, d.seen DESC
 )
 SELECT d.name, split_part(d.place, ':', 1), substr(d.place, length(split_part(d.place, ':', 1)) + 2), d.present, d.status, d.seen,
-	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL, coalesce(r.units, 0)
+	coalesce(s.identities, 0), coalesce(s.units, 0)::bigint, d.capacity, r.disk IS NOT NULL, coalesce(r.units, 0), d.worker
 FROM located AS d LEFT JOIN stored AS s ON s.disk = d.name LEFT JOIN activation.drains AS r ON r.disk = d.name
 WHERE $1 IS NOT NULL OR s.identities > 0 OR (d.present OR d.name = '') AND d.seen > now() - interval '20 s'
 ORDER BY s.identities IS NULL LIMIT 10000

@@ -6,11 +6,11 @@ INSERT INTO locks VALUES ('schedules') ON CONFLICT (name) DO UPDATE SET name = e
 -- Those that smesh, and those of $1, which may have no step yet. Data counts once it is complete. Where the data of a
 -- post-service lies is not known. Disks of one storage worker that have the same physical device share its reader.
 WITH devices AS (
-	SELECT DISTINCT ON (name) name AS disk, split_part(place, ':', 1) || ':' || nullif(status ->> 'device', '') AS device
+	SELECT DISTINCT ON (name) name AS disk, worker, worker || ':' || nullif(status ->> 'device', '') AS device
 	FROM disks ORDER BY name, present DESC, seen DESC
 )
 SELECT node_id, CASE WHEN p.node_id IS NULL AND d.complete THEN coalesce(device, d.disk) ELSE '' END,
-	coalesce(p.units, CASE WHEN d.complete THEN d.units END, i.units, 0)
+	coalesce(p.units, CASE WHEN d.complete THEN d.units END, i.units, 0), coalesce(d.disk, ''), coalesce(worker, '')
 FROM (
 	SELECT node_id FROM steps EXCEPT SELECT node_id FROM signing_records WHERE stopped
 	UNION SELECT unnest($1::bytea[])

@@ -27,6 +27,8 @@ WITH gone AS (
 	DELETE FROM niposts WHERE node_id IN (SELECT node_id FROM first)
 ), initial AS (
 	DELETE FROM initial_posts WHERE node_id = $1
+), rehearsal AS (
+	DELETE FROM tasks WHERE kind = 8 AND node_id = $1
 )
 DELETE FROM initializations WHERE node_id = $1
 

@@ -154,6 +154,7 @@ WITH next AS (
 			WHEN 5 THEN coalesce(s.disk, ($3)[1]) = ANY ($3)
 			WHEN 6 THEN s.disk = ANY ($3)
 			WHEN 7 THEN s.disk = ANY ($3) AND s.complete
+			WHEN 8 THEN s.disk = ANY ($3)
 		END
 	ORDER BY t.deadline, t.id
 	LIMIT $4

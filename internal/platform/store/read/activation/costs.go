@@ -1,0 +1,55 @@
+package activation
+
+import (
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var costsSQL, diskCostsSQL, identityCostsSQL = statement("costs"), statement("costs_of_disks"),
+	statement("costs_of_identity")
+
+// Cost is a proof or a rehearsal in the history.
+type Cost struct {
+	contract.ProofCost
+	// Disk is the name in the queue.
+	Disk  string
+	Ended time.Time
+}
+
+func (c *Cost) columns() []any {
+	return []any{
+		&c.Disk, &c.Ended, &c.Bytes, &c.Nonces, &c.Passes, &c.Solving, &c.Reading, &c.ReadRate, &c.HashRate,
+		&c.ScanRate, &c.RemoteHashRate, &c.Cores,
+	}
+}
+
+// CostsOf reads the history of an identity's proofs, the newest first.
+func CostsOf(ctx context.Context, q store.Querier, id wire.NodeID) ([]Cost, error) {
+	return store.Collect(ctx, q, "proofs of an identity", (*Cost).columns, identityCostsSQL+costsSQL, id[:])
+}
+
+// Measured is what is known of the speed of a disk.
+type Measured struct {
+	// Costs are its last rehearsals and proofs, the newest first. At is the time of that one.
+	Costs []contract.ProofCost
+	At    time.Time
+}
+
+// Measurements reads those of all disks, by their names in the queue.
+func Measurements(ctx context.Context, q store.Querier) (map[string]Measured, error) {
+	rows, err := store.Collect(ctx, q, "measurements of disks", (*Cost).columns, diskCostsSQL+costsSQL)
+	all := make(map[string]Measured)
+	for _, c := range rows {
+		m, ok := all[c.Disk]
+		if !ok {
+			m.At = c.Ended
+		}
+		m.Costs = append(m.Costs, c.ProofCost)
+		all[c.Disk] = m
+	}
+	return all, err
+}

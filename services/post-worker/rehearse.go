@@ -1,0 +1,79 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+// errUrgentWork ends a rehearsal, which would delay that work and measure it.
+var errUrgentWork = errors.New("a proof needs the machine")
+
+// urgent reports whether the worker has a proof, or a part of another worker's.
+func (r *running) urgent() bool {
+	return r.has(func(j *job) bool { return j.task.Kind == contract.PostProve || j.task.Kind == contract.K2Pow })
+}
+
+// rehearse measures a disk and the cores. It does not fail: probes and samples report the faults of a disk.
+func (s *Service) rehearse(ctx context.Context, j *job) *contract.ProofCost {
+	watcher, ctx := actor.NewGroup(ctx)
+	defer watcher.Stop()
+	watcher.Go(func() error {
+		for !s.running.urgent() {
+			if err := actor.Sleep(ctx, 100*time.Millisecond); err != nil {
+				return err
+			}
+		}
+		return errUrgentWork
+	})
+	rates, err := s.measure(ctx, j)
+	if err != nil {
+		if ctx.Err() == nil {
+			s.deps.Log.Warn("rehearsal failed", "dir", j.disk.Path, "err", err)
+		}
+		return new(contract.ProofCost)
+	}
+	return new(costOf(&postdata.Cost{Nonces: s.cfg.Nonces, Rates: rates}))
+}
+
+func (s *Service) measure(ctx context.Context, j *job) (postdata.Rates, error) {
+	// A minute on mainnet, and less where epochs are short.
+	epoch := s.cfg.Network.LayerDuration * time.Duration(s.cfg.Network.LayersPerEpoch)
+	length := min(max(epoch/10_000, 300*time.Millisecond), time.Minute)
+	of := postdata.Rehearsal{Dirs: j.disk.dirs(), Reading: length * 2 / 3, Hashing: length / 3, HashingTTL: epoch / 2}
+	if len(of.Dirs) == 0 { // the data is linked from elsewhere, or newer than the last scan
+		dir, err := j.disk.of(ctx, j.task.Node)
+		if err != nil {
+			return postdata.Rates{}, err
+		}
+		of.Dirs = append(of.Dirs, dir)
+	}
+	cfg := postdata.ProveConfig{Params: s.params, Nice: s.nice(cpu.ProvingNice), Scheduler: s.deps.Scheduler}
+	if s.cfg.DelegatePow || s.cfg.RemotePow == "" {
+		cfg.Solver, cfg.Pow = s.pow, s.pow
+	}
+	return diskwatch.Run(ctx, j.disk.Path, s.cfg.DiskTimeout, func(ctx context.Context) (postdata.Rates, error) {
+		return postdata.Rehearse(ctx, of, cfg)
+	})
+}
+
+// dirs returns the complete data on the disk. It is sorted, so that each rehearsal reads at the same places.
+func (d *disk) dirs() (dirs []postdata.Dir) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, f := range d.scanned.readable {
+		if f.flaw == nil && !d.outdated[f.node] {
+			dirs = append(dirs, f.dir)
+		}
+	}
+	slices.SortFunc(dirs, func(a, b postdata.Dir) int { return strings.Compare(a.String(), b.String()) })
+	return dirs
+}
