@@ -30,7 +30,7 @@ const (
 )
 
 // secondGap is that of a common community PoET. With 12 hours, the margins are less than a second pass over the data
-// takes, so an identity loses an epoch about once a year (docs/operations/planning.md).
+// takes, so an identity loses an epoch once or twice a year (docs/operations/planning.md).
 var secondGap = flag.Duration("second-gap", 24*time.Hour, "cycle gap of the second schedule in the run of 26 epochs")
 
 var cores32 = forecast.CPU{Cores: 32, HashRate: 500, ScanRate: 4e9}
