@@ -36,7 +36,7 @@ INSERT INTO activation.tasks (kind, node_id, key, input, deadline)
 SELECT CASE step WHEN 'proving' THEN 2 ELSE 1 END, id, '', '', CASE step WHEN 'proving' THEN now() + '4 days' ELSE 'infinity' END
 FROM farm WHERE step <> 'waiting_for_window' ORDER BY n;
 UPDATE activation.tasks SET state = 2, worker = 'worker-' || rack, heartbeat = now() + '1 day', advanced_at = now() + '1 day',
-	total = units::bigint << 28 + 4 * kind, done = (units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
+	total = farm.units::bigint << 28 + 4 * kind, done = (farm.units::bigint << 28 + 4 * kind) / 17 * (3 + n % 13), measured_done = 1
 FROM farm WHERE node_id = farm.id AND n % 1250 < 14;
 UPDATE activation.tasks SET measured_at = heartbeat - done / CASE kind WHEN 1 THEN 2.1e5 + id ELSE 2e10 END * interval '1 s' WHERE state = 2;
 INSERT INTO activation.tasks (kind, node_id, key, input, state, result, taken_at, ended_at)
