@@ -92,12 +92,20 @@ func (v *Inventory) placeData() {
 			}
 		}
 	}
+	// GPU workers are stopped at 0, but the search for a VRF nonce needs them after the last label, and a copy for a
+	// file that cannot be read.
+	if slices.ContainsFunc(f.tasks, func(t activation.Task) bool {
+		return t.Kind == contract.PostInit && f.stateOf(&t) == running
+	}) {
+		v.work.LabelsToInitialize = max(1, v.work.LabelsToInitialize)
+	}
 }
 
 // placeTask adds an initialization to the planned disks. It returns false if that lacks room.
 func (v *Inventory) placeTask(t *activation.Task, moves bool) bool {
 	f, identity, at := v.facts, v.Identity(t.Node), v.disks[t.Disk]
-	if t.Disk != "" && !moves && (at == nil || at.Error != "" || identity.GetStorage().GetError() != "") {
+	waits := at == nil || at.Error != "" || identity.GetStorage().GetError() != ""
+	if t.Disk != "" && !moves && waits && f.stateOf(t) != running { // damaged data has its error until it is complete
 		return true // it waits for its disk
 	}
 	demand := activation.Demand{

@@ -80,3 +80,12 @@ func TestDisks_DataWithoutRoomIsAProblemBeforeItsTurn(t *testing.T) {
 	require.Equal(t, "NoRoomForData", v.problems[0].Name)
 	require.Equal(t, f.labels(16)-5, v.Work(0).LabelsToInitialize, "GPU workers would wait in vain")
 }
+
+func TestDisks_ARunningInitializationRetainsGPUWorkers(t *testing.T) {
+	f := onDisks()
+	f.tasks = []activation.Task{{
+		Kind: contract.PostInit, State: contract.TaskRunning, Heartbeat: &f.now, Node: f.steps[0].Node, Units: 4,
+		Disk: "a", Done: f.labels(4),
+	}}
+	require.EqualValues(t, 1, newInventory(f).Work(0).LabelsToInitialize, "it searches for its VRF nonce")
+}
