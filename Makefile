@@ -17,7 +17,6 @@ DEADCODE_VERSION := v0.46.0
 BUF_VERSION := v1.66.0
 HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
-KWOK := sigs.k8s.io/kwok/cmd/kwok@v0.8.0
 KIND := sigs.k8s.io/kind@v0.33.0
 CLOUDNATIVE_PG := github.com/cloudnative-pg/cloudnative-pg@v1.30.2
 ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
@@ -92,7 +91,7 @@ operator-test: build operator ## test it with a real API server, node and worker
 	$(OPERATOR_TEST)
 
 operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
-	@scripts/kubernetes-tools $(HELM) $(ETCD) $(KWOK)
+	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
@@ -126,7 +125,7 @@ kind-status: ## show and compare its nodes
 kind-next: image-programs
 	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=v99.0.0" next
 
-kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes
+kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes, import a directory of go-spacemesh
 	@deploy/kind/test $(SCENARIOS)
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside

@@ -63,7 +63,9 @@ func checkPods(t *testing.T, m manifests) {
 	for name, pod := range m.pods() {
 		require.Equal(t, name == "operator", pod["automountServiceAccountToken"], name)
 		require.Equal(t, true, pod.at("securityContext", "runAsNonRoot"), name)
-		require.Equal(t, strings.HasPrefix(name, "post-worker"), pod["priorityClassName"] == nil, name)
+		yields := strings.HasPrefix(name, "post-worker") || name == "gpu-workers" || name == "k2pow-workers"
+		require.Equal(t, yields, pod["priorityClassName"] == nil, name)
+		require.Equal(t, strings.HasSuffix(name, "-workers"), pod.at("securityContext", "fsGroup") == nil, name)
 		for _, c := range slices.Concat(pod.list("initContainers"), pod.list("containers")) {
 			require.Equal(t, true, c.at("securityContext", "readOnlyRootFilesystem"), name)
 			require.NotNil(t, c.at("resources", "requests", "memory"), name)
@@ -141,16 +143,8 @@ func TestChart_OperatorReachesOnlyThePrivateAPI(t *testing.T) {
 	operator, gateway := secretFiles(m.pods()["operator"]), secretFiles(m.pods()["api-gateway"])
 	require.Equal(t, []string{"ca.crt", "key-transfer", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(operator)))
 	require.NotContains(t, gateway, "key-transfer", "it could read keys")
-	verify := func(holder map[string]string, authority, host string, usage x509.ExtKeyUsage) {
-		secret, roots := m["Secret/n-credentials"], x509.NewCertPool()
-		require.True(t, roots.AppendCertsFromPEM(entry(t, secret, authority)))
-		pair, err := tls.X509KeyPair(entry(t, secret, holder["tls.crt"]), entry(t, secret, holder["tls.key"]))
-		require.NoError(t, err)
-		_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, KeyUsages: []x509.ExtKeyUsage{usage}})
-		require.NoError(t, err)
-	}
-	verify(operator, gateway["operators-ca.crt"], "", x509.ExtKeyUsageClientAuth)
-	verify(gateway, operator["ca.crt"], "n-private-api", x509.ExtKeyUsageServerAuth)
+	require.NoError(t, verify(t, m, operator, gateway["operators-ca.crt"], "", x509.ExtKeyUsageClientAuth))
+	require.NoError(t, verify(t, m, gateway, operator["ca.crt"], "n-private-api", x509.ExtKeyUsageServerAuth))
 	require.Contains(t, m.pods()["operator"].list("containers")[0]["args"], "--api=n-private-api:9093")
 	require.Equal(t, 9093, m["Service/n-private-api"].list("spec", "ports")[0]["port"])
 
@@ -181,6 +175,16 @@ func TestChart_OperatorReadsOnlyItsOwnSecrets(t *testing.T) {
 	}, secretFiles(m.pods()["operator"]))
 }
 
+// verify checks the generated certificate in the files of a pod against an entry of the generated Secret.
+func verify(t *testing.T, m manifests, files map[string]string, authority, host string, usage x509.ExtKeyUsage) error {
+	secret, roots := m["Secret/n-credentials"], x509.NewCertPool()
+	require.True(t, roots.AppendCertsFromPEM(entry(t, secret, authority)))
+	pair, err := tls.X509KeyPair(entry(t, secret, files["tls.crt"]), entry(t, secret, files["tls.key"]))
+	require.NoError(t, err)
+	_, err = pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: host, KeyUsages: []x509.ExtKeyUsage{usage}})
+	return err
+}
+
 // entry returns a file of a Secret.
 func entry(t *testing.T, secret object, key string) []byte {
 	raw, err := base64.StdEncoding.DecodeString(secret.at("data", key).(string))
@@ -189,13 +193,13 @@ func entry(t *testing.T, secret object, key string) []byte {
 }
 
 func TestChart_WorkerPools(t *testing.T) {
-	m := render(t, "smeshery", installations["datacenter"]+" --set workerPools.cpu.replicas=2")
-	require.Equal(t, 0, m["StatefulSet/n-post-worker"].at("spec", "replicas"))
-	require.Contains(t, m["ConfigMap/n-post-worker-nvidia"].at("data", "config.json"), `"smeshing-opts-provider":0`)
-	gpu, cpu := m.pods()["post-worker-nvidia"].list("containers")[0], m.pods()["post-worker-cpu"].list("containers")[0]
-	require.Contains(t, gpu["image"], "/smeshery-opencl:")
-	require.Equal(t, 1, gpu.at("resources", "limits", "nvidia.com/gpu"))
-	require.Contains(t, cpu["image"], "/smeshery:")
+	m := render(t, "smeshery", installations["worker-pools"])
+	require.Equal(t, 4, m["StatefulSet/n-post-worker-amd"].at("spec", "replicas"))
+	require.Contains(t, m["ConfigMap/n-post-worker-amd"].at("data", "config.json"), `"smeshing-opts-provider":0`)
+	gpu, cpu := m.pods()["post-worker-amd"].list("containers")[0], m.pods()["post-worker-cpu"].list("containers")[0]
+	require.Contains(t, gpu["image"], "smeshery-opencl:")
+	require.Equal(t, 1, gpu.at("resources", "limits", "amd.com/gpu"))
+	require.Contains(t, cpu["image"], "smeshery:")
 	require.Nil(t, cpu.at("resources", "limits"))
 }
 
@@ -259,9 +263,12 @@ func TestChart_Egress(t *testing.T) {
 func TestChart_WorkersReachOnlyNATS(t *testing.T) {
 	m := render(t, "smeshery", installations["operator"]+" --set workerPools.cpu.replicas=1")
 	ingress, egress := m["NetworkPolicy/n-internal"].list("spec", "ingress"), m["NetworkPolicy/n-workers-egress"]
-	for _, name := range []string{"post-worker", "post-worker-cpu", "post-workers"} {
-		pod := m.pods()[name]
-		require.Equal(t, []string{"post-worker.nk"}, slices.Collect(maps.Keys(secretFiles(pod))), name)
+	for _, name := range []string{"post-worker", "post-worker-cpu", "storage-workers", "k2pow-workers"} {
+		pod, expected := m.pods()[name], []string{"post-worker.nk"}
+		if name == "storage-workers" {
+			expected = append(expected, "ca.crt", "tls.crt", "tls.key")
+		}
+		require.ElementsMatch(t, expected, slices.Collect(maps.Keys(secretFiles(pod))), name)
 		require.NotContains(t, fmt.Sprint(pod, m["ConfigMap/n-"+name]["data"]), "postgres", name)
 		require.Contains(t, egress.list("spec", "podSelector", "matchExpressions")[0]["values"], name)
 		for i, operator := range []string{"NotIn", "In"} {
@@ -273,6 +280,37 @@ func TestChart_WorkersReachOnlyNATS(t *testing.T) {
 	require.Equal(t, []object{{"port": 4222}}, ingress[1].list("ports"))
 	require.Len(t, egress.list("spec", "egress"), 2, "DNS and NATS")
 	require.Equal(t, []object{{"port": 4222}}, egress.list("spec", "egress")[1].list("ports"))
+}
+
+func TestChart_OnlyStorageWorkersReachGPUWorkers(t *testing.T) {
+	m := render(t, "smeshery", installations["operator"])
+	gpu, storage := secretFiles(m.pods()["gpu-workers"]), secretFiles(m.pods()["storage-workers"])
+	require.Equal(t, []string{"ca.crt", "tls.crt", "tls.key"}, slices.Sorted(maps.Keys(gpu)), "no login")
+	require.NoError(t, verify(t, m, gpu, storage["ca.crt"], "gpu-worker", x509.ExtKeyUsageServerAuth))
+	require.NoError(t, verify(t, m, storage, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))
+	require.Error(t, verify(t, m, gpu, gpu["ca.crt"], "", x509.ExtKeyUsageClientAuth))
+	require.Error(t, verify(t, m, storage, storage["ca.crt"], "", x509.ExtKeyUsageServerAuth))
+
+	service := m["Service/n-gpu-workers"]
+	require.Equal(t, "None", service.at("spec", "clusterIP"))
+	require.Equal(t, "gpu", service.at("spec", "selector", "smeshery.io/role"), "not the probes")
+	in, out := m["NetworkPolicy/n-gpu-workers"], m["NetworkPolicy/n-storage-workers"].list("spec", "egress")[0]
+	require.Equal(t, "storage-workers",
+		in.list("spec", "ingress")[0].list("from")[0].at("podSelector", "matchLabels", component))
+	require.Equal(t, "gpu-workers", out.list("to")[0].at("podSelector", "matchLabels", component))
+	require.Equal(t, []object{{"port": 9096}}, out.list("ports"))
+	require.Contains(t, in.at("spec", "policyTypes"), "Egress")
+	require.Empty(t, in.list("spec", "egress"))
+}
+
+func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
+	for flags, expected := range map[string]string{
+		"": "cluster", " --set config.smeshery.remote-k2pow=http://pow.example": "http://pow.example",
+	} {
+		m := render(t, "smeshery", installations["operator"]+flags)
+		require.Contains(t, m["ConfigMap/n-storage-workers"].at("data", "config.json"),
+			fmt.Sprintf(`"remote-k2pow":%q`, expected))
+	}
 }
 
 func TestChart_RefusesWrongValues(t *testing.T) {

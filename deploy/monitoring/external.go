@@ -66,7 +66,7 @@ var external = []struct {
 		problems.Problem{
 			Name: "OperatorMissing", For: 5 * time.Minute, Severity: problems.Critical,
 			Summary: "No operator leads",
-			Meaning: "No workers start. A cycle gap without the operator costs all its identities an epoch.",
+			Meaning: "No workers start, and a storage worker whose pod is lost is not replaced.",
 			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it is not ready while it cannot reach " +
 				"the private API.",
 			Resolution: "Restore its pods, or the server. If you removed the operator, silence the alert: it ends " +
@@ -75,7 +75,7 @@ var external = []struct {
 	},
 	{
 		"max by (network, kind, reason) (" + OperatorResources +
-			`{reason!~"Ready|Probing|WaitingForKubernetesNode"}) > 0`,
+			`{reason!~"Ready|Probing"}) > 0`,
 		problems.Problem{
 			Name: "ResourcesNotReady", For: 10 * time.Minute, Severity: problems.Critical,
 			Summary:    "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}",

@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/services/operator/internal/node"
-	"github.com/smeshery/smeshery/services/operator/internal/pool"
 )
 
 // config has the flags, which the chart sets.
 type config struct {
 	namespace, keyNamespace, release, transferSecret, listener string
 
-	node    node.Node
-	workers pool.Config
+	node         node.Node
+	certificates []string
 }
 
 func parseFlags() (*config, error) {
@@ -32,20 +31,17 @@ func parseFlags() (*config, error) {
 		{&c.node.Certificates.Cert, "cert", "file with the operator's certificate"},
 		{&c.node.Certificates.Key, "key", "file with its key"},
 		{&c.transferSecret, "key-transfer-secret-file", "file with the secret of the same setting of activation"},
-		{&c.workers.Template, "worker-template", "name of the PodTemplate of workers"},
-		{&c.workers.OpenCLImage, "opencl-image", "image of workers with OpenCL devices"},
-		{&c.workers.LowPriority, "low-priority", "PriorityClass of workers that give way to proofs"},
 	}
 	for _, f := range required {
 		flag.StringVar(f.value, f.name, "", f.usage)
 	}
-	flag.Func("check-certificate", "file DIR/SECRET/ENTRY whose expiry pools report; may be repeated",
+	flag.Func("check-certificate", "file DIR/SECRET/ENTRY whose expiry is reported; may be repeated",
 		func(path string) error {
-			c.workers.Certificates = append(c.workers.Certificates, path)
+			c.certificates = append(c.certificates, path)
 			return nil
 		})
 	flag.StringVar(&c.listener, "metrics-listener", "127.0.0.1:9090", "address for metrics and health")
-	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry; pools run twice in it")
+	flag.DurationVar(&c.node.Interval, "interval", 5*time.Second, "pause before a retry; pods are checked twice in it")
 	flag.Parse()
 
 	var problems []error

@@ -25,7 +25,7 @@ import (
 	"github.com/smeshery/smeshery/services/operator/internal/cluster"
 	"github.com/smeshery/smeshery/services/operator/internal/identity"
 	"github.com/smeshery/smeshery/services/operator/internal/identityset"
-	"github.com/smeshery/smeshery/services/operator/internal/pool"
+	"github.com/smeshery/smeshery/services/operator/internal/workers"
 )
 
 func main() {
@@ -55,7 +55,7 @@ func run(ctx context.Context, cfg *config) error {
 	err = errors.Join(
 		identity.Register(m, c, n, keyfile.TransferSecret(cfg.transferSecret)),
 		identityset.Register(m, c, n.Interval/2),
-		pool.Register(m, c, n, cfg.workers),
+		workers.Register(m, c, n, cfg.certificates),
 		m.Add(cluster.Metrics{Client: c}),
 	)
 	if err != nil {
@@ -69,7 +69,7 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 	if err != nil {
 		return nil, err
 	}
-	workers, err := labels.Parse(api.LabelPool + ",app.kubernetes.io/instance=" + cfg.release)
+	pods, err := labels.Parse(api.LabelRole + ",app.kubernetes.io/instance=" + cfg.release)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func newManager(cfg *config, ready healthz.Checker) (ctrl.Manager, error) {
 		Cache: cache.Options{
 			DefaultNamespaces: map[string]cache.Config{cfg.namespace: {}}, DefaultTransform: cluster.Trim,
 			ByObject: map[client.Object]cache.ByObject{
-				&corev1.Pod{}:    {Label: workers},
+				&corev1.Pod{}:    {Label: pods},
 				&corev1.Secret{}: {Label: keys, Namespaces: map[string]cache.Config{cfg.keyNamespace: {}}},
 			},
 		},

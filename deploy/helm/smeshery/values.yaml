@@ -53,7 +53,7 @@ pods:
   # Of their volumes; empty is the cluster's default. Use block storage with a file system.
   storageClass: ""
 
-# Of all pods but post-workers. Empty creates a class with the value 1000, so that workers are evicted first.
+# Of all pods but the chart's post-workers and those of a WorkerPool. Empty creates a class with the value 1000, so that workers are evicted first.
 priorityClassName: ""
 
 # The pod of mode single.
@@ -82,10 +82,10 @@ services:
   # Only with poet.enabled. One replica does a round's work, which takes a whole core.
   poet: {replicas: 1, storage: 4Gi, resources: {requests: {cpu: 100m, memory: 64Mi}}}
 
-# More post-workers of mode split, by name, with what differs from services.post-worker. See examples/datacenter.yaml.
+# More post-workers of mode split, by name, with what differs from services.post-worker. A farm uses the operator instead.
 workerPools: {}
 
-# Of mode split: identities as resources, each with its own volume, and workers only while there is
+# Of mode split: identities and machines with disks as resources, and GPU and k2pow workers only while there is
 # work. See docs/operations/operator.md.
 operator:
   # Runs it. The chart then creates the namespace NAMESPACE-RELEASE-keys, for the Secrets of its identities.
@@ -195,8 +195,9 @@ networkPolicy:
   enabled: true
   # Who may read metrics, as `from` of a NetworkPolicy.
   metricsFrom: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}}]
-  # State, API gateways and servers connect only to DNS, Postgres and NATS; post-workers not to Postgres. These are
-  # more rules for them, as `egress` of a NetworkPolicy: for a k2pow service, or [{}] for everything.
+  # State, API gateways and servers connect only to DNS, Postgres and NATS; post-workers not to Postgres, and storage
+  # workers also to GPU workers. These are more rules for them, as `egress` of a NetworkPolicy: for a k2pow service,
+  # or [{}] for everything.
   egress: []
 
 serviceMonitor:

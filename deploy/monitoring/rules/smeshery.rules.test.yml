@@ -77,8 +77,8 @@ tests:
   - name: a Kubernetes node is lost, and then the operator
     interval: 1m
     input_series:
-      - {series: 'smeshery_operator_resources{kind="Identity",reason="WaitingForKubernetesNode"}', values: '16x15 stale'}
-      - {series: 'smeshery_operator_resources{kind="Identity",reason="KubernetesNodeLost"}', values: '3x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="WorkerPool",reason="Probing"}', values: '16x15 stale'}
+      - {series: 'smeshery_operator_resources{kind="StorageWorker",reason="KubernetesNodeLost"}', values: '3x15 stale'}
     promql_expr_test:
       - expr: count by (alertname, reason) (ALERTS{alertname=~"OperatorMissing|ResourcesNotReady", alertstate="firing"})
         eval_time: 12m

@@ -62,7 +62,7 @@ groups:
           runbook: "deploy/monitoring/runbook.md#operatormissing"
       - alert: ResourcesNotReady
         expr: |-
-          max by (network, kind, reason) (smeshery_operator_resources{reason!~"Ready|Probing|WaitingForKubernetesNode"}) > 0
+          max by (network, kind, reason) (smeshery_operator_resources{reason!~"Ready|Probing"}) > 0
         for: 600s
         labels:
           severity: critical

@@ -43,6 +43,8 @@ func testDeletions(w *world) {
 	}
 	require.Zero(t, w.count(retired, all[0].Status.ID), "an orphan is not retired")
 
+	claim := newClaim("rack-a-data")
+	w.create(claim)
 	w.remove(newPool())
 	definition := &metav1.PartialObjectMetadata{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"},
@@ -59,14 +61,13 @@ func testDeletions(w *world) {
 		})
 	}
 
+	retained := []client.Object{claim}
 	for _, i := range all {
 		require.Equal(t, 1, w.count(retired, i.Status.ID), i.Name)
-		for _, o := range []client.Object{
-			w.identitySecret(i.KeySecret()),
-			w.identitySecret(i.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())},
-		} {
-			w.await(o, func() bool { return o.GetDeletionTimestamp() == nil })
-			w.remove(o) // people can
-		}
+		retained = append(retained, w.identitySecret(i.KeySecret()), w.identitySecret(i.RecordsSecret()))
+	}
+	for _, o := range retained {
+		w.await(o, func() bool { return o.GetDeletionTimestamp() == nil })
+		w.remove(o) // people can
 	}
 }

@@ -9,57 +9,61 @@ import (
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/smeshery/smeshery/pkg/address"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-// An identity is initialized on the Kubernetes node with an OpenCL device, and proved there in the gap.
+// The Kubernetes node with an OpenCL device has no volume, and the one with the disk has no device.
 func TestEpoch(t *testing.T) {
 	w := newWorld(t)
 	w.startNetwork()
 
-	pool, i := newPool(), newIdentity("one")
-	pool.Spec.OpenCL, pool.Spec.WarmUpSeconds, i.Spec.Coinbase = new(api.OpenCL), 8,
-		address.Text("standalone", coinbase)
+	pool, rack, i := newPool(), newStorageWorker("rack", "a"), newIdentity("one")
+	pool.Spec.GPU, pool.Spec.K2Pow.WarmUpSeconds = new(api.GPUWorkers), 8
+	i.Spec.Coinbase = address.Text("standalone", coinbase)
 	w.create(pool)
-	w.create(i)
 	w.awaitReason(pool, "NoKubernetesNode")
-	w.create(kubernetesNode("cpu", 64, 0))
+	for _, o := range []client.Object{kubernetesNode("rack", 64, 0), newClaim("rack-a-data"), rack, i} {
+		w.create(o)
+	}
 	w.awaitReason(pool, "NoDevice")
-	w.awaitReason(i, "WaitingForKubernetesNode")
+	w.awaitReason(rack, api.Ready)
+	storage := &corev1.Pod{ObjectMeta: named(rack.Pod())}
+	w.await(storage, func() bool { return storage.Spec.NodeName == "rack" })
+	permanent := storage.UID
+	w.await(i, func() bool { return i.Status.Phase == "Initializing" })
+	require.NotEqual(t, api.Complete, i.Status.Initialized, "it waits for a GPU worker")
+
 	device := kubernetesNode("opencl", 1, 0)
 	w.create(device)
 	w.awaitReason(pool, api.Ready)
 	w.await(device, func() bool { return device.Labels["pool.farm.opencl.smeshery.io/vendor"] != "" })
-
-	worker := &corev1.Pod{ObjectMeta: named(i.Worker())}
 	w.await(i, func() bool { return i.Status.Phase == "Registered" })
 	require.Equal(t, api.Complete, i.Status.Initialized)
-	w.awaitGone(worker)
+	require.Equal(t, "rack:a", i.Status.Disk)
+	w.awaitEvent("pool-gpu-0", "Scheduled")
+	w.awaitGone(&corev1.Pod{ObjectMeta: named("pool-gpu-0")})
 
-	// An initialization that never ends occupies the only core, and must give way.
 	w.await(pool, func() bool { return pool.Status.NextGap != nil })
-	w.file("two-data", nil) // in place of its directory
-	two := newIdentity("two")
-	w.create(two)
-	w.awaitEvent(two.Worker(), "Preempted")
-	w.remove(two)
-	w.await(worker, func() bool { return worker.Spec.NodeName == device.Name })
-	require.WithinRange(t, worker.CreationTimestamp.Time, pool.Status.NextGap.Add(-8*time.Second),
-		pool.Status.NextGap.Add(-time.Second))
+	k2pow := &corev1.Pod{ObjectMeta: named("pool-k2pow-0")}
+	w.await(k2pow, func() bool { return k2pow.Spec.NodeName != "" })
+	require.False(t, k2pow.CreationTimestamp.Time.Before(pool.Status.NextGap.Add(-8*time.Second)))
 	w.awaitEvent(i.Name, "ATXPublished")
 	require.Equal(t, 1, w.count("activation.atxs WHERE coinbase = $1 AND effective_units = 2", coinbase[:]))
-	w.awaitGone(worker)
+	w.awaitGone(k2pow)
 
-	// The next worker finds an empty volume, and stays until the data is back.
-	data := w.dir + "/" + i.Claim() + "/post"
-	require.NoError(t, os.Rename(data, data+".away"))
+	// Missing data shows between the gaps.
+	data := w.dir + "/rack-a-data/" + i.Status.ID
+	require.NoError(t, os.Rename(data, w.dir+"/away"))
 	w.awaitReason(i, "DataUnavailable")
-	require.NoError(t, os.Rename(data+".away", data))
-	w.awaitRows(2, "activation.atxs WHERE coinbase = $1", coinbase[:])
+	require.NoError(t, os.Rename(w.dir+"/away", data))
 	w.awaitReason(i, api.Ready)
+	w.await(storage, func() bool { return storage.UID == permanent })
 
 	w.remove(pool)
 	w.await(device, func() bool { return len(device.Labels) == 1 })
+	w.remove(rack)
+	w.awaitGone(storage)
 }

@@ -75,8 +75,8 @@ func testSet(w *world) {
 	w.awaitRows(2, loaded, id)
 	require.Equal(t, "active", last.Status.Signing)
 
-	w.patch(set, `{"spec": {"coinbase": %q, "units": 1}}`, address.Text("standalone", coinbase))
-	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 2", coinbase[:])
+	w.patch(set, `{"spec": {"coinbase": %q, "units": 1, "placement": "rack"}}`, address.Text("standalone", coinbase))
+	w.awaitRows(3, "activation.identity_options WHERE coinbase = $1 AND units = 1 AND placement = 'rack'", coinbase[:])
 	// as the console does
 	_, err := w.db.Exec(t.Context(), "UPDATE activation.identity_options SET coinbase = $1", (&wire.Address{9: 2})[:])
 	require.NoError(t, err)
@@ -90,10 +90,7 @@ func testSet(w *world) {
 	w.awaitGone(last)
 	require.Equal(t, 1, w.count(retired, id))
 	require.Contains(t, string(w.identitySecret(last.RecordsSecret()).Data[api.RecordsEntry]), id)
-	for _, o := range []client.Object{
-		w.identitySecret(last.KeySecret()),
-		w.identitySecret(last.RecordsSecret()), &corev1.PersistentVolumeClaim{ObjectMeta: named(last.Claim())},
-	} {
+	for _, o := range []client.Object{w.identitySecret(last.KeySecret()), w.identitySecret(last.RecordsSecret())} {
 		w.await(o, func() bool { return o.GetOwnerReferences() == nil && o.GetDeletionTimestamp() == nil })
 	}
 	w.awaitRows(0, held, id)
@@ -103,10 +100,9 @@ func testSet(w *world) {
 	require.Equal(t, 1, w.count(retired, id), "its key may have moved")
 	w.confirm(last)
 	w.await(last, func() bool { return last.Status.Signing == "listening (imported)" })
-	require.EqualValues(t, 2, last.Spec.Units, "those of its data, not of the set")
 	w.awaitRows(1, held, id)
 	for action, n := range map[string]int{"Import the key of": 2, "Set the options of": 2, "Retire": 1} {
-		require.GreaterOrEqual(t, w.count(audited, action+" set-2.key%"), n, action)
+		require.GreaterOrEqual(t, w.count(audited, action+" set-2.k8s.key%"), n, action)
 	}
 
 	w.create(newIdentity("set-3"))
@@ -128,8 +124,8 @@ func testBroughtKey(w *world) {
 	w.patch(secret, `{"stringData": {"key": "%s\n"}, "metadata": {"annotations": {%q: "another cluster"}}}`,
 		keyfile.Format(k), api.MovedTo)
 	w.awaitEvent(i.Name, "KeyTransferRequired")
-	require.NoFileExists(t, w.dir+"/keys/identities/brought.key")
-	require.Zero(t, w.count(audited, "%brought.key%"), "waiting for a confirmation changes nothing")
+	require.NoFileExists(t, w.dir+"/keys/identities/brought.k8s.key")
+	require.Zero(t, w.count(audited, "%brought.k8s.key%"), "waiting for a confirmation changes nothing")
 	w.confirm(i)
 	require.Equal(t, k.NodeID().String(), i.Status.ID)
 	w.await(i, func() bool { return i.Status.Signing == "listening (confirmed)" })
@@ -137,7 +133,7 @@ func testBroughtKey(w *world) {
 	twin := newIdentity("twin")
 	w.create(&corev1.Secret{ObjectMeta: inKeys(twin.KeySecret()), Data: secret.Data})
 	w.create(twin)
-	require.Contains(t, w.awaitReason(twin, "Refused"), "brought.key")
+	require.Contains(t, w.awaitReason(twin, "Refused"), "brought.k8s.key")
 	w.remove(twin)
 	w.awaitGone(twin)
 	require.Zero(t, w.count(retired, i.Status.ID))
@@ -150,7 +146,7 @@ func testBroughtKey(w *world) {
 	require.Equal(t, 1, w.count(retired, k.NodeID().String()), "also without its Secret")
 	i = newIdentity(i.Name)
 	w.create(i)
-	require.Contains(t, w.awaitReason(i, "Refused"), k.NodeID().String(), "no new key for its volume")
+	require.Contains(t, w.awaitReason(i, "Refused"), k.NodeID().String(), "no new key for its name")
 	w.awaitGone(secret)
 }
 
@@ -181,25 +177,24 @@ func testStray(w *world) {
 
 func testMistakes(w *world) {
 	t, i, large, foreign := w.t, newIdentity("wrong"), newIdentity("large"), newIdentity("foreign")
-	i.Spec.Coinbase, i.Spec.Pool, large.Spec.Units, foreign.Spec.Release = address.Text("sm", coinbase),
-		"none", 3, "other"
+	i.Spec.Coinbase, large.Spec.Units, foreign.Spec.Release = address.Text("sm", coinbase), 3, "other"
 	for _, o := range []client.Object{foreign, i, large} {
 		w.create(o)
 	}
 	require.Equal(t, "3 units, expected 1 to 2", w.awaitReason(large, "Refused"))
 	require.Contains(t, w.awaitReason(i, "InvalidSpec"), "standalone1")
-	w.patch(i, `{"spec": {"coinbase": null}}`)
-	w.awaitReason(i, "PoolNotFound")
-	w.patch(i, `{"spec": {"pool": "pool"}}`)
+	w.patch(i, `{"spec": {"coinbase": null, "schedule": "unknown"}}`)
+	require.Contains(t, w.awaitReason(i, "InvalidSpec"), "unknown")
+	w.patch(i, `{"spec": {"schedule": "auto"}}`)
 	w.awaitReason(i, api.Ready)
-	w.remove(&corev1.PersistentVolumeClaim{ObjectMeta: named(i.Claim())})
-	w.awaitReason(i, "VolumeLost")
-	for _, change := range []string{`"units": 1`, `"release": "other"`, `"volume": {"storageClass": "fast"}`} {
-		require.ErrorContains(t, w.Patch(t.Context(), i, merge(`{"spec": {%s}}`, change)), "cannot be changed")
-	}
+	require.ErrorContains(t, w.Patch(t.Context(), i, merge(`{"spec": {"release": "other"}}`)), "cannot be changed")
+	keys, twice := newStorageWorker("keys", "a"), newStorageWorker("twice", "a", "b")
+	keys.Spec.Disks[0].Claim, twice.Spec.Disks[0].Claim = release+"-keys", twice.Spec.Disks[1].Claim
+	require.ErrorContains(t, w.Create(t.Context(), keys), "-data")
+	require.ErrorContains(t, w.Create(t.Context(), twice), "a claim of its own")
 	w.await(foreign, func() bool { return foreign.Finalizers == nil && foreign.Status.Phase == "" })
 
-	examples, err := os.ReadFile(chart + "/examples/identities.yaml")
+	examples, err := os.ReadFile(chart + "/examples/farm.yaml")
 	require.NoError(t, err)
 	for text := range strings.SplitSeq(string(examples), "---") {
 		var o unstructured.Unstructured

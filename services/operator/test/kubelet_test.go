@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
@@ -68,7 +69,7 @@ func (w *world) runKubernetesNodes(pods onChange[*corev1.Pod]) client.Client {
 	return m.GetClient()
 }
 
-// provision binds a claim to a volume on the Kubernetes node that was selected for it, or to a shared one.
+// provision binds a claim to a volume on the Kubernetes node that was selected for it.
 func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
 	at := claim.Annotations[selectedNode]
 	if at == "" || claim.Spec.VolumeName != "" {
@@ -89,11 +90,6 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 				}},
 			}},
 		}}
-	if claim.Spec.AccessModes[0] == corev1.ReadWriteMany {
-		volume.Spec.Local, volume.Spec.NodeAffinity, volume.Spec.NFS = nil, nil, &corev1.NFSVolumeSource{
-			Server: "example.com", Path: "/" + claim.Name,
-		}
-	}
 	if err := w.Create(ctx, volume); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
@@ -102,25 +98,31 @@ func (w *world) provision(ctx context.Context, claim *corev1.PersistentVolumeCla
 }
 
 // kubelet runs the containers of pods as processes, with a directory for each claim. Only Kubernetes nodes
-// whose names begin with "opencl" see the devices of this one.
+// whose names begin with "opencl" see the devices of this one. There is room for one GPU worker.
 type kubelet struct {
 	*world
-	mu      sync.Mutex
-	workers map[types.UID]*process
+	gpuWorker string
+	mu        sync.Mutex
+	workers   map[types.UID]*process
+}
+
+func (w *world) startKubelet() {
+	w.runKubernetesNodes(
+		(&kubelet{world: w, gpuWorker: porttest.Reserve(w.t), workers: make(map[types.UID]*process)}).sync)
 }
 
 func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	switch p := k.workers[pod.UID]; {
+	switch p, role := k.workers[pod.UID], pod.Labels[api.LabelRole]; {
 	case pod.DeletionTimestamp != nil:
 		if p != nil {
 			p.stop()
 		}
-		return k.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID})
+		return k.finish(ctx, pod)
 	case pod.Spec.NodeName == "", pod.Status.Phase != corev1.PodPending:
 		return nil
-	case pod.Labels[api.LabelRole] == "probe":
+	case role == "probe":
 		cmd := exec.Command(filepath.Join(bin, "smeshery"), "post", "providers", "--json")
 		if !strings.HasPrefix(pod.Spec.NodeName, "opencl") {
 			cmd.Env = append(os.Environ(), "POST_OCL_PLATFORMS_BLACKLIST=.")
@@ -128,12 +130,48 @@ func (k *kubelet) sync(ctx context.Context, pod *corev1.Pod) error {
 		out, err := cmd.Output()
 		assert.NoError(k.t, err)
 		return k.succeed(ctx, pod, string(out))
+	case p == nil && role == "gpu":
+		k.workers[pod.UID] = k.start(bin+"smeshery", append(k.args(pod), "--admin=", "--listen", k.gpuWorker)...)
 	case p == nil:
-		claim := pod.Spec.Volumes[len(pod.Spec.Volumes)-1].PersistentVolumeClaim.ClaimName
-		k.workers[pod.UID] = k.startServices("post-worker", claim, pod.Spec.Containers[0].Args[2:]...)
+		k.workers[pod.UID] = k.startServices("post-worker", string(pod.UID), k.args(pod)[2:]...)
 	}
+	return k.markReady(ctx, pod)
+}
+
+// args provides the volumes of a pod, and returns its arguments with their paths here.
+func (k *kubelet) args(pod *corev1.Pod) (args []string) {
+	secrets := filepath.Join(k.dir, string(pod.UID)+"-secrets")
+	assert.NoError(k.t, os.Mkdir(secrets, 0o700))
+	paths := []string{"/secrets", secrets, release + "-gpu-workers", k.gpuWorker}
+	for _, v := range pod.Spec.Volumes {
+		if claim := v.PersistentVolumeClaim; claim != nil {
+			dir := filepath.Join(k.dir, claim.ClaimName)
+			assert.NoError(k.t, os.MkdirAll(dir, 0o755))
+			paths = append(paths, "/disks/"+strings.TrimPrefix(v.Name, "disk-"), dir)
+		}
+		if v.Projected == nil {
+			continue
+		}
+		for _, source := range v.Projected.Sources {
+			item := source.Secret.Items[0]
+			assert.NoError(k.t, os.Symlink(filepath.Join(k.dir, item.Key), filepath.Join(secrets, item.Path)))
+		}
+	}
+	for _, arg := range pod.Spec.Containers[0].Args {
+		args = append(args, strings.NewReplacer(paths...).Replace(arg))
+	}
+	return args
+}
+
+func (w *world) markReady(ctx context.Context, pod *corev1.Pod) error {
 	pod.Status.Phase = corev1.PodRunning
-	return k.Status().Update(ctx, pod)
+	pod.Status.Conditions = append(pod.Status.Conditions,
+		corev1.PodCondition{Type: corev1.PodReady, Status: corev1.ConditionTrue})
+	return w.Status().Update(ctx, pod)
+}
+
+func (w *world) finish(ctx context.Context, pod *corev1.Pod) error {
+	return client.IgnoreNotFound(w.Delete(ctx, pod, client.GracePeriodSeconds(0), client.Preconditions{UID: &pod.UID}))
 }
 
 func (w *world) succeed(ctx context.Context, pod *corev1.Pod, message string) error {

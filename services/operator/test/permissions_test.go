@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -53,7 +52,7 @@ func testSecrets(t *testing.T, w *world, operator client.Client) {
 
 func testPods(t *testing.T, w *world, operator client.Client) {
 	var template corev1.PodTemplate
-	require.NoError(t, w.Get(t.Context(), key(release+"-post-workers"), &template))
+	require.NoError(t, w.Get(t.Context(), key(release+"-storage-workers"), &template))
 	create := func(change func(*corev1.Pod)) error {
 		own := template.Template.DeepCopy()
 		pod := &corev1.Pod{ObjectMeta: named("a-worker"), Spec: own.Spec}
@@ -107,6 +106,7 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 			func(p *corev1.Pod) { p.Spec.ServiceAccountName = release + "-operator" },
 			func(p *corev1.Pod) { p.Spec.AutomountServiceAccountToken = nil },
 		},
+		"fsGroup": {func(p *corev1.Pod) { p.Spec.SecurityContext.FSGroup = new(int64(1)) }},
 		"labels of workers": {
 			func(p *corev1.Pod) { p.Labels["app.kubernetes.io/component"] = "postgres" },
 			func(p *corev1.Pod) { p.Labels["cnpg.io/cluster"] = "db" },
@@ -119,22 +119,10 @@ func testPods(t *testing.T, w *world, operator client.Client) {
 	require.NoError(t, create(claim("a-data")))
 }
 
-func testClaims(t *testing.T, _ *world, operator client.Client) {
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: named("a-data"), Spec: corev1.PersistentVolumeClaimSpec{
-		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-		Resources: corev1.VolumeResourceRequirements{
-			Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
-		},
-	}}
-	clone, bound := claim.DeepCopy(), claim.DeepCopy()
-	clone.Spec.DataSource = &corev1.TypedLocalObjectReference{Kind: "PersistentVolumeClaim", Name: release + "-keys"}
-	bound.Spec.VolumeName = "released"
-	for _, c := range []*corev1.PersistentVolumeClaim{clone, bound} {
-		denied(t, "only new volumes", func() error {
-			return operator.Create(t.Context(), c.DeepCopy(), client.DryRunAll)
-		})
-	}
-	require.NoError(t, operator.Create(t.Context(), claim))
+func testClaims(t *testing.T, w *world, operator client.Client) {
+	claim := newClaim("a-data")
+	require.True(t, apierrors.IsForbidden(operator.Create(t.Context(), claim)))
+	require.NoError(t, w.Create(t.Context(), claim))
 	require.True(t, apierrors.IsForbidden(operator.Delete(t.Context(), claim)))
 }
 

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,7 +24,7 @@ const (
 	tick     = 200 * time.Millisecond
 )
 
-var spec = api.IdentitySpec{Release: release, Pool: "pool", Units: 2}
+var spec = api.IdentitySpec{Release: release, Units: 2}
 
 func newIdentity(name string) *api.Identity {
 	return &api.Identity{ObjectMeta: named(name), Spec: spec}
@@ -34,7 +35,28 @@ func newSet(name string, replicas int32) *api.IdentitySet {
 }
 
 func newPool() *api.WorkerPool {
-	return &api.WorkerPool{ObjectMeta: named(spec.Pool), Spec: api.WorkerPoolSpec{Release: release}}
+	return &api.WorkerPool{
+		ObjectMeta: named("pool"), Spec: api.WorkerPoolSpec{Release: release, K2Pow: &api.K2PowWorkers{Workers: 1}},
+	}
+}
+
+// newStorageWorker returns one for the Kubernetes node of the same name, with the claims WORKER-DISK-data.
+func newStorageWorker(name string, disks ...string) *api.StorageWorker {
+	s := &api.StorageWorker{ObjectMeta: named(name), Spec: api.StorageWorkerSpec{Release: release}}
+	s.Spec.NodeSelector = map[string]string{corev1.LabelHostname: name}
+	for _, disk := range disks {
+		s.Spec.Disks = append(s.Spec.Disks, api.Disk{Name: disk, Claim: name + "-" + disk + "-data"})
+	}
+	return s
+}
+
+func newClaim(name string) *corev1.PersistentVolumeClaim {
+	return &corev1.PersistentVolumeClaim{ObjectMeta: named(name), Spec: corev1.PersistentVolumeClaimSpec{
+		AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+		Resources: corev1.VolumeResourceRequirements{
+			Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")},
+		},
+	}}
 }
 
 // await reads an object again until done reports true.
@@ -56,6 +78,8 @@ func (w *world) awaitReason(o client.Object, reason string) string {
 		case *api.Identity:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
 		case *api.IdentitySet:
+			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
+		case *api.StorageWorker:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)
 		case *api.WorkerPool:
 			c = meta.FindStatusCondition(o.Status.Conditions, api.Ready)

@@ -6,9 +6,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"math/rand/v2"
-	"sync"
-	"sync/atomic"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,55 +24,51 @@ import (
 
 var (
 	identities = flag.Int("scale-identities", 10_000, "identities; there is a Kubernetes node for 10")
-	gpus       = flag.Int("scale-gpus", 100, "Kubernetes nodes with a GPU")
-	initTakes  = flag.Duration("scale-init", 2*time.Minute, "mean time of an initialization")
-	proofTakes = flag.Duration("scale-proof", 15*time.Second, "time of a proof")
+	gpus       = flag.Int("scale-gpus", 100, "Kubernetes nodes with a GPU, and k2pow workers")
+	phaseTakes = flag.Duration("scale-phase", 2*time.Minute, "time of the initializations, and of the proofs")
 )
 
-const cycleGap = 20 * time.Minute
+const (
+	cycleGap = 20 * time.Minute
+	// perServer identities are on the 12 disks of a storage worker.
+	perServer = 192
+)
 
-// farm is a world whose Kubernetes nodes KWOK plays. Its workers only wait, and then mark their tasks done.
+// farm is a world whose Kubernetes nodes and workers exist only as objects.
 type farm struct {
 	*world
-	cache                 client.Client
-	operator              *process
-	kubernetesNodes, gpus int
-
-	started sync.Map     // UIDs of pods
-	busy    atomic.Int64 // workers with a task
-	opens   atomic.Pointer[time.Time]
+	cache    client.Client
+	operator *process
+	pool     *api.WorkerPool
+	servers  int
 }
 
 // A real activation imports the keys. After that, the benchmark writes the node's rows.
 func BenchmarkScale(b *testing.B) {
-	f := &farm{world: newWorld(b), kubernetesNodes: *identities / 10, gpus: *gpus}
-	f.opens.Store(new(time.Now()))
-	f.start("kwok", "--kubeconfig", f.kubeconfig, "--manage-all-nodes", "--config", "testdata/kwok.yaml",
-		"--node-lease-duration-seconds=0")
-	f.each(f.kubernetesNodes, func(n int) error {
-		return f.Create(b.Context(), kubernetesNode(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < f.gpus]))
+	f := &farm{world: newWorld(b), pool: newPool(), servers: (*identities + perServer - 1) / perServer}
+	f.each(*identities/10, func(n int) error {
+		return f.Create(b.Context(), kubernetesNode(fmt.Sprint("m", n), 16, map[bool]int64{true: 1}[n < *gpus]))
 	})
-	f.cache = f.runKubernetesNodes(f.work)
+	f.cache = f.runKubernetesNodes(f.kubelet)
 	f.configure(time.Now(), "")
 	activation := f.startServices("activation", "keys", "--lease-ttl=30s")
 	f.awaitRows(1, "activation.members")
 	gateway := f.startGateway("gateway")
 	f.operator = f.startOperator("5s")
-	pool := newPool()
-	pool.Spec.OpenCL, pool.Spec.Initialize.Resources = new(api.OpenCL), &corev1.ResourceRequirements{
-		Limits: corev1.ResourceList{gpu: resource.MustParse("1")},
-	}
-	f.create(pool)
-	f.await(pool, func() bool { return int(pool.Status.KubernetesNodes) == f.gpus })
+	f.pool.Spec.K2Pow.Workers, f.pool.Spec.GPU = int32(*gpus), new(api.GPUWorkers)
+	f.pool.Spec.GPU.Resources = &corev1.ResourceRequirements{Limits: corev1.ResourceList{gpu: resource.MustParse("1")}}
+	f.create(f.pool)
+	f.await(f.pool, func() bool { return int(f.pool.Status.KubernetesNodes) == *gpus })
+	f.addStorageWorkers()
 
 	f.measure("converge", f.converge)
 	activation.stop()
 	f.measure("initialize", f.initialize)
 	f.operator.stop()
 	gateway.stop()
-	f.prepareGap()
+	opens := f.prepareGap()
 	f.operator = f.startOperator("5s")
-	f.measure("gap", f.prove)
+	f.measure("gap", func() { f.prove(opens) })
 }
 
 func (f *farm) each(n int, do func(int) error) {
@@ -111,34 +105,73 @@ func (f *farm) measure(name string, phase func()) {
 	assert.Less(f.t, status.VmHWM, uint64(500e6))
 }
 
-func (f *farm) work(ctx context.Context, pod *corev1.Pod) error {
-	if pod.Status.Phase != corev1.PodRunning {
+// kubelet starts and ends pods at once.
+func (f *farm) kubelet(ctx context.Context, pod *corev1.Pod) error {
+	switch {
+	case pod.DeletionTimestamp != nil:
+		return f.finish(ctx, pod)
+	case pod.Spec.NodeName == "", pod.Status.Phase != corev1.PodPending:
 		return nil
+	case pod.Labels[api.LabelRole] == "probe":
+		return f.succeed(ctx, pod, `[{"id": 0, "name": "[GPU] Simulated/1", "gpu": true, "memory": 8589934592}]`)
 	}
-	kind, takes := contract.PostProve, *proofTakes+max(0, time.Until(*f.opens.Load()))
-	switch pod.Labels[api.LabelRole] {
-	case "probe":
-		return f.succeed(ctx, pod, `[{"id": 0, "name": "[GPU] KWOK/1", "memory": 8589934592}]`)
-	case "initialize":
-		kind, takes = contract.PostInit, *initTakes/2+rand.N(*initTakes)
-	}
-	if _, again := f.started.LoadOrStore(pod.UID, true); again {
-		return nil
-	}
-	f.busy.Add(1)
-	time.AfterFunc(takes, func() {
-		defer f.busy.Add(-1)
-		var now corev1.Pod
-		if f.cache.Get(f.t.Context(), key(pod.Name), &now) != nil || now.UID != pod.UID {
-			return // it was stopped too early
+	return f.markReady(ctx, pod)
+}
+
+// addStorageWorkers uses the last Kubernetes nodes, and announces their disks.
+func (f *farm) addStorageWorkers() {
+	f.each(f.servers, func(n int) error {
+		s := newStorageWorker(fmt.Sprint("m", *identities/10-1-n), strings.Split("abcdefghijkl", "")...)
+		for _, d := range s.Spec.Disks {
+			if err := f.Create(f.t.Context(), newClaim(d.Claim)); err != nil {
+				return err
+			}
+			f.exec(`INSERT INTO activation.disks (name, place, status, seen, capacity)
+				VALUES ($1, $1, $2, now() + interval '1 day', 1e15)`,
+				s.Name+":"+d.Name, contract.DiskStatus{Path: "/disks/" + d.Name, Device: d.Name, Size: 18e12})
 		}
-		f.exec(`WITH t AS (UPDATE activation.tasks SET state = 3, result = '', ended_at = now() WHERE state = 1
-			AND kind = $2
-				AND node_id = (SELECT node_id FROM activation.identity_options WHERE key_file = $1) RETURNING node_id)
-			UPDATE activation.steps SET step = 'waiting_for_window' WHERE node_id IN (TABLE t)`,
-			pod.Labels[api.LabelIdentity]+".key", int16(kind))
+		return f.Create(f.t.Context(), s)
 	})
-	return nil
+	f.awaitPods("storage", f.servers)
+}
+
+// pods counts those of a role that run.
+func (f *farm) pods(role string) (n int) {
+	var pods corev1.PodList
+	assert.NoError(f.t,
+		f.cache.List(f.t.Context(), &pods, client.MatchingLabels{api.LabelRole: role}, client.UnsafeDisableDeepCopy))
+	for i := range pods.Items {
+		if pods.Items[i].Status.Phase == corev1.PodRunning {
+			n++
+		}
+	}
+	return n
+}
+
+// awaitPods returns how long that took.
+func (f *farm) awaitPods(role string, n int) time.Duration {
+	began := time.Now()
+	require.Eventually(f.t, func() bool { return f.pods(role) == n }, patience, tick, "%d pods of %s", n, role)
+	return time.Since(began).Round(time.Second)
+}
+
+// complete ends some tasks in each second of a phase. It returns the mean share of a role's workers that ran.
+func (f *farm) complete(perSecond int, role string) float64 {
+	var running, samples float64
+	ticks := time.Tick(time.Second)
+	for range int(phaseTakes.Seconds()) {
+		<-ticks
+		running, samples = running+float64(f.pods(role))/float64(*gpus), samples+1
+		f.endTasks(perSecond)
+	}
+	return running / samples
+}
+
+func (f *farm) endTasks(n int) {
+	f.exec(`WITH t AS (
+			UPDATE activation.tasks SET state = 3, result = '', ended_at = now()
+			WHERE id IN (SELECT id FROM activation.tasks WHERE state = 1 ORDER BY id LIMIT $1) RETURNING node_id)
+		UPDATE activation.steps SET step = 'waiting_for_window' WHERE node_id IN (TABLE t)`, n)
 }
 
 func (f *farm) converge() {
@@ -151,75 +184,43 @@ func (f *farm) converge() {
 	assert.Less(f.t, time.Since(began), 5*time.Minute)
 }
 
-// initialize samples the GPUs from when the first ones need their second task.
+// initialize has an identity end in each second, and at last all others.
 func (f *farm) initialize() {
-	f.exec(`CREATE INDEX ON activation.identity_options (key_file);
-		INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 1, node_id, '', '' FROM activation.steps;
+	// A unit of this network has 64 labels. With this many, each identity is enough work for a GPU worker.
+	f.exec(`INSERT INTO activation.tasks (kind, node_id, key, input, units)
+			SELECT 1, node_id, '', '', 1 << 18 FROM activation.steps;
 		UPDATE activation.steps SET step = 'initializing'; ANALYZE`)
-	require.Eventually(f.t, func() bool { return f.count("activation.tasks WHERE state = 3") > 0 }, 10*time.Minute,
-		time.Second)
-	var busy, samples float64
-	ticks := time.Tick(tick)
-	for end := time.Now().Add(*initTakes); (<-ticks).Before(end); samples++ {
-		busy += float64(f.busy.Load()) / float64(f.gpus)
-	}
-	f.t.Logf("GPUs were %.1f %% busy; %d initializations ended",
-		100*busy/samples, f.count("activation.tasks WHERE state = 3"))
-	assert.GreaterOrEqual(f.t, busy/samples, 0.9)
+	started := f.awaitPods("gpu", *gpus)
+	busy := f.complete(1, "gpu")
+	f.endTasks(*identities)
+	f.t.Logf("all GPU workers ran after %s, GPUs were %.1f %% busy, and free %s after the last label",
+		started, 100*busy, f.awaitPods("gpu", 0))
+	assert.GreaterOrEqual(f.t, busy, 0.9)
 }
 
-// prepareGap spreads the remaining volumes over all Kubernetes nodes, and sets the calendar.
-func (f *farm) prepareGap() {
-	ctx := f.t.Context()
-	require.NoError(f.t,
-		f.DeleteAllOf(ctx, new(corev1.Pod), client.InNamespace(namespace), client.GracePeriodSeconds(0)))
-	var claims corev1.PersistentVolumeClaimList
-	require.NoError(f.t, f.List(ctx, &claims, client.HasLabels{api.LabelIdentity}))
-	f.each(len(claims.Items), func(n int) error {
-		claim := &claims.Items[n]
-		if claim.Annotations[selectedNode] != "" {
-			return nil
-		}
-		claim.Annotations[selectedNode] = fmt.Sprint("m", n%f.kubernetesNodes)
-		return f.provision(ctx, claim)
-	})
-	f.exec(`UPDATE activation.tasks SET kind = 2, state = 3, result = '', ended_at = now(),
-		taken_at = now() - $1::interval`, *proofTakes)
-	f.exec(`UPDATE activation.steps SET step = 'waiting_for_poet', publish_epoch = 1`)
-	f.t.Log("volumes are bound")
-
-	opens := time.Now().Add(4 * *proofTakes)
-	f.opens.Store(&opens)
+// prepareGap spreads the identities over the disks and sets the calendar. It returns when the gap opens.
+func (f *farm) prepareGap() time.Time {
+	f.exec(`INSERT INTO activation.post_data (node_id, disk, commitment, units, nonce, complete)
+			SELECT node_id, names[1 + row_number() OVER () % cardinality(names)], node_id, 2, 0, true
+			FROM activation.steps, (SELECT array_agg(name) AS names FROM activation.disks) AS d;
+		UPDATE activation.steps SET step = 'waiting_for_poet', publish_epoch = 1`)
+	opens := time.Now().Add(time.Minute)
 	// An epoch lasts an hour, and its gap begins with it.
 	f.configure(opens.Add(-time.Hour), fmt.Sprintf(`"main": {"layer-duration": "6m", "layers-per-epoch": 10},
 		"poet": {"phase-shift": "%[1]s", "cycle-gap": "%[1]s"},`, cycleGap))
 	f.startGateway("gateway of the gap")
+	return opens
 }
 
-func (f *farm) pods(phase corev1.PodPhase) (n int) {
-	var pods corev1.PodList
-	assert.NoError(f.t, f.cache.List(f.t.Context(), &pods, client.UnsafeDisableDeepCopy))
-	for i := range pods.Items {
-		if pods.Items[i].Status.Phase == phase {
-			n++
-		}
-	}
-	return n
-}
-
-func (f *farm) prove() {
-	opens := *f.opens.Load()
+func (f *farm) prove(opens time.Time) {
 	<-time.After(time.Until(opens))
-	warm, most := f.pods(corev1.PodRunning), 0
+	assert.Equal(f.t, *gpus, f.pods("k2pow"), "warm k2pow workers")
 	f.exec(`INSERT INTO activation.tasks (kind, node_id, key, input) SELECT 2, node_id, 'gap', '' FROM activation.steps;
 		UPDATE activation.steps SET step = 'proving'; ANALYZE`)
-	require.Eventually(f.t, func() bool {
-		most = max(most, f.pods(corev1.PodRunning))
-		return f.count("activation.tasks WHERE state = 1") == 0
-	}, time.Until(opens.Add(cycleGap)), time.Second)
-	f.t.Logf("all proofs were done after %s of %s; %d workers were warm, at most %d ran",
-		time.Since(opens).Round(time.Second), cycleGap, warm, most)
-	require.Eventually(f.t, func() bool {
-		return f.pods(corev1.PodRunning)+f.pods(corev1.PodPending) == 0
-	}, patience, time.Second)
+	running := f.complete(*identities/int(phaseTakes.Seconds()), "k2pow")
+	f.endTasks(*identities)
+	f.t.Logf("k2pow workers ran for %.1f %% of the proofs' time, and were gone %s after the last proof",
+		100*running, f.awaitPods("k2pow", 0))
+	assert.GreaterOrEqual(f.t, running, 0.9)
+	assert.Equal(f.t, f.servers, f.pods("storage"))
 }

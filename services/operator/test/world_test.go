@@ -22,7 +22,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes/scheme"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -117,7 +116,7 @@ func (w *world) describeFailure() {
 	}
 	ctx := context.Background()
 	for _, list := range []client.ObjectList{
-		new(api.WorkerPoolList), new(corev1.PodList), new(corev1.PersistentVolumeClaimList),
+		new(api.WorkerPoolList), new(api.StorageWorkerList), new(corev1.PodList),
 	} {
 		err := w.List(ctx, list, client.Limit(5))
 		text, _ := json.Marshal(list)
@@ -193,7 +192,7 @@ func (w *world) startNetwork() network.Genesis {
 	w.startServices("consensus,state,gossip,poet", "others", "--poet-listener", poet)
 	w.startGateway("gateway")
 	w.startOperator("300ms")
-	w.runKubernetesNodes((&kubelet{world: w, workers: make(map[types.UID]*process)}).sync)
+	w.startKubelet()
 	return genesis
 }
 

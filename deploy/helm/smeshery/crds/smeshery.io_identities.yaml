@@ -47,12 +47,16 @@ spec:
     - jsonPath: .status.lastReward.time
       name: Reward
       type: date
-    - jsonPath: .spec.units
+    - jsonPath: .status.units
       name: Units
       priority: 1
       type: integer
-    - jsonPath: .status.kubernetesNode
-      name: Kubernetes-Node
+    - jsonPath: .status.disk
+      name: Disk
+      priority: 1
+      type: string
+    - jsonPath: .status.schedule
+      name: Schedule
       priority: 1
       type: string
     - jsonPath: .status.id
@@ -63,8 +67,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          Identity is one smesher: a key in the Secret NAME-key, and PoST data in the PersistentVolumeClaim
-          NAME-data. Deleting it retires it, leaves both, and adds the Secret NAME-records.
+          Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StorageWorker.
+          Deleting it retires it, leaves both, and adds the Secret NAME-records.
         properties:
           apiVersion:
             description: |-
@@ -94,9 +98,11 @@ spec:
                 description: Wait for the key's Secret, instead of generating a key
                   if there is none.
                 type: boolean
-              pool:
-                description: The WorkerPool that initializes and proves the data.
-                pattern: ^[a-z0-9][a-z0-9.-]*$
+              placement:
+                description: |-
+                  Where new data may be placed: the name of a StorageWorker, that of a disk, or WORKER:DISK. The default
+                  is any disk with room. Existing data is used wherever it is.
+                maxLength: 512
                 type: string
               release:
                 description: Release is the name of the Helm release in this namespace
@@ -107,40 +113,30 @@ spec:
                 x-kubernetes-validations:
                 - message: the release cannot be changed
                   rule: self == oldSelf
+              schedule:
+                description: |-
+                  The name of one of the node's PoET schedules, or auto. The default is that of the node. A change that may
+                  cost an epoch requires a confirmation.
+                maxLength: 64
+                type: string
               units:
-                description: The size of the PoST data; on mainnet a unit has 64 GiB.
+                description: |-
+                  The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
+                  requires a confirmation.
                 format: int32
                 minimum: 1
                 type: integer
-              volume:
-                default: {}
-                description: Volume describes the claim that is created unless it
-                  exists.
-                properties:
-                  accessMode:
-                    default: ReadWriteOnce
-                    enum:
-                    - ReadWriteOnce
-                    - ReadWriteOncePod
-                    - ReadWriteMany
-                    type: string
-                  storageClass:
-                    description: The default is that of the cluster. It should have
-                      volumeBindingMode WaitForFirstConsumer.
-                    type: string
-                type: object
             required:
-            - pool
             - release
             - units
             type: object
-            x-kubernetes-validations:
-            - message: 'the volume cannot be changed: add another identity'
-              rule: self.volume == oldSelf.volume
           status:
             description: IdentityStatus is what the node and the cluster report of
               an identity.
             properties:
+              change:
+                description: How its data is being resized or moved, or why that waits.
+                type: string
               conditions:
                 description: KeyImported and Ready.
                 items:
@@ -205,6 +201,9 @@ spec:
                 description: When its next registration or ATX is due.
                 format: date-time
                 type: string
+              disk:
+                description: Where its data is, as WORKER:DISK.
+                type: string
               epoch:
                 description: The publish epoch of the last ATX.
                 format: int64
@@ -218,9 +217,6 @@ spec:
                 type: string
               initialized:
                 description: The share of the labels that are written.
-                type: string
-              kubernetesNode:
-                description: The Kubernetes node of the last worker.
                 type: string
               labelsPerSecond:
                 description: The present speed of the initialization.
@@ -247,6 +243,10 @@ spec:
                 description: Pending, Queued for initialization, Halted, Retired,
                   or the step towards the next ATX.
                 type: string
+              schedule:
+                description: The PoET schedule of its pending ATX, or else of its
+                  next one.
+                type: string
               signing:
                 description: 'The signing state: active, or listening, halted or retired
                   with the code of the reason.'
@@ -255,6 +255,10 @@ spec:
                 description: The value for the annotation that confirms a key transfer,
                   while one is required.
                 type: string
+              units:
+                description: The size that is in use.
+                format: int64
+                type: integer
               weight:
                 description: The weight of the last ATX.
                 format: int64
@@ -266,8 +270,6 @@ spec:
         x-kubernetes-validations:
         - message: the name must have at most 56 characters
           rule: size(self.metadata.name) <= 56
-        - message: 'units cannot be changed after the key import: add another identity'
-          rule: self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)
     served: true
     storage: true
     subresources:

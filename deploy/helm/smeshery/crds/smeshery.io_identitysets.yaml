@@ -38,9 +38,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: |-
-          IdentitySet is the identities NAME-0, NAME-1 and so on. Changes of units and volume apply only to
-          new ones.
+        description: IdentitySet is the identities NAME-0, NAME-1 and so on. A change
+          of its spec applies to all of them.
         properties:
           apiVersion:
             description: |-
@@ -70,9 +69,11 @@ spec:
                 description: Wait for the key's Secret, instead of generating a key
                   if there is none.
                 type: boolean
-              pool:
-                description: The WorkerPool that initializes and proves the data.
-                pattern: ^[a-z0-9][a-z0-9.-]*$
+              placement:
+                description: |-
+                  Where new data may be placed: the name of a StorageWorker, that of a disk, or WORKER:DISK. The default
+                  is any disk with room. Existing data is used wherever it is.
+                maxLength: 512
                 type: string
               release:
                 description: Release is the name of the Helm release in this namespace
@@ -89,30 +90,20 @@ spec:
                 maximum: 100000
                 minimum: 0
                 type: integer
+              schedule:
+                description: |-
+                  The name of one of the node's PoET schedules, or auto. The default is that of the node. A change that may
+                  cost an epoch requires a confirmation.
+                maxLength: 64
+                type: string
               units:
-                description: The size of the PoST data; on mainnet a unit has 64 GiB.
+                description: |-
+                  The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
+                  requires a confirmation.
                 format: int32
                 minimum: 1
                 type: integer
-              volume:
-                default: {}
-                description: Volume describes the claim that is created unless it
-                  exists.
-                properties:
-                  accessMode:
-                    default: ReadWriteOnce
-                    enum:
-                    - ReadWriteOnce
-                    - ReadWriteOncePod
-                    - ReadWriteMany
-                    type: string
-                  storageClass:
-                    description: The default is that of the cluster. It should have
-                      volumeBindingMode WaitForFirstConsumer.
-                    type: string
-                type: object
             required:
-            - pool
             - release
             - replicas
             - units

@@ -23,14 +23,14 @@ spec:
     - jsonPath: .status.kubernetesNodes
       name: Kubernetes-Nodes
       type: integer
-    - jsonPath: .status.initializing
-      name: Initializing
+    - jsonPath: .status.gpuWorkers
+      name: GPU-Workers
       type: integer
-    - jsonPath: .status.proving
-      name: Proving
-      type: integer
-    - jsonPath: .status.queued
-      name: Queued
+    - jsonPath: .status.toInitialize
+      name: To-Initialize
+      type: string
+    - jsonPath: .status.k2powWorkers
+      name: K2pow-Workers
       type: integer
     - jsonPath: .status.nextGap
       name: Next-Gap
@@ -39,8 +39,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          WorkerPool describes the pods that initialize and prove PoST data. An identity has a pod only
-          while it has such work.
+          WorkerPool describes workers without volumes: GPU workers, which compute the labels of new PoST
+          data, and k2pow workers, which solve proofs of work. Each kind runs only while there is work for it.
         properties:
           apiVersion:
             description: |-
@@ -60,119 +60,38 @@ spec:
           metadata:
             type: object
           spec:
-            description: WorkerPoolSpec is what workers ask of the scheduler.
+            description: WorkerPoolSpec has one kind of workers, or both.
             properties:
-              initialize:
-                default: {}
+              gpu:
                 description: |-
-                  Workers that initialize. Without an extended resource, such as nvidia.com/gpu, a Kubernetes node
-                  runs one at a time.
+                  GPU workers, for all storage workers of the release. Unless a pool has them, storage workers compute labels
+                  on their own cores.
                 properties:
-                  nodeSelector:
-                    additionalProperties:
-                      type: string
-                    type: object
-                  resources:
-                    default:
-                      requests:
-                        cpu: "1"
-                        memory: 2560Mi
-                    description: The default has room for the dataset of RandomX.
-                    properties:
-                      claims:
-                        description: |-
-                          Claims lists the names of resources, defined in spec.resourceClaims,
-                          that are used by this container.
-
-                          This field depends on the
-                          DynamicResourceAllocation feature gate.
-
-                          This field is immutable. It can only be set for containers.
-                        items:
-                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
-                          properties:
-                            name:
-                              description: |-
-                                Name must match the name of one entry in pod.spec.resourceClaims of
-                                the Pod where this field is used. It makes that resource available
-                                inside a container.
-                              type: string
-                            request:
-                              description: |-
-                                Request is the name chosen for a request in the referenced claim.
-                                If empty, everything from the claim is made available, otherwise
-                                only the result of this request.
-                              type: string
-                          required:
-                          - name
-                          type: object
-                        type: array
-                        x-kubernetes-list-map-keys:
-                        - name
-                        x-kubernetes-list-type: map
-                      limits:
-                        additionalProperties:
-                          anyOf:
-                          - type: integer
-                          - type: string
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                          x-kubernetes-int-or-string: true
-                        description: |-
-                          Limits describes the maximum amount of compute resources allowed.
-                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                        type: object
-                      requests:
-                        additionalProperties:
-                          anyOf:
-                          - type: integer
-                          - type: string
-                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
-                          x-kubernetes-int-or-string: true
-                        description: |-
-                          Requests describes the minimum amount of compute resources required.
-                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
-                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
-                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
-                        type: object
-                    type: object
-                  runtimeClassName:
-                    type: string
-                type: object
-              openCL:
-                description: Initialize only on Kubernetes nodes where a probe finds
-                  this device. Without it, CPUs initialize.
-                properties:
-                  device:
-                    description: Its id in `smeshery post providers` within the pod.
-                    format: int32
-                    minimum: 0
-                    type: integer
                   image:
-                    description: A build of smeshery-opencl with its driver. The default
+                    description: A build of smeshery-opencl with the driver. The default
                       is that of the release.
                     type: string
+                  maxWorkers:
+                    default: 256
+                    description: The most that run at a time.
+                    format: int32
+                    minimum: 1
+                    type: integer
                   minMemory:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: The least memory that it must have.
+                    description: The least memory that each device must have.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                     x-kubernetes-int-or-string: true
-                type: object
-              prove:
-                default: {}
-                description: Workers that prove.
-                properties:
                   nodeSelector:
                     additionalProperties:
                       type: string
                     type: object
                   resources:
-                    default:
-                      requests:
-                        cpu: "1"
-                        memory: 2560Mi
-                    description: The default has room for the dataset of RandomX.
+                    description: |-
+                      The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
+                      worker 1 GiB.
                     properties:
                       claims:
                         description: |-
@@ -232,6 +151,169 @@ spec:
                     type: object
                   runtimeClassName:
                     type: string
+                  tolerations:
+                    items:
+                      description: |-
+                        The pod this Toleration is attached to tolerates any taint that matches
+                        the triple <key,value,effect> using the matching operator <operator>.
+                      properties:
+                        effect:
+                          description: |-
+                            Effect indicates the taint effect to match. Empty means match all taint effects.
+                            When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          type: string
+                        key:
+                          description: |-
+                            Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                            If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          type: string
+                        operator:
+                          description: |-
+                            Operator represents a key's relationship to the value.
+                            Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
+                            Exists is equivalent to wildcard for value, so that a pod can
+                            tolerate all taints of a particular category.
+                            Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                          type: string
+                        tolerationSeconds:
+                          description: |-
+                            TolerationSeconds represents the period of time the toleration (which must be
+                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
+                            it is not set, which means tolerate the taint forever (do not evict). Zero and
+                            negative values will be treated as 0 (evict immediately) by the system.
+                          format: int64
+                          type: integer
+                        value:
+                          description: |-
+                            Value is the taint value the toleration matches to.
+                            If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          type: string
+                      type: object
+                    type: array
+                type: object
+              k2pow:
+                description: Workers that help the storage workers in each cycle gap.
+                properties:
+                  nodeSelector:
+                    additionalProperties:
+                      type: string
+                    type: object
+                  resources:
+                    description: |-
+                      The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
+                      worker 1 GiB.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims,
+                          that are used by this container.
+
+                          This field depends on the
+                          DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: |-
+                                Name must match the name of one entry in pod.spec.resourceClaims of
+                                the Pod where this field is used. It makes that resource available
+                                inside a container.
+                              type: string
+                            request:
+                              description: |-
+                                Request is the name chosen for a request in the referenced claim.
+                                If empty, everything from the claim is made available, otherwise
+                                only the result of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Limits describes the maximum amount of compute resources allowed.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                      requests:
+                        additionalProperties:
+                          anyOf:
+                          - type: integer
+                          - type: string
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                          x-kubernetes-int-or-string: true
+                        description: |-
+                          Requests describes the minimum amount of compute resources required.
+                          If Requests is omitted for a container, it defaults to Limits if that is explicitly specified,
+                          otherwise to an implementation-defined value. Requests cannot exceed Limits.
+                          More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/
+                        type: object
+                    type: object
+                  runtimeClassName:
+                    type: string
+                  tolerations:
+                    items:
+                      description: |-
+                        The pod this Toleration is attached to tolerates any taint that matches
+                        the triple <key,value,effect> using the matching operator <operator>.
+                      properties:
+                        effect:
+                          description: |-
+                            Effect indicates the taint effect to match. Empty means match all taint effects.
+                            When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
+                          type: string
+                        key:
+                          description: |-
+                            Key is the taint key that the toleration applies to. Empty means match all taint keys.
+                            If the key is empty, operator must be Exists; this combination means to match all values and all keys.
+                          type: string
+                        operator:
+                          description: |-
+                            Operator represents a key's relationship to the value.
+                            Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
+                            Exists is equivalent to wildcard for value, so that a pod can
+                            tolerate all taints of a particular category.
+                            Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
+                          type: string
+                        tolerationSeconds:
+                          description: |-
+                            TolerationSeconds represents the period of time the toleration (which must be
+                            of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
+                            it is not set, which means tolerate the taint forever (do not evict). Zero and
+                            negative values will be treated as 0 (evict immediately) by the system.
+                          format: int64
+                          type: integer
+                        value:
+                          description: |-
+                            Value is the taint value the toleration matches to.
+                            If the operator is Exists, the value should be empty, otherwise just a regular string.
+                          type: string
+                      type: object
+                    type: array
+                  warmUpSeconds:
+                    default: 600
+                    description: How long before the gap they start.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  workers:
+                    description: How many run in a gap.
+                    format: int32
+                    maximum: 1000
+                    minimum: 1
+                    type: integer
+                required:
+                - workers
                 type: object
               release:
                 description: Release is the name of the Helm release in this namespace
@@ -242,58 +324,14 @@ spec:
                 x-kubernetes-validations:
                 - message: the release cannot be changed
                   rule: self == oldSelf
-              tolerations:
-                description: 'For all pods: a local volume is proved on the Kubernetes
-                  node that initialized it.'
-                items:
-                  description: |-
-                    The pod this Toleration is attached to tolerates any taint that matches
-                    the triple <key,value,effect> using the matching operator <operator>.
-                  properties:
-                    effect:
-                      description: |-
-                        Effect indicates the taint effect to match. Empty means match all taint effects.
-                        When specified, allowed values are NoSchedule, PreferNoSchedule and NoExecute.
-                      type: string
-                    key:
-                      description: |-
-                        Key is the taint key that the toleration applies to. Empty means match all taint keys.
-                        If the key is empty, operator must be Exists; this combination means to match all values and all keys.
-                      type: string
-                    operator:
-                      description: |-
-                        Operator represents a key's relationship to the value.
-                        Valid operators are Exists, Equal, Lt, and Gt. Defaults to Equal.
-                        Exists is equivalent to wildcard for value, so that a pod can
-                        tolerate all taints of a particular category.
-                        Lt and Gt perform numeric comparisons (requires feature gate TaintTolerationComparisonOperators).
-                      type: string
-                    tolerationSeconds:
-                      description: |-
-                        TolerationSeconds represents the period of time the toleration (which must be
-                        of effect NoExecute, otherwise this field is ignored) tolerates the taint. By default,
-                        it is not set, which means tolerate the taint forever (do not evict). Zero and
-                        negative values will be treated as 0 (evict immediately) by the system.
-                      format: int64
-                      type: integer
-                    value:
-                      description: |-
-                        Value is the taint value the toleration matches to.
-                        If the operator is Exists, the value should be empty, otherwise just a regular string.
-                      type: string
-                  type: object
-                type: array
-              warmUpSeconds:
-                default: 600
-                description: How long before the cycle gap the first workers start.
-                format: int32
-                minimum: 1
-                type: integer
             required:
             - release
             type: object
+            x-kubernetes-validations:
+            - message: gpu or k2pow is required
+              rule: has(self.gpu) || has(self.k2pow)
           status:
-            description: WorkerPoolStatus counts Kubernetes nodes and work.
+            description: WorkerPoolStatus counts Kubernetes nodes, workers and work.
             properties:
               conditions:
                 items:
@@ -354,12 +392,16 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
-              initializing:
-                description: Initializing workers that have a Kubernetes node.
+              gpuWorkers:
+                description: GPU workers that are ready.
+                format: int32
+                type: integer
+              k2powWorkers:
+                description: k2pow workers that are ready.
                 format: int32
                 type: integer
               kubernetesNodes:
-                description: Kubernetes nodes that can initialize.
+                description: Kubernetes nodes on which GPU workers can run.
                 format: int32
                 type: integer
               nextGap:
@@ -367,19 +409,18 @@ spec:
                   has to prove.
                 format: date-time
                 type: string
-              proving:
-                description: Other workers that have a Kubernetes node.
-                format: int32
-                type: integer
-              queued:
-                description: Identities that wait for a worker.
-                format: int32
-                type: integer
+              toInitialize:
+                anyOf:
+                - type: integer
+                - type: string
+                description: The PoST data that the running storage workers still
+                  have to write.
+                pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
+                x-kubernetes-int-or-string: true
             required:
-            - initializing
+            - gpuWorkers
+            - k2powWorkers
             - kubernetesNodes
-            - proving
-            - queued
             type: object
         required:
         - spec

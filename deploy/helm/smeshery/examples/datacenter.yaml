@@ -1,7 +1,8 @@
-# A node of mainnet with external servers and GPUs. Add your coinbase.
+# A node of mainnet with external servers. Add your coinbase. Its disks, GPUs and identities are in farm.yaml.
 mode: split
 image: {registry: registry.example/spacemesh}
-identities: {count: 200, units: 16}
+operator: {enabled: true}
+identities: {count: 0}
 
 # The servers of cloudnative-pg.yaml and nats-values.yaml.
 postgres:
@@ -15,17 +16,6 @@ nats:
 
 services:
   post-worker: {replicas: 0}
-workerPools:
-  nvidia:
-    replicas: 16
-    storage: 16Ti
-    storageClass: local-disks
-    openclProvider: 0
-    runtimeClassName: nvidia
-    tolerations: [{key: nvidia.com/gpu, operator: Exists}]
-    resources:
-      requests: {cpu: 8, memory: 4Gi}
-      limits: {nvidia.com/gpu: 1}
 
 p2p:
   service: {type: LoadBalancer}

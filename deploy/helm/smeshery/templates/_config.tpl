@@ -48,6 +48,7 @@
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
 {{- $defaults := dict }}
 {{- if $v.poet.enabled }}{{ $_ := set $defaults "main" (dict "poet-servers" (list (dict "address" $poet))) }}{{ end }}
+{{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
 {{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
 {{- end }}
 
@@ -95,6 +96,17 @@
   {{- include "smeshery.secretFile" (list $v.certificateSecret "tls.key" "tls.key") }}
   {{- include "smeshery.secretFile" (list $v.postServices.caSecret "ca.crt" "post-services-ca.crt") }}
   {{- include "smeshery.secretFile" (list $v.privateAPI.caSecret "ca.crt" "operators-ca.crt") }}
+{{- end }}
+{{- end }}
+
+{{/* The files in /secrets of the operator's worker w. Storage and GPU workers trust only each other's certificate. */}}
+{{- define "smeshery.workerSecrets" -}}
+{{- $generated := print .root.Release.Name "-credentials" }}
+{{- if .w.service }}{{ include "smeshery.secrets" . }}{{ end }}
+{{- with get (dict "storage" (list "gpu-client" "gpu-worker") "gpu" (list "gpu-worker" "gpu-client")) .w.role }}
+  {{- include "smeshery.secretFile" (list $generated (print (first .) ".crt") "tls.crt") }}
+  {{- include "smeshery.secretFile" (list $generated (print (first .) ".key") "tls.key") }}
+  {{- include "smeshery.secretFile" (list $generated (print (last .) ".crt") "ca.crt") }}
 {{- end }}
 {{- end }}
 

@@ -25,6 +25,30 @@ The workloads that run services, as YAML by name. Each has its values, and:
 {{- toYaml $out }}
 {{- end }}
 
+{{/* The pods of the operator, as YAML by role. Each is like a workload. */}}
+{{- define "smeshery.operatorWorkers" -}}
+storage:
+  role: storage
+  service: post-worker
+  ports: {}
+  args: [run, --config=/config/config.json, --gpu-certs=/secrets]
+  resources: {requests: {cpu: 500m, memory: 3Gi}}
+k2pow:
+  role: k2pow
+  service: post-worker
+  ports: {}
+  args: [run, --config=/config/config.json, --disk=none]
+  resources: {requests: {cpu: 500m, memory: 3Gi}}
+gpu:
+  role: gpu
+  args:
+    - gpu-worker
+    - --certs=/secrets
+    - --admin=:9090
+    - --log-format={{ eq (dig "logging" "log-encoder" "" .Values.config) "json" | ternary "json" "text" }}
+  resources: {requests: {cpu: 500m, memory: 1Gi}}
+{{- end }}
+
 {{/*
 The templates below take a dict: root is the chart's context, name a component, and w its values.
 */}}
@@ -66,11 +90,14 @@ securityContext:
   runAsNonRoot: true
   runAsUser: 65532
   runAsGroup: 65532
+  {{- /* For the operator's workers, the kubelet would change the group of all files on the disks. */}}
+  {{- if not $w.role }}
   fsGroup: 65532
   {{- /* Otherwise each mount opens keys and databases to the group, and both are then refused. */}}
   fsGroupChangePolicy: OnRootMismatch
+  {{- end }}
   seccompProfile: {type: RuntimeDefault}
-{{- if not (hasPrefix "post-worker" .name) }}
+{{- if not (or (hasPrefix "post-worker" .name) (has $w.role (list "gpu" "k2pow"))) }}
 priorityClassName: {{ include "smeshery.priorityClass" .root }}
 {{- end }}
 {{- with $w.runtimeClassName }}

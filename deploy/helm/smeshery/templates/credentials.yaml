@@ -35,4 +35,14 @@ data:
   {{ $file }}: {{ b64enc $pem }}
   {{- end }}
   {{- end }}
+  {{- /* Each is its own authority: Helm's certificates permit both usages, so with a common one a GPU worker could be a client. */}}
+  {{- range $name := list "gpu-worker" "gpu-client" }}
+  {{- if dig "data" (print $name ".crt") "" $old }}
+  {{- pick $old.data (print $name ".crt") (print $name ".key") | toYaml | nindent 2 }}
+  {{- else if $.Values.operator.enabled }}
+  {{- $own := genSelfSignedCert $name nil (list $name) 3650 }}
+  {{ $name }}.crt: {{ b64enc $own.Cert }}
+  {{ $name }}.key: {{ b64enc $own.Key }}
+  {{- end }}
+  {{- end }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $release := include "smeshery.selector" (dict "root" .) | fromYaml | toJson }}
-{{- $workers := list "post-worker" "post-workers" }}
+{{- $workers := list "post-worker" "storage-workers" "k2pow-workers" }}
 {{- range $pool, $_ := .Values.workerPools }}{{ $workers = append $workers (print "post-worker-" $pool) }}{{ end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -12,7 +12,7 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ $release }}
-            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ append $workers "operator" | toJson }}}]
+            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ concat $workers (list "gpu-workers" "operator") | toJson }}}]
       ports: [{port: 4222}, {port: 5432}, {port: 9090}]
     - from:
         - podSelector:
@@ -56,6 +56,32 @@ spec:
     - {{ toJson . }}
     {{- end }}
 {{- end }}
+{{- end }}
+{{- if .Values.operator.enabled }}
+{{- $gpu := dict "root" . "name" "gpu-workers" }}{{ $storage := dict "root" . "name" "storage-workers" }}
+---
+# GPU workers connect to nothing.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "smeshery.metadata" $gpu | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "smeshery.selector" $gpu | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from: [{podSelector: {matchLabels: {{ include "smeshery.selector" $storage | fromYaml | toJson }}}}]
+      ports: [{port: 9096}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "smeshery.metadata" $storage | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "smeshery.selector" $storage | nindent 6 }}
+  policyTypes: [Egress]
+  egress:
+    - to: [{podSelector: {matchLabels: {{ include "smeshery.selector" $gpu | fromYaml | toJson }}}}]
+      ports: [{port: 9096}]
 {{- end }}
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- if $w.ports }}

@@ -6,15 +6,15 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 ---
-# It has no access to the Secrets of this namespace, and can delete no claim.
+# It has no access to the Secrets of this namespace, and can only read claims.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 rules:
   - {apiGroups: [smeshery.io], resources: [identities], verbs: [list, watch, create, update, patch, delete]}
-  - {apiGroups: [smeshery.io], resources: [identitysets, workerpools], verbs: [list, watch]}
-  - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, workerpools/status], verbs: [update]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch, create]}
+  - {apiGroups: [smeshery.io], resources: [identitysets, storageworkers, workerpools], verbs: [list, watch]}
+  - {apiGroups: [smeshery.io], resources: [identities/status, identitysets/status, storageworkers/status, workerpools/status], verbs: [update]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, watch]}
   - {apiGroups: [""], resources: [pods], verbs: [list, watch, create, delete]}
   - {apiGroups: [""], resources: [podtemplates], verbs: [list, watch]}
   - {apiGroups: ["", events.k8s.io], resources: [events], verbs: [create, patch]}

@@ -4,7 +4,7 @@
 {{- $labels := include "smeshery.selector" (dict "root" . "name" "operator") | fromYaml }}
 {{- /* It stays after an uninstall, like the keys and volumes. */}}
 {{- $metadata := dict "name" $name "labels" $labels "annotations" (dict "helm.sh/resource-policy" "keep") }}
-# A deleted namespace stays Terminating until somebody deletes its identities' keys and claims themselves.
+# A deleted namespace stays Terminating until somebody deletes its identities' keys and the claims of its disks themselves.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {{ toJson $metadata }}
@@ -12,10 +12,14 @@ spec:
   matchConstraints:
     namespaceSelector:
       matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: {{ list .Release.Namespace $keys | toJson }}}]
-    objectSelector: {matchExpressions: [{key: smeshery.io/identity, operator: Exists}]}
     resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [secrets, persistentvolumeclaims], operations: [DELETE]}]
+  matchConditions:
+    - name: retained
+      expression: >-
+        request.resource.resource == 'secrets' ? 'smeshery.io/identity' in oldObject.metadata.?labels.orValue({}) :
+        oldObject.metadata.name.endsWith('-data')
   validations:
-    - message: "keys and PoST data are not deleted with their namespace; save them, then: kubectl -n NAMESPACE delete secrets,pvc -l smeshery.io/identity"
+    - message: "keys and PoST data are not deleted with their namespace; save them, then delete the Secrets with the label smeshery.io/identity, and the claims *-data"
       expression: "!(request.userInfo.username in ['system:serviceaccount:kube-system:namespace-controller', 'system:kube-controller-manager'])"
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,12 +1,7 @@
 {{- if .Values.operator.enabled }}
 {{- $v := .Values }}{{ $release := .Release.Name }}
 {{- $c := dict "root" . "name" "operator" "image" "smeshery-operator" "w" $v.operator }}
-{{- $own := pick (get $v.services "post-worker") "resources" "annotations" }}
-{{- $worker := dict "root" . "name" "post-workers" "image" "smeshery" "w" (merge (dict "service" "post-worker" "ports" dict) $own) }}
-{{- $config := include "smeshery.config" $worker }}
-{{- $_ := set $worker "checksum" (sha256sum $config) }}
-{{- $low := printf "smeshery.%s.%s.low" .Release.Namespace $release }}
-{{- /* Only the public entries of these Secrets, by their paths. Pools report missing ones. */}}
+{{- /* Only the public entries of these Secrets, by their paths. Resources report missing ones. */}}
 {{- $certificates := list }}{{ $sources := list }}
 {{- range list (list $v.certificateSecret "tls.crt") (list $v.postServices.caSecret "ca.crt") (list $v.privateAPI.caSecret "ca.crt") (list $v.operator.certificateSecret "tls.crt") (list $v.operator.certificateSecret "ca.crt") | uniq }}
   {{- if first . }}
@@ -41,9 +36,6 @@ spec:
             {{- range $certificates }}
             - --check-certificate=/certificates/{{ . }}
             {{- end }}
-            - --worker-template={{ $release }}-post-workers
-            - --opencl-image={{ (include "smeshery.container" (dict "root" . "image" "smeshery-opencl") | fromYaml).image }}
-            - --low-priority={{ $low }}
             - --interval={{ $v.operator.interval }}
             - --metrics-listener=:9090
           ports: [{name: metrics, containerPort: 9090}]
@@ -56,51 +48,10 @@ spec:
         - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.operatorSecrets" . | fromYamlArray | toJson }}}}
 ---
 apiVersion: v1
-kind: ConfigMap
-metadata: {{- include "smeshery.metadata" $worker | nindent 2 }}
-data: {config.json: {{ quote $config }}}
----
-# The operator adds the settings of a WorkerPool, and an identity's claim as the volume "data".
-apiVersion: v1
-kind: PodTemplate
-metadata: {{- include "smeshery.metadata" $worker | nindent 2 }}
-template:
-  {{- include "smeshery.pod" $worker | nindent 2 }}
-    containers:
-      - name: smeshery
-        {{- include "smeshery.container" $worker | nindent 8 }}
-        args: [run, --config=/config/config.json]
-        {{- /* For the compilers of OpenCL drivers. */}}
-        env: [{name: HOME, value: /tmp}]
-        ports: [{name: metrics, containerPort: 9090}]
-        {{- include "smeshery.probes" . | nindent 8 }}
-        volumeMounts:
-          - {name: config, mountPath: /config, readOnly: true}
-          - {name: secrets, mountPath: /secrets, readOnly: true}
-          - {name: data, mountPath: /data}
-          - {name: tmp, mountPath: /tmp}
-    volumes:
-      - {name: config, configMap: {name: {{ $release }}-post-workers}}
-      - {name: secrets, projected: {defaultMode: 0440, sources: {{ include "smeshery.secrets" $worker | fromYamlArray | toJson }}}}
-      - {name: data, emptyDir: {}}
-      - {name: tmp, emptyDir: {}}
----
-apiVersion: scheduling.k8s.io/v1
-kind: PriorityClass
-metadata:
-  name: {{ $low }}
-  labels: {{- include "smeshery.selector" (dict "root" .) | nindent 4 }}
-value: -1
-preemptionPolicy: Never
-description: Post-workers that initialize, and give way to proofs.
-{{- range list $c $worker }}
----
-apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" . | nindent 2 }}
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
   clusterIP: None
-  selector: {{- include "smeshery.selector" . | nindent 4 }}
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
   ports: [{name: metrics, port: 9090, targetPort: metrics}]
-{{- end }}
 {{- end }}

@@ -21,6 +21,7 @@ const kubernetesOperator = "kubernetes-operator"
 var operatorMethods = []string{
 	healthpb.Health_Check_FullMethodName,
 	pb.NodeService_WatchStatus_FullMethodName, pb.NodeService_WatchIdentities_FullMethodName,
+	pb.NodeService_GetWork_FullMethodName, pb.ActionService_DrainDisk_FullMethodName,
 	pb.ActionService_ImportKey_FullMethodName, pb.ActionService_RetireIdentity_FullMethodName,
 }
 

@@ -1,18 +1,14 @@
 package v1alpha1
 
-import (
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-)
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Identity is one smesher: a key in the Secret NAME-key, and PoST data in the PersistentVolumeClaim
-// NAME-data. Deleting it retires it, leaves both, and adds the Secret NAME-records.
+// Identity is one smesher: a key in the Secret NAME-key, and PoST data on a disk of a StorageWorker.
+// Deleting it retires it, leaves both, and adds the Secret NAME-records.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=smeshery
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 56",message="the name must have at most 56 characters"
-// +kubebuilder:validation:XValidation:rule="self.spec.units == oldSelf.spec.units || !has(oldSelf.status) || !has(oldSelf.status.id)",message="units cannot be changed after the key import: add another identity"
 // +kubebuilder:printcolumn:name=Phase,type=string,JSONPath=.status.phase
 // +kubebuilder:printcolumn:name=Signing,type=string,JSONPath=.status.signing
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
@@ -23,14 +19,14 @@ import (
 // +kubebuilder:printcolumn:name=Weight,type=integer,JSONPath=.status.weight
 // +kubebuilder:printcolumn:name=Deadline,type=string,JSONPath=.status.deadline
 // +kubebuilder:printcolumn:name=Reward,type=date,JSONPath=.status.lastReward.time
-// +kubebuilder:printcolumn:name=Units,type=integer,JSONPath=.spec.units,priority=1
-// +kubebuilder:printcolumn:name=Kubernetes-Node,type=string,JSONPath=.status.kubernetesNode,priority=1
+// +kubebuilder:printcolumn:name=Units,type=integer,JSONPath=.status.units,priority=1
+// +kubebuilder:printcolumn:name=Disk,type=string,JSONPath=.status.disk,priority=1
+// +kubebuilder:printcolumn:name=Schedule,type=string,JSONPath=.status.schedule,priority=1
 // +kubebuilder:printcolumn:name=ID,type=string,JSONPath=.status.id,priority=1
 type Identity struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// +kubebuilder:validation:XValidation:rule="self.volume == oldSelf.volume",message="the volume cannot be changed: add another identity"
 	Spec   IdentitySpec   `json:"spec"`
 	Status IdentityStatus `json:"status,omitempty"`
 }
@@ -45,27 +41,22 @@ type Release string
 // IdentitySpec is what an identity should be.
 type IdentitySpec struct {
 	Release Release `json:"release"`
-	// The WorkerPool that initializes and proves the data.
-	// +kubebuilder:validation:Pattern=`^[a-z0-9][a-z0-9.-]*$`
-	Pool string `json:"pool"`
-	// The size of the PoST data; on mainnet a unit has 64 GiB.
+	// The size of the PoST data; on mainnet a unit has 64 GiB. A higher number grows existing data, and a lower one
+	// requires a confirmation.
 	// +kubebuilder:validation:Minimum=1
 	Units int32 `json:"units"`
 	// The address for rewards, from the next proof on. The default is that of the node.
 	Coinbase string `json:"coinbase,omitempty"`
 	// Wait for the key's Secret, instead of generating a key if there is none.
 	ExistingKey bool `json:"existingKey,omitempty"`
-	// +kubebuilder:default={}
-	Volume Volume `json:"volume,omitempty"`
-}
-
-// Volume describes the claim that is created unless it exists.
-type Volume struct {
-	// The default is that of the cluster. It should have volumeBindingMode WaitForFirstConsumer.
-	StorageClass *string `json:"storageClass,omitempty"`
-	// +kubebuilder:validation:Enum=ReadWriteOnce;ReadWriteOncePod;ReadWriteMany
-	// +kubebuilder:default=ReadWriteOnce
-	AccessMode corev1.PersistentVolumeAccessMode `json:"accessMode,omitempty"`
+	// Where new data may be placed: the name of a StorageWorker, that of a disk, or WORKER:DISK. The default
+	// is any disk with room. Existing data is used wherever it is.
+	// +kubebuilder:validation:MaxLength=512
+	Placement string `json:"placement,omitempty"`
+	// The name of one of the node's PoET schedules, or auto. The default is that of the node. A change that may
+	// cost an epoch requires a confirmation.
+	// +kubebuilder:validation:MaxLength=64
+	Schedule string `json:"schedule,omitempty"`
 }
 
 // IdentityStatus is what the node and the cluster report of an identity.
@@ -91,8 +82,14 @@ type IdentityStatus struct {
 	// When its next registration or ATX is due.
 	Deadline   *metav1.Time `json:"deadline,omitempty"`
 	LastReward *Reward      `json:"lastReward,omitempty"`
-	// The Kubernetes node of the last worker.
-	KubernetesNode string `json:"kubernetesNode,omitempty"`
+	// The size that is in use.
+	Units int64 `json:"units,omitempty"`
+	// How its data is being resized or moved, or why that waits.
+	Change string `json:"change,omitempty"`
+	// Where its data is, as WORKER:DISK.
+	Disk string `json:"disk,omitempty"`
+	// The PoET schedule of its pending ATX, or else of its next one.
+	Schedule string `json:"schedule,omitempty"`
 	// KeyImported and Ready.
 	// +listType=map
 	// +listMapKey=type

@@ -2,8 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// IdentitySet is the identities NAME-0, NAME-1 and so on. Changes of units and volume apply only to
-// new ones.
+// IdentitySet is the identities NAME-0, NAME-1 and so on. A change of its spec applies to all of them.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

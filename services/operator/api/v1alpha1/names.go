@@ -12,16 +12,17 @@ var GroupVersion = schema.GroupVersion{Group: "smeshery.io", Version: "v1alpha1"
 // AddToScheme registers the resources.
 func AddToScheme(s *runtime.Scheme) {
 	s.AddKnownTypes(GroupVersion, &Identity{}, &IdentityList{}, &IdentitySet{}, &IdentitySetList{}, &WorkerPool{},
-		&WorkerPoolList{})
+		&WorkerPoolList{}, &StorageWorker{}, &StorageWorkerList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 }
 
 // Labels of the objects that the operator creates.
 const (
-	LabelIdentity = "smeshery.io/identity"
-	LabelSet      = "smeshery.io/set"
-	LabelPool     = "smeshery.io/pool"
-	// LabelRole is initialize, prove or probe.
+	LabelIdentity      = "smeshery.io/identity"
+	LabelSet           = "smeshery.io/set"
+	LabelPool          = "smeshery.io/pool"
+	LabelStorageWorker = "smeshery.io/storage-worker"
+	// LabelRole is storage, mount, gpu, probe or k2pow.
 	LabelRole = "smeshery.io/role"
 )
 
@@ -29,8 +30,9 @@ const (
 // signs with the key, or ever will.
 const MovedTo = "smeshery.io/moved-to"
 
-// Units is an annotation of a claim: the size of its PoST data, with which a set creates its identity again.
-const Units = "smeshery.io/units"
+// Confirm is an annotation of an Identity. With the value that its condition Ready states, it accepts what a change of
+// the spec loses: labels, or an epoch. The operator removes it when the change is made.
+const Confirm = "smeshery.io/confirm"
 
 // Entries of an identity's Secrets.
 const (
@@ -49,12 +51,12 @@ const (
 	KeyImported = "KeyImported"
 )
 
-// WaitingForKubernetesNode is the reason of the identities that are initialized next. It can last for weeks, and
-// requires no action.
-const WaitingForKubernetesNode = "WaitingForKubernetesNode"
+// KeyFileSuffix follows the name of an identity in that of its key file on the node. The operator never retires
+// an identity with another name.
+const KeyFileSuffix = ".k8s.key"
 
-// ClaimSuffix follows the name of an identity in that of its PersistentVolumeClaim.
-const ClaimSuffix = "-data"
+// KeyFile returns the name of the key on the node.
+func (i *Identity) KeyFile() string { return i.Name + KeyFileSuffix }
 
 // KeySecret returns the name of the Secret with the key.
 func (i *Identity) KeySecret() string { return i.Name + "-key" }
@@ -62,8 +64,5 @@ func (i *Identity) KeySecret() string { return i.Name + "-key" }
 // RecordsSecret returns the name of the Secret with the records of the last retirement.
 func (i *Identity) RecordsSecret() string { return i.Name + "-records" }
 
-// Claim returns the name of the PersistentVolumeClaim with the PoST data.
-func (i *Identity) Claim() string { return i.Name + ClaimSuffix }
-
-// Worker returns the name of the post-worker's pod. It is always the same, so that there are never two.
-func (i *Identity) Worker() string { return i.Name + "-worker" }
+// Pod returns the name of the worker's pod. It is always the same, so that there are never two.
+func (w *StorageWorker) Pod() string { return w.Name + "-storage" }

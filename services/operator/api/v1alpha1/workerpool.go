@@ -6,8 +6,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// WorkerPool describes the pods that initialize and prove PoST data. An identity has a pod only
-// while it has such work.
+// WorkerPool describes workers without volumes: GPU workers, which compute the labels of new PoST
+// data, and k2pow workers, which solve proofs of work. Each kind runs only while there is work for it.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -15,9 +15,9 @@ import (
 // +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40",message="the name must have at most 40 characters"
 // +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name=Kubernetes-Nodes,type=integer,JSONPath=.status.kubernetesNodes
-// +kubebuilder:printcolumn:name=Initializing,type=integer,JSONPath=.status.initializing
-// +kubebuilder:printcolumn:name=Proving,type=integer,JSONPath=.status.proving
-// +kubebuilder:printcolumn:name=Queued,type=integer,JSONPath=.status.queued
+// +kubebuilder:printcolumn:name=GPU-Workers,type=integer,JSONPath=.status.gpuWorkers
+// +kubebuilder:printcolumn:name=To-Initialize,type=string,JSONPath=.status.toInitialize
+// +kubebuilder:printcolumn:name=K2pow-Workers,type=integer,JSONPath=.status.k2powWorkers
 // +kubebuilder:printcolumn:name=Next-Gap,type=string,JSONPath=.status.nextGap
 type WorkerPool struct {
 	metav1.TypeMeta   `json:",inline"`
@@ -28,56 +28,66 @@ type WorkerPool struct {
 	Status WorkerPoolStatus `json:"status,omitzero"`
 }
 
-// WorkerPoolSpec is what workers ask of the scheduler.
+// WorkerPoolSpec has one kind of workers, or both.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.gpu) || has(self.k2pow)",message="gpu or k2pow is required"
 type WorkerPoolSpec struct {
 	Release Release `json:"release"`
-	// For all pods: a local volume is proved on the Kubernetes node that initialized it.
-	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
-	// Workers that initialize. Without an extended resource, such as nvidia.com/gpu, a Kubernetes node
-	// runs one at a time.
-	// +kubebuilder:default={}
-	Initialize Workers `json:"initialize,omitempty"`
-	// Workers that prove.
-	// +kubebuilder:default={}
-	Prove Workers `json:"prove,omitempty"`
-	// Initialize only on Kubernetes nodes where a probe finds this device. Without it, CPUs initialize.
-	OpenCL *OpenCL `json:"openCL,omitempty"`
-	// How long before the cycle gap the first workers start.
+	// GPU workers, for all storage workers of the release. Unless a pool has them, storage workers compute labels
+	// on their own cores.
+	GPU *GPUWorkers `json:"gpu,omitempty"`
+	// Workers that help the storage workers in each cycle gap.
+	K2Pow *K2PowWorkers `json:"k2pow,omitempty"`
+}
+
+// Scheduling is what a worker's pod asks of the scheduler, as in a pod's spec.
+type Scheduling struct {
+	NodeSelector map[string]string   `json:"nodeSelector,omitempty"`
+	Tolerations  []corev1.Toleration `json:"tolerations,omitempty"`
+	// The default requests half a core and 3 GiB, which has room for the dataset of RandomX, and for a GPU
+	// worker 1 GiB.
+	Resources        *corev1.ResourceRequirements `json:"resources,omitempty"`
+	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
+}
+
+// GPUWorkers run on Kubernetes nodes where a probe finds an OpenCL device. Each uses all GPUs that it sees. Without an
+// extended resource, such as nvidia.com/gpu, a Kubernetes node runs one.
+type GPUWorkers struct {
+	Scheduling `json:",inline"`
+	// The most that run at a time.
+	// +kubebuilder:default=256
+	// +kubebuilder:validation:Minimum=1
+	MaxWorkers int32 `json:"maxWorkers,omitempty"`
+	// The least memory that each device must have.
+	MinMemory resource.Quantity `json:"minMemory,omitempty"`
+	// A build of smeshery-opencl with the driver. The default is that of the release.
+	Image string `json:"image,omitempty"`
+}
+
+// K2PowWorkers run from shortly before the cycle gap of any schedule until its proofs are made. A Kubernetes node
+// runs one.
+type K2PowWorkers struct {
+	Scheduling `json:",inline"`
+	// How many run in a gap.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	Workers int32 `json:"workers"`
+	// How long before the gap they start.
 	// +kubebuilder:default=600
 	// +kubebuilder:validation:Minimum=1
 	WarmUpSeconds int32 `json:"warmUpSeconds,omitempty"`
 }
 
-// Workers are parts of a pod's spec.
-type Workers struct {
-	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// The default has room for the dataset of RandomX.
-	// +kubebuilder:default={requests: {cpu: "1", memory: "2560Mi"}}
-	Resources        *corev1.ResourceRequirements `json:"resources,omitempty"`
-	RuntimeClassName *string                      `json:"runtimeClassName,omitempty"`
-}
-
-// OpenCL selects a device.
-type OpenCL struct {
-	// Its id in `smeshery post providers` within the pod.
-	// +kubebuilder:validation:Minimum=0
-	Device int32 `json:"device,omitempty"`
-	// The least memory that it must have.
-	MinMemory resource.Quantity `json:"minMemory,omitempty"`
-	// A build of smeshery-opencl with its driver. The default is that of the release.
-	Image string `json:"image,omitempty"`
-}
-
-// WorkerPoolStatus counts Kubernetes nodes and work.
+// WorkerPoolStatus counts Kubernetes nodes, workers and work.
 type WorkerPoolStatus struct {
-	// Kubernetes nodes that can initialize.
+	// Kubernetes nodes on which GPU workers can run.
 	KubernetesNodes int32 `json:"kubernetesNodes"`
-	// Initializing workers that have a Kubernetes node.
-	Initializing int32 `json:"initializing"`
-	// Other workers that have a Kubernetes node.
-	Proving int32 `json:"proving"`
-	// Identities that wait for a worker.
-	Queued int32 `json:"queued"`
+	// GPU workers that are ready.
+	GPUWorkers int32 `json:"gpuWorkers"`
+	// The PoST data that the running storage workers still have to write.
+	ToInitialize resource.Quantity `json:"toInitialize,omitempty"`
+	// k2pow workers that are ready.
+	K2PowWorkers int32 `json:"k2powWorkers"`
 	// The start of the first cycle gap in which an identity has to prove.
 	NextGap *metav1.Time `json:"nextGap,omitempty"`
 	// +listType=map

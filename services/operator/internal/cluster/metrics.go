@@ -15,7 +15,7 @@ import (
 )
 
 var resources = prometheus.NewDesc("smeshery_operator_resources",
-	"Identities and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
+	"Identities, storage workers and pools by the reason of their condition Ready.", []string{"kind", "reason"}, nil)
 
 // Metrics counts the resources of the release at each scrape.
 type Metrics struct{ *Client }
@@ -32,7 +32,10 @@ func (m Metrics) Collect(out chan<- prometheus.Metric) {
 	defer cancel()
 	var identities api.IdentityList
 	var pools api.WorkerPoolList
-	if err := errors.Join(m.List(ctx, &identities, client.UnsafeDisableDeepCopy), m.List(ctx, &pools)); err != nil {
+	var storage api.StorageWorkerList
+	err := errors.Join(m.List(ctx, &identities, client.UnsafeDisableDeepCopy), m.List(ctx, &pools),
+		m.List(ctx, &storage))
+	if err != nil {
 		out <- prometheus.NewInvalidMetric(resources, err)
 		return
 	}
@@ -47,6 +50,9 @@ func (m Metrics) Collect(out chan<- prometheus.Metric) {
 	}
 	for n := range pools.Items {
 		count("WorkerPool", pools.Items[n].Spec.Release, pools.Items[n].Status.Conditions)
+	}
+	for n := range storage.Items {
+		count("StorageWorker", storage.Items[n].Spec.Release, storage.Items[n].Status.Conditions)
 	}
 	for labels, n := range counts {
 		out <- prometheus.MustNewConstMetric(resources, prometheus.GaugeValue, n, labels[:]...)

@@ -1,9 +1,10 @@
-// Package identity is the controller of Identity: it imports the key into the node, claims the volume,
+// Package identity is the controller of Identity: it imports the key and the options into the node,
 // reports the status, and retires the identity before the resource goes.
 //
 // Invariants:
 //   - It confirms a key transfer only for a key that it has just generated (ADR 0025).
+//   - It shrinks data, or risks an epoch, only after a person has confirmed exactly that change.
 //   - A key is in its Secret before the node gets it.
-//   - Secrets and claims have no owner, and are never deleted. A key's Secret is never changed.
+//   - Secrets have no owner, and are never deleted. A key's Secret is never changed.
 //   - Secrets are in a namespace of their own, since RBAC cannot select them by label or prefix (ADR 0031).
 package identity

@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -31,13 +30,10 @@ func imported(i *api.Identity) bool {
 	return c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration == i.Generation
 }
 
-// keyFile returns the name of the identity's key on the node.
-func keyFile(i *api.Identity) string { return i.Name + ".key" }
-
 // importKey makes every activation have the key and the options, and sets the status' ID and Ticket.
-func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot) error {
-	row := s.Identities[i.Status.ID]
-	if imported(i) && row.Loaded && !row.Signing.Stopped() && strings.EqualFold(row.Coinbase, i.Spec.Coinbase) {
+func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Snapshot, c *change) error {
+	row, o := s.Identities[i.Status.ID], c.options
+	if imported(i) && row.Loaded && !row.Signing.Stopped() && row.Options == o {
 		return nil
 	}
 	i.Status.Ticket = ""
@@ -45,7 +41,8 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 		return cluster.Unavailable(err)
 	}
 	k := keyImport{r, i, s.Actions, &pb.ImportKeyRequest{
-		Name: keyFile(i), Units: uint32(i.Spec.Units), Coinbase: i.Spec.Coinbase, Placement: i.Claim(),
+		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Schedule: o.Schedule,
+		Shrink: o.Shrink,
 	}}
 	if err := k.run(ctx); err != nil {
 		return err

@@ -50,7 +50,7 @@ func (r *reconciler) requestRetirement(
 	}
 	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
-	reply, err := s.Actions.RetireIdentity(ctx, &pb.RetireIdentityRequest{Id: id, Name: keyFile(i)})
+	reply, err := s.Actions.RetireIdentity(ctx, &pb.RetireIdentityRequest{Id: id, Name: i.KeyFile()})
 	if status.Code(err) == codes.NotFound {
 		return nil, nil
 	}
@@ -64,14 +64,14 @@ func (r *reconciler) retire(ctx context.Context, i *api.Identity, s *node.Snapsh
 	}
 	if len(reply.Records) == 0 {
 		r.Events.Eventf(i, nil, corev1.EventTypeWarning, "Retired", "Retire",
-			"signing ended; no key or claim was deleted. It was not active, so the node has no complete records of it")
+			"signing ended; no key or data was deleted. It was not active, so the node has no complete records of it")
 		return nil
 	}
 	if err := r.storeRecords(ctx, i, reply); err != nil {
 		return fmt.Errorf("store records: %w", err)
 	}
 	r.Events.Eventf(i, nil, corev1.EventTypeNormal, "Retired", "Retire",
-		"signing ended; no key or claim was deleted, and the Secret %s has the records", r.SecretKey(i.RecordsSecret()))
+		"signing ended; no key or data was deleted, and the Secret %s has the records", r.SecretKey(i.RecordsSecret()))
 	return nil
 }
 
@@ -82,7 +82,7 @@ const strayRetry = 30 * time.Second
 // were deleted after it, and may sign elsewhere by now. Its records are old, so they are not stored.
 func (r *reconciler) retireStray(ctx context.Context, name string, s *node.Snapshot) reconcile.Result {
 	i := &api.Identity{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if i.Status.ID = s.Active[i.Claim()]; i.Status.ID == "" {
+	if i.Status.ID = s.Active[name]; i.Status.ID == "" {
 		return reconcile.Result{}
 	}
 	if s.Available() != nil {

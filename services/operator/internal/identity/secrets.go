@@ -69,8 +69,8 @@ func (r *reconciler) retainKey(ctx context.Context, i *api.Identity) error {
 	case apierrors.IsNotFound(err):
 		return cluster.Problem("KeyMissing",
 			"the Secret %s was deleted, so backups lack the key; the node still signs. "+
-				"Create it with --from-file=%s=FILE, from /data/node/identities/%s.key of the toolbox",
-			r.SecretKey(i.KeySecret()), api.KeyEntry, i.Name)
+				"Create it with --from-file=%s=FILE, from /data/node/identities/%s of the toolbox",
+			r.SecretKey(i.KeySecret()), api.KeyEntry, i.KeyFile())
 	case err != nil, secret.Labels[api.LabelIdentity] == i.Name:
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
 
@@ -16,7 +15,7 @@ import (
 
 // phases are by the states of smeshery.v1.
 var phases = map[string]string{
-	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", node.StateWaitData: "WaitingForData",
+	node.StateStopped: "Stopped", "waiting_for_sync": "WaitingForSync", "waiting_for_data": "WaitingForData",
 	"initializing": "Queued", "initial_proof": "InitialProof", "waiting_for_window": "WaitingForRound",
 	"registering": "Registering", "waiting_for_poet": "Registered", "proving": "Proving",
 	"waiting_to_publish": "Proved", "publishing": "Publishing", "published": "Published", "halted": "Halted",
@@ -27,9 +26,12 @@ var phases = map[string]string{
 func describe(s *api.IdentityStatus, row *node.Identity) {
 	p := row.Progress
 	*s = api.IdentityStatus{
-		ID: s.ID, Ticket: s.Ticket, KubernetesNode: s.KubernetesNode, Conditions: s.Conditions,
+		ID: s.ID, Ticket: s.Ticket, Conditions: s.Conditions,
 		Phase: cmp.Or(phases[row.State], "Pending"), Epoch: row.Epoch, Weight: row.Weight, LabelsPerSecond: p.PerSecond,
-		Signing: row.Signing.Text,
+		Signing: row.Signing.Text, Schedule: row.Schedule, Units: int64(row.Units), Change: row.Change,
+	}
+	if row.Disk != "" {
+		s.Disk = row.StorageWorker + ":" + row.Disk
 	}
 	if row.Complete {
 		s.Initialized = api.Complete
@@ -61,43 +63,14 @@ func nodeProblem(row *node.Identity) error {
 	case row.DataError != "":
 		return cluster.Problem("DataUnavailable", "%s", row.DataError)
 	case row.TaskError != "":
-		return cluster.Problem("TaskFailed", "%s; it is retried: see the worker's log, and enlarge the claim %s if "+
-			"it is full", row.TaskError, row.Volume)
+		return cluster.Problem("TaskFailed", "%s; it is retried: see the log of its storage worker", row.TaskError)
+	case row.Unplaced != "":
+		return cluster.Problem("NotPlaced", "%s; compare spec.placement with kubectl get storageworkers", row.Unplaced)
 	case row.State == node.StateStopped:
 		return cluster.Problem("Stopped",
 			"smeshing is stopped on this node; start it with StartSmeshing of the private API")
 	case row.Failure != "":
 		return cluster.Problem("AttemptFailed", "%s", row.Failure)
-	}
-	return nil
-}
-
-// lostAfter is how long after its grace period a deleted pod shows that its Kubernetes node is lost.
-const lostAfter = time.Minute
-
-// workerProblem returns nil for the zero pod.
-func workerProblem(pod *corev1.Pod, now time.Time) error {
-	if end := pod.DeletionTimestamp; end != nil {
-		if now.Sub(end.Time) < lostAfter {
-			return nil
-		}
-		return cluster.Problem("KubernetesNodeLost",
-			"pod %s does not end; repair %s, or turn it off and give it the taint %s",
-			pod.Name, pod.Spec.NodeName, corev1.TaintNodeOutOfService)
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type != corev1.PodScheduled || c.Reason != corev1.PodReasonUnschedulable {
-			continue
-		}
-		if cluster.LowPriority(pod) {
-			return cluster.Progress(api.WaitingForKubernetesNode, "pod %s is next when there is room: %s",
-				pod.Name, c.Message)
-		}
-		return cluster.Problem("Unschedulable",
-			"the proof needs room for pod %s on a Kubernetes node with its volume: %s", pod.Name, c.Message)
-	}
-	if why := cluster.Failing(pod); why != "" {
-		return cluster.Problem("WorkerFailed", "%s", why)
 	}
 	return nil
 }

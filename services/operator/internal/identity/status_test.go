@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
@@ -23,8 +22,8 @@ func TestDescribe(t *testing.T) {
 		{State: initializing, Progress: progress}: {
 			Phase: "Initializing", Initialized: "25%", LabelsPerSecond: 1000, ETA: "3h",
 		},
-		{State: string(read.StepProve), Deadline: now, Complete: true}: {
-			Phase: "Proving", Initialized: "100%", Deadline: seconds(now),
+		{State: string(read.StepProve), Deadline: now, Complete: true, StorageWorker: "rack", Disk: "a"}: {
+			Phase: "Proving", Initialized: "100%", Deadline: seconds(now), Disk: "rack:a",
 		},
 		{State: string(read.StepHalted), Signing: node.Signing{Text: "halted (copied)"}}: {
 			Phase: "Halted", Signing: "halted (copied)",
@@ -44,6 +43,7 @@ func TestNodeProblem(t *testing.T) {
 		{Signing: in("listening"), Failure: "no PoET"}:   "AttemptFailed",
 		{Signing: in("listening"), DataError: "no data"}: "DataUnavailable",
 		{State: string(read.StepStopped)}:                "Stopped",
+		{Unplaced: "no room"}:                            "NotPlaced",
 		{Signing: in("halted")}:                          "Resuming",
 		{Signing: in("retired")}:                         "Resuming",
 	} {
@@ -51,16 +51,4 @@ func TestNodeProblem(t *testing.T) {
 		cluster.Set(&i, &i.Status.Conditions, api.Ready, nodeProblem(&row))
 		require.Equal(t, reason, i.Status.Conditions[0].Reason, "%+v", row)
 	}
-}
-
-func TestWorkerProblem(t *testing.T) {
-	var pod corev1.Pod
-	now, waiting := time.Unix(1, 0), &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Waiting: waiting}}}
-	require.NoError(t, workerProblem(&pod, now))
-	waiting.Reason = "ImagePullBackOff"
-	require.ErrorContains(t, workerProblem(&pod, now), waiting.Reason)
-	pod.DeletionTimestamp = seconds(now)
-	require.NoError(t, workerProblem(&pod, now))
-	require.ErrorContains(t, workerProblem(&pod, now.Add(lostAfter)), "out-of-service")
 }

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -65,10 +63,10 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 		switch i := members[name]; {
 		case i == nil:
 			batch.Go(func() error { return r.create(ctx, set, name) })
-		case r.specOf(ctx, set, i) != i.Spec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
+		case i.Spec != set.Spec.IdentitySpec, len(i.OwnerReferences) == 0: // orphans of an earlier set are adopted
 			batch.Go(func() error {
 				changed := i.DeepCopy()
-				changed.Spec, changed.OwnerReferences = r.specOf(ctx, set, changed), owners(set)
+				changed.Spec, changed.OwnerReferences = set.Spec.IdentitySpec, owners(set)
 				return client.IgnoreNotFound(r.Patch(ctx, changed, client.MergeFrom(i)))
 			})
 		}
@@ -80,28 +78,6 @@ func (r *reconciler) scale(ctx context.Context, set *api.IdentitySet, members ma
 		}
 	}
 	return batch.Wait()
-}
-
-// specOf returns the set's spec, except what cannot be changed.
-func (r *reconciler) specOf(ctx context.Context, set *api.IdentitySet, i *api.Identity) api.IdentitySpec {
-	spec := set.Spec.IdentitySpec
-	spec.Volume = i.Spec.Volume
-	if i.Status.ID != "" {
-		spec.Units = i.Spec.Units
-	} else {
-		spec.Units = r.unitsOf(ctx, set, i)
-	}
-	return spec
-}
-
-// unitsOf returns the units of the data that an earlier identity of that name has left, or the set's.
-func (r *reconciler) unitsOf(ctx context.Context, set *api.IdentitySet, i *api.Identity) int32 {
-	var claim corev1.PersistentVolumeClaim
-	_ = r.Get(ctx, r.Key(i.Claim()), &claim, client.UnsafeDisableDeepCopy) // the cache fails only if there is none
-	if units, err := strconv.ParseInt(claim.Annotations[api.Units], 10, 32); err == nil {
-		return int32(units)
-	}
-	return set.Spec.Units
 }
 
 func owners(set *api.IdentitySet) []metav1.OwnerReference {
@@ -123,14 +99,10 @@ func (r *reconciler) create(ctx context.Context, set *api.IdentitySet, name stri
 			Namespace: set.Namespace, Name: name, Labels: map[string]string{api.LabelSet: set.Name},
 			OwnerReferences: owners(set), Finalizers: []string{api.Finalizer},
 		},
-		Spec: *set.Spec.IdentitySpec.DeepCopy(),
+		Spec: set.Spec.IdentitySpec,
 	}
-	i.Spec.Units = r.unitsOf(ctx, set, i)
 	return client.IgnoreAlreadyExists(r.Create(ctx, i))
 }
-
-// rank puts reasons last that require no action, so that they hide no other.
-var rank = map[string]int{api.WaitingForKubernetesNode: 1}
 
 // sum sets the status, and returns why the set is not ready.
 func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
@@ -147,7 +119,7 @@ func sum(set *api.IdentitySet, members map[string]*api.Identity) error {
 		case c == nil:
 		case c.Status == metav1.ConditionTrue:
 			s.Ready++
-		case why == nil || cmp.Or(rank[c.Reason]-rank[why.Reason], cmp.Compare(name, first)) < 0:
+		case why == nil || name < first:
 			first, why = name, c
 		}
 	}

@@ -9,10 +9,10 @@ import (
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-func TestSum_WaitingHidesNoProblem(t *testing.T) {
+func TestSum_NamesTheFirstProblem(t *testing.T) {
 	members := make(map[string]*api.Identity)
 	for name, reason := range map[string]string{
-		"a": api.WaitingForKubernetesNode, "b": "VolumeLost", "c": "TaskFailed",
+		"b": "DataUnavailable", "c": "TaskFailed", "d": "NotPlaced",
 	} {
 		members[name] = &api.Identity{
 			Status: api.IdentityStatus{
@@ -20,5 +20,5 @@ func TestSum_WaitingHidesNoProblem(t *testing.T) {
 			},
 		}
 	}
-	require.EqualError(t, sum(new(api.IdentitySet), members), "3 of 3 identities are not ready; b: VolumeLost")
+	require.EqualError(t, sum(new(api.IdentitySet), members), "3 of 3 identities are not ready; b: DataUnavailable")
 }

@@ -4,12 +4,16 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
 // silence is how long a gateway may send no status. That is longer than it waits for Postgres.
@@ -21,9 +25,10 @@ var errSilent = fmt.Errorf("the API gateway sent no status for %s", silence)
 type session struct {
 	node    *Node
 	actions pb.ActionServiceClient
-	changed func(volume string)
+	changed func(name string)
 
 	status *pb.Status
+	work   *pb.Work
 	// update collects the messages of one update. Before the first is complete, no snapshot is published: it would
 	// lack identities.
 	update   pb.IdentityChanges
@@ -31,7 +36,7 @@ type session struct {
 }
 
 // follow uses one connection, and returns why that ended. A new one may reach another gateway.
-func (n *Node) follow(ctx context.Context, changed func(volume string)) error {
+func (n *Node) follow(ctx context.Context, changed func(name string)) error {
 	conn, err := n.dial()
 	if err != nil {
 		return err
@@ -43,6 +48,7 @@ func (n *Node) follow(ctx context.Context, changed func(volume string)) error {
 	s := &session{node: n, actions: pb.NewActionServiceClient(conn), changed: changed}
 	statuses := receive(ctx, streams, client.WatchStatus)
 	var changes <-chan *pb.IdentityChanges
+	var work <-chan *pb.Work
 	for silent := time.NewTimer(silence); ; {
 		select {
 		case <-ctx.Done():
@@ -51,19 +57,44 @@ func (n *Node) follow(ctx context.Context, changed func(volume string)) error {
 			return errSilent
 		case c := <-changes:
 			s.add(c)
+		case s.work = <-work:
+			if changes == nil { // only now, so that each snapshot has the work
+				changes = receive(ctx, streams, client.WatchIdentities)
+			}
+			s.refresh()
 		case s.status = <-statuses:
 			silent.Reset(silence)
 			if err := unavailable(s.status, postgres); err != nil {
 				return err
 			}
-			if changes == nil {
-				changes = receive(ctx, streams, client.WatchIdentities)
+			if work == nil {
+				work = n.pollWork(ctx, streams, client)
 			}
-			if s.complete {
-				s.publish(*n.Latest())
-			}
+			s.refresh()
 		}
 	}
+}
+
+// pollWork requests the node's disks and work as often as controllers use them. A failure ends the group.
+func (n *Node) pollWork(ctx context.Context, g *actor.Group, client pb.NodeServiceClient) <-chan *pb.Work {
+	out := make(chan *pb.Work)
+	g.Go(func() error {
+		for {
+			call, cancel := context.WithTimeout(ctx, silence)
+			work, err := client.GetWork(call, new(pb.GetWorkRequest))
+			cancel()
+			if err == nil {
+				select {
+				case out <- work:
+				case <-ctx.Done():
+				}
+			} else if status.Code(err) != codes.Unavailable { // the stream of statuses reports that, with the cause
+				return fmt.Errorf("watch the node: %w", err)
+			}
+			_ = actor.Sleep(ctx, n.Interval/2) // the next call fails if ctx has ended
+		}
+	})
+	return out
 }
 
 // receive calls a method with an empty request. A failure of the stream ends the group.
@@ -102,8 +133,9 @@ func (s *session) add(c *pb.IdentityChanges) {
 		delete(next, id)
 	}
 	for _, i := range s.update.Identities {
-		if delete(next, i.Id); i.Options.GetPlacement() != "" {
-			next[i.Id] = identityOf(i, old[i.Id].Progress, time.Now())
+		delete(next, i.Id)
+		if name, ok := strings.CutSuffix(i.Name, api.KeyFileSuffix); ok {
+			next[i.Id] = identityOf(name, i, old[i.Id].Progress, time.Now())
 		}
 	}
 	s.update.Reset()
@@ -111,17 +143,24 @@ func (s *session) add(c *pb.IdentityChanges) {
 	s.publish(Snapshot{Identities: next, Active: activeOf(next)})
 	for id, i := range next {
 		if i != old[id] {
-			s.changed(i.Volume)
+			s.changed(i.Name)
 		}
 	}
 	for id, i := range old {
 		if _, ok := next[id]; !ok {
-			s.changed(i.Volume)
+			s.changed(i.Name)
 		}
 	}
 }
 
+// refresh publishes a new status or new work.
+func (s *session) refresh() {
+	if s.complete {
+		s.publish(*s.node.Latest())
+	}
+}
+
 func (s *session) publish(next Snapshot) {
-	next.Err, next.Status, next.Actions = nil, s.status, s.actions
+	next.Err, next.Status, next.Work, next.Actions = nil, s.status, s.work, s.actions
 	s.node.latest.Store(&next)
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 )
 
-func withVolumes(state string, ids ...string) (out []*pb.Identity) {
+func resources(state string, ids ...string) (out []*pb.Identity) {
 	for _, id := range ids {
-		out = append(out, &pb.Identity{Id: id, State: state, Options: &pb.IdentityOptions{Placement: id + "-data"}})
+		out = append(out, &pb.Identity{Id: id, State: state, Name: id + api.KeyFileSuffix})
 	}
 	return out
 }
@@ -21,24 +22,24 @@ func withVolumes(state string, ids ...string) (out []*pb.Identity) {
 func TestSession_PublishesWholeUpdates(t *testing.T) {
 	n := new(Node)
 	var changed []string
-	s := &session{node: n, changed: func(volume string) { changed = append(changed, volume) }}
-	expect := func(ids []string, volumes ...string) {
+	s := &session{node: n, changed: func(name string) { changed = append(changed, name) }}
+	expect := func(ids []string, names ...string) {
 		t.Helper()
 		require.Equal(t, ids, slices.Sorted(maps.Keys(n.Latest().Identities)))
-		require.ElementsMatch(t, volumes, changed)
+		require.ElementsMatch(t, names, changed)
 		changed = nil
 	}
-	s.add(&pb.IdentityChanges{Identities: withVolumes("pending", "a", "b"), More: true})
+	s.add(&pb.IdentityChanges{Identities: resources("pending", "a", "b"), More: true})
 	require.ErrorIs(t, n.Latest().Err, ErrStarting)
-	s.add(&pb.IdentityChanges{Identities: append(withVolumes("pending", "c", "d"), &pb.Identity{Id: "no volume"})})
-	expect([]string{"a", "b", "c", "d"}, "a-data", "b-data", "c-data", "d-data")
+	s.add(&pb.IdentityChanges{Identities: append(resources("pending", "c", "d"), &pb.Identity{Name: "own.key"})})
+	expect([]string{"a", "b", "c", "d"}, "a", "b", "c", "d")
 
-	s.add(&pb.IdentityChanges{Identities: withVolumes("proving", "a"), Removed: []string{"b"}})
-	expect([]string{"a", "c", "d"}, "a-data", "b-data")
+	s.add(&pb.IdentityChanges{Identities: resources("proving", "a"), Removed: []string{"b"}})
+	expect([]string{"a", "c", "d"}, "a", "b")
 
 	s = &session{node: n, changed: s.changed} // d was removed between two connections
-	s.add(&pb.IdentityChanges{Identities: withVolumes("proving", "a", "c")})
-	expect([]string{"a", "c"}, "c-data", "d-data")
+	s.add(&pb.IdentityChanges{Identities: resources("proving", "a", "c")})
+	expect([]string{"a", "c"}, "c", "d")
 }
 
 func TestProgress_IsSampled(t *testing.T) {

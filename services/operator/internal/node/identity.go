@@ -8,19 +8,19 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 )
 
-// Values of smeshery.v1 on which the operator acts: states of identities, and a kind of tasks.
+// Values of smeshery.v1 on which the operator acts: a state of identities, and kinds of tasks.
 const (
-	StateStopped  = "stopped"
-	StateWaitData = "waiting_for_data"
-	PostInit      = "PostInit"
+	StateStopped = "stopped"
+	PostInit     = "PostInit"
+	PostProve    = "PostProve"
 )
 
 // Identity is the part of a smeshery.v1.Identity that controllers use. It is comparable, so that they run only when
 // that part changes. Times are in UTC, and zero if they are not set.
 type Identity struct {
-	Volume string
-	// Coinbase is empty for that of the node.
-	Coinbase string
+	// Name is that of its resource.
+	Name    string
+	Options Options
 	// Loaded is set if every running activation has the key.
 	Loaded bool
 
@@ -31,11 +31,18 @@ type Identity struct {
 	Signing            Signing
 	// Begun and Complete are about its PoST data.
 	Begun, Complete bool
+	// Units is the size in use. Change is how the node resizes or moves the data; empty if it does not.
+	Units  uint32
+	Change string
+	// StorageWorker and Disk have its data. Unplaced is why its initialization finds no disk; empty if it only waits
+	// for its turn.
+	StorageWorker, Disk, Unplaced string
 
-	// Task is the kind of an open one that needs the volume, or empty. TaskError is why it is retried.
+	// Task is the kind of an open one that needs the disk, or empty. TaskError is why it is retried.
 	Task, TaskError string
 	Progress        Progress
-	LongestProof    time.Duration
+	// Schedule is that of its pending ATX, or else of its next one.
+	Schedule string
 	// GapOpens and GapCloses are the cycle gap in which it has to prove.
 	GapOpens, GapCloses time.Time
 
@@ -44,6 +51,14 @@ type Identity struct {
 	// Reward is its last one, in smidge.
 	Reward, RewardLayer int64
 	RewardTime          time.Time
+}
+
+// Options are those that a resource sets. Empty ones are the node's.
+type Options struct {
+	Units                         uint32
+	Coinbase, Placement, Schedule string
+	// Shrink allows the node to delete the labels beyond Units.
+	Shrink bool
 }
 
 // Signing is an identity's signing state. Text is as all clients show it.
@@ -70,19 +85,25 @@ type Progress struct {
 // sampleInterval limits the changes of a Progress, each of which is written to the API server.
 const sampleInterval = 30 * time.Second
 
-func identityOf(i *pb.Identity, last Progress, now time.Time) Identity {
+func identityOf(name string, i *pb.Identity, last Progress, now time.Time) Identity {
 	data, task, reward := i.Storage, i.Storage.GetTask(), i.LastReward
-	return Identity{
-		Volume: i.Options.GetPlacement(), Coinbase: i.Options.GetCoinbase(), Loaded: i.ReplicasWithoutKey == 0,
+	o := i.Options
+	out := Identity{
+		Name: name, Options: Options{o.GetUnits(), o.GetCoinbase(), o.GetPlacement(), o.GetSchedule(), o.GetShrink()},
+		Loaded: i.ReplicasWithoutKey == 0, StorageWorker: data.GetStorageWorker(), Disk: data.GetDisk(),
 		State: i.State, Deadline: timeOf(i.NextDeadline.GetTime()), Failure: i.Failure,
 		Signing: Signing{i.Signing.GetState(), i.Signing.Text()},
 		Begun:   data.GetBegun(), Complete: data.GetComplete(), DataError: data.GetError(),
+		Units: i.Units, Change: data.GetChange(),
 		Task: task.GetKind(), TaskError: task.GetError(), Progress: progressOf(i, last, now),
-		LongestProof: data.GetLongestProof().AsDuration(),
-		GapOpens:     timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),
+		Schedule: i.Schedule, GapOpens: timeOf(i.CycleGap.GetOpens()), GapCloses: timeOf(i.CycleGap.GetCloses()),
 		Epoch: int64(i.LastAtx.GetEpoch()), Weight: int64(i.LastAtx.GetWeight()),
 		Reward: int64(reward.GetAmount()), RewardLayer: int64(reward.GetLayer()), RewardTime: timeOf(reward.GetTime()),
 	}
+	if out.Task == PostInit && !out.Begun {
+		out.Unplaced = i.Note
+	}
+	return out
 }
 
 func progressOf(i *pb.Identity, last Progress, now time.Time) Progress {

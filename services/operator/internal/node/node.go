@@ -28,6 +28,9 @@ type Node struct {
 	latest atomic.Pointer[Snapshot]
 }
 
+// maxMessage has room for the 10,000 disks that a node reports at most.
+const maxMessage = 32 << 20
+
 // ErrStarting is the error of snapshots before the first connection has succeeded or failed.
 var ErrStarting = errors.New("the operator is starting")
 
@@ -39,9 +42,9 @@ func (n *Node) Latest() *Snapshot {
 	return &Snapshot{Err: ErrStarting}
 }
 
-// Watch updates the snapshot until ctx ends. It calls changed with the volume of each identity that differs from the
+// Watch updates the snapshot until ctx ends. It calls changed with the name of each identity that differs from the
 // snapshot before.
-func (n *Node) Watch(ctx context.Context, changed func(volume string)) {
+func (n *Node) Watch(ctx context.Context, changed func(name string)) {
 	for {
 		err := n.follow(ctx, changed)
 		failed := *n.Latest()
@@ -74,5 +77,6 @@ func (n *Node) dial() (*grpc.ClientConn, error) {
 		return nil, fmt.Errorf("the operator's certificate: %w", err)
 	}
 	// Without "passthrough", gRPC would also search DNS for a service configuration.
-	return grpc.NewClient("passthrough:///"+n.Address, grpc.WithTransportCredentials(credentials.NewTLS(config)))
+	return grpc.NewClient("passthrough:///"+n.Address, grpc.WithTransportCredentials(credentials.NewTLS(config)),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(maxMessage)))
 }

@@ -19,9 +19,10 @@ type Snapshot struct {
 	// Err is why the node cannot be watched; the rest is of the snapshot before, or zero.
 	Err    error
 	Status *pb.Status
-	// Identities are those with a volume, by their ids in hex.
+	Work   *pb.Work
+	// Identities are those with the key file of a resource, by their ids in hex.
 	Identities map[string]Identity
-	// Active has the ids of those that are not retired, or only because of a restore, by their volumes.
+	// Active has the ids of those that are not retired, or only because of a restore, by their names.
 	Active map[string]string
 	// Actions changes the node. Check Available before.
 	Actions pb.ActionServiceClient
@@ -58,7 +59,7 @@ func activeOf(identities map[string]Identity) map[string]string {
 	active := make(map[string]string, len(identities))
 	for id, i := range identities {
 		if !i.Signing.Retired() {
-			active[i.Volume] = id
+			active[i.Name] = id
 		}
 	}
 	return active

@@ -1,4 +1,4 @@
-package pool
+package workers
 
 import (
 	"crypto/x509"
@@ -15,7 +15,7 @@ import (
 
 // checkCertificates reports what otherwise only the node's remote clients would notice.
 func (p *pass) checkCertificates() error {
-	for _, path := range p.cfg.Certificates {
+	for _, path := range p.certificates {
 		if err := certificateProblem(path, p.now); err != nil {
 			return err
 		}

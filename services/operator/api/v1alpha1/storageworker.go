@@ -1,0 +1,120 @@
+package v1alpha1
+
+import (
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// StorageWorker is the disks of one machine, and the permanent pod NAME-storage that initializes, samples and
+// proves their PoST data. Deleting it stops the pod, and leaves the claims and the data.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:categories=smeshery
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 40 && !self.metadata.name.contains('.')",message="the name must have at most 40 characters, and no dot"
+// +kubebuilder:printcolumn:name=Status,type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name=Disks,type=string,JSONPath=.status.available
+// +kubebuilder:printcolumn:name=Identities,type=integer,JSONPath=.status.identities
+// +kubebuilder:printcolumn:name=Size,type=string,JSONPath=.status.size
+// +kubebuilder:printcolumn:name=Room,type=string,JSONPath=.status.room
+// +kubebuilder:printcolumn:name=Kubernetes-Node,type=string,JSONPath=.status.kubernetesNode
+type StorageWorker struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	Spec StorageWorkerSpec `json:"spec"`
+	// +optional
+	Status StorageWorkerStatus `json:"status,omitzero"`
+}
+
+// StorageWorkerSpec is the disks, and who reads them. The pod runs where all claims can be mounted.
+type StorageWorkerSpec struct {
+	Release Release `json:"release"`
+	// A change of the names, the claims or readOnly restarts the pod.
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.claim == b.claim))",message="each disk needs a claim of its own"
+	Disks []Disk `json:"disks"`
+	// The user of the pod, who must be able to read existing data, and to write disks for new data. Owners and
+	// modes of files are never changed. User 0 reads the files of all owners, and requires the Pod Security
+	// level "baseline".
+	// +kubebuilder:default=65532
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=2147483647
+	User *int64 `json:"user,omitempty"`
+	// The group of the pod.
+	// +kubebuilder:default=65532
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=2147483647
+	Group      *int64 `json:"group,omitempty"`
+	Scheduling `json:",inline"`
+}
+
+// Disk is a file system with PoST data in any layout, or with room for it.
+type Disk struct {
+	// For people, and for the placement of identities. The pod has the disk at /disks/NAME.
+	// +kubebuilder:validation:MaxLength=20
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([a-z0-9-]*[a-z0-9])?$`
+	Name string `json:"name"`
+	// An existing PersistentVolumeClaim. Its name must end with -data: the operator may mount no others.
+	// +kubebuilder:validation:MaxLength=100
+	// +kubebuilder:validation:Pattern=`^[a-z0-9][a-z0-9.-]*-data$`
+	Claim string `json:"claim"`
+	// Mount it read-only. Its data is proved, but not repaired, and no new data is placed on it.
+	ReadOnly bool `json:"readOnly,omitempty"`
+	// Move its identities to other disks, and place no new ones on it.
+	Drain bool `json:"drain,omitempty"`
+}
+
+// StorageWorkerStatus is what the cluster and the node report of the disks.
+type StorageWorkerStatus struct {
+	// Where the pod runs.
+	KubernetesNode string `json:"kubernetesNode,omitempty"`
+	// How many of the disks can be used, such as 11/12.
+	Available string `json:"available,omitempty"`
+	// The sums over the disks.
+	Space `json:",inline"`
+	// +listType=map
+	// +listMapKey=name
+	Disks []DiskStatus `json:"disks,omitempty"`
+	// +listType=map
+	// +listMapKey=type
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// Space is how a disk is used. Sizes are rounded down.
+type Space struct {
+	// The identities whose data is there.
+	Identities int32 `json:"identities"`
+	// That of the file system.
+	Size resource.Quantity `json:"size"`
+	// What is left for new identities when the data of these is complete.
+	Room resource.Quantity `json:"room"`
+}
+
+// DiskStatus is the state of a disk.
+type DiskStatus struct {
+	Name  string `json:"name"`
+	Space `json:",inline"`
+	// The physical device. Disks on the same device share its speed.
+	Device string `json:"device,omitempty"`
+	// No new data is placed on it: it is mounted read-only, or belongs to another user.
+	ReadOnly bool `json:"readOnly,omitempty"`
+	// How much of a drain is done. At 100% the disk can be removed.
+	Drained string `json:"drained,omitempty"`
+	// Why it cannot be used.
+	Problem string `json:"problem,omitempty"`
+	// Why the search for PoST data may have missed some.
+	Warning string `json:"warning,omitempty"`
+}
+
+// StorageWorkerList is a list of storage workers.
+//
+// +kubebuilder:object:root=true
+type StorageWorkerList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []StorageWorker `json:"items"`
+}

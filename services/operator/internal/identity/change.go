@@ -1,0 +1,76 @@
+package identity
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+)
+
+// change is the difference between an identity's spec and its options on the node.
+type change struct {
+	// options are for the node: those of the spec, without what waits for a confirmation.
+	options node.Options
+	// costs describes what would be lost, and value is that of the annotation which accepts it.
+	costs     []string
+	value     string
+	confirmed bool
+}
+
+// changeOf compares them; row is zero if the node does not know the identity.
+func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) change {
+	spec := node.Options{
+		Units: uint32(i.Spec.Units), Coinbase: strings.ToLower(i.Spec.Coinbase),
+		Placement: i.Spec.Placement, Schedule: i.Spec.Schedule,
+	}
+	spec.Shrink = row.Options.Shrink && row.Options.Units == spec.Units // it was confirmed earlier
+	c := change{options: spec}
+	var values []string
+	if row.Begun && spec.Units < row.Units && !spec.Shrink {
+		spec.Shrink, values = true, append(values, fmt.Sprint("units=", spec.Units))
+		c.costs = append(c.costs, fmt.Sprintf("shrinking from %d to %d units deletes labels, and lowers the rewards",
+			row.Units, spec.Units))
+	}
+	if spec.Schedule != row.Options.Schedule && mayCostEpoch(row, spec.Schedule, schedules) {
+		c.options.Schedule, values = row.Options.Schedule, append(values, "schedule="+spec.Schedule)
+		c.costs = append(c.costs, "a schedule with an earlier phase than "+row.Schedule+" may cost an epoch")
+	}
+	if c.value = strings.Join(values, ","); c.value != "" && c.value == i.Annotations[api.Confirm] {
+		c.options, c.confirmed = spec, true
+	}
+	return c
+}
+
+// mayCostEpoch reports whether a registered identity may miss a round on another schedule. The node's setting, which
+// an empty name selects, may be any of them. With auto, the node avoids that.
+func mayCostEpoch(row *node.Identity, to string, schedules []*pb.Schedule) bool {
+	from := slices.IndexFunc(schedules, func(s *pb.Schedule) bool { return s.Name == row.Schedule })
+	if from < 0 || row.Epoch == 0 && row.GapOpens.IsZero() {
+		return false
+	}
+	return slices.ContainsFunc(schedules, func(s *pb.Schedule) bool {
+		meant := to == "" || to == s.Name || to == schedule.PhaseName(s.PhaseShift.AsDuration())
+		return meant && timesOf(schedules[from]).CostsEpoch(timesOf(s))
+	})
+}
+
+func timesOf(s *pb.Schedule) forecast.Schedule {
+	return forecast.Schedule{Phase: s.PhaseShift.AsDuration(), Gap: s.CycleGap.AsDuration()}
+}
+
+// problem returns nil unless a part of the change waits for a confirmation.
+func (c *change) problem(i *api.Identity) error {
+	if len(c.costs) == 0 || c.confirmed {
+		return nil
+	}
+	return cluster.Problem("ConfirmationRequired",
+		"%s. The identity continues as it was. Undo the change, or: "+
+			"kubectl -n %s annotate --overwrite identity %s %s=%s",
+		strings.Join(c.costs, "; "), i.Namespace, i.Name, api.Confirm, c.value)
+}

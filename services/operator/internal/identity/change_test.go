@@ -1,0 +1,54 @@
+package identity
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/node"
+)
+
+func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
+	var schedules []*pb.Schedule
+	for name, hours := range map[string]time.Duration{"default": 240, "late": 288, "last": 312} {
+		schedules = append(schedules, &pb.Schedule{Name: name, PhaseShift: durationpb.New(hours * time.Hour)})
+	}
+	now := node.Options{Units: 16, Schedule: "late"}
+	smeshing := node.Identity{Options: now, Schedule: "late", Begun: true, Units: 16, Epoch: 7}
+	for _, c := range []struct {
+		row   node.Identity
+		spec  api.IdentitySpec
+		value string
+	}{
+		{node.Identity{}, api.IdentitySpec{Units: 8}, ""},
+		{node.Identity{Options: now, Schedule: "late"}, api.IdentitySpec{Units: 8, Schedule: "default"}, ""},
+		{smeshing, api.IdentitySpec{Units: 32, Schedule: "last"}, ""},
+		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, ""},
+		{smeshing, api.IdentitySpec{Units: 8, Schedule: "late"}, "units=8"},
+		{smeshing, api.IdentitySpec{Units: 16}, "schedule="},
+		{smeshing, api.IdentitySpec{Units: 8, Schedule: "default"}, "units=8,schedule=default"},
+	} {
+		i := &api.Identity{Spec: c.spec}
+		i.Spec.Placement, i.Annotations = "rack", map[string]string{api.Confirm: "units=12"}
+		expected := node.Options{Units: uint32(c.spec.Units), Schedule: "late", Placement: "rack"}
+		if held := changeOf(i, &c.row, schedules); c.value != "" {
+			require.Equal(t, expected, held.options)
+			require.ErrorContains(t, held.problem(i), api.Confirm+"="+c.value)
+		}
+		i.Annotations[api.Confirm] = c.value
+		made := changeOf(i, &c.row, schedules)
+		expected.Schedule, expected.Shrink = c.spec.Schedule, strings.Contains(c.value, "units")
+		require.Equal(t, expected, made.options)
+		require.NoError(t, made.problem(i))
+
+		c.row.Options, i.Annotations = made.options, nil // the node has the options, and has not acted on them yet
+		require.Equal(t, change{options: made.options}, changeOf(i, &c.row, schedules))
+		i.Spec.Units = 4
+		require.False(t, changeOf(i, &c.row, schedules).options.Shrink, "a confirmation is for one change")
+	}
+}

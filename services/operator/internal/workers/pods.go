@@ -1,0 +1,140 @@
+package workers
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+)
+
+// Values of api.LabelRole. The chart has the PodTemplate RELEASE-ROLE-workers for each of the first three.
+const (
+	roleStorage = "storage"
+	roleGPU     = "gpu"
+	roleK2Pow   = "k2pow"
+	roleMount   = "mount"
+	roleProbe   = "probe"
+)
+
+// revision is an annotation with a hash of what a pod was made from.
+const revision = "smeshery.io/revision"
+
+// startTimeout is how long a pod may take to be scheduled, to mount its volumes, or to become ready.
+const startTimeout = 2 * time.Minute
+
+func hash(parts ...any) string {
+	raw, _ := json.Marshal(parts) // never fails for objects of the API
+	sum := sha256.Sum256(raw)
+	return hex.EncodeToString(sum[:8])
+}
+
+// template returns a pod of a role, with a resource's settings.
+func (p *pass) template(ctx context.Context, role string, s *api.Scheduling) (*corev1.Pod, error) {
+	var from corev1.PodTemplate
+	if err := p.Get(ctx, p.Key(fmt.Sprintf("%s-%s-workers", p.Release, role)), &from); err != nil {
+		return nil, fmt.Errorf("%w; helm upgrade restores it", err)
+	}
+	t := &from.Template
+	pod := &corev1.Pod{Spec: t.Spec, ObjectMeta: metav1.ObjectMeta{
+		Namespace: p.Namespace, Annotations: t.Annotations,
+		Labels: labels.Merge(t.Labels, labels.Set{p.label: p.name, api.LabelRole: role}),
+		OwnerReferences: []metav1.OwnerReference{
+			{APIVersion: "v1", Kind: "PodTemplate", Name: from.Name, UID: from.UID, Controller: new(true)},
+		},
+	}}
+	pod.Spec.NodeSelector = labels.Merge(pod.Spec.NodeSelector, s.NodeSelector)
+	pod.Spec.Tolerations = append(pod.Spec.Tolerations, s.Tolerations...)
+	pod.Spec.RuntimeClassName, pod.Spec.Affinity = s.RuntimeClassName, new(corev1.Affinity)
+	if s.Resources != nil {
+		pod.Spec.Containers[0].Resources = *s.Resources
+	}
+	return pod, nil
+}
+
+func withRevision(pod *corev1.Pod) *corev1.Pod {
+	metav1.SetMetaDataAnnotation(&pod.ObjectMeta, revision, hash(pod.Annotations, pod.Spec))
+	return pod
+}
+
+// once returns a pod that runs one command where a worker would run, and has none of its logins.
+func once(worker *corev1.Pod, name, role string, command ...string) *corev1.Pod {
+	pod := worker.DeepCopy()
+	pod.Name, pod.Labels[api.LabelRole], pod.Spec.RestartPolicy = name, role, corev1.RestartPolicyNever
+	for n := range pod.Spec.Volumes {
+		pod.Spec.Volumes[n].VolumeSource = corev1.VolumeSource{EmptyDir: new(corev1.EmptyDirVolumeSource)}
+	}
+	c := &pod.Spec.Containers[0]
+	c.Command, c.Args, c.Resources = command, nil, corev1.ResourceRequirements{Limits: extended(pod)}
+	c.Ports, c.StartupProbe, c.LivenessProbe, c.ReadinessProbe = nil, nil, nil, nil
+	return pod
+}
+
+// sameKubernetesNode selects the Kubernetes nodes that have a pod with the labels of this one.
+func sameKubernetesNode(pod *corev1.Pod) []corev1.PodAffinityTerm {
+	return []corev1.PodAffinityTerm{
+		{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: pod.Labels}},
+	}
+}
+
+func ended(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
+}
+
+// condition returns the zero value if the pod lacks it.
+func condition(pod *corev1.Pod, kind corev1.PodConditionType) corev1.PodCondition {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == kind {
+			return c
+		}
+	}
+	return corev1.PodCondition{}
+}
+
+func ready(pod *corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && condition(pod, corev1.PodReady).Status == corev1.ConditionTrue
+}
+
+// overdue reports whether a condition has been false for longer than a start takes.
+func (p *pass) overdue(pod *corev1.Pod, kind corev1.PodConditionType) bool {
+	c := condition(pod, kind)
+	return c.Status == corev1.ConditionFalse && p.now.Sub(c.LastTransitionTime.Time) > startTimeout
+}
+
+// failing describes why a pod's container does not start, or crashes; empty if it does neither.
+func failing(pod *corev1.Pod) string {
+	for _, c := range pod.Status.ContainerStatuses {
+		if w := c.State.Waiting; w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing" {
+			return fmt.Sprintf("%s: %s; see kubectl describe pod %s", w.Reason, w.Message, pod.Name)
+		}
+	}
+	return ""
+}
+
+// failure returns the problem of a worker that has a Kubernetes node, and does not work.
+func (p *pass) failure(pod *corev1.Pod) error {
+	if why := failing(pod); why != "" {
+		return cluster.Problem("WorkerFailed", "%s", why)
+	}
+	if p.overdue(pod, corev1.PodReady) {
+		return cluster.Problem("WorkerFailed", "pod %[1]s is not ready; see kubectl describe pod %[1]s, and its log",
+			pod.Name)
+	}
+	return nil
+}
+
+// unschedulable returns the problem of a pod for which the scheduler has found no Kubernetes node for a while.
+func (p *pass) unschedulable(pod *corev1.Pod) error {
+	if !p.overdue(pod, corev1.PodScheduled) {
+		return nil
+	}
+	return cluster.Problem("Unschedulable", "pod %s: %s", pod.Name, condition(pod, corev1.PodScheduled).Message)
+}

@@ -1,0 +1,129 @@
+package workers
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+	"github.com/smeshery/smeshery/services/operator/internal/cluster"
+)
+
+// lostAfter is how long after its grace period a deleted pod shows that it cannot end.
+const lostAfter = time.Minute
+
+// describe sets the status, and returns the problem that most likely causes the others.
+func (p *storagePass) describe(ctx context.Context) error {
+	var volumes error
+	for _, d := range p.disks {
+		volumes = cmp.Or(volumes, d.problem)
+	}
+	disks := p.describeDisks()
+	if p.pod == nil {
+		return cmp.Or(volumes, p.nodeProblem(), p.starting())
+	}
+	p.worker.Status.KubernetesNode = p.pod.Spec.NodeName
+	return cmp.Or(p.checkKubernetesNode(ctx), volumes, p.nodeProblem(), p.unschedulable(p.pod), p.failure(p.pod),
+		p.starting(), disks, p.checkRemoved())
+}
+
+func (p *storagePass) starting() error {
+	if p.pod != nil && ready(p.pod) {
+		return nil
+	}
+	return cluster.Progress("Starting", "pod %s is not ready yet", p.worker.Pod())
+}
+
+// describeDisks sets their status, and returns the first problem that the node has with one.
+func (p *storagePass) describeDisks() (problem error) {
+	s := &p.worker.Status
+	*s = api.StorageWorkerStatus{Conditions: s.Conditions}
+	var available int
+	var size, room uint64
+	for _, d := range p.disks {
+		row := merged(p.reported[d.Name])
+		switch {
+		case d.problem != nil:
+			row.Error = d.problem.Error()
+		case row.Error != "":
+			problem = cmp.Or(problem, cluster.Problem("DiskUnavailable",
+				"%s: %s. The pod sees a disk that is mounted again only after kubectl delete pod %s",
+				d.Name, row.Error, p.worker.Pod()))
+		case row.Size == 0:
+			problem = cmp.Or(problem, cluster.Progress("Starting", "the node has no report of the disk %s", d.Name))
+		default:
+			available++
+		}
+		size, room, s.Identities = size+row.Size, room+row.Room, s.Identities+int32(row.Identities)
+		s.Disks = append(s.Disks, api.DiskStatus{
+			Name: d.Name, Device: row.Device, ReadOnly: row.ReadOnly, Problem: row.Error, Warning: row.Warning,
+			Drained: drained(row.Drain),
+			Space:   api.Space{Identities: int32(row.Identities), Size: rounded(row.Size), Room: rounded(row.Room)},
+		})
+	}
+	s.Available, s.Size, s.Room = fmt.Sprintf("%d/%d", available, len(p.disks)), rounded(size), rounded(room)
+	return problem
+}
+
+// merged sums up the rows of one mount point: its present disk, and earlier ones that identities still need.
+func merged(rows []*pb.Disk) *pb.Disk {
+	out := new(pb.Disk)
+	for _, d := range rows {
+		if out.Size == 0 || d.Error == "" {
+			out.Size, out.Room, out.Device, out.ReadOnly, out.Warning = d.Size, d.Room, d.Device, d.ReadOnly, d.Warning
+		}
+		out.Error, out.Identities = cmp.Or(out.Error, d.Error), out.Identities+d.Identities
+		out.Drain = cmp.Or(out.Drain, d.Drain)
+	}
+	return out
+}
+
+// checkRemoved reports the first disk that is not in the spec any more, and has data that identities need.
+func (p *storagePass) checkRemoved() error {
+	removed := maps.Clone(p.reported)
+	for _, d := range p.disks {
+		delete(removed, d.Name)
+	}
+	if len(removed) == 0 {
+		return nil
+	}
+	var needed []string
+	for _, i := range p.snapshot.Identities {
+		if i.StorageWorker == p.name && removed[i.Disk] != nil && !i.Signing.Stopped() {
+			needed = append(needed, i.Disk)
+		}
+	}
+	if len(needed) == 0 {
+		return nil
+	}
+	return cluster.Problem("DiskUnavailable",
+		"%s is not in the spec, but has the data of identities; add it to a StorageWorker", slices.Min(needed))
+}
+
+// checkKubernetesNode returns the problem of a pod that cannot be replaced.
+func (p *storagePass) checkKubernetesNode(ctx context.Context) error {
+	if p.pod.Spec.NodeName == "" {
+		return nil
+	}
+	var m corev1.Node
+	err := p.Get(ctx, client.ObjectKey{Name: p.pod.Spec.NodeName}, &m, client.UnsafeDisableDeepCopy)
+	if slices.ContainsFunc(m.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status != corev1.ConditionTrue
+	}) {
+		return cluster.Problem("KubernetesNodeLost", "%s is not ready; repair it before the next cycle gap. "+
+			"If other Kubernetes nodes can mount the volumes, turn it off and give it the taint %s",
+			m.Name, corev1.TaintNodeOutOfService)
+	}
+	if end := p.pod.DeletionTimestamp; end != nil && p.now.Sub(end.Time) > lostAfter {
+		return cluster.Problem("WorkerFailed", "pod %s does not end; look for a disk that hangs on %s",
+			p.pod.Name, p.pod.Spec.NodeName)
+	}
+	return client.IgnoreNotFound(err)
+}

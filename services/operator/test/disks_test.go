@@ -1,0 +1,84 @@
+//go:build kubernetes
+
+package test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/signing"
+	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
+)
+
+// A machine has a disk with the data of another user, and one whose claim is missing at first.
+func TestDisks_AsRoot(t *testing.T) {
+	w, rack, old := newWorld(t), newStorageWorker("rack", "old", "new"), newIdentity("old")
+	labels := w.bringData(old, "rack-old-data/any/layout", w.startNetwork())
+	before, err := os.Stat(labels)
+	require.NoError(t, err)
+	w.create(kubernetesNode("rack", 64, 0))
+	w.create(newClaim("rack-old-data"))
+	w.create(rack)
+	require.Contains(t, w.awaitReason(rack, "VolumeLost"), "rack-new-data")
+	w.await(rack, func() bool { return rack.Status.Available == "1/2" && rack.Status.Disks[0].ReadOnly })
+
+	w.create(old)
+	w.confirm(old)
+	w.await(old, func() bool { return old.Status.Initialized == api.Complete && old.Status.Disk == "rack:old" })
+	fresh := newIdentity("fresh")
+	w.create(fresh)
+	w.await(fresh, func() bool { return fresh.Status.Phase == "Queued" })
+	w.awaitReason(fresh, "NotPlaced")
+
+	w.create(newClaim("rack-new-data"))
+	w.await(fresh, func() bool { return fresh.Status.Initialized == api.Complete && fresh.Status.Disk == "rack:new" })
+	w.awaitReason(rack, api.Ready)
+	w.await(rack, func() bool { return rack.Status.Available == "2/2" && rack.Status.Identities == 2 })
+	require.Positive(t, rack.Status.Room.Value())
+	after, err := os.Stat(labels)
+	require.NoError(t, err)
+	require.Equal(t, before.ModTime(), after.ModTime())
+
+	const shrinks = "activation.identity_options WHERE units = 1 AND shrink"
+	w.patch(fresh, `{"spec": {"units": 1}}`)
+	require.Contains(t, w.awaitReason(fresh, "ConfirmationRequired"), api.Confirm+"=units=1")
+	require.Zero(t, w.count(shrinks))
+	w.patch(fresh, `{"metadata": {"annotations": {%q: "units=1"}}}`, api.Confirm)
+	w.awaitRows(1, shrinks)
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		now := newIdentity(fresh.Name)
+		require.NoError(c, w.Get(t.Context(), key(now.Name), now))
+		require.Empty(c, now.Annotations)
+	}, patience, tick)
+
+	w.patch(rack, `{"spec": {"disks": [{"name": "old", "claim": "rack-old-data", "drain": true},
+		{"name": "new", "claim": "rack-new-data"}]}}`)
+	w.await(old, func() bool { return old.Status.Disk == "rack:new" })
+	w.await(rack, func() bool { return rack.Status.Disks[0].Drained == api.Complete })
+
+	for _, c := range [][2]string{{"Unknown", "KubernetesNodeLost"}, {"True", api.Ready}} {
+		require.NoError(t, w.Status().Patch(t.Context(), kubernetesNode("rack", 0, 0),
+			merge(`{"status": {"conditions": [{"type": "Ready", "status": %q}]}}`, c[0])))
+		w.awaitReason(rack, c[1])
+	}
+}
+
+// bringData creates a key's Secret, and its PoST data as that of another user. It returns a file of labels.
+func (w *world) bringData(i *api.Identity, dir string, genesis network.Genesis) string {
+	k := signing.NewKey([32]byte{2})
+	w.create(&corev1.Secret{
+		ObjectMeta: inKeys(i.KeySecret()), Data: map[string][]byte{api.KeyEntry: keyfile.Format(k)},
+	})
+	dir = filepath.Join(w.dir, dir)
+	w.run(bin+"smeshery", "post", "init", "--preset=standalone", "--num-units=2", "--dir", dir,
+		"--id", k.NodeID().String(), "--commitment", genesis.GoldenATX().String())
+	w.run("chown", "-R", "1000:1000", dir)
+	return filepath.Join(dir, "postdata_0.bin")
+}
