@@ -108,14 +108,17 @@ await_rewards() {
 	eventually "all nodes earn rewards and agree" "$@" rewarded
 }
 
-# has FILTER tests the status of the operator's identity with jq, and prints its row when that has changed.
+# has FILTER tests the status of the Identity $identity, by default farm-0, with jq, and prints its row when that has changed.
 has() {
 	local row
-	row=$(kubectl get identity farm-0 --no-headers 2>/dev/null) || return
+	row=$(kubectl get identity "${identity:-farm-0}" --no-headers 2>/dev/null) || return
 	[[ $row == "${last_row:-}" ]] || say "$row"
 	last_row=$row
-	kubectl get identity farm-0 -o json | jq -e ".status | $1" >/dev/null
+	kubectl get identity "${identity:-farm-0}" -o json | jq -e ".status | $1" >/dev/null
 }
+
+# With this flag, a storage worker computes no labels itself.
+uses_gpu_workers() { [[ $(kubectl get pod rack-storage -o 'jsonpath={.spec.containers[0].args}') == *--gpu-workers=* ]]; }
 
 no_pods() { kubectl get pods -l "$1" -o json | jq -e '.items == []' >/dev/null; }
 

@@ -1,7 +1,7 @@
 kind: Cluster
 apiVersion: kind.x-k8s.io/v1alpha4
 nodes:
-  # Without an OpenCL device.
+  # With all volumes, and without an OpenCL device.
   - role: control-plane
     kubeadmConfigPatches: ["{kind: InitConfiguration, nodeRegistration: {taints: []}}"]
     extraPortMappings:

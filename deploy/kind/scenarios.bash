@@ -20,10 +20,17 @@ labelled() { [[ $(kubectl get nodes -l "pocl.smeshery.opencl.smeshery.io/devices
 scenario_placement() {
 	eventually "the probe finds PoCL" labelled $opencl_node 1
 	eventually "the probe finds no device on the other Kubernetes node" labelled $control_plane 0
-	# A volume is on the Kubernetes node of its first worker, and all later ones follow it.
-	[[ $(kubectl get pvc farm-0-data -o json | jq -r '.metadata.annotations["volume.kubernetes.io/selected-node"]') == "$opencl_node" ]] ||
-		fail "the identity was initialized on the Kubernetes node without a device"
+	! kubectl get pv -o 'jsonpath={.items[*].spec.nodeAffinity}' | grep "$opencl_node" >/dev/null || fail "the Kubernetes node with PoCL has a volume"
+	uses_gpu_workers || fail "the storage worker computes labels itself"
+	kubectl wait storageworker/rack --for condition=Ready --timeout 2m >/dev/null
+	kubectl get storageworker rack -o json | jq -e ".status | .kubernetesNode == \"$control_plane\" and .available == \"2/2\" and .identities >= 2" >/dev/null ||
+		fail "expected both identities on the disks of $control_plane"
+	no_pods smeshery.io/role=gpu || fail "a GPU worker runs without work"
+	pause=1 eventually "a k2pow worker starts for a gap" has_k2pow_worker
+	pause=1 eventually "it is gone after the gap" no_pods smeshery.io/role=k2pow
 }
+
+has_k2pow_worker() { [[ $(kubectl get workerpool pocl -o 'jsonpath={.status.k2powWorkers}') == 1 ]]; }
 
 # query EXPRESSION succeeds if Prometheus has a result. Like a user, it connects to the published port.
 query() { curl -sf http://127.0.0.1:30090/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result != []' >/dev/null; }
@@ -83,15 +90,15 @@ scenario_graceful-shutdown() {
 victims() {
 	pods=$(
 		sql "SELECT split_part(holder, '/', 1) FROM (TABLE consensus.lease UNION TABLE state.lease UNION TABLE gossip.lease) AS l WHERE expires_at > now()"
-		kubectl get pods -l "$lasting, app.kubernetes.io/component in (activation, api-gateway, operator, post-worker, node, nats, postgres)" -o json |
+		kubectl get pods -l "$lasting, app.kubernetes.io/component in (activation, api-gateway, operator, post-worker, storage-workers, node, nats, postgres)" -o json |
 			jq -r '.items | unique_by(.metadata.labels["app.kubernetes.io/component"])[].metadata.name'
 	)
-	(($(wc -w <<<"$pods") == 10))
+	(($(wc -w <<<"$pods") == 11))
 }
 
 scenario_kill() {
 	local pods pod
-	eventually "there are 10 pods to kill" victims
+	eventually "there are 11 pods to kill" victims
 	for pod in $pods; do
 		say "killing $pod"
 		eventually "$pod is killed" signal "$pod" SIGKILL

@@ -1,5 +1,8 @@
 # The scenarios of `make kind-soak`, for the script test.
 
+# The identity farm-0, for SQL.
+farm="(SELECT node_id FROM activation.identity_options WHERE key_file = 'farm-0.k8s.key') AS farm"
+
 # Prints the processor time and the memory of each pod's container.
 usage() {
 	local m
@@ -16,26 +19,25 @@ scenario_resources() {
 		"\(.key)\t\((.value.cpu - $b.cpu) * 1000 / (.value.at - $b.at) | round)m\t\(.value.memory / 1048576 | round) MiB"' | sort | expand -t 50,58
 }
 
-# A proof of this size takes a moment, so the worker is paused. Sets task once it has one.
+# Sets task once the storage worker has a proof of farm-0.
 proving() {
-	local pod
-	pod=$(kubectl get pods -l smeshery.io/role=prove -o 'jsonpath={.items[*].metadata.name}')
-	[[ -n $pod ]] && signal "$pod" SIGUSR1 2>/dev/null || return
-	task=$(sql "SELECT id FROM activation.tasks WHERE ended_at IS NULL AND taken_at < now() - interval '3 s'
-		AND node_id IN (SELECT node_id FROM activation.identity_options)")
+	task=$(sql "SELECT id FROM activation.tasks JOIN $farm USING (node_id) WHERE kind = 2 AND ended_at IS NULL AND taken_at < now() - interval '3 s'")
 	[[ -n $task ]]
 }
 
 scenario_drain() {
 	local task epoch
-	pause=1 eventually "a worker proves" proving
+	signal rack-storage SIGUSR1 # a proof of this size takes a moment, so the worker is paused
+	pause=1 eventually "the storage worker proves" proving
 	epoch=$(($(layer) / 4))
-	say "draining $opencl_node in epoch $epoch"
-	kubectl drain $opencl_node --ignore-daemonsets --delete-emptydir-data --timeout 5m
-	kubectl uncordon $opencl_node # the volume is local
+	say "draining the storage worker in epoch $epoch"
+	kubectl drain $control_plane --pod-selector smeshery.io/role=storage --delete-emptydir-data --timeout 5m
+	kubectl uncordon $control_plane # the volumes are local
 	eventually "the identity publishes" has ".epoch >= $epoch"
 	has ".epoch == $epoch" || fail "the drain has cost the epoch"
 	holds "attempts > 1 FROM activation.tasks WHERE id = $task" || fail "the proof was not interrupted"
+	kubectl drain $opencl_node --ignore-daemonsets --delete-emptydir-data --timeout 5m
+	kubectl uncordon $opencl_node
 	recovers
 }
 
@@ -86,17 +88,17 @@ toolbox() { install_node node-0 "$tag" --set toolbox=true "$@" && kubectl rollou
 scenario_restore-database() {
 	local epoch
 	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
-	epoch=$(sql "SELECT max(publish_epoch) + 1 FROM activation.atxs JOIN activation.identity_options USING (node_id)")
+	epoch=$(sql "SELECT max(publish_epoch) + 1 FROM activation.atxs JOIN $farm USING (node_id)")
 	pause=1 eventually "the identity has published and registered again" holds "EXISTS (
-		SELECT FROM activation.challenges JOIN activation.registrations USING (node_id) JOIN activation.identity_options USING (node_id)
+		SELECT FROM activation.challenges JOIN activation.registrations USING (node_id) JOIN $farm USING (node_id)
 		WHERE publish_epoch > $epoch)"
-	epoch=$(sql "SELECT max(publish_epoch) FROM activation.atxs JOIN activation.identity_options USING (node_id)")
+	epoch=$(sql "SELECT max(publish_epoch) FROM activation.atxs JOIN $farm USING (node_id)")
 	sql "ALTER DATABASE postgres CONNECTION LIMIT 0" >/dev/null
 	sql "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename LIKE 'smeshery\_%'" >/dev/null
 	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists --single-transaction -d postgres <"$state/node-0.dump"
 	sql "ALTER DATABASE postgres CONNECTION LIMIT -1" >/dev/null
 	eventually "the identity publishes again" has ".epoch >= $epoch + 2 and .signing == \"active\""
-	holds "count(*) = 3 FROM activation.atxs JOIN activation.identity_options USING (node_id)
+	holds "count(*) = 3 FROM activation.atxs JOIN $farm USING (node_id)
 		WHERE publish_epoch BETWEEN $epoch AND $epoch + 2" || fail "the restore has cost an ATX"
 	recovers
 }
@@ -108,7 +110,7 @@ scenario_restore() {
 	kubectl exec node-0-postgres-0 -- pg_dump --format=custom >"$state/node-0.dump"
 	eventually "a whole layer has passed" reached $(($(layer) + 2))
 	install_node node-0 "$tag" --set stopped=true
-	eventually "the services are gone" no_pods "$lasting, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, migrate)"
+	eventually "the services are gone" no_pods "$lasting, !smeshery.io/role, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, migrate)"
 	kubectl delete pvc node-0-keys
 	toolbox --set stopped=true
 	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists -d postgres <"$state/node-0.dump"
@@ -155,14 +157,16 @@ connects() { kubectl exec "$1" -- smeshery wait --timeout 3s "tcp://$2" &>/dev/n
 
 # It needs a network plugin that enforces policies, as that of kind's own image does.
 scenario_isolation() {
-	local address
+	local address pod
 	for address in node-0-api:9092 node-0-p2p-0:7513; do connects observer-0 $address || fail "$address is closed"; done
 	for address in node-0-postgres:5432 node-0-nats:4222 node-0-consensus:9090; do
 		connects node-0-gossip-0 $address || fail "$address is closed to its own node"
 		! connects node-2-node-0 $address || fail "$address is open to another node"
 	done
 	! connects node-0-gossip-0 node-0-private-api:9093 || fail "the private API is open to other pods than the operator"
-	connects node-0-post-worker-0 node-0-nats:4222 || fail "a worker cannot reach NATS"
-	! connects node-0-post-worker-0 node-0-postgres:5432 || fail "a worker can reach Postgres"
-	! connects node-0-post-worker-0 observer:8080 || fail "a worker can connect to anything"
+	for pod in node-0-post-worker-0 rack-storage; do
+		connects $pod node-0-nats:4222 || fail "$pod cannot reach NATS"
+		! connects $pod node-0-postgres:5432 || fail "$pod can reach Postgres"
+		! connects $pod observer:8080 || fail "$pod can connect to anything"
+	done
 }

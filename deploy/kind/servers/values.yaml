@@ -2,4 +2,5 @@
 postgres: {url: "postgres://db-rw:5432/smeshery", ownerSecret: db-app, caSecret: db-ca}
 nats: {url: "nats://nats:4222", keySecret: nats-keys, streamReplicas: 3}
 identities: {count: 0}
+config: {smeshery: {poet-schedules: []}}
 services: {post-worker: {replicas: 0}}

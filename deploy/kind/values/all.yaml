@@ -8,6 +8,7 @@ services:
   state: {resources: {requests: {cpu: 20m, memory: 64Mi}}}
   activation: {resources: {requests: {cpu: 50m, memory: 384Mi}}}
   api-gateway: {resources: {requests: {cpu: 10m, memory: 64Mi}}}
+  post-worker: {resources: {requests: {cpu: 10m}}}
 postgres: {server: {resources: {requests: {cpu: 200m, memory: 256Mi}}}}
 nats: {server: {resources: {requests: {cpu: 20m, memory: 64Mi}}}}
 networkPolicy:

@@ -6,8 +6,11 @@ operator: {enabled: true, interval: 1s, resources: {requests: {cpu: 5m}}}
 identities: {units: 2}
 # As an external server, it outlives upgrades.
 nats: {restartOnUpgrade: false}
-# These have a replica on each Kubernetes node.
+config:
+  smeshery:
+    poet-schedules:
+      - {name: late, phase-shift: 70s, cycle-gap: 60s, poet-servers: [{address: "http://late-poet:10010"}]}
+# These have no volume, and a replica on each Kubernetes node.
 services:
   consensus: {tolerations: [{key: opencl}]}
   state: {tolerations: [{key: opencl}]}
-  gossip: {tolerations: [{key: opencl}]}

@@ -59,7 +59,6 @@ func WriteCluster(dir string, nodes int) error {
 		}
 	}
 	p.Settings = clusterSettings()
-	p.Nodes[0].Identities = 2 // one for each replica of activation
 	secrets, err := p.fund("stest", nodes, now)
 	if err != nil {
 		return err

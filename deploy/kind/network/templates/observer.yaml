@@ -32,6 +32,6 @@ spec:
           image: smeshery:{{ .Values.tag }}
           args: [testnet, attach, /plan/plan.json, --data-dir=/data]
           securityContext: {{ include "restricted" . }}
-          resources: {requests: {cpu: 50m}}
+          resources: {requests: {cpu: 20m}}
           volumeMounts: [{name: data, mountPath: /data}, {name: plan, mountPath: /plan}]
       volumes: [{name: plan, configMap: {name: observer}}]

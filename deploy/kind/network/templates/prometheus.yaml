@@ -49,6 +49,6 @@ spec:
           image: smeshery-prometheus:kind
           args: [--config.file=/config/prometheus.yml, --storage.tsdb.path=/data]
           securityContext: {{ include "restricted" . }}
-          resources: {requests: {cpu: 20m}}
+          resources: {requests: {cpu: 10m}}
           volumeMounts: [{name: data, mountPath: /data}, {name: config, mountPath: /config}]
       volumes: [{name: data, emptyDir: {}}, {name: config, configMap: {name: prometheus}}]
