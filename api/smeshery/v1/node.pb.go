@@ -186,8 +186,6 @@ type Status struct {
 	Balance uint64 `protobuf:"varint,19,opt,name=balance,proto3" json:"balance,omitempty"`
 	// All identities, if the node has at most 32. Otherwise there are only totals.
 	Identities []*IdentityStep `protobuf:"bytes,20,rep,name=identities,proto3" json:"identities,omitempty"`
-	// The size of a unit of PoST data.
-	UnitBytes uint64 `protobuf:"varint,22,opt,name=unit_bytes,json=unitBytes,proto3" json:"unit_bytes,omitempty"`
 	// Not set if the node is synced, or if that is unknown.
 	Sync *Sync `protobuf:"bytes,23,opt,name=sync,proto3" json:"sync,omitempty"`
 	// The configured ones, "default" first.
@@ -364,13 +362,6 @@ func (x *Status) GetIdentities() []*IdentityStep {
 		return x.Identities
 	}
 	return nil
-}
-
-func (x *Status) GetUnitBytes() uint64 {
-	if x != nil {
-		return x.UnitBytes
-	}
-	return 0
 }
 
 func (x *Status) GetSync() *Sync {
@@ -2044,8 +2035,6 @@ type Storage struct {
 	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
 	// Not set while no task needs the disk.
 	Task *OpenTask `protobuf:"bytes,4,opt,name=task,proto3" json:"task,omitempty"`
-	// Of its recent proofs; not set without any.
-	LongestProof *durationpb.Duration `protobuf:"bytes,5,opt,name=longest_proof,json=longestProof,proto3" json:"longest_proof,omitempty"`
 	// The names of its storage worker and its disk, as in Disk, and its directory there. Empty until it is placed.
 	StorageWorker string `protobuf:"bytes,6,opt,name=storage_worker,json=storageWorker,proto3" json:"storage_worker,omitempty"`
 	Disk          string `protobuf:"bytes,7,opt,name=disk,proto3" json:"disk,omitempty"`
@@ -2112,13 +2101,6 @@ func (x *Storage) GetError() string {
 func (x *Storage) GetTask() *OpenTask {
 	if x != nil {
 		return x.Task
-	}
-	return nil
-}
-
-func (x *Storage) GetLongestProof() *durationpb.Duration {
-	if x != nil {
-		return x.LongestProof
 	}
 	return nil
 }
@@ -3849,7 +3831,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xf9\x06\n" +
+	"\x12WatchStatusRequest\"\xe0\x06\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -3874,11 +3856,9 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\abalance\x18\x13 \x01(\x04R\abalance\x129\n" +
 	"\n" +
 	"identities\x18\x14 \x03(\v2\x19.smeshery.v1.IdentityStepR\n" +
-	"identities\x12\x1d\n" +
-	"\n" +
-	"unit_bytes\x18\x16 \x01(\x04R\tunitBytes\x12%\n" +
+	"identities\x12%\n" +
 	"\x04sync\x18\x17 \x01(\v2\x11.smeshery.v1.SyncR\x04sync\x123\n" +
-	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedules\"\xb8\x02\n" +
+	"\tschedules\x18\x1e \x03(\v2\x15.smeshery.v1.ScheduleR\tschedulesJ\x04\b\x16\x10\x17\"\xb8\x02\n" +
 	"\bSchedule\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12:\n" +
 	"\vphase_shift\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\n" +
@@ -4024,19 +4004,18 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\aSigning\x12/\n" +
 	"\x05state\x18\x01 \x01(\x0e2\x19.smeshery.v1.SigningStateR\x05state\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"\xe3\x02\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"\xa9\x02\n" +
 	"\aStorage\x12\x14\n" +
 	"\x05begun\x18\x01 \x01(\bR\x05begun\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\bR\bcomplete\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12)\n" +
-	"\x04task\x18\x04 \x01(\v2\x15.smeshery.v1.OpenTaskR\x04task\x12>\n" +
-	"\rlongest_proof\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\flongestProof\x12%\n" +
+	"\x04task\x18\x04 \x01(\v2\x15.smeshery.v1.OpenTaskR\x04task\x12%\n" +
 	"\x0estorage_worker\x18\x06 \x01(\tR\rstorageWorker\x12\x12\n" +
 	"\x04disk\x18\a \x01(\tR\x04disk\x12\x1c\n" +
 	"\tdirectory\x18\b \x01(\tR\tdirectory\x124\n" +
 	"\achecked\x18\t \x01(\v2\x1a.google.protobuf.TimestampR\achecked\x12\x16\n" +
 	"\x06change\x18\n" +
-	" \x01(\tR\x06change\"N\n" +
+	" \x01(\tR\x06changeJ\x04\b\x05\x10\x06\"N\n" +
 	"\bOpenTask\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
 	"\arunning\x18\x02 \x01(\bR\arunning\x12\x14\n" +
@@ -4303,62 +4282,61 @@ var file_api_smeshery_v1_node_proto_depIdxs = []int32{
 	28, // 37: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
 	0,  // 38: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
 	26, // 39: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	48, // 40: smeshery.v1.Storage.longest_proof:type_name -> google.protobuf.Duration
-	47, // 41: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	47, // 42: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	47, // 43: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	47, // 44: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	22, // 45: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	34, // 46: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	33, // 47: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	39, // 48: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	35, // 49: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	17, // 50: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	32, // 51: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	47, // 52: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	48, // 53: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	48, // 54: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	34, // 55: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	14, // 56: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	47, // 57: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	47, // 58: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	39, // 59: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	39, // 60: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	40, // 61: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	41, // 62: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	38, // 63: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	47, // 64: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	29, // 65: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	47, // 66: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	47, // 67: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	47, // 68: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	46, // 69: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	29, // 70: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	47, // 71: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	42, // 72: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	27, // 73: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	47, // 74: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	48, // 75: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	45, // 76: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 77: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 78: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	18, // 79: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	20, // 80: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	30, // 81: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	36, // 82: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	43, // 83: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 84: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 85: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	19, // 86: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	21, // 87: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	31, // 88: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	37, // 89: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	44, // 90: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	84, // [84:91] is the sub-list for method output_type
-	77, // [77:84] is the sub-list for method input_type
-	77, // [77:77] is the sub-list for extension type_name
-	77, // [77:77] is the sub-list for extension extendee
-	0,  // [0:77] is the sub-list for field type_name
+	47, // 40: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	47, // 41: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	47, // 42: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	47, // 43: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	22, // 44: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	34, // 45: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	33, // 46: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	39, // 47: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	35, // 48: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	17, // 49: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	32, // 50: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	47, // 51: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	48, // 52: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	48, // 53: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	34, // 54: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	14, // 55: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	47, // 56: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	47, // 57: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	39, // 58: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	39, // 59: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	40, // 60: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	41, // 61: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	38, // 62: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	47, // 63: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	29, // 64: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	47, // 65: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	47, // 66: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	47, // 67: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	46, // 68: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	29, // 69: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	47, // 70: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	42, // 71: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	27, // 72: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	47, // 73: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	48, // 74: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	45, // 75: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 76: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 77: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	18, // 78: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	20, // 79: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	30, // 80: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	36, // 81: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	43, // 82: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 83: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 84: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	19, // 85: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	21, // 86: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	31, // 87: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	37, // 88: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	44, // 89: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	83, // [83:90] is the sub-list for method output_type
+	76, // [76:83] is the sub-list for method input_type
+	76, // [76:76] is the sub-list for extension type_name
+	76, // [76:76] is the sub-list for extension extendee
+	0,  // [0:76] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }

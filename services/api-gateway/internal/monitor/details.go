@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"slices"
 
-	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -80,9 +79,6 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 	}
 	i.Storage = &pb.Storage{
 		Begun: d.Disk != "", Complete: d.DataComplete, Error: d.DataError, Checked: stamp(d.Checked),
-	}
-	if d.LongestProof > 0 {
-		i.Storage.LongestProof = durationpb.New(d.LongestProof)
 	}
 	if d.Weight > 0 {
 		i.LastAtx = &pb.PublishedATX{Epoch: uint32(d.Published), Weight: d.Weight}

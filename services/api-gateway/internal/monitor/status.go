@@ -17,7 +17,6 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/read/health"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
-	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -115,7 +114,6 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		Identities: m.inventory.steps,
 	}
 	s.Sync = m.pace.estimate(v.syncStep(m.calendar.EpochAt(now)), now, m.node.Network.LayerDuration)
-	s.UnitBytes = m.node.Network.Post.LabelsPerUnit * post.LabelSize
 	if v.settings != nil {
 		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)
 	}

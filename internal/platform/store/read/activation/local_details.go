@@ -31,8 +31,6 @@ type LocalDetails struct {
 	DataUnits, Growing uint32
 	// Checked is when a check last found no wrong label; nil if there is none.
 	Checked *time.Time
-	// LongestProof is the longest of the stored ones: proofs vary, and a resumed proof looks short.
-	LongestProof time.Duration
 	// Published and Weight are of its last ATX; without one the weight is 0.
 	Published wire.EpochID
 	Weight    uint64
@@ -44,7 +42,7 @@ func AllLocalDetails(ctx context.Context, q store.Querier) ([]LocalDetails, erro
 		return []any{
 			store.Fixed(d.Node[:]), &d.KeyFile, &d.Units, store.Fixed(d.Coinbase[:]), &d.Placement,
 			&d.Signing, &d.Disk, &d.Dir, &d.DataComplete, &d.DataError, &d.Checked,
-			&d.LongestProof, (*uint32)(&d.Published), store.Unsigned(&d.Weight),
+			(*uint32)(&d.Published), store.Unsigned(&d.Weight),
 			&d.Shrink, &d.DataUnits, &d.Growing,
 		}
 	}, localDetailsSQL)

@@ -8,15 +8,13 @@ LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.identity_schedules AS s USING (node_id)
 
 -- name: local_details
-WITH proofs AS (
-	SELECT node_id, max(ended_at - taken_at) AS took FROM activation.tasks WHERE state = 3 AND kind = 2 GROUP BY node_id
-), checks AS (
+WITH checks AS (
 	SELECT node_id, max(ended_at) AS checked FROM activation.tasks WHERE state = 3 AND kind = 6 GROUP BY node_id
 )
 SELECT node_id, coalesce(o.key_file, ''), coalesce(o.units, 0), o.coinbase, coalesce(o.placement, ''),
 	coalesce(r.reason, 'no_history'),
 	coalesce(d.disk, ''), coalesce(d.dir, ''), coalesce(d.complete, false), coalesce(d.trouble, ''), c.checked,
-	coalesce(p.took, '0'), coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
+	coalesce(a.publish_epoch, 0), coalesce(a.weight, 0),
 	coalesce(o.shrink, false), coalesce(d.units, 0), coalesce(d.growing, 0)
 FROM (
 	SELECT node_id FROM activation.steps UNION SELECT node_id FROM activation.identity_options
@@ -25,7 +23,6 @@ FROM (
 LEFT JOIN activation.identity_options AS o USING (node_id)
 LEFT JOIN activation.signing_records AS r USING (node_id)
 LEFT JOIN activation.post_data AS d USING (node_id)
-LEFT JOIN proofs AS p USING (node_id)
 LEFT JOIN checks AS c USING (node_id)
 LEFT JOIN LATERAL (
 	SELECT publish_epoch, weight FROM activation.atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1
