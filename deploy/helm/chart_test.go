@@ -47,6 +47,10 @@ func checkSettings(t *testing.T, m manifests) {
 			if file == "tls.key" {
 				target = key
 			}
+			if strings.HasSuffix(file, "-url") {
+				target = filepath.Join(t.TempDir(), file)
+				require.NoError(t, os.WriteFile(target, []byte("https://example.org/hook"), 0o600))
+			}
 			require.NoError(t, os.Symlink(target, filepath.Join(dir, file)))
 		}
 		for _, text := range c["data"].(object) {

@@ -19,6 +19,20 @@ func identitiesBoard() Dashboard {
 				{`sum(increase(smeshery_activation_signatures_total{outcome="refused"}[$__range]))`, ""},
 			}},
 		}},
+		{"Income", []Panel{
+			{Title: "Income in SMH", Help: "Of the epochs around now.", Unit: "short", Queries: []Query{
+				{"max by (epoch, part) (smeshery_api_gateway_income_smh)", "{{epoch}} {{part}}"},
+			}},
+			{Title: "Lost SMH by cause", Help: "In these epochs.", Unit: "short", Stacked: true, Queries: []Query{
+				{
+					"sum by (cause) (max by (epoch, cause) (smeshery_api_gateway_income_lost_smh)) or vector(0)",
+					"{{cause}}",
+				},
+			}},
+			{Title: "Ticks of PoETs", Help: "Of the last proof of each.", Unit: "short", Queries: []Query{
+				{"max by (poet) (smeshery_api_gateway_poet_ticks)", "{{poet}}"},
+			}},
+		}},
 		{"Progress", []Panel{
 			{
 				Title: "Steps", Unit: "short", Stacked: true, Queries: []Query{

@@ -61,7 +61,7 @@ var external = []struct {
 		},
 	},
 	{
-		"(max by (network) (last_over_time(" + OperatorResources + "[1d])) > 0)\n" +
+		"(max by (network) (last_over_time(" + OperatorResources + "[14d])) > 0)\n" +
 			"unless on (network) " + OperatorResources,
 		problems.Problem{
 			Name: "OperatorMissing", For: 5 * time.Minute, Severity: problems.Critical,
@@ -70,7 +70,7 @@ var external = []struct {
 			Diagnosis: "`kubectl logs deployment/RELEASE-operator`; it is not ready while it cannot reach " +
 				"the private API.",
 			Resolution: "Restore its pods, or the server. If you removed the operator, silence the alert: it ends " +
-				"after a day.",
+				"after 14 days, which is an epoch of mainnet.",
 		},
 	},
 	{

@@ -105,8 +105,6 @@ func (all *queried) Value(q problems.Query) problems.Values {
 
 func (all *queried) Rise(q problems.Query, _ time.Duration) problems.Values { return all.Value(q) }
 
-func (*queried) Epoch() time.Duration { return time.Hour }
-
 // A check of a metric or a label that was renamed would never find its problem.
 func TestChecks_ReadMetricsThatExist(t *testing.T) {
 	var all queried
@@ -234,5 +232,14 @@ func TestRules_PassTheirTests(t *testing.T) {
 	for _, name := range cases {
 		out, err := check.Promtool(t.Context(), "test", "rules", name)
 		require.NoError(t, err, out)
+	}
+}
+
+func TestRules_AllHaveATestWithMainnetsTimes(t *testing.T) {
+	cases, err := os.ReadFile("rules/smeshery.mainnet.test.yml")
+	require.NoError(t, err)
+	firing := submatches(`labels: '\{alertname="(\w+)"\}', value: 1`, cases)
+	for _, a := range monitoring.Alerts() {
+		require.Contains(t, firing, a.Name, "add its healthy series and a fault to rules/smeshery.mainnet.test.yml")
 	}
 }

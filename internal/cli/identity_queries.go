@@ -33,7 +33,7 @@ func identityList(e *env) *cobra.Command {
 	c.Flags().StringVar(&filter.Placement, "placement", "",
 		"only those with data on a storage worker or a disk of this `name`, or on WORKER:DISK")
 	c.Flags().StringVar(&filter.Sort, "sort", "name",
-		"`order`: name, state, units, data, weight, eligibilities, reward or deadline; - before it reverses it")
+		"`order`: name, state, units, data, weight, eligibilities, reward, lost or deadline; - before it reverses it")
 	return c
 }
 
@@ -57,12 +57,12 @@ func allIdentities(
 
 func showIdentities(w io.Writer, r *pb.ListIdentitiesResponse) {
 	printRow(w, "name", "id", "state", "signing", "units", "data", "weight", "eligibilities", "rewarded", "lost",
-		"last reward", "schedule", "next deadline", "note")
+		"last reward", "lost income", "schedule", "next deadline", "note")
 	for _, i := range r.Identities {
 		printRow(w, i.Name, fmt.Sprintf("%.10s", i.Id), i.State, i.Signing.Text(), i.Units, progressText(i.Data),
 			i.Weight, i.Eligibilities.GetTotal(), i.Eligibilities.GetRewarded(), i.Eligibilities.GetLost(),
-			rewards.Coins(i.LastReward.GetAmount()), i.ScheduleText(), localTime(i.NextDeadline.GetTime()),
-			cmp.Or(i.Note, i.Storage.GetChange()))
+			rewards.Coins(i.LastReward.GetAmount()), rewards.Rounded(pb.TotalLost(i.Income)), i.ScheduleText(),
+			localTime(i.NextDeadline.GetTime()), cmp.Or(i.Note, i.Storage.GetChange()))
 	}
 	fmt.Fprintf(w, "identities: %d\n", r.Total)
 	for _, id := range r.RefusedPostServices {
@@ -119,6 +119,7 @@ func showHistory(w io.Writer, h *pb.IdentityHistory) {
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
 		fmt.Fprintf(w, "\t%s\n", why)
 	}
+	showIncome(w, h.Identity.GetIncome())
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(w, "\n%s\n", title)
 		for _, s := range all {

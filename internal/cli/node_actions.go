@@ -47,6 +47,10 @@ func nodeActions(e *env) []*cobra.Command {
 			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
 				return c.SetCoinbase(ctx, &pb.SetCoinbaseRequest{Coinbase: args[0], Identity: args[1]})
 			}),
+		action(e, "test-webhook", "send a test message to the webhook and to the heartbeat URL",
+			func(ctx context.Context, c pb.ActionServiceClient, _ []string) (*pb.Action, error) {
+				return c.TestWebhook(ctx, new(pb.TestWebhookRequest))
+			}),
 		action(e, "log-level LEVEL [MODULE]", "set a log level in all processes",
 			func(ctx context.Context, c pb.ActionServiceClient, args []string) (*pb.Action, error) {
 				return c.SetLogLevel(ctx, &pb.SetLogLevelRequest{Level: args[0], Module: cmp.Or(args[1], "*")})

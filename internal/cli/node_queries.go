@@ -83,6 +83,10 @@ func showStatus(w io.Writer, s *pb.Status) {
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		printRow(w, "eligibilities", e.Text())
 	}
+	showIncome(w, s.Income)
+	for _, p := range s.Poets {
+		printRow(w, "PoET", p.Poet+": "+p.Text())
+	}
 	for _, service := range s.Services {
 		if service.UnavailableSince != nil {
 			fmt.Fprintf(w, "unavailable\t%s, since %s\n", service.Name, localTime(service.UnavailableSince))
@@ -96,6 +100,14 @@ func showStatus(w io.Writer, s *pb.Status) {
 		printRow(w, [...]string{"warning", "critical"}[bit(p.Critical)], p.Summary)
 		printRow(w, "", cmp.Or(p.Detail, p.Meaning))
 		printRow(w, "to do", p.Resolution)
+	}
+}
+
+func showIncome(w io.Writer, all []*pb.Income) {
+	for _, i := range all {
+		if i.Expected+i.Lost > 0 {
+			printRow(w, fmt.Sprint("epoch ", i.Epoch), i.Text())
+		}
 	}
 }
 

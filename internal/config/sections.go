@@ -509,6 +509,9 @@ type Smeshery struct {
 	ConsoleUserHeader     string        `mapstructure:"console-user-header"`
 	ConsoleGroupsHeader   string        `mapstructure:"console-groups-header"`
 	ConsoleOperators      []string      `mapstructure:"console-operators"`
+	WebhookURLFile        string        `mapstructure:"webhook-url-file"`
+	WebhookHeartbeat      time.Duration `mapstructure:"webhook-heartbeat"`
+	HeartbeatURLFile      string        `mapstructure:"heartbeat-url-file"`
 	MetricsListener       string        `mapstructure:"metrics-listener"`
 	LogFile               string        `mapstructure:"log-file"`
 	LogLevel              string        `mapstructure:"log-level"`

@@ -94,6 +94,8 @@ var messages = map[string]protobuf.Message{
 	"RetireReply":              new(contract.RetireReply),
 	"ProblemReport":            new(contract.ProblemReport),
 	"ProblemFinding":           new(contract.ProblemFinding),
+	"WebhookState":             new(contract.WebhookState),
+	"SentProblem":              new(contract.SentProblem),
 	"SetScheduleRequest":       new(contract.SetScheduleRequest),
 	"SetScheduleReply":         new(contract.SetScheduleReply),
 	"ScheduleChange":           new(contract.ScheduleChange),

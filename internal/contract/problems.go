@@ -10,3 +10,8 @@ const ProblemsInterval = 10 * time.Second
 func Problems(service string) Topic[ProblemReport] {
 	return Topic[ProblemReport]{subject: service + ".problems", owner: service, Form: message[ProblemReport]()}
 }
+
+// WebhookStates notifies the gateways of what one of them has sent to the webhook, best-effort.
+func WebhookStates() Topic[WebhookState] {
+	return Topic[WebhookState]{subject: "gateway.webhook", owner: APIService, Form: message[WebhookState]()}
+}

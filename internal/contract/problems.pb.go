@@ -36,3 +36,39 @@ func (m *ProblemFinding) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 2, Name: "subject", MaxLen: 256}, &m.Subject, protobuf.String)
 	protobuf.Single(c, protobuf.Field{Number: 3, Name: "value"}, &m.Value, protobuf.Double)
 }
+
+// WebhookState is what the gateway that calls the webhook has sent.
+type WebhookState struct {
+	// Rank is random. Of two gateways that send, that with the lower one continues.
+	Rank uint64 `json:"rank,omitzero"`
+	// LastMessage is in seconds since 1970; 0 before the first one.
+	LastMessage uint64        `json:"last_message,omitzero"`
+	Problems    []SentProblem `json:"problems,omitzero"`
+}
+
+// MaxSentProblems limits WebhookState.Problems.
+const MaxSentProblems = 256
+
+// Fields implements protobuf.Message.
+func (m *WebhookState) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "rank"}, &m.Rank, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "last_message"}, &m.LastMessage, protobuf.Uint)
+	protobuf.Repeated(c, protobuf.Field{Number: 3, Name: "problems", MaxCount: 256}, &m.Problems, protobuf.Nested)
+}
+
+// SentProblem is a problem that was raised and not resolved yet.
+type SentProblem struct {
+	Key      string `json:"key,omitzero"`
+	Summary  string `json:"summary,omitzero"`
+	Critical bool   `json:"critical,omitzero"`
+	// Size is the number of identities, disks or processes that had it.
+	Size uint32 `json:"size,omitzero"`
+}
+
+// Fields implements protobuf.Message.
+func (m *SentProblem) Fields(c *protobuf.Coder) {
+	protobuf.Single(c, protobuf.Field{Number: 1, Name: "key", MaxLen: 128}, &m.Key, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 2, Name: "summary", MaxLen: 1024}, &m.Summary, protobuf.String)
+	protobuf.Single(c, protobuf.Field{Number: 3, Name: "critical"}, &m.Critical, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 4, Name: "size"}, &m.Size, protobuf.Uint)
+}

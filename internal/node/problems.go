@@ -35,7 +35,7 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 	host, _ := os.Hostname() // only for messages
 	c := &selfCheck{
 		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
-		sampler:  problems.NewSampler(n.cfg.Network.LayerDuration * time.Duration(n.cfg.Network.LayersPerEpoch)),
+		sampler:  problems.NewSampler(),
 		tracker:  problems.NewTracker(problems.ProcessMetric),
 		reported: make(map[string]bool),
 	}

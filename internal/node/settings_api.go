@@ -31,6 +31,9 @@ func (c *Config) api() apigateway.Config {
 		Data:          contract.DataOptions{Dir: s.Smeshing.Opts.DataDir, MaxFileSize: s.Smeshing.Opts.MaxFileSize},
 		CheckpointDir: filepath.Join(c.DataDir, "checkpoint"),
 		Socket:        datadir.Socket(c.DataDir),
+		Webhook: apigateway.WebhookConfig{
+			URLFile: own.WebhookURLFile, Heartbeat: own.WebhookHeartbeat, HeartbeatURLFile: own.HeartbeatURLFile,
+		},
 		Console: apigateway.ConsoleConfig{
 			Listener: own.ConsoleListener, AnyPort: s.DefaultConsole(), Auth: own.ConsoleAuth,
 			OperatorTokenFile: cmp.Or(own.ConsoleOperatorToken, c.tokenFile()), ViewerTokenFile: own.ConsoleViewerToken,

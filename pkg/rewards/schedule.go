@@ -56,6 +56,15 @@ func (s *Schedule) Subsidy(i uint32) uint64 {
 	return s.Accumulated(i) - s.Accumulated(i-1)
 }
 
+// Between returns the subsidy of the layers from from on and before to, in smidge; both count from the first effective
+// genesis.
+func (s *Schedule) Between(from, to uint32) uint64 {
+	if to <= from {
+		return 0
+	}
+	return s.Accumulated(to-1) - s.Accumulated(from) + s.Subsidy(from)
+}
+
 // layerFactor is the fraction of the pool that remains after one layer: exp(-ln(5/4)/horizon).
 func layerFactor() *big.Int {
 	rate := logFiveQuarters()

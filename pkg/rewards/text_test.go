@@ -13,3 +13,11 @@ func TestCoins(t *testing.T) {
 		require.Equal(t, want, Coins(amount))
 	}
 }
+
+func TestRounded(t *testing.T) {
+	for smidge, text := range map[uint64]string{
+		0: "0 SMH", 999_999: "0.000999999 SMH", 1_999_999: "0.001 SMH", 1_234_567_890_000_000: "1,234,567.890 SMH",
+	} {
+		require.Equal(t, text, Rounded(smidge))
+	}
+}

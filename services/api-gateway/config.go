@@ -95,6 +95,8 @@ type Config struct {
 
 	// Console configures the operator's web page; it is off by default.
 	Console ConsoleConfig
+	// Webhook configures where problems are sent; it is off by default.
+	Webhook WebhookConfig
 }
 
 // ConsoleConfig configures the console's listener, and how its users authenticate.
@@ -217,6 +219,6 @@ func (c *Config) Validate() error {
 		errs = append(errs, errors.New("start json server without public services"))
 	}
 	errs = append(errs, c.validatePrivate()...)
-	errs = append(errs, c.Console.Validate())
+	errs = append(errs, c.Console.Validate(), c.Webhook.Validate())
 	return errors.Join(errs...)
 }

@@ -106,6 +106,7 @@ func TestConsole_Sessions(t *testing.T) {
 	v.expect(200, "Rewards per epoch", "GET /")
 	for _, action := range []string{
 		"start", "stop", "coinbase", "add-identities", "initialize", "check-data", "schedule", "log-level",
+		"test-webhook",
 	} {
 		v.expect(403, "actions need the operator", "POST /actions/"+action)
 	}

@@ -92,6 +92,9 @@ func build(cfg Config, deps Deps) (*Service, error) {
 		return nil, err
 	}
 	s.actions = &actions.Server{Node: s.node, Monitor: s.monitor, Levels: deps.Levels, Log: deps.Log}
+	if s.actions.Webhook, err = s.addWebhook(); err != nil {
+		return nil, err
+	}
 	// A panic restarts the gateway, instead of ending the process of a whole node.
 	s.background = append(s.background, func(ctx context.Context) error {
 		return actor.Safely(func() error { return s.monitor.Run(ctx) })

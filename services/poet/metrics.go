@@ -61,6 +61,12 @@ func newMetrics(registry prometheus.Registerer, s *Service) (*metrics, error) {
 			}
 			return 0
 		}),
+		gauge("proof_delay_ratio", "Share of the cycle gap since a round ended that has no proof yet.", func() float64 {
+			if w := s.worker.Load(); w != nil {
+				return w.ProofDelay()
+			}
+			return 0
+		}),
 		gauge("registration_closes_seconds", "Time until the open round begins.", func() float64 {
 			now := s.deps.Now()
 			return s.schedule.RoundStart(s.schedule.OpenRound(now)).Sub(now).Seconds()

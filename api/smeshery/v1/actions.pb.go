@@ -1557,6 +1557,42 @@ func (x *SetLogLevelRequest) GetLevel() string {
 	return ""
 }
 
+type TestWebhookRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TestWebhookRequest) Reset() {
+	*x = TestWebhookRequest{}
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TestWebhookRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TestWebhookRequest) ProtoMessage() {}
+
+func (x *TestWebhookRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TestWebhookRequest.ProtoReflect.Descriptor instead.
+func (*TestWebhookRequest) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+}
+
 type ListActionsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the last action of the previous page; 0 for the first page.
@@ -1567,7 +1603,7 @@ type ListActionsRequest struct {
 
 func (x *ListActionsRequest) Reset() {
 	*x = ListActionsRequest{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1579,7 +1615,7 @@ func (x *ListActionsRequest) String() string {
 func (*ListActionsRequest) ProtoMessage() {}
 
 func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1592,7 +1628,7 @@ func (x *ListActionsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsRequest.ProtoReflect.Descriptor instead.
 func (*ListActionsRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ListActionsRequest) GetBefore() int64 {
@@ -1612,7 +1648,7 @@ type ListActionsResponse struct {
 
 func (x *ListActionsResponse) Reset() {
 	*x = ListActionsResponse{}
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1624,7 +1660,7 @@ func (x *ListActionsResponse) String() string {
 func (*ListActionsResponse) ProtoMessage() {}
 
 func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_actions_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_actions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1637,7 +1673,7 @@ func (x *ListActionsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListActionsResponse.ProtoReflect.Descriptor instead.
 func (*ListActionsResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_actions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ListActionsResponse) GetActions() []*Action {
@@ -1759,7 +1795,8 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\arecords\x18\x01 \x01(\fR\arecords\"B\n" +
 	"\x12SetLogLevelRequest\x12\x16\n" +
 	"\x06module\x18\x01 \x01(\tR\x06module\x12\x14\n" +
-	"\x05level\x18\x02 \x01(\tR\x05level\",\n" +
+	"\x05level\x18\x02 \x01(\tR\x05level\"\x14\n" +
+	"\x12TestWebhookRequest\",\n" +
 	"\x12ListActionsRequest\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x03R\x06before\"D\n" +
 	"\x13ListActionsResponse\x12-\n" +
@@ -1768,7 +1805,7 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\x19SCHEDULE_COST_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12SCHEDULE_COST_FREE\x10\x01\x12\x17\n" +
 	"\x13SCHEDULE_COST_TIGHT\x10\x02\x12\x1d\n" +
-	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xb9\b\n" +
+	"\x19SCHEDULE_COST_LOSES_EPOCH\x10\x032\xfe\b\n" +
 	"\rActionService\x12G\n" +
 	"\rStartSmeshing\x12!.smeshery.v1.StartSmeshingRequest\x1a\x13.smeshery.v1.Action\x12E\n" +
 	"\fStopSmeshing\x12 .smeshery.v1.StopSmeshingRequest\x1a\x13.smeshery.v1.Action\x12G\n" +
@@ -1782,7 +1819,8 @@ const file_api_smeshery_v1_actions_proto_rawDesc = "" +
 	"\tImportKey\x12\x1d.smeshery.v1.ImportKeyRequest\x1a\x1e.smeshery.v1.ImportKeyResponse\x12Y\n" +
 	"\x0eRetireIdentity\x12\".smeshery.v1.RetireIdentityRequest\x1a#.smeshery.v1.RetireIdentityResponse\x12Y\n" +
 	"\x0eExportIdentity\x12\".smeshery.v1.ExportIdentityRequest\x1a#.smeshery.v1.ExportIdentityResponse\x12C\n" +
-	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
+	"\vSetLogLevel\x12\x1f.smeshery.v1.SetLogLevelRequest\x1a\x13.smeshery.v1.Action\x12C\n" +
+	"\vTestWebhook\x12\x1f.smeshery.v1.TestWebhookRequest\x1a\x13.smeshery.v1.Action\x12P\n" +
 	"\vListActions\x12\x1f.smeshery.v1.ListActionsRequest\x1a .smeshery.v1.ListActionsResponseB9Z7github.com/smeshery/smeshery/api/smeshery/v1;smesheryv1b\x06proto3"
 
 var (
@@ -1798,7 +1836,7 @@ func file_api_smeshery_v1_actions_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_actions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_api_smeshery_v1_actions_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(ScheduleCost)(0),              // 0: smeshery.v1.ScheduleCost
 	(*Action)(nil),                 // 1: smeshery.v1.Action
@@ -1824,21 +1862,22 @@ var file_api_smeshery_v1_actions_proto_goTypes = []any{
 	(*ExportIdentityRequest)(nil),  // 21: smeshery.v1.ExportIdentityRequest
 	(*ExportIdentityResponse)(nil), // 22: smeshery.v1.ExportIdentityResponse
 	(*SetLogLevelRequest)(nil),     // 23: smeshery.v1.SetLogLevelRequest
-	(*ListActionsRequest)(nil),     // 24: smeshery.v1.ListActionsRequest
-	(*ListActionsResponse)(nil),    // 25: smeshery.v1.ListActionsResponse
-	(*timestamppb.Timestamp)(nil),  // 26: google.protobuf.Timestamp
+	(*TestWebhookRequest)(nil),     // 24: smeshery.v1.TestWebhookRequest
+	(*ListActionsRequest)(nil),     // 25: smeshery.v1.ListActionsRequest
+	(*ListActionsResponse)(nil),    // 26: smeshery.v1.ListActionsResponse
+	(*timestamppb.Timestamp)(nil),  // 27: google.protobuf.Timestamp
 }
 var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
-	26, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
+	27, // 0: smeshery.v1.Action.time:type_name -> google.protobuf.Timestamp
 	1,  // 1: smeshery.v1.SetScheduleResponse.action:type_name -> smeshery.v1.Action
 	8,  // 2: smeshery.v1.SetScheduleResponse.changes:type_name -> smeshery.v1.ScheduleChange
 	0,  // 3: smeshery.v1.ScheduleChange.cost:type_name -> smeshery.v1.ScheduleCost
-	26, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
+	27, // 4: smeshery.v1.ScheduleChange.registration_closes:type_name -> google.protobuf.Timestamp
 	1,  // 5: smeshery.v1.SetUnitsResponse.action:type_name -> smeshery.v1.Action
 	13, // 6: smeshery.v1.SetUnitsResponse.changes:type_name -> smeshery.v1.SizeChange
 	1,  // 7: smeshery.v1.DrainDiskResponse.action:type_name -> smeshery.v1.Action
 	17, // 8: smeshery.v1.ImportKeyRequest.transfer:type_name -> smeshery.v1.KeyTransfer
-	26, // 9: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
+	27, // 9: smeshery.v1.RetireIdentityResponse.since:type_name -> google.protobuf.Timestamp
 	1,  // 10: smeshery.v1.ListActionsResponse.actions:type_name -> smeshery.v1.Action
 	2,  // 11: smeshery.v1.ActionService.StartSmeshing:input_type -> smeshery.v1.StartSmeshingRequest
 	3,  // 12: smeshery.v1.ActionService.StopSmeshing:input_type -> smeshery.v1.StopSmeshingRequest
@@ -1853,23 +1892,25 @@ var file_api_smeshery_v1_actions_proto_depIdxs = []int32{
 	19, // 21: smeshery.v1.ActionService.RetireIdentity:input_type -> smeshery.v1.RetireIdentityRequest
 	21, // 22: smeshery.v1.ActionService.ExportIdentity:input_type -> smeshery.v1.ExportIdentityRequest
 	23, // 23: smeshery.v1.ActionService.SetLogLevel:input_type -> smeshery.v1.SetLogLevelRequest
-	24, // 24: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
-	1,  // 25: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
-	1,  // 26: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
-	1,  // 27: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
-	1,  // 28: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
-	7,  // 29: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
-	1,  // 30: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
-	1,  // 31: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
-	12, // 32: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
-	15, // 33: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
-	18, // 34: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
-	20, // 35: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
-	22, // 36: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
-	1,  // 37: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
-	25, // 38: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
-	25, // [25:39] is the sub-list for method output_type
-	11, // [11:25] is the sub-list for method input_type
+	24, // 24: smeshery.v1.ActionService.TestWebhook:input_type -> smeshery.v1.TestWebhookRequest
+	25, // 25: smeshery.v1.ActionService.ListActions:input_type -> smeshery.v1.ListActionsRequest
+	1,  // 26: smeshery.v1.ActionService.StartSmeshing:output_type -> smeshery.v1.Action
+	1,  // 27: smeshery.v1.ActionService.StopSmeshing:output_type -> smeshery.v1.Action
+	1,  // 28: smeshery.v1.ActionService.AddIdentities:output_type -> smeshery.v1.Action
+	1,  // 29: smeshery.v1.ActionService.SetCoinbase:output_type -> smeshery.v1.Action
+	7,  // 30: smeshery.v1.ActionService.SetSchedule:output_type -> smeshery.v1.SetScheduleResponse
+	1,  // 31: smeshery.v1.ActionService.InitializeData:output_type -> smeshery.v1.Action
+	1,  // 32: smeshery.v1.ActionService.CheckData:output_type -> smeshery.v1.Action
+	12, // 33: smeshery.v1.ActionService.SetUnits:output_type -> smeshery.v1.SetUnitsResponse
+	15, // 34: smeshery.v1.ActionService.DrainDisk:output_type -> smeshery.v1.DrainDiskResponse
+	18, // 35: smeshery.v1.ActionService.ImportKey:output_type -> smeshery.v1.ImportKeyResponse
+	20, // 36: smeshery.v1.ActionService.RetireIdentity:output_type -> smeshery.v1.RetireIdentityResponse
+	22, // 37: smeshery.v1.ActionService.ExportIdentity:output_type -> smeshery.v1.ExportIdentityResponse
+	1,  // 38: smeshery.v1.ActionService.SetLogLevel:output_type -> smeshery.v1.Action
+	1,  // 39: smeshery.v1.ActionService.TestWebhook:output_type -> smeshery.v1.Action
+	26, // 40: smeshery.v1.ActionService.ListActions:output_type -> smeshery.v1.ListActionsResponse
+	26, // [26:41] is the sub-list for method output_type
+	11, // [11:26] is the sub-list for method input_type
 	11, // [11:11] is the sub-list for extension type_name
 	11, // [11:11] is the sub-list for extension extendee
 	0,  // [0:11] is the sub-list for field type_name
@@ -1886,7 +1927,7 @@ func file_api_smeshery_v1_actions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_actions_proto_rawDesc), len(file_api_smeshery_v1_actions_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

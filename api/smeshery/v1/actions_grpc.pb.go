@@ -32,6 +32,7 @@ const (
 	ActionService_RetireIdentity_FullMethodName = "/smeshery.v1.ActionService/RetireIdentity"
 	ActionService_ExportIdentity_FullMethodName = "/smeshery.v1.ActionService/ExportIdentity"
 	ActionService_SetLogLevel_FullMethodName    = "/smeshery.v1.ActionService/SetLogLevel"
+	ActionService_TestWebhook_FullMethodName    = "/smeshery.v1.ActionService/TestWebhook"
 	ActionService_ListActions_FullMethodName    = "/smeshery.v1.ActionService/ListActions"
 )
 
@@ -78,6 +79,9 @@ type ActionServiceClient interface {
 	ExportIdentity(ctx context.Context, in *ExportIdentityRequest, opts ...grpc.CallOption) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(ctx context.Context, in *SetLogLevelRequest, opts ...grpc.CallOption) (*Action, error)
+	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
+	// FAILED_PRECONDITION: neither is configured, or one did not accept it.
+	TestWebhook(ctx context.Context, in *TestWebhookRequest, opts ...grpc.CallOption) (*Action, error)
 	// ListActions reads the audit, the newest action first.
 	ListActions(ctx context.Context, in *ListActionsRequest, opts ...grpc.CallOption) (*ListActionsResponse, error)
 }
@@ -220,6 +224,16 @@ func (c *actionServiceClient) SetLogLevel(ctx context.Context, in *SetLogLevelRe
 	return out, nil
 }
 
+func (c *actionServiceClient) TestWebhook(ctx context.Context, in *TestWebhookRequest, opts ...grpc.CallOption) (*Action, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(Action)
+	err := c.cc.Invoke(ctx, ActionService_TestWebhook_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *actionServiceClient) ListActions(ctx context.Context, in *ListActionsRequest, opts ...grpc.CallOption) (*ListActionsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListActionsResponse)
@@ -273,6 +287,9 @@ type ActionServiceServer interface {
 	ExportIdentity(context.Context, *ExportIdentityRequest) (*ExportIdentityResponse, error)
 	// SetLogLevel changes a log level in all running processes, until they restart.
 	SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error)
+	// TestWebhook sends a test message to the webhook, and a heartbeat to the heartbeat URL, from this gateway.
+	// FAILED_PRECONDITION: neither is configured, or one did not accept it.
+	TestWebhook(context.Context, *TestWebhookRequest) (*Action, error)
 	// ListActions reads the audit, the newest action first.
 	ListActions(context.Context, *ListActionsRequest) (*ListActionsResponse, error)
 	mustEmbedUnimplementedActionServiceServer()
@@ -323,6 +340,9 @@ func (UnimplementedActionServiceServer) ExportIdentity(context.Context, *ExportI
 }
 func (UnimplementedActionServiceServer) SetLogLevel(context.Context, *SetLogLevelRequest) (*Action, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetLogLevel not implemented")
+}
+func (UnimplementedActionServiceServer) TestWebhook(context.Context, *TestWebhookRequest) (*Action, error) {
+	return nil, status.Error(codes.Unimplemented, "method TestWebhook not implemented")
 }
 func (UnimplementedActionServiceServer) ListActions(context.Context, *ListActionsRequest) (*ListActionsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListActions not implemented")
@@ -582,6 +602,24 @@ func _ActionService_SetLogLevel_Handler(srv interface{}, ctx context.Context, de
 	return interceptor(ctx, in, info, handler)
 }
 
+func _ActionService_TestWebhook_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TestWebhookRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ActionServiceServer).TestWebhook(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ActionService_TestWebhook_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ActionServiceServer).TestWebhook(ctx, req.(*TestWebhookRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _ActionService_ListActions_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListActionsRequest)
 	if err := dec(in); err != nil {
@@ -658,6 +696,10 @@ var ActionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SetLogLevel",
 			Handler:    _ActionService_SetLogLevel_Handler,
+		},
+		{
+			MethodName: "TestWebhook",
+			Handler:    _ActionService_TestWebhook_Handler,
 		},
 		{
 			MethodName: "ListActions",

@@ -177,7 +177,11 @@ type Status struct {
 	Totals   *Totals    `protobuf:"bytes,14,opt,name=totals,proto3" json:"totals,omitempty"`
 	// Of the last 24 epochs, ascending.
 	Rewards []*EpochRewards `protobuf:"bytes,15,rep,name=rewards,proto3" json:"rewards,omitempty"`
-	Clock   *Clock          `protobuf:"bytes,16,opt,name=clock,proto3" json:"clock,omitempty"`
+	// The sums of Identity.income. There are none while the node fetches the ATXs of past epochs.
+	Income []*Income `protobuf:"bytes,60,rep,name=income,proto3" json:"income,omitempty"`
+	// The last round of each PoET that has recently returned a proof, the most ticks first.
+	Poets []*PoetRound `protobuf:"bytes,61,rep,name=poets,proto3" json:"poets,omitempty"`
+	Clock *Clock       `protobuf:"bytes,16,opt,name=clock,proto3" json:"clock,omitempty"`
 	// After applied_layer; empty before the first layer with a state.
 	StateRoot string `protobuf:"bytes,17,opt,name=state_root,json=stateRoot,proto3" json:"state_root,omitempty"`
 	// Those of the last nine layers that have an output of hare or are applied, ascending.
@@ -325,6 +329,20 @@ func (x *Status) GetTotals() *Totals {
 func (x *Status) GetRewards() []*EpochRewards {
 	if x != nil {
 		return x.Rewards
+	}
+	return nil
+}
+
+func (x *Status) GetIncome() []*Income {
+	if x != nil {
+		return x.Income
+	}
+	return nil
+}
+
+func (x *Status) GetPoets() []*PoetRound {
+	if x != nil {
+		return x.Poets
 	}
 	return nil
 }
@@ -1308,6 +1326,232 @@ func (x *Loss) GetCount() uint32 {
 	return 0
 }
 
+// Income is what an epoch pays. An ATX is worth the epoch's subsidy times its share of the weight of all ATXs. Fees,
+// and the shares of identities that do not propose, come on top. The weights of a future epoch are estimates until its
+// ATXs are published.
+type Income struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Epoch uint32                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Paid  uint64                 `protobuf:"varint,2,opt,name=paid,proto3" json:"paid,omitempty"`
+	// What was paid, and the worth of the eligibilities that are still to come.
+	Expected uint64 `protobuf:"varint,3,opt,name=expected,proto3" json:"expected,omitempty"`
+	// The worth of what was lost. It is not a part of expected.
+	Lost uint64 `protobuf:"varint,4,opt,name=lost,proto3" json:"lost,omitempty"`
+	// By cause, the largest first.
+	Losses        []*LostIncome `protobuf:"bytes,5,rep,name=losses,proto3" json:"losses,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Income) Reset() {
+	*x = Income{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Income) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Income) ProtoMessage() {}
+
+func (x *Income) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Income.ProtoReflect.Descriptor instead.
+func (*Income) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Income) GetEpoch() uint32 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *Income) GetPaid() uint64 {
+	if x != nil {
+		return x.Paid
+	}
+	return 0
+}
+
+func (x *Income) GetExpected() uint64 {
+	if x != nil {
+		return x.Expected
+	}
+	return 0
+}
+
+func (x *Income) GetLost() uint64 {
+	if x != nil {
+		return x.Lost
+	}
+	return 0
+}
+
+func (x *Income) GetLosses() []*LostIncome {
+	if x != nil {
+		return x.Losses
+	}
+	return nil
+}
+
+// LostIncome is an amount that was lost for one cause.
+type LostIncome struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A reason of Loss, or one of these. No ATX: registration_missed, no_poet_proof, late_proof, not_published,
+	// data_missing, halted or stopped. Fewer ticks than PoetRound.best_ticks: slower_poet.
+	Cause         string `protobuf:"bytes,1,opt,name=cause,proto3" json:"cause,omitempty"`
+	Amount        uint64 `protobuf:"varint,2,opt,name=amount,proto3" json:"amount,omitempty"`
+	Identities    uint32 `protobuf:"varint,3,opt,name=identities,proto3" json:"identities,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LostIncome) Reset() {
+	*x = LostIncome{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LostIncome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LostIncome) ProtoMessage() {}
+
+func (x *LostIncome) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LostIncome.ProtoReflect.Descriptor instead.
+func (*LostIncome) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *LostIncome) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
+func (x *LostIncome) GetAmount() uint64 {
+	if x != nil {
+		return x.Amount
+	}
+	return 0
+}
+
+func (x *LostIncome) GetIdentities() uint32 {
+	if x != nil {
+		return x.Identities
+	}
+	return 0
+}
+
+// PoetRound is a proof of a PoET. The weight of an ATX is its units times the ticks of its proof.
+type PoetRound struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its URL.
+	Poet string `protobuf:"bytes,1,opt,name=poet,proto3" json:"poet,omitempty"`
+	// In which its ATXs earn.
+	Epoch uint32 `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Ticks uint64 `protobuf:"varint,3,opt,name=ticks,proto3" json:"ticks,omitempty"`
+	// The mean of the network's ATXs for that epoch so far, by units; 0 without any.
+	NetworkTicks uint64 `protobuf:"varint,4,opt,name=network_ticks,json=networkTicks,proto3" json:"network_ticks,omitempty"`
+	// The most of network_ticks and the ticks of the node's PoETs for that epoch.
+	BestTicks     uint64 `protobuf:"varint,5,opt,name=best_ticks,json=bestTicks,proto3" json:"best_ticks,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PoetRound) Reset() {
+	*x = PoetRound{}
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PoetRound) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PoetRound) ProtoMessage() {}
+
+func (x *PoetRound) ProtoReflect() protoreflect.Message {
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PoetRound.ProtoReflect.Descriptor instead.
+func (*PoetRound) Descriptor() ([]byte, []int) {
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *PoetRound) GetPoet() string {
+	if x != nil {
+		return x.Poet
+	}
+	return ""
+}
+
+func (x *PoetRound) GetEpoch() uint32 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *PoetRound) GetTicks() uint64 {
+	if x != nil {
+		return x.Ticks
+	}
+	return 0
+}
+
+func (x *PoetRound) GetNetworkTicks() uint64 {
+	if x != nil {
+		return x.NetworkTicks
+	}
+	return 0
+}
+
+func (x *PoetRound) GetBestTicks() uint64 {
+	if x != nil {
+		return x.BestTicks
+	}
+	return 0
+}
+
 type EpochRewards struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Epoch         uint32                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
@@ -1318,7 +1562,7 @@ type EpochRewards struct {
 
 func (x *EpochRewards) Reset() {
 	*x = EpochRewards{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1330,7 +1574,7 @@ func (x *EpochRewards) String() string {
 func (*EpochRewards) ProtoMessage() {}
 
 func (x *EpochRewards) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[15]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1343,7 +1587,7 @@ func (x *EpochRewards) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EpochRewards.ProtoReflect.Descriptor instead.
 func (*EpochRewards) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{15}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *EpochRewards) GetEpoch() uint32 {
@@ -1372,7 +1616,7 @@ type Reward struct {
 
 func (x *Reward) Reset() {
 	*x = Reward{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1384,7 +1628,7 @@ func (x *Reward) String() string {
 func (*Reward) ProtoMessage() {}
 
 func (x *Reward) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[16]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1397,7 +1641,7 @@ func (x *Reward) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reward.ProtoReflect.Descriptor instead.
 func (*Reward) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{16}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Reward) GetLayer() uint32 {
@@ -1427,7 +1671,7 @@ type ListIdentitiesRequest struct {
 	Query string `protobuf:"bytes,1,opt,name=query,proto3" json:"query,omitempty"`
 	// A state, or "attention" for identities with a note; empty is all.
 	State string `protobuf:"bytes,2,opt,name=state,proto3" json:"state,omitempty"`
-	// name (default), state, units, data, weight, eligibilities, reward or deadline. A leading "-" reverses it.
+	// name (default), state, units, data, weight, eligibilities, reward, lost or deadline. A leading "-" reverses it.
 	Sort   string `protobuf:"bytes,3,opt,name=sort,proto3" json:"sort,omitempty"`
 	Offset uint32 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
 	// At most 1,000, which is also the default.
@@ -1440,7 +1684,7 @@ type ListIdentitiesRequest struct {
 
 func (x *ListIdentitiesRequest) Reset() {
 	*x = ListIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1452,7 +1696,7 @@ func (x *ListIdentitiesRequest) String() string {
 func (*ListIdentitiesRequest) ProtoMessage() {}
 
 func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[17]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1465,7 +1709,7 @@ func (x *ListIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{17}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ListIdentitiesRequest) GetQuery() string {
@@ -1523,7 +1767,7 @@ type ListIdentitiesResponse struct {
 
 func (x *ListIdentitiesResponse) Reset() {
 	*x = ListIdentitiesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1535,7 +1779,7 @@ func (x *ListIdentitiesResponse) String() string {
 func (*ListIdentitiesResponse) ProtoMessage() {}
 
 func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[18]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1548,7 +1792,7 @@ func (x *ListIdentitiesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListIdentitiesResponse.ProtoReflect.Descriptor instead.
 func (*ListIdentitiesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{18}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ListIdentitiesResponse) GetIdentities() []*Identity {
@@ -1580,7 +1824,7 @@ type WatchIdentitiesRequest struct {
 
 func (x *WatchIdentitiesRequest) Reset() {
 	*x = WatchIdentitiesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1592,7 +1836,7 @@ func (x *WatchIdentitiesRequest) String() string {
 func (*WatchIdentitiesRequest) ProtoMessage() {}
 
 func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[19]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1605,14 +1849,14 @@ func (x *WatchIdentitiesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchIdentitiesRequest.ProtoReflect.Descriptor instead.
 func (*WatchIdentitiesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{19}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
 }
 
 // IdentityChanges is a part of an update. The first update of a call has all identities, and may be empty.
 type IdentityChanges struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// At most 1,000 that are new or have changed. An ETA counts as changed when it has moved by a tenth of the
-	// remaining time.
+	// remaining time, and an amount of income when it has moved by a hundredth.
 	Identities []*Identity `protobuf:"bytes,1,rep,name=identities,proto3" json:"identities,omitempty"`
 	// At most 1,000 ids of identities that are gone.
 	Removed []string `protobuf:"bytes,2,rep,name=removed,proto3" json:"removed,omitempty"`
@@ -1624,7 +1868,7 @@ type IdentityChanges struct {
 
 func (x *IdentityChanges) Reset() {
 	*x = IdentityChanges{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1636,7 +1880,7 @@ func (x *IdentityChanges) String() string {
 func (*IdentityChanges) ProtoMessage() {}
 
 func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[20]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1649,7 +1893,7 @@ func (x *IdentityChanges) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityChanges.ProtoReflect.Descriptor instead.
 func (*IdentityChanges) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{20}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *IdentityChanges) GetIdentities() []*Identity {
@@ -1687,11 +1931,13 @@ type Identity struct {
 	// The labels of its PoST data.
 	Data *Progress `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
 	// Weight and eligibilities are those of the present epoch.
-	Weight        uint64           `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
-	Eligibilities *Eligibilities   `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
-	LastReward    *Reward          `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
-	NextDeadline  *Deadline        `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
-	Options       *IdentityOptions `protobuf:"bytes,20,opt,name=options,proto3" json:"options,omitempty"`
+	Weight        uint64         `protobuf:"varint,8,opt,name=weight,proto3" json:"weight,omitempty"`
+	Eligibilities *Eligibilities `protobuf:"bytes,9,opt,name=eligibilities,proto3" json:"eligibilities,omitempty"`
+	LastReward    *Reward        `protobuf:"bytes,10,opt,name=last_reward,json=lastReward,proto3" json:"last_reward,omitempty"`
+	// Of the last, the present and the next epoch, ascending, and of the one after them once a part of it is lost.
+	Income       []*Income        `protobuf:"bytes,60,rep,name=income,proto3" json:"income,omitempty"`
+	NextDeadline *Deadline        `protobuf:"bytes,11,opt,name=next_deadline,json=nextDeadline,proto3" json:"next_deadline,omitempty"`
+	Options      *IdentityOptions `protobuf:"bytes,20,opt,name=options,proto3" json:"options,omitempty"`
 	// How many running activations lack its key, or may not sign.
 	ReplicasWithoutKey uint32   `protobuf:"varint,21,opt,name=replicas_without_key,json=replicasWithoutKey,proto3" json:"replicas_without_key,omitempty"`
 	Signing            *Signing `protobuf:"bytes,22,opt,name=signing,proto3" json:"signing,omitempty"`
@@ -1711,7 +1957,7 @@ type Identity struct {
 
 func (x *Identity) Reset() {
 	*x = Identity{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1723,7 +1969,7 @@ func (x *Identity) String() string {
 func (*Identity) ProtoMessage() {}
 
 func (x *Identity) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[21]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +1982,7 @@ func (x *Identity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Identity.ProtoReflect.Descriptor instead.
 func (*Identity) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{21}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Identity) GetId() string {
@@ -1805,6 +2051,13 @@ func (x *Identity) GetEligibilities() *Eligibilities {
 func (x *Identity) GetLastReward() *Reward {
 	if x != nil {
 		return x.LastReward
+	}
+	return nil
+}
+
+func (x *Identity) GetIncome() []*Income {
+	if x != nil {
+		return x.Income
 	}
 	return nil
 }
@@ -1898,7 +2151,7 @@ type IdentityOptions struct {
 
 func (x *IdentityOptions) Reset() {
 	*x = IdentityOptions{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1910,7 +2163,7 @@ func (x *IdentityOptions) String() string {
 func (*IdentityOptions) ProtoMessage() {}
 
 func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[22]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1923,7 +2176,7 @@ func (x *IdentityOptions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityOptions.ProtoReflect.Descriptor instead.
 func (*IdentityOptions) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{22}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *IdentityOptions) GetUnits() uint32 {
@@ -1976,7 +2229,7 @@ type Signing struct {
 
 func (x *Signing) Reset() {
 	*x = Signing{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1988,7 +2241,7 @@ func (x *Signing) String() string {
 func (*Signing) ProtoMessage() {}
 
 func (x *Signing) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[23]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2001,7 +2254,7 @@ func (x *Signing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signing.ProtoReflect.Descriptor instead.
 func (*Signing) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{23}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Signing) GetState() SigningState {
@@ -2049,7 +2302,7 @@ type Storage struct {
 
 func (x *Storage) Reset() {
 	*x = Storage{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2061,7 +2314,7 @@ func (x *Storage) String() string {
 func (*Storage) ProtoMessage() {}
 
 func (x *Storage) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[24]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2074,7 +2327,7 @@ func (x *Storage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Storage.ProtoReflect.Descriptor instead.
 func (*Storage) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{24}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Storage) GetBegun() bool {
@@ -2153,7 +2406,7 @@ type OpenTask struct {
 
 func (x *OpenTask) Reset() {
 	*x = OpenTask{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2165,7 +2418,7 @@ func (x *OpenTask) String() string {
 func (*OpenTask) ProtoMessage() {}
 
 func (x *OpenTask) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[25]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2178,7 +2431,7 @@ func (x *OpenTask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenTask.ProtoReflect.Descriptor instead.
 func (*OpenTask) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{25}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *OpenTask) GetKind() string {
@@ -2212,7 +2465,7 @@ type CycleGap struct {
 
 func (x *CycleGap) Reset() {
 	*x = CycleGap{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2224,7 +2477,7 @@ func (x *CycleGap) String() string {
 func (*CycleGap) ProtoMessage() {}
 
 func (x *CycleGap) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[26]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2237,7 +2490,7 @@ func (x *CycleGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CycleGap.ProtoReflect.Descriptor instead.
 func (*CycleGap) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{26}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CycleGap) GetOpens() *timestamppb.Timestamp {
@@ -2265,7 +2518,7 @@ type PublishedATX struct {
 
 func (x *PublishedATX) Reset() {
 	*x = PublishedATX{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2277,7 +2530,7 @@ func (x *PublishedATX) String() string {
 func (*PublishedATX) ProtoMessage() {}
 
 func (x *PublishedATX) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[27]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2290,7 +2543,7 @@ func (x *PublishedATX) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishedATX.ProtoReflect.Descriptor instead.
 func (*PublishedATX) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{27}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PublishedATX) GetEpoch() uint32 {
@@ -2321,7 +2574,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2333,7 +2586,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[28]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2346,7 +2599,7 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{28}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Progress) GetDone() uint64 {
@@ -2389,7 +2642,7 @@ type GetIdentityRequest struct {
 
 func (x *GetIdentityRequest) Reset() {
 	*x = GetIdentityRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2401,7 +2654,7 @@ func (x *GetIdentityRequest) String() string {
 func (*GetIdentityRequest) ProtoMessage() {}
 
 func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[29]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2414,7 +2667,7 @@ func (x *GetIdentityRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetIdentityRequest.ProtoReflect.Descriptor instead.
 func (*GetIdentityRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{29}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetIdentityRequest) GetIdentity() string {
@@ -2453,7 +2706,7 @@ type IdentityHistory struct {
 
 func (x *IdentityHistory) Reset() {
 	*x = IdentityHistory{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2465,7 +2718,7 @@ func (x *IdentityHistory) String() string {
 func (*IdentityHistory) ProtoMessage() {}
 
 func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[30]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2478,7 +2731,7 @@ func (x *IdentityHistory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityHistory.ProtoReflect.Descriptor instead.
 func (*IdentityHistory) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{30}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *IdentityHistory) GetIdentity() *Identity {
@@ -2571,7 +2824,7 @@ type Proof struct {
 
 func (x *Proof) Reset() {
 	*x = Proof{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2583,7 +2836,7 @@ func (x *Proof) String() string {
 func (*Proof) ProtoMessage() {}
 
 func (x *Proof) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[31]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2596,7 +2849,7 @@ func (x *Proof) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Proof.ProtoReflect.Descriptor instead.
 func (*Proof) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{31}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Proof) GetEnded() *timestamppb.Timestamp {
@@ -2665,7 +2918,7 @@ type IdentityEpoch struct {
 
 func (x *IdentityEpoch) Reset() {
 	*x = IdentityEpoch{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2677,7 +2930,7 @@ func (x *IdentityEpoch) String() string {
 func (*IdentityEpoch) ProtoMessage() {}
 
 func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[32]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2690,7 +2943,7 @@ func (x *IdentityEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdentityEpoch.ProtoReflect.Descriptor instead.
 func (*IdentityEpoch) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{32}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *IdentityEpoch) GetEpoch() uint32 {
@@ -2747,7 +3000,7 @@ type Step struct {
 
 func (x *Step) Reset() {
 	*x = Step{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2759,7 +3012,7 @@ func (x *Step) String() string {
 func (*Step) ProtoMessage() {}
 
 func (x *Step) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[33]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2772,7 +3025,7 @@ func (x *Step) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Step.ProtoReflect.Descriptor instead.
 func (*Step) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{33}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Step) GetName() string {
@@ -2815,7 +3068,7 @@ type Signature struct {
 
 func (x *Signature) Reset() {
 	*x = Signature{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2827,7 +3080,7 @@ func (x *Signature) String() string {
 func (*Signature) ProtoMessage() {}
 
 func (x *Signature) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[34]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2840,7 +3093,7 @@ func (x *Signature) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Signature.ProtoReflect.Descriptor instead.
 func (*Signature) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{34}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Signature) GetTime() *timestamppb.Timestamp {
@@ -2895,7 +3148,7 @@ type GetWorkRequest struct {
 
 func (x *GetWorkRequest) Reset() {
 	*x = GetWorkRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2907,7 +3160,7 @@ func (x *GetWorkRequest) String() string {
 func (*GetWorkRequest) ProtoMessage() {}
 
 func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[35]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2920,7 +3173,7 @@ func (x *GetWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetWorkRequest.ProtoReflect.Descriptor instead.
 func (*GetWorkRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{35}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *GetWorkRequest) GetOffset() uint32 {
@@ -2952,7 +3205,7 @@ type Work struct {
 
 func (x *Work) Reset() {
 	*x = Work{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2964,7 +3217,7 @@ func (x *Work) String() string {
 func (*Work) ProtoMessage() {}
 
 func (x *Work) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[36]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2977,7 +3230,7 @@ func (x *Work) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Work.ProtoReflect.Descriptor instead.
 func (*Work) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{36}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Work) GetQueue() []*Task {
@@ -3058,7 +3311,7 @@ type K2PowWork struct {
 
 func (x *K2PowWork) Reset() {
 	*x = K2PowWork{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3070,7 +3323,7 @@ func (x *K2PowWork) String() string {
 func (*K2PowWork) ProtoMessage() {}
 
 func (x *K2PowWork) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[37]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3083,7 +3336,7 @@ func (x *K2PowWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use K2PowWork.ProtoReflect.Descriptor instead.
 func (*K2PowWork) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{37}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *K2PowWork) GetOpen() uint32 {
@@ -3124,7 +3377,7 @@ type Task struct {
 
 func (x *Task) Reset() {
 	*x = Task{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3136,7 +3389,7 @@ func (x *Task) String() string {
 func (*Task) ProtoMessage() {}
 
 func (x *Task) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[38]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3149,7 +3402,7 @@ func (x *Task) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Task.ProtoReflect.Descriptor instead.
 func (*Task) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{38}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Task) GetId() int64 {
@@ -3248,7 +3501,7 @@ type Worker struct {
 
 func (x *Worker) Reset() {
 	*x = Worker{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3260,7 +3513,7 @@ func (x *Worker) String() string {
 func (*Worker) ProtoMessage() {}
 
 func (x *Worker) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[39]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3273,7 +3526,7 @@ func (x *Worker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Worker.ProtoReflect.Descriptor instead.
 func (*Worker) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{39}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Worker) GetName() string {
@@ -3378,7 +3631,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3390,7 +3643,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[40]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3403,7 +3656,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{40}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Disk) GetPlace() string {
@@ -3575,7 +3828,7 @@ type GapForecast struct {
 
 func (x *GapForecast) Reset() {
 	*x = GapForecast{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3587,7 +3840,7 @@ func (x *GapForecast) String() string {
 func (*GapForecast) ProtoMessage() {}
 
 func (x *GapForecast) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[41]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3600,7 +3853,7 @@ func (x *GapForecast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GapForecast.ProtoReflect.Descriptor instead.
 func (*GapForecast) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{41}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *GapForecast) GetSchedule() string {
@@ -3668,7 +3921,7 @@ type ListCoinbasesRequest struct {
 
 func (x *ListCoinbasesRequest) Reset() {
 	*x = ListCoinbasesRequest{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3680,7 +3933,7 @@ func (x *ListCoinbasesRequest) String() string {
 func (*ListCoinbasesRequest) ProtoMessage() {}
 
 func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[42]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3693,7 +3946,7 @@ func (x *ListCoinbasesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesRequest.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesRequest) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{42}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ListCoinbasesRequest) GetOffset() uint32 {
@@ -3714,7 +3967,7 @@ type ListCoinbasesResponse struct {
 
 func (x *ListCoinbasesResponse) Reset() {
 	*x = ListCoinbasesResponse{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3726,7 +3979,7 @@ func (x *ListCoinbasesResponse) String() string {
 func (*ListCoinbasesResponse) ProtoMessage() {}
 
 func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[43]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3739,7 +3992,7 @@ func (x *ListCoinbasesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListCoinbasesResponse.ProtoReflect.Descriptor instead.
 func (*ListCoinbasesResponse) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{43}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *ListCoinbasesResponse) GetCoinbases() []*Coinbase {
@@ -3769,7 +4022,7 @@ type Coinbase struct {
 
 func (x *Coinbase) Reset() {
 	*x = Coinbase{}
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3781,7 +4034,7 @@ func (x *Coinbase) String() string {
 func (*Coinbase) ProtoMessage() {}
 
 func (x *Coinbase) ProtoReflect() protoreflect.Message {
-	mi := &file_api_smeshery_v1_node_proto_msgTypes[44]
+	mi := &file_api_smeshery_v1_node_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3794,7 +4047,7 @@ func (x *Coinbase) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coinbase.ProtoReflect.Descriptor instead.
 func (*Coinbase) Descriptor() ([]byte, []int) {
-	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{44}
+	return file_api_smeshery_v1_node_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Coinbase) GetAddress() string {
@@ -3831,7 +4084,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\n" +
 	"\x1aapi/smeshery/v1/node.proto\x12\vsmeshery.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\x12\n" +
 	"\x10GetStatusRequest\"\x14\n" +
-	"\x12WatchStatusRequest\"\xe0\x06\n" +
+	"\x12WatchStatusRequest\"\xbb\a\n" +
 	"\x06Status\x12.\n" +
 	"\x04time\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x14\n" +
@@ -3848,7 +4101,9 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\bproblems\x18\f \x03(\v2\x14.smeshery.v1.ProblemR\bproblems\x120\n" +
 	"\bservices\x18\r \x03(\v2\x14.smeshery.v1.ServiceR\bservices\x12+\n" +
 	"\x06totals\x18\x0e \x01(\v2\x13.smeshery.v1.TotalsR\x06totals\x123\n" +
-	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12(\n" +
+	"\arewards\x18\x0f \x03(\v2\x19.smeshery.v1.EpochRewardsR\arewards\x12+\n" +
+	"\x06income\x18< \x03(\v2\x13.smeshery.v1.IncomeR\x06income\x12,\n" +
+	"\x05poets\x18= \x03(\v2\x16.smeshery.v1.PoetRoundR\x05poets\x12(\n" +
 	"\x05clock\x18\x10 \x01(\v2\x12.smeshery.v1.ClockR\x05clock\x12\x1d\n" +
 	"\n" +
 	"state_root\x18\x11 \x01(\tR\tstateRoot\x12*\n" +
@@ -3943,7 +4198,27 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06losses\x18\x05 \x03(\v2\x11.smeshery.v1.LossR\x06losses\"4\n" +
 	"\x04Loss\x12\x16\n" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12\x14\n" +
-	"\x05count\x18\x02 \x01(\rR\x05count\"<\n" +
+	"\x05count\x18\x02 \x01(\rR\x05count\"\x93\x01\n" +
+	"\x06Income\x12\x14\n" +
+	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x12\n" +
+	"\x04paid\x18\x02 \x01(\x04R\x04paid\x12\x1a\n" +
+	"\bexpected\x18\x03 \x01(\x04R\bexpected\x12\x12\n" +
+	"\x04lost\x18\x04 \x01(\x04R\x04lost\x12/\n" +
+	"\x06losses\x18\x05 \x03(\v2\x17.smeshery.v1.LostIncomeR\x06losses\"Z\n" +
+	"\n" +
+	"LostIncome\x12\x14\n" +
+	"\x05cause\x18\x01 \x01(\tR\x05cause\x12\x16\n" +
+	"\x06amount\x18\x02 \x01(\x04R\x06amount\x12\x1e\n" +
+	"\n" +
+	"identities\x18\x03 \x01(\rR\n" +
+	"identities\"\x8f\x01\n" +
+	"\tPoetRound\x12\x12\n" +
+	"\x04poet\x18\x01 \x01(\tR\x04poet\x12\x14\n" +
+	"\x05epoch\x18\x02 \x01(\rR\x05epoch\x12\x14\n" +
+	"\x05ticks\x18\x03 \x01(\x04R\x05ticks\x12#\n" +
+	"\rnetwork_ticks\x18\x04 \x01(\x04R\fnetworkTicks\x12\x1d\n" +
+	"\n" +
+	"best_ticks\x18\x05 \x01(\x04R\tbestTicks\"<\n" +
 	"\fEpochRewards\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12\x16\n" +
 	"\x06amount\x18\x02 \x01(\x04R\x06amount\"f\n" +
@@ -3970,7 +4245,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"identities\x18\x01 \x03(\v2\x15.smeshery.v1.IdentityR\n" +
 	"identities\x12\x18\n" +
 	"\aremoved\x18\x02 \x03(\tR\aremoved\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xa6\x06\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\xd3\x06\n" +
 	"\bIdentity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x14\n" +
@@ -3983,7 +4258,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\religibilities\x18\t \x01(\v2\x1a.smeshery.v1.EligibilitiesR\religibilities\x124\n" +
 	"\vlast_reward\x18\n" +
 	" \x01(\v2\x13.smeshery.v1.RewardR\n" +
-	"lastReward\x12:\n" +
+	"lastReward\x12+\n" +
+	"\x06income\x18< \x03(\v2\x13.smeshery.v1.IncomeR\x06income\x12:\n" +
 	"\rnext_deadline\x18\v \x01(\v2\x15.smeshery.v1.DeadlineR\fnextDeadline\x126\n" +
 	"\aoptions\x18\x14 \x01(\v2\x1c.smeshery.v1.IdentityOptionsR\aoptions\x120\n" +
 	"\x14replicas_without_key\x18\x15 \x01(\rR\x12replicasWithoutKey\x12.\n" +
@@ -4189,7 +4465,7 @@ func file_api_smeshery_v1_node_proto_rawDescGZIP() []byte {
 }
 
 var file_api_smeshery_v1_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
+var file_api_smeshery_v1_node_proto_msgTypes = make([]protoimpl.MessageInfo, 49)
 var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(SigningState)(0),              // 0: smeshery.v1.SigningState
 	(*GetStatusRequest)(nil),       // 1: smeshery.v1.GetStatusRequest
@@ -4207,136 +4483,143 @@ var file_api_smeshery_v1_node_proto_goTypes = []any{
 	(*StateCount)(nil),             // 13: smeshery.v1.StateCount
 	(*Eligibilities)(nil),          // 14: smeshery.v1.Eligibilities
 	(*Loss)(nil),                   // 15: smeshery.v1.Loss
-	(*EpochRewards)(nil),           // 16: smeshery.v1.EpochRewards
-	(*Reward)(nil),                 // 17: smeshery.v1.Reward
-	(*ListIdentitiesRequest)(nil),  // 18: smeshery.v1.ListIdentitiesRequest
-	(*ListIdentitiesResponse)(nil), // 19: smeshery.v1.ListIdentitiesResponse
-	(*WatchIdentitiesRequest)(nil), // 20: smeshery.v1.WatchIdentitiesRequest
-	(*IdentityChanges)(nil),        // 21: smeshery.v1.IdentityChanges
-	(*Identity)(nil),               // 22: smeshery.v1.Identity
-	(*IdentityOptions)(nil),        // 23: smeshery.v1.IdentityOptions
-	(*Signing)(nil),                // 24: smeshery.v1.Signing
-	(*Storage)(nil),                // 25: smeshery.v1.Storage
-	(*OpenTask)(nil),               // 26: smeshery.v1.OpenTask
-	(*CycleGap)(nil),               // 27: smeshery.v1.CycleGap
-	(*PublishedATX)(nil),           // 28: smeshery.v1.PublishedATX
-	(*Progress)(nil),               // 29: smeshery.v1.Progress
-	(*GetIdentityRequest)(nil),     // 30: smeshery.v1.GetIdentityRequest
-	(*IdentityHistory)(nil),        // 31: smeshery.v1.IdentityHistory
-	(*Proof)(nil),                  // 32: smeshery.v1.Proof
-	(*IdentityEpoch)(nil),          // 33: smeshery.v1.IdentityEpoch
-	(*Step)(nil),                   // 34: smeshery.v1.Step
-	(*Signature)(nil),              // 35: smeshery.v1.Signature
-	(*GetWorkRequest)(nil),         // 36: smeshery.v1.GetWorkRequest
-	(*Work)(nil),                   // 37: smeshery.v1.Work
-	(*K2PowWork)(nil),              // 38: smeshery.v1.K2PowWork
-	(*Task)(nil),                   // 39: smeshery.v1.Task
-	(*Worker)(nil),                 // 40: smeshery.v1.Worker
-	(*Disk)(nil),                   // 41: smeshery.v1.Disk
-	(*GapForecast)(nil),            // 42: smeshery.v1.GapForecast
-	(*ListCoinbasesRequest)(nil),   // 43: smeshery.v1.ListCoinbasesRequest
-	(*ListCoinbasesResponse)(nil),  // 44: smeshery.v1.ListCoinbasesResponse
-	(*Coinbase)(nil),               // 45: smeshery.v1.Coinbase
-	nil,                            // 46: smeshery.v1.Worker.TemperaturesEntry
-	(*timestamppb.Timestamp)(nil),  // 47: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),    // 48: google.protobuf.Duration
+	(*Income)(nil),                 // 16: smeshery.v1.Income
+	(*LostIncome)(nil),             // 17: smeshery.v1.LostIncome
+	(*PoetRound)(nil),              // 18: smeshery.v1.PoetRound
+	(*EpochRewards)(nil),           // 19: smeshery.v1.EpochRewards
+	(*Reward)(nil),                 // 20: smeshery.v1.Reward
+	(*ListIdentitiesRequest)(nil),  // 21: smeshery.v1.ListIdentitiesRequest
+	(*ListIdentitiesResponse)(nil), // 22: smeshery.v1.ListIdentitiesResponse
+	(*WatchIdentitiesRequest)(nil), // 23: smeshery.v1.WatchIdentitiesRequest
+	(*IdentityChanges)(nil),        // 24: smeshery.v1.IdentityChanges
+	(*Identity)(nil),               // 25: smeshery.v1.Identity
+	(*IdentityOptions)(nil),        // 26: smeshery.v1.IdentityOptions
+	(*Signing)(nil),                // 27: smeshery.v1.Signing
+	(*Storage)(nil),                // 28: smeshery.v1.Storage
+	(*OpenTask)(nil),               // 29: smeshery.v1.OpenTask
+	(*CycleGap)(nil),               // 30: smeshery.v1.CycleGap
+	(*PublishedATX)(nil),           // 31: smeshery.v1.PublishedATX
+	(*Progress)(nil),               // 32: smeshery.v1.Progress
+	(*GetIdentityRequest)(nil),     // 33: smeshery.v1.GetIdentityRequest
+	(*IdentityHistory)(nil),        // 34: smeshery.v1.IdentityHistory
+	(*Proof)(nil),                  // 35: smeshery.v1.Proof
+	(*IdentityEpoch)(nil),          // 36: smeshery.v1.IdentityEpoch
+	(*Step)(nil),                   // 37: smeshery.v1.Step
+	(*Signature)(nil),              // 38: smeshery.v1.Signature
+	(*GetWorkRequest)(nil),         // 39: smeshery.v1.GetWorkRequest
+	(*Work)(nil),                   // 40: smeshery.v1.Work
+	(*K2PowWork)(nil),              // 41: smeshery.v1.K2PowWork
+	(*Task)(nil),                   // 42: smeshery.v1.Task
+	(*Worker)(nil),                 // 43: smeshery.v1.Worker
+	(*Disk)(nil),                   // 44: smeshery.v1.Disk
+	(*GapForecast)(nil),            // 45: smeshery.v1.GapForecast
+	(*ListCoinbasesRequest)(nil),   // 46: smeshery.v1.ListCoinbasesRequest
+	(*ListCoinbasesResponse)(nil),  // 47: smeshery.v1.ListCoinbasesResponse
+	(*Coinbase)(nil),               // 48: smeshery.v1.Coinbase
+	nil,                            // 49: smeshery.v1.Worker.TemperaturesEntry
+	(*timestamppb.Timestamp)(nil),  // 50: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),    // 51: google.protobuf.Duration
 }
 var file_api_smeshery_v1_node_proto_depIdxs = []int32{
-	47, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
+	50, // 0: smeshery.v1.Status.time:type_name -> google.protobuf.Timestamp
 	9,  // 1: smeshery.v1.Status.next_deadline:type_name -> smeshery.v1.Deadline
 	10, // 2: smeshery.v1.Status.problems:type_name -> smeshery.v1.Problem
 	11, // 3: smeshery.v1.Status.services:type_name -> smeshery.v1.Service
 	12, // 4: smeshery.v1.Status.totals:type_name -> smeshery.v1.Totals
-	16, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
-	6,  // 6: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
-	7,  // 7: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
-	8,  // 8: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
-	5,  // 9: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
-	4,  // 10: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
-	48, // 11: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
-	48, // 12: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
-	48, // 13: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
-	27, // 14: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
-	29, // 15: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
-	47, // 16: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
-	48, // 17: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
-	47, // 18: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
-	47, // 19: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
-	47, // 20: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
-	13, // 21: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
-	14, // 22: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
-	47, // 23: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
-	15, // 24: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
-	47, // 25: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
-	22, // 26: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
-	22, // 27: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
-	47, // 28: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
-	29, // 29: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
-	14, // 30: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
-	17, // 31: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
-	9,  // 32: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
-	23, // 33: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
-	24, // 34: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
-	25, // 35: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
-	27, // 36: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
-	28, // 37: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
-	0,  // 38: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
-	26, // 39: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
-	47, // 40: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
-	47, // 41: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
-	47, // 42: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
-	47, // 43: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
-	22, // 44: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
-	34, // 45: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
-	33, // 46: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
-	39, // 47: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
-	35, // 48: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
-	17, // 49: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
-	32, // 50: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
-	47, // 51: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
-	48, // 52: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
-	48, // 53: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
-	34, // 54: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
-	14, // 55: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
-	47, // 56: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
-	47, // 57: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
-	39, // 58: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
-	39, // 59: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
-	40, // 60: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
-	41, // 61: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
-	38, // 62: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
-	47, // 63: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
-	29, // 64: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
-	47, // 65: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
-	47, // 66: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
-	47, // 67: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
-	46, // 68: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
-	29, // 69: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
-	47, // 70: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
-	42, // 71: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
-	27, // 72: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
-	47, // 73: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
-	48, // 74: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
-	45, // 75: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
-	1,  // 76: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
-	2,  // 77: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
-	18, // 78: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
-	20, // 79: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
-	30, // 80: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
-	36, // 81: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
-	43, // 82: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
-	3,  // 83: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
-	3,  // 84: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
-	19, // 85: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
-	21, // 86: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
-	31, // 87: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
-	37, // 88: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
-	44, // 89: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
-	83, // [83:90] is the sub-list for method output_type
-	76, // [76:83] is the sub-list for method input_type
-	76, // [76:76] is the sub-list for extension type_name
-	76, // [76:76] is the sub-list for extension extendee
-	0,  // [0:76] is the sub-list for field type_name
+	19, // 5: smeshery.v1.Status.rewards:type_name -> smeshery.v1.EpochRewards
+	16, // 6: smeshery.v1.Status.income:type_name -> smeshery.v1.Income
+	18, // 7: smeshery.v1.Status.poets:type_name -> smeshery.v1.PoetRound
+	6,  // 8: smeshery.v1.Status.clock:type_name -> smeshery.v1.Clock
+	7,  // 9: smeshery.v1.Status.layers:type_name -> smeshery.v1.Layer
+	8,  // 10: smeshery.v1.Status.identities:type_name -> smeshery.v1.IdentityStep
+	5,  // 11: smeshery.v1.Status.sync:type_name -> smeshery.v1.Sync
+	4,  // 12: smeshery.v1.Status.schedules:type_name -> smeshery.v1.Schedule
+	51, // 13: smeshery.v1.Schedule.phase_shift:type_name -> google.protobuf.Duration
+	51, // 14: smeshery.v1.Schedule.cycle_gap:type_name -> google.protobuf.Duration
+	51, // 15: smeshery.v1.Schedule.grace_period:type_name -> google.protobuf.Duration
+	30, // 16: smeshery.v1.Schedule.next_gap:type_name -> smeshery.v1.CycleGap
+	32, // 17: smeshery.v1.Sync.progress:type_name -> smeshery.v1.Progress
+	50, // 18: smeshery.v1.Clock.genesis:type_name -> google.protobuf.Timestamp
+	51, // 19: smeshery.v1.Clock.layer_duration:type_name -> google.protobuf.Duration
+	50, // 20: smeshery.v1.IdentityStep.until:type_name -> google.protobuf.Timestamp
+	50, // 21: smeshery.v1.Deadline.time:type_name -> google.protobuf.Timestamp
+	50, // 22: smeshery.v1.Service.unavailable_since:type_name -> google.protobuf.Timestamp
+	13, // 23: smeshery.v1.Totals.states:type_name -> smeshery.v1.StateCount
+	14, // 24: smeshery.v1.Totals.eligibilities:type_name -> smeshery.v1.Eligibilities
+	50, // 25: smeshery.v1.StateCount.until:type_name -> google.protobuf.Timestamp
+	15, // 26: smeshery.v1.Eligibilities.losses:type_name -> smeshery.v1.Loss
+	17, // 27: smeshery.v1.Income.losses:type_name -> smeshery.v1.LostIncome
+	50, // 28: smeshery.v1.Reward.time:type_name -> google.protobuf.Timestamp
+	25, // 29: smeshery.v1.ListIdentitiesResponse.identities:type_name -> smeshery.v1.Identity
+	25, // 30: smeshery.v1.IdentityChanges.identities:type_name -> smeshery.v1.Identity
+	50, // 31: smeshery.v1.Identity.since:type_name -> google.protobuf.Timestamp
+	32, // 32: smeshery.v1.Identity.data:type_name -> smeshery.v1.Progress
+	14, // 33: smeshery.v1.Identity.eligibilities:type_name -> smeshery.v1.Eligibilities
+	20, // 34: smeshery.v1.Identity.last_reward:type_name -> smeshery.v1.Reward
+	16, // 35: smeshery.v1.Identity.income:type_name -> smeshery.v1.Income
+	9,  // 36: smeshery.v1.Identity.next_deadline:type_name -> smeshery.v1.Deadline
+	26, // 37: smeshery.v1.Identity.options:type_name -> smeshery.v1.IdentityOptions
+	27, // 38: smeshery.v1.Identity.signing:type_name -> smeshery.v1.Signing
+	28, // 39: smeshery.v1.Identity.storage:type_name -> smeshery.v1.Storage
+	30, // 40: smeshery.v1.Identity.cycle_gap:type_name -> smeshery.v1.CycleGap
+	31, // 41: smeshery.v1.Identity.last_atx:type_name -> smeshery.v1.PublishedATX
+	0,  // 42: smeshery.v1.Signing.state:type_name -> smeshery.v1.SigningState
+	29, // 43: smeshery.v1.Storage.task:type_name -> smeshery.v1.OpenTask
+	50, // 44: smeshery.v1.Storage.checked:type_name -> google.protobuf.Timestamp
+	50, // 45: smeshery.v1.CycleGap.opens:type_name -> google.protobuf.Timestamp
+	50, // 46: smeshery.v1.CycleGap.closes:type_name -> google.protobuf.Timestamp
+	50, // 47: smeshery.v1.Progress.eta:type_name -> google.protobuf.Timestamp
+	25, // 48: smeshery.v1.IdentityHistory.identity:type_name -> smeshery.v1.Identity
+	37, // 49: smeshery.v1.IdentityHistory.setup:type_name -> smeshery.v1.Step
+	36, // 50: smeshery.v1.IdentityHistory.epochs:type_name -> smeshery.v1.IdentityEpoch
+	42, // 51: smeshery.v1.IdentityHistory.tasks:type_name -> smeshery.v1.Task
+	38, // 52: smeshery.v1.IdentityHistory.signatures:type_name -> smeshery.v1.Signature
+	20, // 53: smeshery.v1.IdentityHistory.rewards:type_name -> smeshery.v1.Reward
+	35, // 54: smeshery.v1.IdentityHistory.proofs:type_name -> smeshery.v1.Proof
+	50, // 55: smeshery.v1.Proof.ended:type_name -> google.protobuf.Timestamp
+	51, // 56: smeshery.v1.Proof.k2pow:type_name -> google.protobuf.Duration
+	51, // 57: smeshery.v1.Proof.reading:type_name -> google.protobuf.Duration
+	37, // 58: smeshery.v1.IdentityEpoch.steps:type_name -> smeshery.v1.Step
+	14, // 59: smeshery.v1.IdentityEpoch.eligibilities:type_name -> smeshery.v1.Eligibilities
+	50, // 60: smeshery.v1.Step.began:type_name -> google.protobuf.Timestamp
+	50, // 61: smeshery.v1.Signature.time:type_name -> google.protobuf.Timestamp
+	42, // 62: smeshery.v1.Work.queue:type_name -> smeshery.v1.Task
+	42, // 63: smeshery.v1.Work.ended:type_name -> smeshery.v1.Task
+	43, // 64: smeshery.v1.Work.workers:type_name -> smeshery.v1.Worker
+	44, // 65: smeshery.v1.Work.disks:type_name -> smeshery.v1.Disk
+	41, // 66: smeshery.v1.Work.k2pow:type_name -> smeshery.v1.K2PowWork
+	50, // 67: smeshery.v1.K2PowWork.expected:type_name -> google.protobuf.Timestamp
+	32, // 68: smeshery.v1.Task.progress:type_name -> smeshery.v1.Progress
+	50, // 69: smeshery.v1.Task.deadline:type_name -> google.protobuf.Timestamp
+	50, // 70: smeshery.v1.Task.ended:type_name -> google.protobuf.Timestamp
+	50, // 71: smeshery.v1.Worker.unavailable_since:type_name -> google.protobuf.Timestamp
+	49, // 72: smeshery.v1.Worker.temperatures:type_name -> smeshery.v1.Worker.TemperaturesEntry
+	32, // 73: smeshery.v1.Disk.drain:type_name -> smeshery.v1.Progress
+	50, // 74: smeshery.v1.Disk.measured:type_name -> google.protobuf.Timestamp
+	45, // 75: smeshery.v1.Disk.gaps:type_name -> smeshery.v1.GapForecast
+	30, // 76: smeshery.v1.GapForecast.gap:type_name -> smeshery.v1.CycleGap
+	50, // 77: smeshery.v1.GapForecast.expected:type_name -> google.protobuf.Timestamp
+	51, // 78: smeshery.v1.GapForecast.margin:type_name -> google.protobuf.Duration
+	48, // 79: smeshery.v1.ListCoinbasesResponse.coinbases:type_name -> smeshery.v1.Coinbase
+	1,  // 80: smeshery.v1.NodeService.GetStatus:input_type -> smeshery.v1.GetStatusRequest
+	2,  // 81: smeshery.v1.NodeService.WatchStatus:input_type -> smeshery.v1.WatchStatusRequest
+	21, // 82: smeshery.v1.NodeService.ListIdentities:input_type -> smeshery.v1.ListIdentitiesRequest
+	23, // 83: smeshery.v1.NodeService.WatchIdentities:input_type -> smeshery.v1.WatchIdentitiesRequest
+	33, // 84: smeshery.v1.NodeService.GetIdentity:input_type -> smeshery.v1.GetIdentityRequest
+	39, // 85: smeshery.v1.NodeService.GetWork:input_type -> smeshery.v1.GetWorkRequest
+	46, // 86: smeshery.v1.NodeService.ListCoinbases:input_type -> smeshery.v1.ListCoinbasesRequest
+	3,  // 87: smeshery.v1.NodeService.GetStatus:output_type -> smeshery.v1.Status
+	3,  // 88: smeshery.v1.NodeService.WatchStatus:output_type -> smeshery.v1.Status
+	22, // 89: smeshery.v1.NodeService.ListIdentities:output_type -> smeshery.v1.ListIdentitiesResponse
+	24, // 90: smeshery.v1.NodeService.WatchIdentities:output_type -> smeshery.v1.IdentityChanges
+	34, // 91: smeshery.v1.NodeService.GetIdentity:output_type -> smeshery.v1.IdentityHistory
+	40, // 92: smeshery.v1.NodeService.GetWork:output_type -> smeshery.v1.Work
+	47, // 93: smeshery.v1.NodeService.ListCoinbases:output_type -> smeshery.v1.ListCoinbasesResponse
+	87, // [87:94] is the sub-list for method output_type
+	80, // [80:87] is the sub-list for method input_type
+	80, // [80:80] is the sub-list for extension type_name
+	80, // [80:80] is the sub-list for extension extendee
+	0,  // [0:80] is the sub-list for field type_name
 }
 
 func init() { file_api_smeshery_v1_node_proto_init() }
@@ -4352,7 +4635,7 @@ func file_api_smeshery_v1_node_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_api_smeshery_v1_node_proto_rawDesc), len(file_api_smeshery_v1_node_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   46,
+			NumMessages:   49,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -151,6 +151,17 @@ console:
   # The pods that may connect, as peers of a NetworkPolicy; required with proxy. Empty is all.
   from: []
 
+# Problems are sent to a webhook, for people without Alertmanager; see docs/operations/alerts.md.
+webhook:
+  # A Secret with the webhook's URL in the key url. Empty is off.
+  secret: ""
+  # The time without a message after which the webhook receives the open problems, or that all is well. 0s is never.
+  heartbeat: 24h
+  # A Secret with the URL of a dead man's switch in the key url. It is called each minute. Empty is off.
+  heartbeatSecret: ""
+  # Where the gateways may connect for these, as `egress` of a NetworkPolicy.
+  egress: [{ports: [{port: 443}]}]
+
 privateAPI:
   # A Secret with the ca.crt of the certificates of operators. Empty closes the private API to all but the Kubernetes operator.
   caSecret: ""

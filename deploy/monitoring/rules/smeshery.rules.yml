@@ -52,7 +52,7 @@ groups:
           runbook: "deploy/monitoring/runbook.md#severalleaders"
       - alert: OperatorMissing
         expr: |-
-          (max by (network) (last_over_time(smeshery_operator_resources[1d])) > 0)
+          (max by (network) (last_over_time(smeshery_operator_resources[14d])) > 0)
           unless on (network) smeshery_operator_resources
         for: 300s
         labels:

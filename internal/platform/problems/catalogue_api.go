@@ -27,6 +27,15 @@ var apiProblems = []*Problem{
 		Resolution: "Limit the heaviest clients; add gateways; check the plans of slow queries.",
 	},
 	{
+		Name: "WebhookFailing", For: 5 * time.Minute, Severity: Warning,
+		Check:     exceeds(metric("api_gateway_webhook_failing").by("setting"), 0),
+		Summary:   "Requests to the URL in {subject} fail",
+		Meaning:   "Problems or heartbeats do not reach you. The gateway retries until they do.",
+		Diagnosis: "Logs of api-gateway for `webhook request failed`; `smeshery node test-webhook`.",
+		Resolution: "Correct the URL in its file, which needs no restart. In Kubernetes, check `webhook.egress` of " +
+			"the chart.",
+	},
+	{
 		Name: "ApiPanicked", Severity: Critical,
 		Check:      rises(metric("api_gateway_panics_total"), 0, 15*time.Minute),
 		Summary:    "A handler of the API panicked",

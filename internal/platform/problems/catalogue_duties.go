@@ -8,6 +8,10 @@ import (
 // RecentLayers is the number of past layers that count for EligibilitiesLost and LayersEmpty.
 const RecentLayers = 16
 
+// beaconLayers is how many layers before an epoch its beacon is expected. A bootstrap document cannot come much
+// earlier, because it also has the active set.
+const beaconLayers = 12
+
 var dutiesProblems = []*Problem{
 	{
 		Name: "LayersMissed", Severity: Warning,
@@ -49,14 +53,13 @@ var dutiesProblems = []*Problem{
 	},
 	{
 		Name: "HareFailed", Severity: Warning,
-		Check:   rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 0, 15*time.Minute),
+		Check:   rises(metric("consensus_hare_layers_total").where("outcome", "failed"), 1, 15*time.Minute),
 		Summary: "Hare failed in {count} layers",
 		Meaning: "Hare did not terminate on this node. If it did on others, the block comes with its certificate " +
 			"or is decided by the tortoise; otherwise the layer is empty.",
 		Diagnosis: "Logs `hare failed`; published and unsigned messages of local identities; their delay compared " +
 			"with the round's duration.",
-		Resolution: "Ignore a single one. For several, check peers and the delay; in a standalone network CPU and " +
-			"the guard.",
+		Resolution: "Check the peers and the delay; in a standalone network, the CPU and the guard.",
 	},
 	{
 		Name: "HareOutputLost", Severity: Critical,
@@ -73,15 +76,19 @@ var dutiesProblems = []*Problem{
 		Name: "NextBeaconMissing", For: 30 * time.Second, Severity: Warning,
 		Check: func(m Metrics) Values {
 			clock, length := m.Value(metric("consensus_clock_layer")), m.Value(metric("consensus_epoch_layers"))
-			ending := clock.with(length, math.Mod).per(length).above(0.9)
+			left := length.minus(clock.with(length, math.Mod))
+			ending := left.with(length, func(left, all float64) float64 { return min(all/10, beaconLayers) - left })
 			hasProtocol := clock.minus(m.Value(metric("consensus_effective_genesis_layer"))).per(length).above(1)
 			unknown := m.Value(metric("consensus_beacon_known").where("epoch", "next")).below(1)
-			return unknown.and(ending).and(hasProtocol)
+			return unknown.and(ending.above(0)).and(hasProtocol)
 		},
-		Summary:    "The beacon of the next epoch is unknown and the epoch ends soon",
-		Meaning:    "The beacon protocol of this epoch has not completed.",
-		Diagnosis:  "Beacon messages published and not signed; logs `beacon message not published`.",
-		Resolution: "Check signing and gossip. At the start of the epoch this becomes BeaconMissing.",
+		Summary: "The beacon of the next epoch is unknown and the epoch ends soon",
+		Meaning: "The beacon protocol of this epoch has not completed. In a network without that protocol, such as " +
+			"mainnet, the bootstrap document of the next epoch has not arrived.",
+		Diagnosis: "Beacon messages published and not signed; logs `beacon message not published`; whether " +
+			"`bootstrap-url` has the document.",
+		Resolution: "Check signing and gossip, or the bootstrap server. At the start of the epoch this becomes " +
+			"BeaconMissing.",
 	},
 }
 

@@ -2,12 +2,11 @@ package problems
 
 import "time"
 
-// The share of an epoch that is left until a deadline when it becomes a problem.
 const (
-	// RegistrationShare is for RegistrationMissing.
+	// RegistrationShare is the share of an epoch that is left for a registration, for RegistrationMissing.
 	RegistrationShare = 0.01
-	// PublishShare is for ATXNotPublished.
-	PublishShare = 0.1
+	// StuckShare is the share of its cycle gap after which an identity must be proving, for ATXNotPublished.
+	StuckShare = 0.25
 )
 
 var identitiesProblems = []*Problem{
@@ -164,8 +163,8 @@ var (
 	ATXNotPublished = &Problem{
 		Name: "ATXNotPublished", Severity: Critical,
 		Summary: "An identity has {duration} left to publish its ATX",
-		Meaning: "An ATX that is not published before its epoch ends is lost, and with it the rewards of the next " +
-			"epoch.",
+		Meaning: "A quarter of its cycle gap has passed and it does not advance, or the gap has closed. An ATX after " +
+			"the gap costs the rewards of one epoch. If the epoch ends without the ATX, two are lost.",
 		Diagnosis: "Steps on dashboard Identities: waiting for a PoET (see PoetFailing), proving (see " +
 			"TaskWithoutWorker, TaskStalled), publishing.",
 		Resolution: "Fix the current step. More or faster workers shorten proving; any worker with the data's disk " +

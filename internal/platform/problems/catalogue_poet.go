@@ -2,12 +2,16 @@ package problems
 
 import "time"
 
+var proofDelay = metric("poet_proof_delay_ratio")
+
 var poetProblems = []*Problem{
 	{
 		Name: "PoetWorkStalled", For: 2 * time.Minute, Severity: Critical,
 		Check: func(m Metrics) Values {
 			leaves := metric("poet_leaves")
-			return m.Value(leaves).above(0).and(m.Rise(leaves, 5*time.Minute).below(1))
+			// The leaves also stand still while the proof is computed.
+			inRound := m.Value(proofDelay).when(func(delay float64) bool { return delay == 0 })
+			return m.Value(leaves).above(0).and(inRound).and(m.Rise(leaves, 5*time.Minute).below(1))
 		},
 		Summary:    "The PoET's current round makes no progress",
 		Meaning:    "Sequential work has stopped. Every lost minute costs ticks of all members.",
@@ -24,14 +28,11 @@ var poetProblems = []*Problem{
 	},
 	{
 		Name: "PoetProofMissing", For: time.Minute, Severity: Critical,
-		Check: func(m Metrics) Values {
-			open, work := m.Value(metric("poet_open_round")), m.Value(metric("poet_work_round"))
-			behind := open.with(work, func(open, work float64) float64 { return open - 1 - work })
-			return behind.above(1).and(m.Value(metric("poet_leaves")).above(0))
-		},
-		Summary:    "The PoET is {count} rounds behind",
-		Meaning:    "The PoET is behind its schedule, so proofs miss the deadlines of their members.",
-		Diagnosis:  "Logs of poet: `round skipped`, `round lost`, `leader failed; retrying`.",
+		Check:   exceeds(proofDelay, 0.1),
+		Summary: "The PoET has no proof after {percent} of the cycle gap",
+		Meaning: "The round has ended. Its members need the proof to begin theirs, and lose an epoch if they do not " +
+			"finish within the gap.",
+		Diagnosis:  "Logs of poet: `round proved`, `leader failed; retrying`; CPU and disk of the process.",
 		Resolution: "Make sure that a process holds the lease (NoLeaseHeld) and has the files of its rounds.",
 	},
 }

@@ -3,7 +3,7 @@ package problems
 import "time"
 
 const (
-	// WorkerWait is how long a task may wait while no worker runs such tasks, for TaskWithoutWorker.
+	// WorkerWait is how long a task may wait while no other task has its turn, for TaskWithoutWorker.
 	WorkerWait = 2 * time.Minute
 	// ProgressWait is how long a running task may make no progress, for TaskStalled.
 	ProgressWait = 10 * time.Minute
@@ -16,17 +16,6 @@ var workProblems = []*Problem{
 	NoRoomForData,
 	ProofsLate,
 	DiskTooSlow,
-	{
-		Name: "TasksPileUp", For: 10 * time.Minute, Severity: Warning,
-		Check: func(m Metrics) Values {
-			waiting := metric("activation_tasks_oldest_seconds").by("kind").where("state", "waiting")
-			return m.Value(waiting).above(0.05 * m.Epoch().Seconds())
-		},
-		Summary:    "A task of kind {subject} has waited {duration}",
-		Meaning:    "Workers are too slow. Proofs must be ready within the cycle gap.",
-		Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
-		Resolution: "Add workers. Proofs have priority over initialization.",
-	},
 	TaskStalled,
 	WorkerLost,
 	gpuWorkersMissing,
@@ -58,7 +47,7 @@ var workProblems = []*Problem{
 		Summary:    "Tasks of kind {subject} missed their deadline",
 		Meaning:    "The deadline passed before a worker completed the task.",
 		Diagnosis:  "Duration of attempts and running tasks on dashboard PoST work.",
-		Resolution: "See TaskWithoutWorker and TasksPileUp.",
+		Resolution: "See TaskWithoutWorker and ProofsLate.",
 	},
 	{
 		Name: "PostServiceProofsFailing", Severity: Warning,
@@ -98,7 +87,7 @@ var (
 		Name: "TaskWithoutWorker", For: 2 * time.Minute, Severity: Critical,
 		Summary: "Tasks of kind {subject} have waited {duration} without a worker",
 		Meaning: "No worker for this kind is running, or none has the disk with the data. Proofs for ATXs have a " +
-			"hard deadline.",
+			"hard deadline. A task that waits for its turn is no problem.",
 		Diagnosis: "Dashboard PoST work; whether workers are connected, and which disks they report " +
 			"(`activation.post_data`).",
 		Resolution: "Start a worker on the machine with the data; in a cluster check the pool's scaling and node " +

@@ -14,7 +14,6 @@ import (
 // Sampler runs the checks of the catalogue on the metrics of a process. It retains the increases of
 // counters within the windows of the checks. It is not safe for concurrent use.
 type Sampler struct {
-	epoch    time.Duration
 	now      time.Time
 	families []*dto.MetricFamily
 	counters map[window]map[Place]*counter
@@ -25,9 +24,9 @@ type window struct {
 	length time.Duration
 }
 
-// NewSampler returns a sampler for a network with epochs of that duration.
-func NewSampler(epoch time.Duration) *Sampler {
-	return &Sampler{epoch: epoch, counters: make(map[window]map[Place]*counter)}
+// NewSampler returns a sampler without samples.
+func NewSampler() *Sampler {
+	return &Sampler{counters: make(map[window]map[Place]*counter)}
 }
 
 // Find returns the problems in the next sample of the metrics.
@@ -45,9 +44,6 @@ func (s *Sampler) Find(now time.Time, families []*dto.MetricFamily) (found []Fin
 	}
 	return found
 }
-
-// Epoch implements Metrics.
-func (s *Sampler) Epoch() time.Duration { return s.epoch }
 
 // Value implements Metrics.
 func (s *Sampler) Value(q Query) Values {

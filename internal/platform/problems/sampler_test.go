@@ -41,7 +41,7 @@ func parse(t *testing.T, series string) []*dto.MetricFamily {
 
 // find returns the summaries of the last of some samples, which are six minutes apart.
 func find(t *testing.T, samples ...string) (summaries []string) {
-	s, now := problems.NewSampler(100*time.Minute), time.Unix(0, 0)
+	s, now := problems.NewSampler(), time.Unix(0, 0)
 	for _, series := range samples {
 		summaries, now = nil, now.Add(6*time.Minute)
 		for _, f := range s.Find(now, parse(t, series)) {
@@ -72,6 +72,7 @@ var checks = [][4]string{
 	{"consensus_proposals_late_total %s", "0", "1", "ProposalsLate"},
 	{"consensus_proposals_invalid_total %s", "0", "1", "ProposalInvalid"},
 	{`consensus_hare_layers_total{outcome="%s"} 2`, "output", "failed", "HareFailed: Hare failed in 2 layers"},
+	{`consensus_hare_layers_total{outcome="failed"} %s`, "1", "2", "HareFailed"},
 	{`consensus_hare_outputs_total{made="%s"} 1`, "block", "none", "HareOutputLost"},
 	{epochs + `consensus_clock_layer 391; consensus_beacon_known{epoch="next"} %s`, "1", "0", "NextBeaconMissing"},
 	{epochs + `consensus_clock_layer %s; consensus_beacon_known{epoch="next"} 0`, "390", "391", "NextBeaconMissing"},
@@ -82,8 +83,6 @@ var checks = [][4]string{
 	{`activation_poet_failing_identities{poet="http://a",reason="HTTP status 403"} %s`, "0", "2",
 		"PoetFailing: A PoET fails for 2 identities: http://a: HTTP status 403"},
 	{"activation_post_data_other_size %s", "0", "1", "PostDataSizeDiffers"},
-	{`activation_tasks_oldest_seconds{kind="PostProve",state="waiting"} %s`, "300", "301",
-		"TasksPileUp: A task of kind PostProve has waited 5m1s"},
 	{`activation_tasks_total{kind="PostInit",event="%s"} 1`, "done", "lost", "TaskRequeued: A task of kind PostInit"},
 	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "late", "TaskExpired"},
 	{`activation_tasks_total{kind="PostProve",event="%s"} 1`, "done", "invalid", "TaskResultInvalid"},
@@ -98,8 +97,7 @@ var checks = [][4]string{
 		"GPUWorkerWrongLabels: The GPU worker 10.0.0.7:9096 returned"},
 	{"activation_unknown_post_services %s", "0", "2", "PostServiceUnknown"},
 	{`poet_request_seconds_count{operation="submit",status="%s"} 1`, "404", "503", "PoetRequestsFailing"},
-	{"poet_leaves 7; poet_open_round 10; poet_work_round %s", "8", "7", "PoetProofMissing: The PoET is 2 rounds"},
-	{"poet_leaves %s; poet_open_round 10; poet_work_round 0", "0", "7", "PoetProofMissing"},
+	{"poet_proof_delay_ratio %s", "0.1", "0.2", "PoetProofMissing: The PoET has no proof after 20% of the cycle gap"},
 	{`consensus_bus_queue_dropped_total{subject="gossip.in.hare"} %s`, "0", "50",
 		"QueueDropping: consensus dropped 50 messages of gossip.in.hare"},
 	{`state_bus_queue_rejected_total{subject="a"} %s`, "0", "1", "QueueRefusing"},
@@ -126,6 +124,7 @@ var checks = [][4]string{
 	{`api_gateway_call_seconds_bucket{le="5"} %s; api_gateway_call_seconds_bucket{le="10"} 100; ` +
 		"api_gateway_call_seconds_count 100", "95", "94", "ApiSlow: 6% of calls"},
 	{`api_gateway_call_seconds_count{method="%s"} 1`, "/a/LayerStream", "/a/Layer", "ApiSlow"},
+	{`api_gateway_webhook_failing{setting="--webhook-url-file"} %s`, "0", "1", "WebhookFailing: Requests to the URL"},
 	{"api_gateway_panics_total %s", "0", "1", "ApiPanicked"},
 }
 
@@ -147,10 +146,11 @@ func TestChecks_AtTheirThresholds(t *testing.T) {
 }
 
 func TestChecks_PoetWorkStalled(t *testing.T) {
-	require.Empty(t, find(t, "poet_leaves 0", "poet_leaves 0"), "between rounds")
-	require.Empty(t, find(t, "poet_leaves 7", "poet_leaves 8"))
-	require.Empty(t, find(t, "poet_leaves 7", "poet_leaves 2"), "the next round")
-	require.Len(t, find(t, "poet_leaves 7", "poet_leaves 7"), 1)
+	const leaves = "poet_proof_delay_ratio 0; poet_leaves "
+	require.Empty(t, find(t, leaves+"0", leaves+"0"), "between rounds")
+	require.Empty(t, find(t, leaves+"7", leaves+"8"))
+	require.Empty(t, find(t, leaves+"7", leaves+"2"), "the next round")
+	require.Len(t, find(t, leaves+"7", leaves+"7"), 1)
 }
 
 func TestSampler_CountsWithinWindow(t *testing.T) {

@@ -13,8 +13,6 @@ type Metrics interface {
 	Value(Query) Values
 	// Rise returns by how much counters have increased within a window.
 	Rise(Query, time.Duration) Values
-	// Epoch is the duration of an epoch.
-	Epoch() time.Duration
 }
 
 // Query selects series, and sums them for each Place.

@@ -53,7 +53,7 @@ func (r replicated) reported(commit string) int {
 	require.InDelta(r, 1, value(r.T, registry, "smeshery_activation_database_up"), 0)
 	families, err := registry.Gather()
 	require.NoError(r, err)
-	found := problems.NewSampler(time.Hour).Find(time.Now(), families)
+	found := problems.NewSampler().Find(time.Now(), families)
 	if i := slices.IndexFunc(found, func(f problems.Finding) bool { return f.Name == "StandbyAsynchronous" }); i >= 0 {
 		return int(found[i].Value)
 	}

@@ -24,7 +24,7 @@
   {{- $_ := merge $own (dict "nats-credentials" "/secrets" "nats-replicas" $v.nats.streamReplicas) }}
   {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
-{{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) }}
+{{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
 {{- if $ports.poet }}{{ $_ := set $own "poet-listener" ":10010" }}{{ end }}
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
@@ -84,6 +84,7 @@
   {{- include "smeshery.secretFile" (list $v.nats.caSecret "ca.crt" "nats-ca.crt") }}
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
+{{- include "smeshery.webhookSecrets" . }}
 {{- if and $v.operator.enabled (eq .w.service "activation") }}
   {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
 {{- end }}

@@ -24,6 +24,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
 )
 
 const (
@@ -39,6 +40,7 @@ type Server struct {
 	pb.UnimplementedActionServiceServer
 	Node    *node.Node
 	Monitor *monitor.Monitor
+	Webhook *webhook.Sender
 	Levels  *telemetry.Levels
 	Log     *slog.Logger
 }

@@ -99,3 +99,13 @@ func (s *Server) SetLogLevel(ctx context.Context, r *pb.SetLogLevelRequest) (*pb
 func (s *Server) LogModules() []string {
 	return append([]string{"*"}, slices.Sorted(maps.Keys(s.Levels.All()))...)
 }
+
+// TestWebhook implements ActionService.
+func (s *Server) TestWebhook(ctx context.Context, _ *pb.TestWebhookRequest) (*pb.Action, error) {
+	return s.record(ctx, "Send a test message to the webhook", func(ctx context.Context) error {
+		if err := s.Webhook.Test(ctx, s.Monitor.Current(ctx)); err != nil {
+			return status.Error(codes.FailedPrecondition, err.Error())
+		}
+		return nil
+	})
+}

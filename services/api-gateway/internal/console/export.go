@@ -75,12 +75,16 @@ func exportIdentities(r *request, s *sheet) error {
 	s.header = []string{
 		"name", "id", "state", "units", "labels_done", "labels_total", "weight", "eligibilities", "rewarded", "pending",
 		"lost", "lost_for", "last_reward_layer", "last_reward_smh", "note",
+		"expected_smh", "next_expected_smh", "lost_smh",
 	}
+	epoch := r.now.Status.Epoch
 	return s.write(store.Column(all, func(row **pb.Identity) []string {
 		i, e := *row, (*row).Eligibilities
 		return cells(i.Name, i.Id, i.State, i.Units, i.Data.Done, i.Data.Total, i.Weight, e.GetTotal(),
 			e.GetRewarded(), e.GetPending(), e.GetLost(), e.Reasons(),
-			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note)
+			i.LastReward.GetLayer(), decimal(i.LastReward.GetAmount()), i.Note,
+			decimal(pb.IncomeOf(i.Income, epoch).GetExpected()), decimal(pb.IncomeOf(i.Income, epoch+1).GetExpected()),
+			decimal(pb.TotalLost(i.Income)))
 	}))
 }
 

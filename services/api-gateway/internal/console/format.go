@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
@@ -43,8 +44,8 @@ func (c *Console) functions() template.FuncMap {
 		},
 		"time":     func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, "") },
 		"relative": func(t *timestamppb.Timestamp) template.HTML { return timeElement(t, ` class="relative"`) },
-		"count":    count, "coins": rewards.Coins, "smh": roundedCoins, "bytes": humanize.IBytes,
-		"duration": duration, "speed": speed,
+		"count":    count, "coins": rewards.Coins, "smh": rewards.Rounded, "bytes": humanize.IBytes,
+		"duration": duration, "speed": speed, "totalLost": pb.TotalLost,
 		"percent": percent, "hex": hexOf, "short": short, "words": words, "tone": tone, "lower": strings.ToLower,
 		"list":  func(all ...any) []any { return all },
 		"spans": func(text string) []string { return strings.Split(text, "`") },
@@ -69,15 +70,6 @@ func unsigned(n any) uint64 {
 }
 
 func count(n any) string { return humanize.Comma(int64(min(unsigned(n), math.MaxInt64))) }
-
-// roundedCoins has three decimals, or all for amounts that these would hide.
-func roundedCoins(smidge uint64) string {
-	const milli = rewards.SMH / 1000
-	if smidge < milli {
-		return rewards.Coins(smidge)
-	}
-	return fmt.Sprintf("%s.%03d SMH", count(smidge/rewards.SMH), smidge%rewards.SMH/milli)
-}
 
 // duration has at most two units.
 func duration(of interface{ AsDuration() time.Duration }) string {

@@ -49,7 +49,7 @@ func submit[T any](
 }
 
 func (c *Console) forms(now *pb.Status) []form {
-	return slices.Concat(c.smeshingForms(now), c.dataForms(), []form{c.scheduleForm(), c.logForm()})
+	return slices.Concat(c.smeshingForms(now), c.dataForms(), []form{c.scheduleForm(), c.logForm(), c.webhookForm()})
 }
 
 func (c *Console) smeshingForms(now *pb.Status) []form {
@@ -210,5 +210,13 @@ func (c *Console) logForm() form {
 		do: submit(c.Actions.SetLogLevel, func(r *request, in *pb.SetLogLevelRequest) {
 			in.Module, in.Level = r.text("module"), r.text("level")
 		}),
+	}
+}
+
+func (c *Console) webhookForm() form {
+	return form{
+		Name: "test-webhook", Title: "Test the webhook", Summary: "Check that problems would reach you.",
+		Effects: []string{"The URLs in `--webhook-url-file` and `--heartbeat-url-file` each receive a test message."},
+		do:      submit(c.Actions.TestWebhook, nil),
 	}
 }

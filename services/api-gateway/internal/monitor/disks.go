@@ -150,18 +150,6 @@ func (v *Inventory) unavailableDisks() (texts []string) {
 	return texts
 }
 
-// turnOf returns the lane in which a task waits for its turn. A storage worker proves on all its disks at once, and
-// does other work for one after another.
-func (v *Inventory) turnOf(t *activation.Task) lane {
-	if d := v.disks[t.Disk]; d != nil && d.Drain != nil && t.Kind == contract.PostInit { // any worker may take it
-		return lane{kind: t.Kind}
-	}
-	if d := v.disks[t.Disk]; d != nil && d.Error == "" && t.Kind != contract.PostProve {
-		return lane{t.Kind, d.StorageWorker + ":"}
-	}
-	return lane{t.Kind, t.Disk}
-}
-
 // workerName leaves out the name that a node in one process has for its machine.
 func workerName(name string) string {
 	if name == "sole" {

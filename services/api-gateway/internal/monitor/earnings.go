@@ -30,20 +30,23 @@ const (
 
 // earnings is the part of a snapshot that changes with layers.
 type earnings struct {
-	epoch         wire.EpochID
-	weights       map[wire.NodeID]uint64
-	eligibilities map[wire.NodeID]*pb.Eligibilities
-	recentLosses  map[wire.NodeID]loss
-	lastRewards   map[wire.NodeID]*pb.Reward
-	epochs        []epochEarnings
+	epoch        wire.EpochID
+	weights      map[wire.NodeID]uint64
+	slots        map[wire.EpochID]epochSlots
+	recentLosses map[wire.NodeID]loss
+	lastRewards  map[wire.NodeID]*pb.Reward
+	epochs       []epochEarnings
 	// coinbases are sorted; their balances are not set.
 	coinbases []*pb.Coinbase
+	income    income
 }
 
 type epochEarnings struct {
 	epoch      wire.EpochID
-	byCoinbase []state.Earning
-	total      uint64
+	byCoinbase map[wire.Address]uint64
+	// byNode is only set for the epochs of an income.
+	byNode map[wire.NodeID]uint64
+	total  uint64
 	// The sums are valid for this many identities, until expires.
 	identities int
 	expires    time.Time
@@ -53,19 +56,16 @@ func readEarnings(ctx context.Context, n *node.Node, last *earnings, identities 
 	layer := n.CurrentLayer()
 	e := &earnings{
 		epoch: n.Network.Epoch(layer), weights: make(map[wire.NodeID]uint64, identities),
-		lastRewards:   make(map[wire.NodeID]*pb.Reward, identities),
-		eligibilities: make(map[wire.NodeID]*pb.Eligibilities, identities),
-		recentLosses:  make(map[wire.NodeID]loss),
+		lastRewards:  make(map[wire.NodeID]*pb.Reward, identities),
+		slots:        make(map[wire.EpochID]epochSlots),
+		recentLosses: make(map[wire.NodeID]loss),
 	}
-	weights, e1 := activation.LocalWeights(ctx, n.DB, e.epoch)
-	e2 := e.readEligibilities(ctx, n, layer)
+	e1 := e.readEpochs(ctx, n, last.epochs, identities)
+	e2 := e.readEligibilities(ctx, n, layer, last)
 	paid, e3 := state.LastRewards(ctx, n.DB)
 	configured, e4 := activation.Coinbases(ctx, n.DB)
-	if err := cmp.Or(e1, e2, e3, e4, e.readEpochs(ctx, n, last.epochs, identities)); err != nil {
+	if err := cmp.Or(e1, e2, e3, e4); err != nil {
 		return nil, err
-	}
-	for _, w := range weights {
-		e.weights[w.Node] = w.Weight
 	}
 	for _, r := range paid {
 		e.lastRewards[r.SmesherID] = rewardOf(&n.Network, &r)
@@ -86,12 +86,20 @@ func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochE
 			e.epochs = append(e.epochs, cached[i])
 			continue
 		}
-		next, layers := epochEarnings{epoch: epoch, identities: identities}, layersOf(&n.Network, epoch)
-		if next.byCoinbase, err = state.LocalEarnings(ctx, n.DB, layers); err != nil {
+		layers := layersOf(&n.Network, epoch)
+		earned, err := state.LocalEarnings(ctx, n.DB, layers)
+		if err != nil {
 			return err
 		}
-		for _, c := range next.byCoinbase {
+		next := epochEarnings{
+			epoch: epoch, identities: identities,
+			byCoinbase: make(map[wire.Address]uint64), byNode: make(map[wire.NodeID]uint64),
+		}
+		for _, c := range earned {
 			next.total += c.Amount
+			if next.byCoinbase[c.Coinbase] += c.Amount; epoch+1 >= e.epoch {
+				next.byNode[c.Node] += c.Amount
+			}
 		}
 		if layers.To+settledLayers < applied {
 			next.expires = time.Now().Add(settledTTL)
@@ -99,6 +107,14 @@ func (e *earnings) readEpochs(ctx context.Context, n *node.Node, cached []epochE
 		e.epochs = append(e.epochs, next)
 	}
 	return nil
+}
+
+// of returns the zero value for an epoch that has not begun.
+func (e *earnings) of(epoch wire.EpochID) (out epochEarnings) {
+	if i := slices.IndexFunc(e.epochs, func(c epochEarnings) bool { return c.epoch == epoch }); i >= 0 {
+		return e.epochs[i]
+	}
+	return out
 }
 
 func rewardOf(n *network.Params, r *wire.Reward) *pb.Reward {
@@ -127,10 +143,10 @@ func (e *earnings) perCoinbase(n *node.Node, configured []wire.Address) []*pb.Co
 		of(a)
 	}
 	for _, epoch := range e.epochs {
-		for _, earned := range epoch.byCoinbase {
-			c := of(earned.Coinbase)
-			if c.RecentRewards += earned.Amount; epoch.epoch == e.epoch {
-				c.EpochRewards = earned.Amount
+		for coinbase, amount := range epoch.byCoinbase {
+			c := of(coinbase)
+			if c.RecentRewards += amount; epoch.epoch == e.epoch {
+				c.EpochRewards = amount
 			}
 		}
 	}

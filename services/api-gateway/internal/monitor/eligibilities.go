@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/problems"
@@ -157,24 +158,41 @@ func addEligibilities(sum, e *pb.Eligibilities) {
 	}
 }
 
-// readEligibilities counts those of the present epoch, and finds recent losses, also in earlier epochs.
-func (e *earnings) readEligibilities(ctx context.Context, n *node.Node, now wire.LayerID) error {
+// epochSlots has the eligibilities of an epoch.
+type epochSlots struct {
+	of map[wire.NodeID]*pb.Eligibilities
+	// unscheduled is why an identity with an ATX has none.
+	unscheduled fate
+	// They are valid until expires.
+	expires time.Time
+}
+
+// readEligibilities counts those of the last and the present epoch, and finds recent losses, also in earlier epochs.
+func (e *earnings) readEligibilities(ctx context.Context, n *node.Node, now wire.LayerID, last *earnings) error {
 	oldest := now - min(now, problems.RecentLayers)
-	for epoch := n.Network.Epoch(oldest); epoch <= e.epoch; epoch++ {
+	for epoch := min(n.Network.Epoch(oldest), max(e.epoch, 1)-1); epoch <= e.epoch; epoch++ {
+		if e.slots[epoch] = last.slots[epoch]; time.Now().Before(e.slots[epoch].expires) {
+			continue
+		}
 		f, err := readFates(ctx, n, epoch, nil)
 		if err != nil {
 			return err
 		}
+		slots := epochSlots{of: make(map[wire.NodeID]*pb.Eligibilities, len(f.schedules)), unscheduled: nodeDown}
+		if ended := len(f.layers) - 1; ended > 0 { // the last layer may have no attempt yet
+			slots.unscheduled = unproposed(f.layers[ended-1].Attempt)
+		}
+		if epoch < n.Network.Epoch(oldest) {
+			slots.expires = e.of(epoch).expires
+		}
 		for i := range f.schedules {
 			id := f.schedules[i].Node
-			counts, last := f.count(&f.schedules[i])
-			if epoch == e.epoch {
-				e.eligibilities[id] = counts
-			}
-			if counts.Lost > 0 && last.layer >= oldest {
-				e.recentLosses[id] = last
+			counts, lost := f.count(&f.schedules[i])
+			if slots.of[id] = counts; counts.Lost > 0 && lost.layer >= oldest {
+				e.recentLosses[id] = lost
 			}
 		}
+		e.slots[epoch] = slots
 	}
 	return nil
 }

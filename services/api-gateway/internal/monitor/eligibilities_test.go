@@ -79,7 +79,7 @@ func TestEligibilities_FromRows(t *testing.T) {
 	}
 	db := seedtest.Reader(t, url)
 	require.Equal(t, "2 rewarded, 1 pending, 2 lost (1 hare failed, 1 not synced)",
-		at(db, 28).eligibilities[wire.NodeID{}].Text())
+		at(db, 28).slots[2].of[wire.NodeID{}].Text())
 	require.Equal(t, map[wire.NodeID]loss{{}: {29, outputEmpty}}, at(db, 31).recentLosses)
 	require.Empty(t, at(db, 46).recentLosses)
 }

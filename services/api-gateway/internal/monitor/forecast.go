@@ -125,6 +125,7 @@ func (v *Inventory) checkGaps() {
 	if short.Devices > 0 {
 		p := problemAt(problems.DiskTooSlow, "", short.Detail)
 		p.Value, p.advice, p.page = float64(short.Devices), short.Advice, "/work"
+		p.size = short.Devices
 		v.problems = append(v.problems, p)
 	}
 }

@@ -112,7 +112,8 @@ func newInventory(f *facts) *Inventory {
 			Id: hex.EncodeToString(s.Node[:]), Name: s.Name, State: string(s.Step),
 			Since: timestamppb.New(s.Since), Units: s.Units,
 			Data:   &pb.Progress{Done: labels, Total: labels},
-			Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.eligibilities[s.Node],
+			Weight: f.earnings.weights[s.Node], Eligibilities: f.earnings.slots[f.earnings.epoch].of[s.Node],
+			Income:     f.earnings.income.identities[s.Node],
 			LastReward: f.earnings.lastRewards[s.Node], NextDeadline: deadlineOf(f.calendarOf(s.Node), s, f.now),
 		}
 	}

@@ -34,6 +34,7 @@ var orders = map[string]func(*pb.Identity) float64{
 	"weight":        func(i *pb.Identity) float64 { return float64(i.Weight) },
 	"eligibilities": func(i *pb.Identity) float64 { return float64(i.Eligibilities.GetTotal()) },
 	"reward":        func(i *pb.Identity) float64 { return float64(i.LastReward.GetLayer()) },
+	"lost":          func(i *pb.Identity) float64 { return float64(pb.TotalLost(i.Income)) },
 	"deadline": func(i *pb.Identity) float64 {
 		return float64(cmp.Or(i.NextDeadline.GetTime().GetSeconds(), math.MaxInt64))
 	},

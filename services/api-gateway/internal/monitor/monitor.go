@@ -35,6 +35,8 @@ const (
 type Snapshot struct {
 	Status *pb.Status
 	*Inventory
+	// Alerts has the problems of the status.
+	Alerts []Alert
 	// replaced is closed when there is a newer snapshot.
 	replaced chan struct{}
 	// starting is how many services were starting.
@@ -105,6 +107,9 @@ func (m *Monitor) Current(ctx context.Context) *Snapshot {
 	return m.last(ctx)
 }
 
+// Last returns the last snapshot, or nil. It neither waits nor shortens the interval.
+func (m *Monitor) Last() *Snapshot { return m.current.Load() }
+
 func (m *Monitor) last(ctx context.Context) *Snapshot {
 	if s := m.current.Load(); s != nil && (s.starting == 0 || s.starting == len(m.starting())) {
 		return s
@@ -172,10 +177,8 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	if m.vitals.database == nil {
 		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, factor))
 	}
-	s := &Snapshot{
-		Status: m.status(m.node.Now()), Inventory: m.inventory, replaced: make(chan struct{}),
-		starting: len(m.vitals.starting),
-	}
+	s := &Snapshot{Inventory: m.inventory, replaced: make(chan struct{}), starting: len(m.vitals.starting)}
+	s.Status, s.Alerts = m.status(m.node.Now())
 	if ctx.Err() != nil { // the gateway stops, so the errors are not those of other services
 		return s
 	}
@@ -202,8 +205,14 @@ func (m *Monitor) readParts(ctx context.Context, factor int) error {
 	}
 	if newEpoch || len(f.steps) != identities || due(m.earningsAt, 2*interval, earningsPause) {
 		next, err := readEarnings(ctx, m.node, m.earnings, len(f.steps))
+		if err == nil {
+			err = next.readIncome(ctx, m.node.DB, f)
+		}
 		if err != nil {
 			return err
+		}
+		if m.vitals.syncStep(next.epoch).GetStep() == stepATXs { // ATXs that are not fetched yet are not lost
+			next.income = income{}
 		}
 		m.earnings, m.earningsAt = next, time.Now()
 	}

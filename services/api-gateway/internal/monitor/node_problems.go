@@ -21,6 +21,27 @@ type problem struct {
 	detail, page string
 	// advice replaces the resolution of the catalogue by one with numbers.
 	advice string
+	// size is the number of identities, disks or processes that have it, if they are several.
+	size int
+}
+
+// Alert is a problem of a status, with what is needed to notify an operator of it.
+type Alert struct {
+	*pb.Problem
+	// Key is the same while the problem lasts: its name, a slash, and for some problems a service.
+	Key string
+	// Size is the number of identities, disks or processes that have it.
+	Size int
+	// Due is set once it has lasted for its delay.
+	Due bool
+}
+
+func (p *problem) alert(service string, due bool) Alert {
+	return Alert{Key: p.Name + "/" + service, Size: max(p.size, 1), Due: due, Problem: &pb.Problem{
+		Alert: p.Name, Critical: p.Severity == problems.Critical, Meaning: p.Meaning,
+		Resolution: cmp.Or(p.advice, p.Resolution),
+		Summary:    strings.ToValidUTF8(p.String(), "?"), Detail: strings.ToValidUTF8(p.detail, "?"), Page: p.page,
+	}}
 }
 
 func problemAt(p *problems.Problem, service, detail string) problem {
@@ -29,7 +50,7 @@ func problemAt(p *problems.Problem, service, detail string) problem {
 
 // problems returns all problems of the node, the critical ones first. It exports those that the
 // gateway finds itself: each process exports the problems that it reports.
-func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Problem) {
+func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []Alert) {
 	v := &m.vitals
 	all := slices.Concat(v.serviceProblems(services), v.smeshingProblems(m.inventory.totals))
 	if _, ok := v.starting[contract.ActivationService]; !ok { // until then no identity has a key or a lease
@@ -40,20 +61,19 @@ func (m *Monitor) problems(now time.Time, services []*pb.Service) (out []*pb.Pro
 	for i := range all {
 		findings[i] = all[i].Finding
 	}
-	m.tracker.Update(now, findings)
+	due := m.tracker.Update(now, findings)
+	for _, p := range all {
+		isDue := slices.ContainsFunc(due, func(f problems.Finding) bool {
+			return f.Problem == p.Problem && f.Place == p.Place
+		})
+		out = append(out, p.alert(p.Service, isDue))
+	}
 	for _, r := range m.reports.problems(now) {
 		if !slices.ContainsFunc(findings, func(f problems.Finding) bool { return f.Problem == r.Problem }) {
-			all = append(all, r)
+			out = append(out, r.alert("", true)) // its process has waited, and its service is only an example
 		}
 	}
-	for _, p := range all {
-		out = append(out, &pb.Problem{
-			Alert: p.Name, Critical: p.Severity == problems.Critical, Meaning: p.Meaning,
-			Resolution: cmp.Or(p.advice, p.Resolution),
-			Summary:    strings.ToValidUTF8(p.String(), "?"), Detail: strings.ToValidUTF8(p.detail, "?"), Page: p.page,
-		})
-	}
-	slices.SortStableFunc(out, func(a, b *pb.Problem) int { return trueFirst(a.Critical, b.Critical) })
+	slices.SortStableFunc(out, func(a, b Alert) int { return trueFirst(a.Critical, b.Critical) })
 	return out
 }
 

@@ -3,7 +3,6 @@ package monitor
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/signing"
 )
 
@@ -69,7 +69,7 @@ func problemOf(cause *problems.Problem, found []finding) problem {
 	if first.duration != nil {
 		p.Value = max(0, first.duration.Seconds())
 	}
-	if len(found) > 1 {
+	if p.size = len(found); p.size > 1 {
 		p.detail, p.page = fmt.Sprintf("%s (and %d more)", p.detail, len(found)-1), "/identities?state="+Attention
 	}
 	return p
@@ -109,7 +109,8 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 			note := cmp.Or(s.Message, "not registered yet")
 			all.add(problems.RegistrationMissing, finding{identity: i, note: note, duration: new(left)})
 		}
-		if left := c.PublishEnds(s.Publish).Sub(f.now); left.Seconds() < epoch*problems.PublishShare {
+		if isATXLate(c, s, f.now) {
+			left := atxDue(c, s.Publish, f.now).Sub(f.now)
 			note := cmp.Or(s.Message, "its ATX is not published yet")
 			all.add(problems.ATXNotPublished, finding{identity: i, note: note, duration: new(left)})
 		}
@@ -119,6 +120,13 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		note := fmt.Sprintf("no reward in layer %d: %s", l.layer, strings.ReplaceAll(string(l.reason), "_", " "))
 		all.add(problems.EligibilitiesLost, finding{identity: i, note: note})
 	}
+}
+
+// isATXLate reports whether an identity has missed its cycle gap, or is stuck in it. Proving may take all of the gap.
+func isATXLate(c atx.Calendar, s *activation.IdentityStep, now time.Time) bool {
+	patience := max(time.Duration(problems.StuckShare*float64(c.Poet.CycleGap)), time.Minute)
+	stuck := s.Message != "" || s.Step == activation.StepWaitPoet
+	return !now.Before(c.RoundStart(s.Publish+1)) || stuck && now.Sub(c.RoundEnds(s.Publish)) > patience
 }
 
 func (v *Inventory) checkIncidents(all findings) {
@@ -148,54 +156,38 @@ func (v *Inventory) checkIncidents(all findings) {
 
 func (v *Inventory) checkTasks(all findings) {
 	f := v.facts
-	busy, late := make(map[lane]bool), make(map[int64]bool)
+	turns, late := v.turns(), make(map[int64]bool)
 	for _, t := range v.queue {
 		if atRisk(t) {
 			late[t.Id] = true
 		}
 	}
 	for i := range f.tasks {
-		// A lane between two tasks is busy, too.
-		if t := &f.tasks[i]; f.stateOf(t) == running || t.Ended != nil && f.now.Sub(*t.Ended) < workerTimeout {
-			busy[v.turnOf(t)], busy[lane{kind: t.Kind}] = true, true
-		}
-	}
-	for i := range f.tasks {
 		t := &f.tasks[i]
 		found := finding{identity: v.Identity(t.Node), subject: t.Kind.String()}
-		stalled := t.MovingTo == "" && // a copy yields to proofs
-			t.Done > 0 && t.Done < t.Total && t.Advanced != nil && f.now.Sub(*t.Advanced) > problems.ProgressWait
-		switch is, waited := f.stateOf(t), f.now.Sub(t.Created); {
+		switch is := f.stateOf(t); {
 		case v.homeless[t.ID]:
 			found.note = fmt.Sprintf("no disk that it may use has room for %d units", t.Units)
 			all.add(problems.NoRoomForData, found)
-		case is == waiting && waited > problems.WorkerWait && !busy[v.turnOf(t)]:
-			found.note, found.duration = cmp.Or(t.Error, "no worker or post-service takes its task"), new(waited)
+		case is == waiting && turns.neglected(t):
+			found.note = cmp.Or(t.Error, "no worker or post-service takes its task")
+			found.duration = new(f.now.Sub(t.Created))
 			all.add(problems.TaskWithoutWorker, found)
 		case late[t.ID]:
 			found.note = "its proof ends after its cycle gap"
 			all.add(problems.ProofsLate, found)
-		case is == running && t.Kind != contract.PostCheck && t.Kind != contract.PostRepair && stalled &&
-			!f.awaitsGPUs(t):
+		case is == running && turns.stalled(t):
 			found.note = "no progress on " + t.Worker
 			all.add(problems.TaskStalled, found)
 		}
 	}
 }
 
-// awaitsGPUs reports whether an initialization may only be waiting for its turn: GPU workers serve one at a time.
-func (f *facts) awaitsGPUs(t *activation.Task) bool {
-	return t.Kind == contract.PostInit && slices.ContainsFunc(f.tasks, func(other activation.Task) bool {
-		return other.Kind == t.Kind && other.Done > 0 && other.Advanced != nil &&
-			f.now.Sub(*other.Advanced) <= problems.ProgressWait
-	})
-}
-
 func (v *Inventory) checkMachines() {
 	add := func(cause *problems.Problem, places []string) {
 		if len(places) > 0 {
 			p := problemAt(cause, "", strings.Join(Window(places, 0, 5), ", "))
-			p.page = "/work"
+			p.page, p.size = "/work", len(places)
 			v.problems = append(v.problems, p)
 		}
 	}

@@ -169,7 +169,8 @@ func TestProblems_OfTheNode(t *testing.T) {
 			lastBlock: 9000, peers: contract.GossipReply{Synced: true, Peers: 1},
 		}
 		change(&m.vitals)
-		first, later := m.status(f.now), m.status(f.now.Add(time.Hour))
+		first, _ := m.status(f.now)
+		later, _ := m.status(f.now.Add(time.Hour))
 		require.Equal(t, name,
 			strings.Join(store.Column(first.Problems, func(p **pb.Problem) string { return (*p).Alert }), ","))
 		require.Equal(t, first.Services, later.Services, "since when a service is unavailable does not change")

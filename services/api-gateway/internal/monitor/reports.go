@@ -91,7 +91,7 @@ func (r *reports) problems(now time.Time) (out []problem) {
 			return cmp.Or(
 				cmp.Compare(a.Service, b.Service), cmp.Compare(a.detail, b.detail), cmp.Compare(a.Subject, b.Subject))
 		})
-		if len(all) > 1 {
+		if first.size = len(all); len(all) > 1 {
 			first.detail += fmt.Sprintf(" (and %d more)", len(all)-1)
 		}
 		out = append(out, first)

@@ -101,7 +101,7 @@ func (v *vitals) readRows(ctx context.Context, n *node.Node) error {
 	return nil
 }
 
-func (m *Monitor) status(now time.Time) *pb.Status {
+func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 	v := &m.vitals
 	s := &pb.Status{
 		Time: timestamppb.New(now), Network: m.node.Network.Name,
@@ -111,14 +111,17 @@ func (m *Monitor) status(now time.Time) *pb.Status {
 		NextDeadline: m.inventory.nextDeadline(now), Schedules: m.inventory.schedules(now), Services: m.services(now),
 		Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
 		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
-		Identities: m.inventory.steps,
+		Identities: m.inventory.steps, Income: m.earnings.income.total, Poets: m.earnings.income.poets,
 	}
 	s.Sync = m.pace.estimate(v.syncStep(m.calendar.EpochAt(now)), now, m.node.Network.LayerDuration)
 	if v.settings != nil {
 		s.Smeshing, s.Coinbase = v.settings.Smeshing, m.node.Text(v.settings.Coinbase)
 	}
-	s.Problems = m.problems(now, s.Services)
-	return s
+	alerts := m.problems(now, s.Services)
+	for _, a := range alerts {
+		s.Problems = append(s.Problems, a.Problem)
+	}
+	return s, alerts
 }
 
 // services returns which services are available. The others are unavailable since their last sign
@@ -155,8 +158,9 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 		"There are no proposals, votes and new layers.")
 	add(contract.StateService, within(signs.State, leaseGrace), signs.State,
 		"Balances, rewards and transactions do not advance.")
-	// A node needs neither of these two.
-	if within(signs.PoET, 24*time.Hour) || v.starting[contract.PoetService] != "" {
+	// A node needs neither of these two. But the members of a PoET depend on it until the end of their round.
+	epoch := m.node.Network.LayerDuration * time.Duration(m.node.Network.LayersPerEpoch)
+	if within(signs.PoET, max(epoch, 24*time.Hour)) || v.starting[contract.PoetService] != "" {
 		add(contract.PoetService, within(signs.PoET, leaseGrace), signs.PoET, "The node's PoET works on no round.")
 	}
 	if signs.Worker != nil || v.starting[contract.PostWorkerService] != "" {
@@ -171,6 +175,11 @@ func (s *Snapshot) Available(name string) bool {
 	return slices.ContainsFunc(s.Status.Services, func(s *pb.Service) bool {
 		return s.Name == name && s.UnavailableSince == nil
 	})
+}
+
+// Partial reports whether problems may be missing, because their rows or reports could not be read.
+func (s *Snapshot) Partial() bool {
+	return s.starting > 0 || !s.Available(Postgres) || !s.Available(nats)
 }
 
 // textOf returns an error as a text for protobuf; empty for nil.

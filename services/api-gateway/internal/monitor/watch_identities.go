@@ -73,8 +73,16 @@ func (sent sentIdentities) update(v *Inventory) (changed []*pb.Identity, removed
 }
 
 // differs ignores an ETA that has moved by less than a tenth of the remaining time. That of each queued identity
-// moves with each measurement of a speed, so thousands would be sent every time.
+// moves with each measurement of a speed, so thousands would be sent every time. So does the income of all
+// identities with each ATX of the network.
 func differs(old, next *pb.Identity, now time.Time) bool {
+	if proto.Equal(old, next) {
+		return false
+	}
+	if slices.EqualFunc(old.GetIncome(), next.Income, similar) {
+		next = proto.CloneOf(next)
+		next.Income = old.GetIncome()
+	}
 	if was, is := old.GetData().GetEta(), next.GetData().GetEta(); was != nil && is != nil {
 		if is.AsTime().Sub(was.AsTime()).Abs() < is.AsTime().Sub(now)/10 {
 			next = proto.CloneOf(next)
@@ -82,4 +90,10 @@ func differs(old, next *pb.Identity, now time.Time) bool {
 		}
 	}
 	return !proto.Equal(old, next)
+}
+
+// similar reports whether the amounts differ by at most a hundredth.
+func similar(a, b *pb.Income) bool {
+	near := func(x, y uint64) bool { return max(x, y)-min(x, y) <= x/100 }
+	return a.Epoch == b.Epoch && near(a.Paid, b.Paid) && near(a.Expected, b.Expected) && near(a.Lost, b.Lost)
 }

@@ -45,6 +45,8 @@ type Worker struct {
 	proved func()
 
 	leaves, round atomic.Uint64
+	// unproved is the round that needs a proof next; nil if there is none.
+	unproved atomic.Pointer[uint32]
 }
 
 // New returns a worker. It calls proved after each published proof.
@@ -59,11 +61,27 @@ func (w *Worker) Leaves() (round uint32, leaves uint64) {
 	return uint32(w.round.Load()), w.leaves.Load()
 }
 
+// ProofDelay returns the share of the cycle gap that has passed since a round ended that has no proof yet; else 0.
+func (w *Worker) ProofDelay() float64 {
+	round := w.unproved.Load()
+	if round == nil {
+		return 0
+	}
+	end := w.cfg.Schedule.RoundEnd(*round)
+	gap := max(w.cfg.Schedule.RoundStart(*round+1).Sub(end), time.Second)
+	return max(w.now().Sub(end).Seconds(), 0) / gap.Seconds()
+}
+
 // Lead opens and closes rounds, and works on the closed ones, one at a time, until ctx
 // ends.
 func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 	w.log.Info("worker started", "term", term.Term)
 	term.Serving()
+	defer func(leading context.Context) {
+		if leading.Err() != nil { // after an error the round still lacks its proof
+			w.unproved.Store(nil)
+		}
+	}(ctx)
 	rounds, ctx := actor.NewGroup(ctx)
 	var busy chan error
 	defer func() {
@@ -84,7 +102,7 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 			if err != nil {
 				return err
 			}
-			if next != nil {
+			if w.unproved.Store(next); next != nil {
 				busy = w.start(ctx, rounds, term, *next)
 			}
 		}

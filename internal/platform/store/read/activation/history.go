@@ -16,7 +16,6 @@ var (
 	stepHistorySQL = statement("step_history")
 	refusalsSQL    = statement("refusals")
 	recordSQL      = statement("signing_record")
-	weightsSQL     = statement("weights")
 	coinbasesSQL   = statement("coinbases")
 	incidentsSQL   = statement("incidents")
 	actionsSQL     = statement("actions")
@@ -74,19 +73,6 @@ func DataCommitment(ctx context.Context, q store.Querier, id wire.NodeID) (commi
 		return nil, fmt.Errorf("read commitment of PoST data: %w", err)
 	}
 	return commitment, nil
-}
-
-// Weight is that of an identity's ATX.
-type Weight struct {
-	Node   wire.NodeID
-	Weight uint64
-}
-
-// LocalWeights reads the weights of local identities in a target epoch, in any order.
-func LocalWeights(ctx context.Context, q store.Querier, target wire.EpochID) ([]Weight, error) {
-	return store.Collect(ctx, q, "weights", func(w *Weight) []any {
-		return []any{store.Fixed(w.Node[:]), store.Unsigned(&w.Weight)}
-	}, weightsSQL, int64(target)-1)
 }
 
 // Coinbases reads the coinbases that single identities have instead of the node's.

@@ -17,14 +17,15 @@ var (
 
 // Earning is a sum of rewards in smidge.
 type Earning struct {
+	Node     wire.NodeID
 	Coinbase wire.Address
 	Amount   uint64
 }
 
-// LocalEarnings reads what the local identities earned in some layers, by coinbase.
+// LocalEarnings reads what the local identities earned in some layers, by identity and coinbase.
 func LocalEarnings(ctx context.Context, q store.Querier, layers Range) ([]Earning, error) {
 	return store.Collect(ctx, q, "earnings", func(e *Earning) []any {
-		return []any{store.Fixed(e.Coinbase[:]), store.Unsigned(&e.Amount)}
+		return []any{store.Fixed(e.Node[:]), store.Fixed(e.Coinbase[:]), store.Unsigned(&e.Amount)}
 	}, localEarningsSQL, int64(layers.From), int64(layers.To))
 }
 

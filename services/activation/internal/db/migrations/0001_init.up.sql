@@ -91,16 +91,21 @@ CREATE TABLE atx_epochs (
 	atxs          bigint NOT NULL,
 	last_seq      bigint NOT NULL,
 	-- Up to this place, the bodies of the epoch's ATXs are deleted; 0 if none is.
-	pruned_seq    bigint NOT NULL DEFAULT 0
+	pruned_seq    bigint NOT NULL DEFAULT 0,
+	-- The sums of weight and effective_units.
+	weight        numeric NOT NULL DEFAULT 0,
+	units         numeric NOT NULL DEFAULT 0
 );
-COMMENT ON TABLE atx_epochs IS 'How many ATXs each publish epoch has, and its last place in the feed. Maintained by a trigger on atxs.';
+COMMENT ON TABLE atx_epochs IS 'How many ATXs each publish epoch has, their weight, and its last place in the feed. Maintained by a trigger on atxs.';
 
 CREATE FUNCTION count_atxs() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 BEGIN
 	INSERT INTO atx_epochs AS e
-	SELECT publish_epoch, count(*), max(seq) FROM added GROUP BY publish_epoch ORDER BY publish_epoch
+	SELECT publish_epoch, count(*), max(seq), 0, sum(weight), sum(effective_units)
+	FROM added GROUP BY publish_epoch ORDER BY publish_epoch
 	ON CONFLICT (publish_epoch) DO UPDATE
-	SET atxs = e.atxs + excluded.atxs, last_seq = greatest(e.last_seq, excluded.last_seq);
+	SET atxs = e.atxs + excluded.atxs, last_seq = greatest(e.last_seq, excluded.last_seq),
+		weight = e.weight + excluded.weight, units = e.units + excluded.units;
 	RETURN NULL;
 END
 $$;

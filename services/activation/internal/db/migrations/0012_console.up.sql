@@ -53,6 +53,53 @@ $$;
 CREATE TRIGGER record_missed_epoch AFTER UPDATE ON steps FOR EACH ROW
 	WHEN (NEW.publish_epoch NOT IN (0, OLD.publish_epoch)) EXECUTE FUNCTION record_missed_epoch();
 
+CREATE TABLE poet_rounds (
+	publish_epoch bigint NOT NULL,
+	poet          text NOT NULL,
+	ticks         bigint NOT NULL,
+	PRIMARY KEY (publish_epoch, poet)
+);
+COMMENT ON TABLE poet_rounds IS 'The ticks of the valid proofs that PoETs returned for local identities, chosen or not.';
+
+CREATE TABLE interruptions (
+	node_id bytea NOT NULL CHECK (length(node_id) = 32),
+	cause   text NOT NULL,
+	day     date NOT NULL DEFAULT current_date,
+	began   timestamptz NOT NULL DEFAULT clock_timestamp(),
+	ended   timestamptz NOT NULL DEFAULT 'infinity',
+	PRIMARY KEY (node_id, cause, day)
+);
+COMMENT ON TABLE interruptions IS 'When identities were halted, stopped or without their data. Those that begin on the same day share a row. Maintained by triggers.';
+CREATE INDEX interruptions_recent ON interruptions (ended);
+
+CREATE FUNCTION begin_interruption() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	INSERT INTO interruptions (node_id, cause)
+	SELECT NEW.node_id, TG_ARGV[0]
+	WHERE NOT EXISTS (SELECT FROM interruptions WHERE node_id = NEW.node_id AND cause = TG_ARGV[0] AND NOT isfinite(ended))
+	ON CONFLICT (node_id, cause, day) DO UPDATE SET ended = 'infinity';
+	RETURN NULL;
+END
+$$;
+CREATE FUNCTION end_interruption() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	UPDATE interruptions SET ended = clock_timestamp() WHERE node_id = NEW.node_id AND cause = TG_ARGV[0] AND NOT isfinite(ended);
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF state ON signing_records FOR EACH ROW
+	WHEN (NEW.state = 'halted') EXECUTE FUNCTION begin_interruption('halted');
+CREATE TRIGGER end_interruption AFTER UPDATE OF state ON signing_records FOR EACH ROW
+	WHEN (OLD.state = 'halted' AND NEW.state <> 'halted') EXECUTE FUNCTION end_interruption('halted');
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF step ON steps FOR EACH ROW
+	WHEN (NEW.step = 'stopped') EXECUTE FUNCTION begin_interruption('stopped');
+CREATE TRIGGER end_interruption AFTER UPDATE OF step ON steps FOR EACH ROW
+	WHEN (OLD.step = 'stopped' AND NEW.step <> 'stopped') EXECUTE FUNCTION end_interruption('stopped');
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF trouble ON post_data FOR EACH ROW
+	WHEN (NEW.trouble <> '') EXECUTE FUNCTION begin_interruption('data_missing');
+CREATE TRIGGER end_interruption AFTER UPDATE OF trouble ON post_data FOR EACH ROW
+	WHEN (OLD.trouble <> '' AND NEW.trouble = '') EXECUTE FUNCTION end_interruption('data_missing');
+
 ALTER TABLE tasks
 	ADD COLUMN measured_at   timestamptz,
 	ADD COLUMN measured_done bigint NOT NULL DEFAULT 0,

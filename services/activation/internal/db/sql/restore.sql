@@ -10,6 +10,9 @@ WITH deleted AS (
 DELETE FROM merged_posts p USING deleted d WHERE p.atx = d.id AND p.seq = d.seq
 
 -- name: count_again
-UPDATE atx_epochs e SET atxs = n.atxs, last_seq = n.last_seq
-FROM (SELECT publish_epoch, count(*) AS atxs, max(seq) AS last_seq FROM atxs GROUP BY publish_epoch) AS n
+UPDATE atx_epochs e SET atxs = n.atxs, last_seq = n.last_seq, weight = n.weight, units = n.units
+FROM (
+	SELECT publish_epoch, count(*) AS atxs, max(seq) AS last_seq, sum(weight) AS weight, sum(effective_units) AS units
+	FROM atxs GROUP BY publish_epoch
+) AS n
 WHERE n.publish_epoch = e.publish_epoch

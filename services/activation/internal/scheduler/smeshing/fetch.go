@@ -13,7 +13,9 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/store"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/shared"
@@ -70,7 +72,7 @@ func (w *worker) fetch(ctx context.Context, c *challenge, hash wire.Hash32, regi
 		return err
 	}
 	group.Stop()
-	return w.choose(ctx, c, best.poet, &best.value)
+	return w.choose(ctx, c, best.poet, &best.value, all.fetched)
 }
 
 // isMoved reports whether the address of a registration is not in the identity's schedule any more.
@@ -161,13 +163,16 @@ func findIn(ctx context.Context, server *poets.Server, publish wire.EpochID, r *
 	return found{m, r.Round}, err
 }
 
-func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found) error {
+// choose stores the proof of a PoET, and the ticks of all that returned one.
+func (w *worker) choose(ctx context.Context, c *challenge, poet string, f *found, all []atx.FetchedProof) error {
 	nodes := make([]byte, 0, 32*len(f.Proof.Nodes))
 	for i := range f.Proof.Nodes {
 		nodes = append(nodes, f.Proof.Nodes[i][:]...)
 	}
 	err := w.tx(ctx, "poet proof", func(tx pgx.Tx) error {
-		_, err := tx.Exec(ctx, statement("choose_proof"), w.id[:], f.Ref[:], poet, nodes, int64(f.Proof.LeafIndex))
+		_, err := tx.Exec(ctx, statement("choose_proof"), w.id[:], f.Ref[:], poet, nodes, int64(f.Proof.LeafIndex),
+			int64(c.Publish), store.Column(all, func(p *atx.FetchedProof) string { return p.Poet }),
+			store.Column(all, func(p *atx.FetchedProof) int64 { return int64(p.Leaves / w.cfg.Network.TickSize) }))
 		if err != nil {
 			return err
 		}

@@ -30,6 +30,7 @@ func TestWorker_PublishesInEveryEpoch(t *testing.T) {
 				require.Equal(t, w.cfg.Coinbase, m.Coinbase())
 			}
 			require.Equal(t, 3, w.count(t, "atxs WHERE tick_count = 7"), "the longer proof wins")
+			require.Equal(t, 6, w.count(t, "poet_rounds WHERE publish_epoch <= 3 AND ticks IN (3, 7)"))
 			require.Zero(t, w.count(t, "niposts"))
 			require.Zero(t, p.disk.limits[0], "no epoch waits for the first proof")
 			require.True(t, w.calendar.PublishEnds(1).Equal(p.disk.limits[1]))

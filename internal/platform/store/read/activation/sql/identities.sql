@@ -113,6 +113,3 @@ LEFT JOIN LATERAL (
 LEFT JOIN activation.post_services AS p ON p.node_id = s.node_id AND p.seen > clock_timestamp() - interval '15 s'
 LEFT JOIN activation.post_data AS d ON d.node_id = s.node_id
 ORDER BY s.name, s.node_id
-
--- name: weights
-SELECT s.node_id, a.weight FROM activation.steps AS s, activation.atxs_of(s.node_id) AS a WHERE a.publish_epoch = $1::bigint

@@ -53,14 +53,13 @@ ORDER BY CASE WHEN $3 IS NOT NULL THEN coinbase WHEN $4 IS NOT NULL THEN substr(
 LIMIT $8 OFFSET $9
 
 -- name: local_earnings
-SELECT r.coinbase, sum(r.amount)::bigint
+SELECT s.node_id, r.coinbase, r.amount::bigint
 FROM activation.steps AS s, LATERAL (
 	SELECT coinbase, sum(total_reward) AS amount
 	FROM state.rewards
 	WHERE substr(node_id, 1, 3) = substr(s.node_id, 1, 3) AND node_id = s.node_id AND layer BETWEEN $1::bigint AND $2::bigint
 	GROUP BY coinbase
 ) AS r
-GROUP BY r.coinbase
 
 -- name: rewards_between
 SELECT layer, total_reward, layer_reward, coinbase, node_id

@@ -34,4 +34,9 @@ ON CONFLICT (node_id, poet) DO UPDATE SET poet_key = excluded.poet_key, challeng
 SELECT coalesce(max(tick_count), 0) FROM atxs WHERE id = $1
 
 -- name: choose_proof
+-- The order prevents deadlocks between identities.
+WITH compared AS (
+	INSERT INTO poet_rounds SELECT $6, poet, ticks FROM unnest($7::text[], $8::bigint[]) AS r (poet, ticks) ORDER BY poet
+	ON CONFLICT DO NOTHING
+)
 UPDATE challenges SET poet_ref = $2, poet = $3, member_nodes = $4, member_index = $5 WHERE node_id = $1

@@ -1,0 +1,50 @@
+# Tests of the alerts with the times of mainnet: an epoch has 14 days, and its cycle gap opens after 228 hours, which is
+# sample 1368. Each rule must be silent for a healthy node, and fire within the first half hour of the gap.
+rule_files: [smeshery.rules.yml]
+evaluation_interval: 10m
+tests:
+  - name: a healthy epoch with an upgrade is silent
+    interval: 10m
+    input_series:
+      - {series: 'smeshery_build_info', values: '1x2020'}
+      - {series: 'smeshery_api_gateway_status_age_seconds', values: '70x2020'}
+      - {series: 'smeshery_consensus_leading{instance="a"}', values: '1x999 0x1020'}
+      - {series: 'smeshery_consensus_leading{instance="b"}', values: '0x999 1x1020'}
+      - {series: 'process_start_time_seconds', values: '1x999 600000x1020'}
+      - {series: 'smeshery_operator_resources{kind="Identity",reason="Ready"}', values: '1920x2020'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[15d])', eval_time: 14d, exp_samples: []}
+
+  - name: faults at the start of the gap, and an operator that has been missing since the last one
+    interval: 5m
+    input_series:
+      - {series: 'smeshery_build_info', values: '1x2750'}
+      - {series: 'smeshery_api_gateway_status_age_seconds', values: '5x2735 stale'}
+      - {series: 'smeshery_api_gateway_problem{problem="DiskUnavailable",severity="critical"}', values: '_x2736 1x14'}
+      - {series: 'smeshery_process_problem{problem="DiskFull",severity="critical"}', values: '_x2736 1x14'}
+      - {series: 'smeshery_consensus_leading{instance="a"}', values: '1x2750'}
+      - {series: 'smeshery_consensus_leading{instance="b"}', values: '0x2735 1x14'}
+      - {series: 'process_start_time_seconds', values: '1x2735 820800+300x14'}
+      - {series: 'smeshery_operator_resources{network="a",kind="Identity",reason="Ready"}', values: '1920x2 stale'}
+      - {series: 'smeshery_operator_resources{network="b",kind="Identity",reason="Failed"}', values: '0x2735 16x14'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 228h30m
+        exp_samples:
+          - {labels: '{alertname="NodeProblem"}', value: 1}
+          - {labels: '{alertname="ProcessProblem"}', value: 1}
+          - {labels: '{alertname="GatewayMissing"}', value: 1}
+          - {labels: '{alertname="ProcessRestarting"}', value: 1}
+          - {labels: '{alertname="SeveralLeaders"}', value: 1}
+          - {labels: '{alertname="OperatorMissing"}', value: 1}
+          - {labels: '{alertname="ResourcesNotReady"}', value: 1}
+
+  - name: nothing runs from the start of the gap on
+    interval: 10m
+    input_series:
+      - {series: 'smeshery_build_info', values: '1x1367 stale'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 228h30m
+        exp_samples:
+          - {labels: '{alertname="NothingScraped"}', value: 1}

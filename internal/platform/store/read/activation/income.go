@@ -1,0 +1,105 @@
+package activation
+
+import (
+	"context"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// SQL for the income of local identities. Its cost does not grow with the number of the network's ATXs.
+var (
+	epochWeightsSQL  = statement("epoch_weights")
+	localATXsSQL     = statement("local_atxs")
+	poetRoundsSQL    = statement("poet_rounds")
+	interruptionsSQL = statement("interruptions")
+	lastStepsSQL     = statement("last_steps")
+)
+
+// EpochWeight has the sums over all ATXs of a target epoch.
+type EpochWeight struct {
+	Target        wire.EpochID
+	Weight, Units float64
+}
+
+// EpochWeights reads those of the target epochs from one on, ascending.
+func EpochWeights(ctx context.Context, q store.Querier, from wire.EpochID) ([]EpochWeight, error) {
+	return store.Collect(ctx, q, "weights of epochs", func(w *EpochWeight) []any {
+		return []any{(*uint32)(&w.Target), &w.Weight, &w.Units}
+	}, epochWeightsSQL, int64(from))
+}
+
+// LocalATX is an ATX of a local identity.
+type LocalATX struct {
+	Node          wire.NodeID
+	Target        wire.EpochID
+	Weight, Ticks uint64
+}
+
+// LocalATXs reads at most some of the newest ATXs of each local identity, in any order.
+func LocalATXs(ctx context.Context, q store.Querier, each int) ([]LocalATX, error) {
+	return store.Collect(ctx, q, "local ATXs", func(a *LocalATX) []any {
+		return []any{store.Fixed(a.Node[:]), (*uint32)(&a.Target), store.Unsigned(&a.Weight), store.Unsigned(&a.Ticks)}
+	}, localATXsSQL, each)
+}
+
+// PoetRound is a valid proof that a PoET returned.
+type PoetRound struct {
+	Poet   string
+	Target wire.EpochID
+	Ticks  uint64
+}
+
+// PoetRounds reads those of the target epochs from one on: the newest first, then by ticks.
+func PoetRounds(ctx context.Context, q store.Querier, from wire.EpochID) ([]PoetRound, error) {
+	return store.Collect(ctx, q, "rounds of PoETs", func(r *PoetRound) []any {
+		return []any{&r.Poet, (*uint32)(&r.Target), store.Unsigned(&r.Ticks)}
+	}, poetRoundsSQL, int64(from))
+}
+
+// Interruption is a time in which an identity could not work on ATXs. One that lasts ends in the far future.
+type Interruption struct {
+	Node wire.NodeID
+	// Cause is halted, stopped or data_missing.
+	Cause        string
+	Began, Ended time.Time
+}
+
+// Interruptions reads those that had not ended at a time, in any order.
+func Interruptions(ctx context.Context, q store.Querier, since time.Time) ([]Interruption, error) {
+	return store.Collect(ctx, q, "interruptions", func(i *Interruption) []any {
+		return []any{store.Fixed(i.Node[:]), &i.Cause, &i.Began, &i.Ended}
+	}, interruptionsSQL, since)
+}
+
+// MissedATX is a publish epoch for which an identity has no ATX. Closes is the end of its registration.
+type MissedATX struct {
+	Node    wire.NodeID
+	Publish wire.EpochID
+	Closes  time.Time
+}
+
+// ReachedStep is a step that an identity has begun; empty if there is none.
+type ReachedStep struct {
+	Step   Step
+	Failed bool
+}
+
+// LastSteps is how far an identity came with a missed ATX.
+type LastSteps struct {
+	// Begun is set if the identity has worked on that ATX or on an earlier one.
+	Begun bool
+	// Own is the last step for that ATX. Earlier is the step for the ATX before it when the registration closed.
+	Own, Earlier ReachedStep
+}
+
+// LastStepsOf reads them for each missed ATX, in their order.
+func LastStepsOf(ctx context.Context, q store.Querier, missed []MissedATX) ([]LastSteps, error) {
+	return store.Collect(ctx, q, "last steps", func(s *LastSteps) []any {
+		return []any{&s.Begun, &s.Own.Step, &s.Own.Failed, &s.Earlier.Step, &s.Earlier.Failed}
+	}, lastStepsSQL,
+		store.Column(missed, func(m *MissedATX) []byte { return m.Node[:] }),
+		store.Column(missed, func(m *MissedATX) int64 { return int64(m.Publish) }),
+		store.Column(missed, func(m *MissedATX) time.Time { return m.Closes }))
+}

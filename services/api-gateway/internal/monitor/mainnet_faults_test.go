@@ -1,0 +1,134 @@
+package monitor
+
+import (
+	"io"
+	"slices"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// The times of the default schedule in epoch 30.
+var (
+	midRound          = mainnet.EpochStart(30).Add(48 * time.Hour)
+	gapOpens          = mainnet.RoundEnds(30)
+	registrationOpens = mainnet.WindowOpens(31)
+	gapCloses         = mainnet.RoundStart(31)
+)
+
+const (
+	// oneLayer is the limit for a problem that costs the rewards of each layer, or is an attack.
+	oneLayer = 5 * time.Minute
+	// soon is the limit for a problem that leaves hours or days.
+	soon = 30 * time.Minute
+)
+
+func incident(event string) func(*farm) {
+	return func(f *farm) { f.incidents = []activation.Incident{{Event: event, Kind: 1}} }
+}
+
+// behind stops a layer of the status at midRound.
+func behind(of func(*vitals) *wire.LayerID) func(*farm) {
+	return func(f *farm) { *of(&f.vitals) = farmNetwork.Clock().LayerAt(midRound) }
+}
+
+func stuckIn(step activation.Step, publish wire.EpochID, message string) func(*farm) {
+	return func(f *farm) { f.steps[0].Step, f.steps[0].Publish, f.steps[0].Message = step, publish, message }
+}
+
+func stoppedFor(reason signing.Reason) func(*farm) {
+	return func(f *farm) { f.steps[0].Step, f.details[0].Signing = activation.Step(reason.State()), reason }
+}
+
+func eachTask(kind contract.TaskKind, change func(*activation.Task)) func(*farm) {
+	return func(f *farm) {
+		for i := range f.tasks {
+			if f.tasks[i].Kind == kind {
+				change(&f.tasks[i])
+			}
+		}
+	}
+}
+
+// mainnetFaults has a fault for each problem that the gateway finds: when it begins, and how much later the alert may
+// come so that an operator can still act.
+var mainnetFaults = []struct {
+	problem *problems.Problem
+	at      time.Time
+	within  time.Duration
+	fault   func(*farm)
+}{
+	{problems.DatabaseDown, midRound, time.Minute, func(f *farm) { f.vitals.database = io.EOF }},
+	{problems.NATSDown, midRound, time.Minute, func(f *farm) { f.vitals.bus = io.EOF }},
+	{problems.GossipUnavailable, midRound, time.Minute, func(f *farm) { f.vitals.gossip = io.EOF }},
+	{problems.ServiceStarting, midRound, soon, func(f *farm) {
+		f.vitals.starting = map[string]string{contract.StateService: "it recovers"}
+	}},
+	{problems.NoLeaseHeld, midRound, time.Minute, func(f *farm) { f.vitals.signs.Consensus = &midRound }},
+	// A PoET that stopped a week ago is still a problem when its proof is due.
+	{problems.NoLeaseHeld, gapOpens, time.Minute, func(f *farm) { f.vitals.signs.PoET = &midRound }},
+
+	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.vitals.peers.Peers = 0 }},
+	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.vitals.peers.Synced = false }},
+	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.vitals.signs.Beacon = false }},
+	{problems.LayersEmpty, midRound, oneLayer, func(f *farm) { f.vitals.tip.empty = 2 }},
+	{problems.LayerNotProcessed, midRound, soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Processed })},
+	{problems.LayerNotApplied, midRound, soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Applied })},
+	{problems.StateBehind, midRound, 3 * soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Applied })},
+	{problems.NoBlocks, midRound, 2 * soon, behind(func(v *vitals) *wire.LayerID { return &v.lastBlock })},
+	{problems.EligibilitiesLost, midRound, oneLayer, func(f *farm) {
+		f.earnings.recentLosses = map[wire.NodeID]loss{{}: {1, notSigned}}
+	}},
+
+	{problems.GuardRefusal, midRound, oneLayer, incident(activation.IncidentRefused)},
+	{problems.IdentityWithoutLease, midRound, oneLayer, incident(activation.IncidentLease)},
+	{problems.SigningHalted, midRound, oneLayer, stoppedFor(signing.Copied)},
+	{problems.IdentityMalicious, midRound, oneLayer, stoppedFor(signing.Malicious)},
+	{problems.KeyMissing, midRound, oneLayer, func(f *farm) {
+		f.keys[wire.NodeID{}], f.earnings.weights = false, map[wire.NodeID]uint64{{}: 1}
+	}},
+	{problems.IdleKeyMissing, midRound, soon, func(f *farm) { f.keys[wire.NodeID{}] = false }},
+	{problems.SmeshingStopped, midRound, soon, func(f *farm) { f.vitals.settings.Smeshing = false }},
+	{problems.WrongCommitment, midRound, soon, func(f *farm) { f.steps[0].WrongCommitment = true }},
+	{problems.ScheduleUnknown, midRound, soon, func(f *farm) {
+		f.scheduled[wire.NodeID{}] = activation.IdentitySchedule{State: schedule.State{Option: "gone"}}
+	}},
+
+	{problems.RegistrationMissing, registrationOpens, oneLayer, stuckIn(activation.StepRegister, 31, "refused")},
+	{problems.RegistrationMissing, registrationOpens, 50 * time.Minute, stuckIn(activation.StepRegister, 31, "")},
+	{problems.StepFailing, gapOpens, soon, stuckIn(activation.StepWaitPoet, 30, "no proof")},
+	{problems.ATXNotPublished, gapOpens, 200 * time.Minute, stuckIn(activation.StepWaitPoet, 30, "")},
+	{problems.ATXNotPublished, gapOpens, 200 * time.Minute, stuckIn(activation.StepProve, 30, "it failed")},
+	// The ATX itself can still be saved, for four days.
+	{problems.ATXNotPublished, gapCloses, oneLayer, stuckIn(activation.StepProve, 30, "")},
+	{problems.ATXMissed, gapCloses, oneLayer, incident(activation.IncidentExpired)},
+	{problems.ATXMissedEarlier, midRound, soon, incident(activation.IncidentMissed)},
+
+	{problems.DiskUnavailable, midRound, time.Minute, func(f *farm) { f.disks[0].Seen = midRound }},
+	{problems.WorkerLost, midRound, time.Minute, func(f *farm) { f.workers[0].Seen = midRound }},
+	{problems.PostDataUnavailable, midRound, oneLayer, func(f *farm) { f.steps[0].Unavailable = true }},
+	{problems.NoRoomForData, midRound, soon, func(f *farm) { f.disks[0].Capacity, f.disks[1].Capacity = 0, 0 }},
+	{problems.TaskFailed, midRound, soon, incident(activation.IncidentTask)},
+	{problems.TaskWithoutWorker, gapOpens, 15 * time.Minute, eachTask(contract.PostProve, func(t *activation.Task) {
+		t.State, t.Heartbeat = contract.TaskWaiting, nil
+	})},
+	{problems.TaskWithoutWorker, midRound, oneLayer, func(f *farm) {
+		f.tasks = slices.DeleteFunc(f.tasks, func(t activation.Task) bool { return t.Disk != "" })
+	}},
+	{problems.TaskStalled, gapOpens, soon, eachTask(contract.PostProve, func(t *activation.Task) {
+		t.Advanced = &gapOpens
+	})},
+	{problems.TaskStalled, midRound, soon, eachTask(contract.PostInit, func(t *activation.Task) {
+		t.Advanced = &midRound
+	})},
+	{problems.ProofsLate, gapOpens, soon, func(f *farm) {
+		f.rehearse("disk0", diskRate/2)
+		eachTask(contract.PostProve, func(t *activation.Task) { t.Done, t.PerSecond = t.Done/2, t.PerSecond/2 })(f)
+	}},
+	{problems.DiskTooSlow, midRound, soon, func(f *farm) { f.rehearse("disk0", diskRate/2) }},
+}

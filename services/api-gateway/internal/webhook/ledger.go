@@ -1,0 +1,102 @@
+package webhook
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/monitor"
+)
+
+// resolveAfter is how long a problem must be absent until it is resolved.
+const resolveAfter = time.Minute
+
+// entry is a problem that has become an alert.
+type entry struct {
+	monitor.Alert
+	// seen is when it was last present, or may have been.
+	seen time.Time
+	// sent is the size that the receiver knows; 0 if it does not know the problem.
+	sent int
+}
+
+// ledger has the entries by key.
+type ledger map[string]*entry
+
+// observe notes the present problems.
+func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
+	for _, a := range s.Alerts {
+		if l[a.Key] == nil && a.Due && len(l) < contract.MaxSentProblems {
+			l[a.Key] = new(entry)
+		}
+		if e := l[a.Key]; e != nil {
+			e.Alert, e.seen = a, now
+		}
+	}
+	if s.Partial() {
+		for _, e := range l {
+			e.seen = now
+		}
+	}
+}
+
+// changes are entries, the critical ones first.
+type changes struct{ raised, resolved, open []*entry }
+
+// changes returns what the receiver does not know. A problem is raised again when it has doubled: a second disk is
+// news, but not each of a thousand identities. One that ended before it could be sent is still raised first.
+func (l ledger) changes(now time.Time) (c changes) {
+	for _, e := range slices.SortedFunc(maps.Values(l), criticalFirst) {
+		switch {
+		case e.Size >= 2*e.sent:
+			c.raised = append(c.raised, e)
+		case now.Sub(e.seen) >= resolveAfter:
+			c.resolved = append(c.resolved, e)
+		default:
+			c.open = append(c.open, e)
+		}
+	}
+	return c
+}
+
+func criticalFirst(a, b *entry) int {
+	return cmp.Or(cmp.Compare(severity(a), severity(b)), cmp.Compare(a.Key, b.Key))
+}
+
+// commit notes that the receiver has accepted the changes.
+func (l ledger) commit(c changes) {
+	for _, e := range c.raised {
+		e.sent = max(e.Size, 1)
+	}
+	for _, e := range c.resolved {
+		delete(l, e.Key)
+	}
+}
+
+// sent returns what the receiver knows.
+func (l ledger) sent() (out []contract.SentProblem) {
+	for _, e := range l {
+		if e.sent > 0 {
+			out = append(out, contract.SentProblem{
+				Key: e.Key, Summary: cut(e.Summary, maxLine), Critical: e.Critical, Size: uint32(e.sent),
+			})
+		}
+	}
+	return out
+}
+
+// ledgerOf returns the ledger of another gateway.
+func ledgerOf(now time.Time, sent []contract.SentProblem) ledger {
+	l := make(ledger, len(sent))
+	for _, p := range sent {
+		name, _, _ := strings.Cut(p.Key, "/")
+		l[p.Key] = &entry{seen: now, sent: int(p.Size), Alert: monitor.Alert{
+			Key: p.Key, Size: int(p.Size), Problem: &pb.Problem{Alert: name, Summary: p.Summary, Critical: p.Critical},
+		}}
+	}
+	return l
+}

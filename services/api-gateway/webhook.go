@@ -1,0 +1,34 @@
+package apigateway
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/services/api-gateway/internal/webhook"
+)
+
+// WebhookConfig configures where problems and heartbeats are sent.
+type WebhookConfig = webhook.Config
+
+// addWebhook adds the sender of problems to the functions that run beside the listeners.
+func (s *Service) addWebhook() (*webhook.Sender, error) {
+	sender, err := webhook.New(s.cfg.Webhook, webhook.Deps{
+		Snapshot: s.monitor.Last, Now: s.deps.Now, Log: s.deps.Log, Registry: s.deps.Registry,
+		Notify: func(state contract.WebhookState) {
+			_ = bus.Notify(s.deps.Bus, contract.WebhookStates(), state) // without NATS, all gateways send
+		},
+	})
+	s.background = append(s.background, func(ctx context.Context) error {
+		queue := bus.Queue{Length: 16, Full: actor.DropOldest}
+		_, err := bus.Subscribe(ctx, s.deps.Bus, contract.WebhookStates(), false, queue, sender.Receive)
+		if err != nil {
+			return fmt.Errorf("states of the webhook: %w", err)
+		}
+		sender.Run(ctx)
+		return nil
+	})
+	return sender, err
+}
