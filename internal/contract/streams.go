@@ -28,8 +28,9 @@ const dedupe = 10 * time.Minute
 // roundTTL is longer than proposals and votes are useful for.
 const roundTTL = 5 * time.Minute
 
-// eventTTL is how long events can be replayed.
-const eventTTL = 7 * 24 * time.Hour
+// eventTTL is how long events can be replayed. It is two epochs of mainnet: an identity's last event may be one epoch
+// old, and a gateway that starts must still have it for wallets.
+const eventTTL = 28 * 24 * time.Hour
 
 // Streams returns the configuration of all streams.
 func Streams(replicas int) []jetstream.StreamConfig {

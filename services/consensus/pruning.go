@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -60,13 +61,17 @@ func (t *leadership) pruneBallots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	settled := min(followed, t.engine.Status().Verified)
-	votes := tortoise.ParamsOf(params, params.EffectiveGenesis())
-	current, needed := params.Epoch(settled), params.Epoch(votes.RecoveryStart(settled))
-	oldest := min(current+1-min(current+1, retain), needed-min(needed, 1))
+	oldest := oldestBallots(params, min(followed, t.engine.Status().Verified), retain)
 	pruned, err := t.term.Tables.PruneBallots(ctx, params.FirstLayer(oldest))
 	if pruned && err == nil {
 		t.deps.Log.Info("ballots pruned", "before_epoch", oldest)
 	}
 	return err
+}
+
+// oldestBallots returns the first epoch whose ballots are retained.
+func oldestBallots(params *network.Params, settled wire.LayerID, retain wire.EpochID) wire.EpochID {
+	votes := tortoise.ParamsOf(params, params.EffectiveGenesis())
+	current, needed := params.Epoch(settled), params.Epoch(votes.RecoveryStart(settled))
+	return min(current+1-min(current+1, retain), needed-min(needed, 1))
 }

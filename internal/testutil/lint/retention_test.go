@@ -1,0 +1,141 @@
+package lint
+
+import (
+	"go/ast"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Epochs of a minute hide a deletion that comes days too early. So each deletion of what is old is in one of these two
+// lists, as DIRECTORY:NAME. The name is that of a table, a function or a constant.
+
+// testedRetention is by the test that shows with mainnet's times that enough is retained.
+var testedRetention = map[string][]string{
+	"TestStreams_RetainEnoughWithMainnetsTimes": {
+		"internal/contract:eventTTL", "internal/contract:roundTTL",
+	},
+	"TestReap_RetainsEnoughWithMainnetsTimes": {
+		"services/activation/internal/scheduler/tasks:Reap", "services/activation/internal/scheduler/tasks:reap",
+		"services/activation/internal/scheduler/tasks:tasks",
+		"services/activation/internal/scheduler/tasks:held_proofs",
+	},
+	"TestDisks_OfLostWorkerStayWithMainnetsTimes": {
+		"services/activation/internal/scheduler/tasks:disks", "services/activation/internal/scheduler/tasks:workers",
+	},
+	"TestCosts_OutliveTheirTasksForAYearOfMainnet": {"services/activation/internal/scheduler/tasks:proof_costs"},
+	"TestPruning_WithMainnetsTimes": {
+		"services/consensus:prune", "services/consensus:pruneBallots", "services/consensus/internal/db:PruneAttempts",
+		"services/consensus/internal/db:PruneBallots", "services/consensus/internal/db:PruneCertificates",
+		"services/consensus/internal/db:PruneEpochs", "services/consensus/internal/db:activesets",
+		"services/consensus/internal/db:attempts", "services/consensus/internal/db:ballots",
+		"services/consensus/internal/db:digests", "services/consensus/internal/db:prepared_sets",
+		"services/consensus/internal/db:schedules",
+	},
+}
+
+// untimedRetention is by the reason why the duration of layers and epochs does not matter.
+var untimedRetention = map[string][]string{
+	"It counts epochs or layers, by the protocol or by a setting.": {
+		"pkg/atx/atxcache:Evict", "pkg/beacon:evict", "pkg/tortoise:evict", "services/consensus/internal/engine:evict",
+		"services/activation:prune", "services/activation/internal/db:PruneBodies",
+		"services/consensus/internal/db:bootstrap", "services/consensus/internal/db:proposals",
+	},
+	"It is a cache, and the value is read or computed again.": {
+		"internal/engine/postdata:evict",
+		"internal/engine/postdata:choiceTTL", "internal/platform/bus:streamsTTL",
+		"internal/platform/store/read/pagecache:evict", "internal/platform/store:serverTTL",
+		"internal/platform/store:sizesTTL", "services/activation/internal/scheduler/poets:errorTTL",
+		"services/api-gateway/internal/monitor:settledTTL",
+	},
+	"What still applies is renewed within seconds.": {
+		"internal/platform/store:failureTTL", "services/activation/internal/keys/sharding:members",
+		"services/activation/internal/scheduler/postservice:expire",
+		"services/activation/internal/scheduler/postservice:refusedTTL",
+		"services/api-gateway/internal/monitor:reportTTL",
+	},
+	"It deletes only what is done, repeated or replaced.": {
+		"internal/platform/store/outbox:outbox", "internal/platform/store/outbox:prune",
+		"services/activation/internal/db:atxs", "services/activation/internal/db:preserved",
+		"services/activation/internal/scheduler/settings:Expire", "services/consensus/internal/db:executing",
+		"services/state/internal/db:newest", "services/state/internal/db:waiting",
+	},
+	"It bounds a size, and not an age.": {
+		"pkg/mempool:prune", "services/consensus/internal/db:evictActiveSets",
+		"services/activation/internal/db:ended_sessions",
+	},
+	"It is about connections, requests or sessions, which a client repeats.": {
+		"internal/platform/connlimit:evict", "internal/platform/connlimit:evictLargest",
+		"internal/platform/connlimit:prune", "pkg/peer/catchup:Purge", "services/gossip/p2p:Prune",
+		"services/gossip/p2p:expire", "services/api-gateway/internal/console:sessionTTL",
+	},
+}
+
+var (
+	// ageDeletion matches what follows DELETE FROM, if it has an upper bound or an offset.
+	ageDeletion = regexp.MustCompile(`^(\w+)[^;]*(\s<=?\s|BETWEEN 0|OFFSET|OVER)`)
+	// These match the functions that delete what is old, and the constants that say when.
+	retentionFunction = regexp.MustCompile(`^(?i:prune|reap|evict|expire|sweep|purge)([A-Z]|$)`)
+	retentionConstant = regexp.MustCompile(`(TTL|Retention|MaxAge)$`)
+)
+
+// retentions returns all places that delete what is old.
+func retentions(t *testing.T) map[string]bool {
+	found := make(map[string]bool)
+	inSQL := func(dir, text string) {
+		for statement := range strings.SplitSeq(text, "-- name:") {
+			for _, deletion := range strings.Split(statement, "DELETE FROM ")[1:] {
+				if m := ageDeletion.FindStringSubmatch(deletion); m != nil {
+					found[dir+":"+m[1]] = true
+				}
+			}
+		}
+	}
+	for path, text := range sqlFiles(t) {
+		inSQL(strings.TrimSuffix(pathDir(path), "/sql"), text)
+	}
+	for _, f := range sources(t) {
+		if !f.isProgram() {
+			continue
+		}
+		f.eachString(func(text string) { inSQL(f.dir(), text) })
+		ast.Inspect(f.ast, func(n ast.Node) bool {
+			if fn, ok := n.(*ast.FuncDecl); ok && retentionFunction.MatchString(fn.Name.Name) {
+				found[f.dir()+":"+fn.Name.Name] = true
+			}
+			if v, ok := n.(*ast.ValueSpec); ok {
+				for _, name := range v.Names {
+					if retentionConstant.MatchString(name.Name) && !strings.HasSuffix(name.Name, "easeTTL") {
+						found[f.dir()+":"+name.Name] = true
+					}
+				}
+			}
+			return true
+		})
+	}
+	return found
+}
+
+func TestRetention_IsTestedWithMainnetsTimes(t *testing.T) {
+	found := retentions(t)
+	for _, list := range []map[string][]string{testedRetention, untimedRetention} {
+		for _, place := range slices.Concat(slices.Collect(maps.Values(list))...) {
+			if !found[place] {
+				t.Errorf("%s is listed twice, or does not exist", place)
+			}
+			delete(found, place)
+		}
+	}
+	for _, place := range slices.Sorted(maps.Keys(found)) {
+		t.Errorf("%s deletes what is old; test it with mainnet's times, and add it to testedRetention", place)
+	}
+	for test := range testedRetention {
+		require.True(t, slices.ContainsFunc(sources(t), func(f goFile) bool {
+			return strings.Contains(f.text, "func "+test+"(") && strings.Contains(test, "Mainnet")
+		}), "no test %s with mainnet's times", test)
+	}
+}

@@ -1,0 +1,89 @@
+package tasks
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/contract/protobuf"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+)
+
+// pass lets time pass for Postgres, whose clock the queue uses: it moves all stored times back.
+func (q *Queue) pass(t *testing.T, d time.Duration) {
+	t.Helper()
+	updates, err := store.Collect(t.Context(), q.db, "times", func(sql *string) []any { return []any{sql} }, `
+		SELECT format('UPDATE %I SET %s', table_name, string_agg(format('%I = %1$I - $1::interval', column_name), ', '))
+		FROM information_schema.columns
+		WHERE table_schema = 'activation' AND table_name <> 'schema_version' AND data_type LIKE 'timestamp%'
+		GROUP BY table_name`)
+	require.NoError(t, err)
+	for _, sql := range updates {
+		_, err := q.db.Exec(t.Context(), sql, d)
+		require.NoError(t, err)
+	}
+	require.NoError(t, q.Reap(t.Context()))
+}
+
+func mainnetTimes() (epoch, gapToEnd time.Duration) {
+	n := network.Mainnet()
+	c := atx.CalendarOf(&n)
+	return c.EpochStart(31).Sub(c.EpochStart(30)), c.PublishEnds(30).Sub(c.RoundEnds(30))
+}
+
+func TestReap_RetainsEnoughWithMainnetsTimes(t *testing.T) {
+	q, ctx := queue(t, Config{}), t.Context()
+	epoch, gapToEnd := mainnetTimes()
+	_, e1 := q.Announce(ctx, contract.AnnounceRequest{Disk: "disk", Data: []contract.PostData{data(1), data(2)}})
+	_, e2 := q.Submit(ctx, contract.PostProve, node(1), challenge(1), gapToEnd, false)
+	_, e3 := q.Submit(ctx, contract.PostProve, node(2), challenge(2), gapToEnd, false)
+	e4 := q.CheckData(ctx, node(1), &contract.PostCheckInput{PerMillion: 10})
+	require.NoError(t, errors.Join(e1, e2, e3, e4))
+	result := &contract.PostProveResult{Data: data(1)}
+	require.NoError(t, q.Finish(ctx, done(q.takeOne(t, "w", "disk", contract.PostProve), result)))
+	require.NoError(t, q.Finish(ctx, q.takeOne(t, "w", "disk", contract.PostCheck).end(contract.TaskFailed, "rot")))
+
+	q.pass(t, gapToEnd-time.Hour)
+	again, err := q.Submit(ctx, contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	require.Equal(t, protobuf.MustMarshal(result), again.Result, "a proof is not made twice")
+	require.NotNil(t, q.takeOne(t, "w", "disk", contract.PostProve), "a proof that waited for days is still made")
+
+	q.pass(t, epoch)
+	q.pass(t, epoch)
+	incidents, err := read.Incidents(ctx, q.db)
+	require.NoError(t, err)
+	require.Equal(t, []string{"rot"}, store.Column(incidents, func(i *read.Incident) string { return i.Text }))
+	var proofs int
+	require.NoError(t, q.db.QueryRow(ctx, "SELECT count(*) FROM tasks WHERE kind = 2").Scan(&proofs))
+	require.Zero(t, proofs)
+}
+
+// The row of a lost worker is deleted after a day. Its disks must stay a problem until the next gap.
+func TestDisks_OfLostWorkerStayWithMainnetsTimes(t *testing.T) {
+	q, ctx := queue(t, Config{}), t.Context()
+	epoch, _ := mainnetTimes()
+	serve := func(name string, stored ...contract.PostData) {
+		_, e1 := q.ReportWorker(ctx, contract.ReportRequest{
+			Worker: worker(name), Report: contract.WorkerReport{Name: name, Place: name},
+		})
+		_, e2 := q.Announce(ctx, contract.AnnounceRequest{
+			Worker: worker(name), Disk: name, Place: name + ":disk", Data: stored,
+		})
+		require.NoError(t, errors.Join(e1, e2))
+	}
+	serve("lost", data(1))
+	q.pass(t, epoch)
+	serve("running")
+	disks, err := read.Disks(ctx, q.db, nil)
+	require.NoError(t, err)
+	require.Len(t, disks, 2)
+	require.Equal(t, "lost", disks[0].Place.Worker)
+	require.EqualValues(t, 1, disks[0].Identities)
+}
