@@ -212,6 +212,16 @@ func TestOracle_AnticipatingDecidesNothing(t *testing.T) {
 	require.Equal(t, blockSets, g.sets)
 }
 
+// Draws are made from a layer's start on, when only some of the ballots that decide its set may have arrived.
+func TestOracle_DrawsDecideNothing(t *testing.T) {
+	e := indexOnly(t, &generated{atxs: 2000})
+	stranger := eligibility.Seat{Layer: e.lastLayerOfTestEpoch(), Committee: 50, Node: wire.NodeID{31: 0xff}}
+	require.False(t, e.oracle.Loses(stranger))
+	require.False(t, e.oracle.has(testEpoch))
+	require.NoError(t, e.oracle.Known(stranger.Layer))
+	require.True(t, e.oracle.Loses(stranger))
+}
+
 func TestOracle_ReadsMoreSetsThanAreCachedOnce(t *testing.T) {
 	g := &generated{atxs: 2000, named: 2 * maxResolved}
 	e := indexOnly(t, g)

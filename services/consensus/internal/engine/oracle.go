@@ -61,13 +61,13 @@ func (o *Oracle) Count(s eligibility.Seat) (uint16, error) {
 	return o.oracle.Count(s)
 }
 
-// Loses reports whether a draw is known to win no seat.
+// Loses reports whether a draw is known to win no seat. It computes no active set: draws are made
+// while the ballots that may decide the set are still arriving (spec 05 §2.2).
 func (o *Oracle) Loses(s eligibility.Seat) bool {
-	if o.lock(s.Layer) != nil {
-		return false
-	}
+	epoch, err := o.params.TargetEpoch(s.Layer)
+	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.oracle.Loses(s)
+	return err == nil && o.oracle.Has(epoch) && o.oracle.Loses(s)
 }
 
 // Validate reports whether a proof wins the claimed number of seats.
