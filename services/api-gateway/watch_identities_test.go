@@ -52,3 +52,20 @@ func TestWatchIdentities_FollowsRows(t *testing.T) {
 
 	require.Equal(t, []string{b.Id}, after(`DELETE FROM steps`).Removed)
 }
+
+// With many identities, calls use the last snapshot. Another gateway may have made the change.
+func TestListIdentities_ShowsWhatAnActionChanged(t *testing.T) {
+	t.Parallel()
+	g := start(t)
+	db := storetest.Open(t, g.URL, "activation")
+	for action := 1; action <= 3; action++ {
+		_, err := db.Exec(t.Context(), `WITH added AS (
+				INSERT INTO identity_options SELECT sha256(name::bytea), name, 2, NULL, 'disk'
+				FROM generate_series(1, 40) AS i, concat($1::int, '-', i) AS name
+			) INSERT INTO audit (event, major, detail) VALUES ('action_result', $1, '{}')`, action)
+		require.NoError(t, err)
+		list, err := pb.NewNodeServiceClient(g.conn).ListIdentities(within(t), new(pb.ListIdentitiesRequest))
+		require.NoError(t, err)
+		require.EqualValues(t, 40*action, list.Total)
+	}
+}

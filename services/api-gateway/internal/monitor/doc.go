@@ -10,7 +10,8 @@
 //	earnings   weights, eligibilities, rewards, disks 2 s, and 6 s more for 1,000 identities
 //
 // Without an open page or a stream the intervals are up to ten times as long. Actions read all parts
-// at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do.
+// at once. So do unary calls over gRPC, with up to 32 identities. With more they use the last snapshot, as pages do,
+// unless an action has ended since.
 //
 // A part that cannot be read retains its last values, and the status names the service that is
 // unavailable. The status has the problems that the monitor finds in these parts, and those that

@@ -40,6 +40,8 @@ type facts struct {
 	now      time.Time
 	earnings *earnings
 
+	// actions is how many had ended before the other rows were read.
+	actions   int64
 	steps     []activation.IdentityStep
 	details   []activation.LocalDetails
 	copies    activation.KeyCopies
@@ -51,7 +53,8 @@ type facts struct {
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [7]error
+	var errs [8]error
+	f.actions, errs[7] = activation.EndedActions(ctx, q)
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)

@@ -12,6 +12,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -155,12 +156,21 @@ func (m *Monitor) Fresh(ctx context.Context) *Snapshot {
 }
 
 // Recent is Fresh for calls that only read. With many identities it is Current, since reading them takes many times as
-// long as the rest of a call.
+// long as the rest of a call, unless an action has ended since at any gateway.
 func (m *Monitor) Recent(ctx context.Context) *Snapshot {
-	if last := m.current.Load(); last == nil || len(last.identities) <= fewIdentities || !last.Available(Postgres) {
+	last := m.current.Load()
+	if last == nil || len(last.identities) <= fewIdentities || !last.Available(Postgres) || m.actedSince(ctx, last) {
 		return m.Fresh(ctx)
 	}
 	return m.Current(ctx)
+}
+
+// actedSince is also true if the audit cannot be read: a fresh snapshot then says why.
+func (m *Monitor) actedSince(ctx context.Context, s *Snapshot) bool {
+	ctx, cancel := m.node.Bound(ctx)
+	defer cancel()
+	actions, err := activation.EndedActions(ctx, m.node.DB)
+	return err != nil || actions != s.facts.actions
 }
 
 // refresh reads the status, and the parts that are older than their intervals times a factor.

@@ -18,15 +18,3 @@ func TestNextStatus_OnlyALiveClientShortensTheInterval(t *testing.T) {
 	require.Same(t, s.Status, m.NextStatus(t.Context(), nil, true))
 	require.Len(t, m.used, 1)
 }
-
-// This monitor has no node, so it cannot read.
-func TestRecent_ReadsNothingForManyIdentities(t *testing.T) {
-	m := &Monitor{used: make(chan struct{}, 1)}
-	s := &Snapshot{
-		Status:    &pb.Status{Services: []*pb.Service{{Name: Postgres}}},
-		Inventory: &Inventory{identities: make([]*pb.Identity, fewIdentities+1)},
-	}
-	m.current.Store(s)
-	require.Same(t, s, m.Recent(t.Context()))
-	require.Len(t, m.used, 1, "the next snapshot is read soon")
-}

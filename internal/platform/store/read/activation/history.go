@@ -21,6 +21,7 @@ var (
 	coinbasesSQL   = statement("coinbases")
 	incidentsSQL   = statement("incidents")
 	actionsSQL     = statement("actions")
+	endedSQL       = statement("ended_actions")
 )
 
 // PastStep is a step that an identity has begun. Publish is 0 for steps that belong to no ATX.
@@ -133,6 +134,14 @@ type Action struct {
 	At      time.Time
 	Request contract.AuditRequest
 	Result  *contract.AuditRequest
+}
+
+// EndedActions counts the actions that have ended.
+func EndedActions(ctx context.Context, q store.Querier) (n int64, _ error) {
+	if err := q.QueryRow(ctx, endedSQL).Scan(&n); err != nil {
+		return 0, fmt.Errorf("count actions: %w", err)
+	}
+	return n, nil
 }
 
 // Actions reads the actions before an id, descending.

@@ -5,6 +5,9 @@ WHERE a.event = 'action' AND a.id < $1
 ORDER BY a.id DESC
 LIMIT $2
 
+-- name: ended_actions
+SELECT count(*) FROM activation.audit WHERE event = 'action_result'
+
 -- name: incidents
 -- The windows are for how long an incident is a problem. A failed check stays until another one replaces it.
 SELECT DISTINCT ON (node_id) 'refused', node_id, kind, detail
