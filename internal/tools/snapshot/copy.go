@@ -18,7 +18,7 @@ const (
 	rowBytes   = 512
 )
 
-// vacuumEvery is the number of batches after which their pages are marked as visible. Whoever first reads a page
+// vacuumEvery is the number of batches after which their pages are marked as visible. The first read of a page
 // changes it, and this early it has not reached the disk yet. At the end, all would be read and written again.
 const vacuumEvery = 32
 
