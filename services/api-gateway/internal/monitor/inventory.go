@@ -38,6 +38,8 @@ type facts struct {
 	now       time.Time
 	earnings  *earnings
 
+	// actions is how many had ended before the other rows were read.
+	actions   int64
 	steps     []activation.IdentityStep
 	details   []activation.LocalDetails
 	scheduled map[wire.NodeID]activation.IdentitySchedule
@@ -52,7 +54,8 @@ type facts struct {
 }
 
 func (f *facts) read(ctx context.Context, q store.Querier) error {
-	var errs [10]error
+	var errs [11]error
+	f.actions, errs[10] = activation.EndedActions(ctx, q)
 	f.steps, errs[0] = activation.Steps(ctx, q)
 	f.copies, errs[1] = activation.CountKeys(ctx, q)
 	f.tasks, errs[2] = activation.RecentTasks(ctx, q)
