@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/engine/roundstore"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -89,7 +90,7 @@ func TestFind_Largest(t *testing.T) {
 	}))
 	defer site.Close()
 
-	servers, err := New([]string{site.URL}, Config{RequestTimeout: time.Hour}, Deps{
+	servers, err := New([]schedule.Schedule{{PoETs: []string{site.URL}}}, Config{RequestTimeout: time.Hour}, Deps{
 		Now: time.Now, Downloaded: func(string, string, uint64) {},
 		Store: func(context.Context, wire.PoetProofRef, []byte) error { return nil },
 	})

@@ -5,12 +5,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
 
 // Each round is downloaded and cached, so a PoET must not name one for each identity.
 func TestAcceptRound_BoundsRoundsOfAnEpoch(t *testing.T) {
-	servers, err := New([]string{"poet.example"}, Config{}, Deps{})
+	servers, err := New([]schedule.Schedule{{PoETs: []string{"poet.example"}}}, Config{}, Deps{})
 	require.NoError(t, err)
 	s := servers.All()[0]
 	for _, round := range []string{"4", "5", "4"} {
