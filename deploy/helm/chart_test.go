@@ -309,9 +309,9 @@ func TestChart_OnlyStorageWorkersReachGPUWorkers(t *testing.T) {
 
 func TestChart_StorageWorkersUseK2PowWorkers(t *testing.T) {
 	for flags, expected := range map[string]string{
-		"": "cluster", " --set config.smeshery.remote-k2pow=http://pow.example": "http://pow.example",
+		"": "cluster", "--set config.smeshery.remote-k2pow=http://pow.example": "http://pow.example",
 	} {
-		m := render(t, "smeshery", installations["operator"]+flags)
+		m := render(t, "smeshery", installations["operator"]+" "+flags)
 		require.Contains(t, m["ConfigMap/n-storage-workers"].at("data", "config.json"),
 			fmt.Sprintf(`"remote-k2pow":%q`, expected))
 	}

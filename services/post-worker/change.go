@@ -67,7 +67,7 @@ func (s *Service) copyLabels(ctx context.Context, j *job, o *postdata.Options, s
 		data, _, _, err := old.data(from)
 		if err != nil || data.Node != o.NodeID || data.Commitment != o.CommitmentATX || data.Units != o.NumUnits {
 			skipped(flawAt(from.String(), cmp.Or(err, errOtherData)))
-			return contract.None{}, nil //nolint:nilerr // the labels are computed
+			return contract.None{}, nil // the labels are computed
 		}
 		yieldSource, yieldTarget := s.yield(&job{mount: mount{disk: old}}), s.yield(j)
 		err = postdata.Copy(ctx, from, o.Dir, postdata.CopyConfig{

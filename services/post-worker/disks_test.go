@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -72,7 +73,7 @@ func TestDisks_MissingOneIsNotCreatedAndSparesOthers(t *testing.T) {
 	disks := twoDisks(t)
 	missing := filepath.Join(t.TempDir(), "typo")
 	w := start(t, "", func(c *Config, _ *Deps) {
-		c.Disks, c.Scan = append(disks, Disk{Path: missing}), 5*time.Millisecond
+		c.Disks, c.Scan = slices.Concat(disks, []Disk{{Path: missing}}), 5*time.Millisecond
 	})
 	w.untilAnnounced(t, func(r *contract.AnnounceRequest) bool {
 		return r.Status.Error == missing+": there is no such directory"

@@ -115,7 +115,7 @@ func awaitOffer(conn net.Conn, r request) (uint32, error) {
 	if err := send(conn, r); err != nil {
 		return 0, err
 	}
-	for began, heartbeats := time.Now(), time.Duration(0); ; heartbeats++ {
+	for began, heartbeats := time.Now(), 0; ; heartbeats++ {
 		allow(conn, timeout)
 		m, err := receiveReply(conn)
 		switch {
@@ -123,7 +123,7 @@ func awaitOffer(conn net.Conn, r request) (uint32, error) {
 			return 0, err
 		case m.Kind != kindWaiting:
 			return m.Count, m.expect(kindOffer, minOffer, maxOffer)
-		case heartbeats*heartbeat/2 > time.Since(began):
+		case time.Duration(heartbeats)*heartbeat/2 > time.Since(began):
 			return 0, fmt.Errorf("%w: too many heartbeats", errProtocol)
 		}
 	}
