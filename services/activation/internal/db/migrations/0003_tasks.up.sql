@@ -51,11 +51,11 @@ CREATE TABLE held_proofs (
 );
 COMMENT ON TABLE held_proofs IS 'A worker''s last heartbeat for all its proofs that did not advance; their rows in tasks are not written.';
 
-CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint) LANGUAGE sql STABLE
-BEGIN ATOMIC
-	SELECT h.worker, unnest(h.tasks) FROM held_proofs AS h
-	WHERE h.heartbeat >= statement_timestamp() - milliseconds * interval '1 millisecond';
-END;
+-- The body is a string, so that the function is not bound to the table: a restore replaces that with the old one.
+CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint) LANGUAGE sql STABLE AS $$
+	SELECT h.worker, unnest(h.tasks) FROM activation.held_proofs AS h
+	WHERE h.heartbeat >= statement_timestamp() - milliseconds * interval '1 millisecond'
+$$;
 
 CREATE TABLE post_data (
 	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
