@@ -2,6 +2,7 @@ package monitor
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -52,6 +53,23 @@ func TestChanges_Growth(t *testing.T) {
 
 	f.details[0].Units, f.tasks = 2, nil
 	require.Contains(t, newInventory(f).identities[0].Storage.Change, "without a confirmation")
+}
+
+func TestChanges_GrowthWaitsForProofs(t *testing.T) {
+	for state, problem := range map[contract.TaskState]string{
+		contract.TaskWaiting: "TaskWithoutWorker", contract.TaskRunning: "TaskStalled",
+	} {
+		f := withData()
+		f.details[0].Units = 8
+		task := f.change(8)
+		task.Created, task.State, task.Heartbeat = f.now.Add(-time.Hour), state, &f.now
+		task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)
+		require.Equal(t, problem, newInventory(f).problems[0].Name)
+		f.tasks = append(f.tasks, activation.Task{
+			ID: 2, Kind: contract.PostProve, State: contract.TaskRunning, Disk: "a", Created: f.now, Heartbeat: &f.now,
+		})
+		require.Empty(t, newInventory(f).problems)
+	}
 }
 
 func TestChanges_Drain(t *testing.T) {

@@ -59,10 +59,10 @@ func TestProblems_NoneWhileGPUsServeAnotherIdentity(t *testing.T) {
 	for i := range f.tasks {
 		task := &f.tasks[i]
 		task.Kind, task.State, task.Heartbeat = contract.PostInit, contract.TaskRunning, &f.now
-		task.Done, task.Total, task.Advanced = 1, 2, &task.Created
+		task.Done, task.Total, task.Advanced = 0, 2, &task.Created
 	}
 	require.Equal(t, "TaskStalled", newInventory(f).problems[0].Name)
-	f.tasks[0].Advanced = &f.now
+	f.tasks[0].Done, f.tasks[0].Advanced = 1, &f.now
 	require.Empty(t, newInventory(f).problems)
 }
 

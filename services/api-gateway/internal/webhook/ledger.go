@@ -20,7 +20,7 @@ type entry struct {
 	monitor.Alert
 	// seen is when it was last present, or may have been.
 	seen time.Time
-	// sent is the size that the receiver knows; 0 if it does not know the problem.
+	// sent is the smallest size since the receiver was notified; 0 if it does not know the problem.
 	sent int
 }
 
@@ -35,6 +35,9 @@ func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
 		}
 		if e := l[a.Key]; e != nil {
 			e.Alert, e.seen = a, now
+			if !s.Partial() { // so that the next disk is news after a whole machine has come back
+				e.sent = min(e.sent, max(a.Size, 1))
+			}
 		}
 	}
 	if s.Partial() {

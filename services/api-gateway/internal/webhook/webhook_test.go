@@ -155,6 +155,10 @@ func TestSender_RaisesAndResolvesOnce(t *testing.T) {
 		require.Empty(t, w.after(time.Hour))
 		w.set(alert("A", 1920), alert("B", 1))
 		require.Equal(t, []string{"+A"}, w.after(interval), "it has doubled")
+		w.set(alert("A", 960), alert("B", 1))
+		require.Empty(t, w.after(time.Hour))
+		w.set(alert("A", 1920), alert("B", 1))
+		require.Equal(t, []string{"+A"}, w.after(interval), "it has shrunk, and doubled again")
 
 		w.set(alert("B", 1))
 		require.Empty(t, w.after(resolveAfter/2))
