@@ -25,7 +25,9 @@ type disk struct {
 	// claimed is set if a pod can name its claim, and bound if that has a volume.
 	claimed, bound bool
 	// stuck is set while its trial does not start.
-	stuck   bool
+	stuck bool
+	// deleted is set if its claim is deleted as soon as no pod mounts it.
+	deleted bool
 	problem error
 }
 
@@ -43,7 +45,7 @@ func (p *storagePass) readClaims(ctx context.Context) error {
 				"the claim %s or its volume does not exist; create it, or remove the disk from the spec", d.Claim)
 		case claim.DeletionTimestamp != nil:
 			// The running pod is all that still protects the volume.
-			d.claimed = p.mounts(&d) && p.pod.Spec.NodeName != ""
+			d.deleted, d.claimed = true, p.mounts(&d) && p.pod.Spec.NodeName != ""
 			d.problem = cluster.Problem("VolumeLost", "the claim %s is deleted as soon as the pod ends; "+
 				"to retain its data, give its volume the reclaim policy Retain now, and claim it again", d.Claim)
 		default:
@@ -52,6 +54,11 @@ func (p *storagePass) readClaims(ctx context.Context) error {
 		p.disks = append(p.disks, d)
 	}
 	return nil
+}
+
+// protectsClaim reports whether the end of the pod would delete a claim of the spec, and perhaps its data.
+func (p *storagePass) protectsClaim() bool {
+	return slices.ContainsFunc(p.disks, func(d disk) bool { return d.deleted && d.claimed })
 }
 
 // mounts reports whether the worker has a pod with the disk, which does not end.

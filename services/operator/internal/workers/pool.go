@@ -32,8 +32,8 @@ func (p *poolPass) fields() (client.Object, *api.Release, *[]metav1.Condition) {
 }
 
 func (p *poolPass) run(ctx context.Context) error {
-	if p.snapshot.Err != nil {
-		return cluster.Unavailable(p.snapshot.Err)
+	if err := p.snapshot.Available(); err != nil { // without the reports of workers, there seems to be no work
+		return cluster.Unavailable(err)
 	}
 	p.pool.Status = api.WorkerPoolStatus{
 		Conditions:   p.pool.Status.Conditions,

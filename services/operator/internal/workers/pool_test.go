@@ -53,7 +53,9 @@ func TestPool_GPUWorkersFollowTheWork(t *testing.T) {
 	expect(api.Ready, 1<<36, 1)
 	w.snapshot.Err = errors.New("no gateway")
 	expect("NodeUnavailable", 0, 1)
-	w.snapshot.Err = nil
+	w.snapshot.Err, w.snapshot.Status = nil, withoutNATS()
+	expect("NodeUnavailable", 0, 1)
+	w.snapshot.Status = nil
 	expect(api.Ready, 0, 0)
 }
 

@@ -51,7 +51,7 @@ func (p *storagePass) run(ctx context.Context) error {
 	case next == nil: // without --disk, it would initialize data in its temporary directory
 	case p.pod == nil:
 		p.create(ctx, next)
-	case !ended(p.pod) && (!settled || p.suffices(next)):
+	case !ended(p.pod) && (!settled || p.suffices(next) || p.protectsClaim()):
 		delete(p.unneeded, p.pod.Name)
 	}
 	return cmp.Or(p.apply(ctx), p.describe(ctx), p.drain(ctx))
@@ -115,8 +115,12 @@ func (p *storagePass) suffices(next *corev1.Pod) bool {
 	if p.pod.Annotations[revision] == next.Annotations[revision] {
 		return true
 	}
-	if p.pod.Annotations[specRevision] != next.Annotations[specRevision] || !ready(p.pod) {
+	if p.pod.Annotations[specRevision] != next.Annotations[specRevision] ||
+		p.pod.Status.Phase != corev1.PodRunning || failing(p.pod) != "" {
 		return false
+	}
+	if p.snapshot.Available() != nil { // the upgrade restarts the node too, so the proofs are unknown
+		return true
 	}
 	for _, i := range p.snapshot.Identities {
 		if i.StorageWorker == p.name && i.Task == node.PostProve && i.DataError == "" && i.TaskError == "" {

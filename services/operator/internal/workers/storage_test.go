@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/types/known/timestamppb"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -74,7 +75,7 @@ func TestStorageWorker_ShowsItsDisks(t *testing.T) {
 }
 
 func TestStorageWorker_LeavesOutMissingClaims(t *testing.T) {
-	w, _ := newRack(t)
+	w, s := newRack(t)
 	w.run("VolumeLost")
 	w.snapshot.Err = errors.New("no gateway")
 	b := claimOf("b", corev1.ClaimPending)
@@ -84,6 +85,8 @@ func TestStorageWorker_LeavesOutMissingClaims(t *testing.T) {
 
 	w.start(roleStorage)
 	require.NoError(t, w.Delete(t.Context(), b))
+	s.Spec.User = new(int64(1000))
+	w.update(s)
 	w.run("VolumeLost", roleStorage)
 	require.True(t, ready(&w.pods(roleStorage)[0]), "its end would delete the volume")
 }
@@ -128,6 +131,10 @@ func TestStorageWorker_LeavesOutAClaimThatGetsNoVolume(t *testing.T) {
 	w.expectDisks("a")
 }
 
+func withoutNATS() *pb.Status {
+	return &pb.Status{Services: []*pb.Service{{Name: "NATS", UnavailableSince: timestamppb.Now()}}}
+}
+
 func TestStorageWorker_UpgradeWaitsForProofs(t *testing.T) {
 	w, s := runningRack(t)
 	w.snapshot.Identities = map[string]node.Identity{
@@ -138,7 +145,11 @@ func TestStorageWorker_UpgradeWaitsForProofs(t *testing.T) {
 	}))
 	w.run(api.Ready, roleStorage)
 	proving := w.snapshot.Identities
-	w.snapshot.Identities = nil
+	w.snapshot.Identities, w.snapshot.Status = nil, withoutNATS()
+	w.report(w.pods(roleStorage)[0], corev1.PodRunning, corev1.PodReady, false)
+	w.run("NodeUnavailable", roleStorage)
+	require.NotContains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=node-gpu-workers")
+	w.snapshot.Status = nil
 	w.run("Starting", roleStorage)
 	require.Contains(t, w.pods(roleStorage)[0].Spec.Containers[0].Args, "--gpu-workers=node-gpu-workers")
 
