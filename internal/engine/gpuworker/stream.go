@@ -54,7 +54,6 @@ func (c *Client) Open(ctx context.Context, data Data) (*Stream, error) {
 		client: c, data: data, checker: check, group: group, done: ctx.Done(),
 		window: &window{size: c.window, end: data.End, changed: make(chan struct{})},
 	}
-	c.workers.countStream(1)
 	for _, name := range c.names {
 		group.Spawn(func() { s.follow(ctx, name) })
 	}
@@ -62,10 +61,7 @@ func (c *Client) Open(ctx context.Context, data Data) (*Stream, error) {
 }
 
 // Close ends all connections.
-func (s *Stream) Close() {
-	defer s.client.workers.countStream(-1)
-	s.group.Stop()
-}
+func (s *Stream) Close() { s.group.Stop() }
 
 // BatchSize returns how many labels a call should have: a 64th of the data, from 16 KiB to 4 MiB.
 func (s *Stream) BatchSize() uint64 { return min(max(s.data.End/64>>10<<10, 1<<10), 1<<18) }
@@ -97,6 +93,8 @@ func (s *Stream) Labels(job post.LabelJob, out []byte) (found post.NonceSearch, 
 	if job.Difficulty != nil {
 		found.Limit = *job.Difficulty
 	}
+	s.client.workers.countStream(1)
+	defer s.client.workers.countStream(-1)
 	s.window.seek(&job, uint64(len(out))/post.LabelSize)
 	for len(out) >= post.LabelSize {
 		p, err := s.next()

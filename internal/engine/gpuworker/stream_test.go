@@ -39,6 +39,8 @@ func TestStream_WaitsForWorkers(t *testing.T) {
 		c := f.client()
 		var reading sync.WaitGroup
 		s := open(t, c, Data{End: 10 * speed})
+		time.Sleep(time.Hour)
+		require.Zero(t, c.Status().Waiting, "its caller copies data, and needs no labels yet")
 		reading.Go(func() { read(t, s, post.LabelJob{}, 10*speed) })
 		time.Sleep(time.Hour)
 		require.Equal(t, Status{Waiting: time.Hour, Dropped: map[string]Reason{}}, c.Status())
