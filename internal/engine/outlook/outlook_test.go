@@ -118,6 +118,14 @@ func TestSpeeds_OfK2PowWorkersOutliveRehearsals(t *testing.T) {
 	require.Positive(t, f.gaps(-week)[0].Margin)
 }
 
+func TestSpeeds_IgnoreEmptyDisks(t *testing.T) {
+	f := newFarm(288, 8, 8)
+	f.rehearse(func(c *contract.ProofCost) { c.Cores = 4 })
+	before := f.gaps(-week)
+	f.disks = append(f.disks, Disk{Costs: []contract.ProofCost{rehearsal}})
+	require.Equal(t, before, f.gaps(-week))
+}
+
 func TestAdvice_MovesTheFewestIdentities(t *testing.T) {
 	require.Equal(t, Advice{Move: 8, To: "other"}, newFarm(288, 16, 0).gaps(-week)[0].Advice)
 	require.Equal(t, Advice{Move: 8, To: "other"}, newFarm(288, 16, 0).gaps(0)[0].Advice)

@@ -101,6 +101,9 @@ func (s *server) measure(disks []Disk) {
 			all = append(all, measurementsOf(disks[disk].Costs))
 		}
 		d.measure(all[first:], s.epoch())
+		if len(d.identities) == 0 { // it is not rehearsed any more, so its figures of the cores are old
+			all = all[:first]
+		}
 	}
 	rehearsed := slices.ContainsFunc(all, func(m measurements) bool { return len(m.rehearsals) > 0 })
 	for _, m := range all {
