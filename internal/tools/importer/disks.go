@@ -38,6 +38,9 @@ type Disk struct {
 	Size uint64
 }
 
+// maxDisks is the limit of the resource StorageWorker.
+const maxDisks = 128
+
 // FindStorage searches disks as a storage worker does, and sets the Data of the identities. A disk that is marked with
 // Create is only a guess: it is left out unless it has some of their data.
 func FindStorage(ctx context.Context, identities []*Identity, disks []config.Disk) (*Storage, error) {
@@ -60,6 +63,10 @@ func FindStorage(ctx context.Context, identities []*Identity, disks []config.Dis
 		if found || !d.Create {
 			s.add(cmp.Or(d.Name, filepath.Base(path)), path)
 		}
+	}
+	if len(s.Disks) > maxDisks {
+		return nil, fmt.Errorf("the PoST data is in %d places, and a StorageWorker has at most %d disks; "+
+			"name the mount points of the disks with --disk", len(s.Disks), maxDisks)
 	}
 	s.setOwner(identities)
 	return s, nil
