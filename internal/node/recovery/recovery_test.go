@@ -225,6 +225,7 @@ func TestRecover_AfterCrash(t *testing.T) {
 			break
 		}
 		crashes++
+		require.Less(t, at, 100_000, "it fails without a crash: %v", err)
 		w.checkOld()
 	}
 	require.Greater(t, crashes, 5)
