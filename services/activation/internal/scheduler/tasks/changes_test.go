@@ -158,6 +158,11 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
 	disk, _ := q.stored(t, 1)
 	require.Equal(t, "w:b", disk, "the old copy is not used")
+	// After a restart, the drained disk may be announced first.
+	q.exec(t, "DELETE FROM workers; UPDATE disks SET worker = 'the last process'")
+	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
+	disk, _ = q.stored(t, 1)
+	require.Equal(t, "w:b", disk)
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no room")

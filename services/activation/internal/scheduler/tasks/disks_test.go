@@ -117,6 +117,14 @@ func TestPlacement_CompleteDataReplacesAnInitialization(t *testing.T) {
 	require.NotNil(t, q.takeOne(t, "old", "old", contract.PostInit))
 }
 
+func TestAnnounce_CopyOnTheSameWorkerIsNotUsedAfterAnOutage(t *testing.T) {
+	q := queue(t, Config{}) // the worker has not reported
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	q.mount(t, "w:b", contract.DiskStatus{}, data(1))
+	disk, _ := q.stored(t, 1)
+	require.Equal(t, "w:a", disk)
+}
+
 func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 	q, d := queue(t, Config{}), data(1)
 	d.Dir = "/mnt/farm/node1"

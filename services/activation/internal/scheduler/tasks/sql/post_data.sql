@@ -77,7 +77,8 @@ UPDATE post_data SET proved_by = disk WHERE node_id = $1 AND disk = $2
 -- was never complete, is missing, has returned an invalid proof, or has no running worker. The disk that proved last
 -- always gets its data back, and others need the same commitment and size. Tasks that run on the other disk are
 -- requeued. Data that is back or has moved is sampled soon. A drained disk yields to any complete copy, except
--- during a proof, and loses its claim as the disk that proved last.
+-- during a proof, and loses its claim as the disk that proved last. It does not get data back only because a worker
+-- seems to be gone: after a restart, disks are announced in any order.
 WITH announced AS (
 	SELECT * FROM unnest($2::bytea[], $3::bytea[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[], $8::text[], $9::bigint[])
 		AS w (node_id, commitment, units, labels_per_unit, nonce, complete, dir, growing)
@@ -93,7 +94,9 @@ WITH announced AS (
 	WHERE (coalesce(s.disk, $1) = $1 OR excluded.complete AND (NOT s.finished OR s.trouble <> '' OR s.proved_by = $1 OR EXISTS (
 			SELECT FROM tasks AS t WHERE t.kind = 2 AND t.node_id = s.node_id AND t.state IN (1, 2) AND t.suspect = s.disk)
 		OR (NOT s.complete OR s.commitment = excluded.commitment) AND NOT EXISTS (SELECT FROM disks AS d JOIN workers AS w ON w.name = d.worker
-			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s')))
+			WHERE d.name = s.disk AND d.present AND w.seen > clock_timestamp() - interval '12 s')
+			AND NOT EXISTS (SELECT FROM disks AS a JOIN disks AS b USING (worker) WHERE a.name = $1 AND b.name = s.disk AND b.present)
+			AND ($1 NOT IN (SELECT disk FROM drains) OR s.disk IN (SELECT disk FROM drains))))
 		AND (coalesce(s.proved_by, $1) = $1 OR (excluded.commitment, excluded.units) = (s.commitment, s.units))
 		OR excluded.complete AND s.disk IN (SELECT disk FROM drains) AND $1 NOT IN (SELECT disk FROM drains)
 			AND excluded.commitment = s.commitment AND excluded.units >= s.units
