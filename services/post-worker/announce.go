@@ -113,7 +113,7 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 		reply, err = w.announce(ctx, true)
 	}
 	if err == nil && reply != nil {
-		w.accept(reply)
+		w.accept(ctx, reply)
 	}
 	return err
 }
@@ -177,8 +177,13 @@ func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
 }
 
 // accept offers the announced disk for tasks, and logs what is new about it.
-func (w *watcher) accept(reply *contract.AnnounceReply) {
+func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
 	r, d := &w.announced, w.disk
+	if r.Disk != "" && r.Status.Error == "" && r.Disk != d.offered() {
+		if err := d.rememberMount(ctx); err != nil {
+			w.log.Warn("storing the mount point of the disk failed", "err", err)
+		}
+	}
 	d.mu.Lock()
 	if d.secret = r.Disk; r.Status.Error != "" {
 		d.secret = ""

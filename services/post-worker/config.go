@@ -30,8 +30,8 @@ type Config struct {
 	Network network.Params
 	// Disks have the PoST data. Without any the worker only solves proofs of work.
 	Disks []Disk
-	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. Without it
-	// a restart loses these.
+	// StateDir has what cannot be written to read-only disks: their secrets and the work of their proofs. It also
+	// has the mount points of all disks. Without it a restart loses these.
 	StateDir string
 	// Name is for operators; the hash of a secret makes it unique. Default "post-worker".
 	Name string

@@ -85,6 +85,28 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
 }
 
+// The queue knows of no data on a drained disk, so only the worker can tell its mount point from a new disk.
+func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
+	for _, disk := range []Disk{{}, {Path: "post", Create: true}} {
+		point, state := t.TempDir(), t.TempDir()
+		disk.Path = filepath.Join(point, disk.Path)
+		usable := func() bool {
+			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []Disk{disk}, state })
+			defer w.stop()
+			return w.disks[0].offered() != ""
+		}
+		unmount := smalldisk.New(t, 1).Bind(point)
+		require.True(t, usable())
+		unmount()
+		require.False(t, usable())
+		left, err := os.ReadDir(point)
+		require.NoError(t, err)
+		require.Empty(t, left)
+		smalldisk.New(t, 1).Bind(point)
+		require.True(t, usable(), "a new disk in its place")
+	}
+}
+
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.
 func TestDisk_ReadOnly_AsRoot(t *testing.T) {
 	disk := smalldisk.New(t, 16)

@@ -74,7 +74,8 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	}
 	root, err := d.measure(ctx)
 	if errors.Is(err, fs.ErrNotExist) {
-		s.blank, s.status.Error = d.Create, reason(fmt.Errorf("%s: there is no such directory", d.Path))
+		s.blank = d.Create && !d.unmounted(ctx)
+		s.status.Error = reason(fmt.Errorf("%s: there is no such directory", d.Path))
 		return nil
 	}
 	if err != nil {
@@ -99,7 +100,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+
 			"the disk is not mounted, or lacks permissions", d.Path, os.Geteuid()))
 	default:
-		s.blank = true
+		s.blank = !d.unmounted(ctx)
 		s.status.Error = reason(fmt.Errorf("%s: no disk is mounted; to use the directory as a new disk, write a "+
 			"random UUID to the file %q there", d.Path, secretFile))
 	}

@@ -2,6 +2,7 @@ package smalldisk
 
 import (
 	"fmt"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -29,6 +30,15 @@ func New(tb testing.TB, size int) *Disk {
 	// Detached, because a process that is still stopping may use the directory.
 	tb.Cleanup(func() { require.NoError(tb, unix.Unmount(dir, unix.MNT_DETACH)) })
 	return &Disk{tb, dir, int64(size) << 20}
+}
+
+// Bind also mounts the disk at a directory, until unmount is called or the test ends.
+func (d *Disk) Bind(dir string) (unmount func()) {
+	d.tb.Helper()
+	require.NoError(d.tb, unix.Mount(d.Dir, dir, "", unix.MS_BIND, ""))
+	unmount = sync.OnceFunc(func() { require.NoError(d.tb, unix.Unmount(dir, unix.MNT_DETACH)) })
+	d.tb.Cleanup(unmount)
+	return unmount
 }
 
 // Fill makes the disk full. It shrinks the disk to its used size, which needs no memory.

@@ -1,0 +1,70 @@
+package postworker
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+// mountFile, in the state directory of a disk, has the mount point of the file system on which it was seen last.
+const mountFile = "mount"
+
+// mountPoint returns that of the file system which has a path, or would have it.
+func mountPoint(path string) (string, error) {
+	for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+		device, err := deviceOf(path)
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		parent, parentErr := deviceOf(filepath.Dir(path))
+		if err := errors.Join(err, parentErr); err != nil || device != parent {
+			return path, err
+		}
+	}
+	return path, nil
+}
+
+// within reports whether a path is a directory, or is below it.
+func within(dir, path string) bool {
+	below, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(below)
+}
+
+// rememberMount stores the mount point of an available disk.
+func (d *disk) rememberMount(ctx context.Context) error {
+	if d.state == "" {
+		return nil
+	}
+	return d.call(ctx, func() error {
+		point, err := mountPoint(d.Path)
+		if err != nil || within(point, d.state) { // the file would be missing with the disk
+			return err
+		}
+		if err := os.MkdirAll(d.state, 0o700); err != nil {
+			return err
+		}
+		return atomicfile.Replace(filepath.Join(d.state, mountFile), []byte(point), 0o600)
+	})
+}
+
+// unmounted reports whether the disk was on a file system that is not mounted now. In doubt it is true.
+func (d *disk) unmounted(ctx context.Context) bool {
+	if d.state == "" {
+		return false
+	}
+	bare, err := diskwatch.Run(ctx, d.Path, d.timeout, func(context.Context) (bool, error) {
+		was, _ := postdata.ReadFile(postdata.At(d.state), mountFile) // a new disk has none
+		if len(was) == 0 || !within(string(was), d.Path) {           // a disk with a name may have got another path
+			return false, nil
+		}
+		point, err := mountPoint(d.Path)
+		return !within(string(was), point), err
+	})
+	return bare || err != nil
+}
