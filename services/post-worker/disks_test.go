@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -179,6 +180,27 @@ func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		require.True(t, resumed.Load())
 	})
+}
+
+func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
+	for _, units := range []uint32{2, 3} { // the second one grows
+		dir := t.TempDir()
+		if units > 2 {
+			initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+		}
+		w := start(t, dir, nil)
+		proof := &job{task: new(proveTask(9, 2)), mount: mount{disk: w.disks[0]}, cancel: func(error) {}}
+		w.running.add(proof)
+		late := initTask(1, 1, units)
+		late.Timeout = 200
+		w.give(late)
+		require.Eventually(t, func() bool {
+			return len(w.queue.finished) > 0 || strings.Contains(w.logs.text(), "task cancelled")
+		}, 20*time.Second, time.Millisecond)
+		require.Empty(t, w.queue.finished)
+		w.running.remove(proof)
+		w.mustEnd(t, initTask(2, 1, units), contract.TaskDone)
+	}
 }
 
 // The damage includes labels that a start compares with the metadata.

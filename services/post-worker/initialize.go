@@ -47,6 +47,7 @@ func (s *Service) initializeIn(
 	opts := postdata.Options{
 		Dir: dir, NodeID: j.task.Node, CommitmentATX: in.Commitment, NumUnits: in.Units,
 		MaxFileSize: cmp.Or(in.MaxFileSize, s.cfg.MaxFileSize), Params: s.params, ReadForNonce: true,
+		Yield: s.yield(j),
 	}
 	release, err := s.setEngine(ctx, &opts, in.Rank)
 	if err != nil {

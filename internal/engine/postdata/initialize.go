@@ -195,6 +195,9 @@ func (s *Session) appendLabels(ctx context.Context, w *writer, base, have, total
 		return fmt.Errorf("%w: %w", ErrConfig, err)
 	}
 	for have < total {
+		if s.opts.Yield != nil {
+			s.opts.Yield(ctx)
+		}
 		if ctx.Err() != nil {
 			return fmt.Errorf("%w: %w", ErrCanceled, context.Cause(ctx))
 		}

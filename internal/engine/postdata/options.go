@@ -1,6 +1,7 @@
 package postdata
 
 import (
+	"context"
 	"fmt"
 	"math/bits"
 	"time"
@@ -32,6 +33,8 @@ type Options struct {
 	// Progress, if set, is called with the run's position, in labels, after every batch
 	// and complete file. It must not block.
 	Progress func(position uint64)
+	// Yield is as in CheckConfig.
+	Yield func(ctx context.Context)
 }
 
 // Validate fails with ErrConfig or ErrRange if a run would, without looking at the directory.
