@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // announceInterval is how often a disk is announced on which nothing changed.
@@ -106,8 +107,9 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	}
 	reply, err := w.announce(ctx, fresh)
 	if err == nil && reply != nil && w.isNew(reply) {
-		if createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) }); createErr != nil {
-			w.log.Error("new disk cannot be used", "err", createErr)
+		createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
+		if w.disk.full = hostos.Full(createErr); createErr != nil {
+			w.log.Error("new disk cannot be written", "err", createErr)
 		}
 		w.rescan(ctx)
 		reply, err = w.announce(ctx, true)

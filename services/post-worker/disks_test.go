@@ -91,6 +91,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 	asroot.Require(t)
 	for name, protect := range map[string]func(*testing.T, *smalldisk.Disk, string){
 		"read-only": func(_ *testing.T, d *smalldisk.Disk, _ string) { d.ReadOnly(true) },
+		"full":      func(_ *testing.T, d *smalldisk.Disk, _ string) { d.Fill() },
 		"another user": func(t *testing.T, _ *smalldisk.Disk, dir string) {
 			require.NoError(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 				return os.Chown(path, 4321, -1)
@@ -105,6 +106,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 			before := tree(t, disk.Dir)
 			withState := func(c *Config, _ *Deps) { c.StateDir = state }
 			w := start(t, disk.Dir, withState)
+			require.NotEmpty(t, w.disks[0].offered())
 			r := <-w.queue.announced
 			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
 			w.mustEnd(t, proveTask(1, 1), contract.TaskDone)

@@ -94,7 +94,7 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	}
 	switch s.secret = s.own; {
 	case s.own != "":
-	case len(s.found) > 0 && (foreign || s.status.ReadOnly):
+	case len(s.found) > 0 && (foreign || s.status.ReadOnly || d.full):
 		s.secret, s.status.ReadOnly = d.surrogateSecret(ctx), true
 	case foreign || s.status.ReadOnly:
 		s.status.Error = reason(fmt.Errorf("%s has no PoST data, and user %d cannot write there: "+

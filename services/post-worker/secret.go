@@ -26,7 +26,7 @@ var (
 	// errDiskChanged: the disk was unmounted or replaced since the task was accepted.
 	errDiskChanged = errors.New("the disk was unmounted or replaced")
 	// errReadOnly: the disk has no secret of its own, so nothing is written to it.
-	errReadOnly = errors.New("the disk is read-only, or has PoST data of another user")
+	errReadOnly = errors.New("the disk is read-only or full, or has PoST data of another user")
 )
 
 // readSecret returns the secret in a directory; empty if it has none.
