@@ -178,6 +178,11 @@ func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	_, err := q.db.Exec(t.Context(), "UPDATE post_data SET sampled_at = sampled_at - interval '25 hours'")
 	require.NoError(t, err)
 	require.Len(t, sample(), 3)
+
+	q.mount(t, "w:a", contract.DiskStatus{}, data(2))
+	q.submit(t, contract.PostProve, challenge(2))
+	q.exec(t, "UPDATE post_data SET sampled_at = '-infinity'")
+	require.ElementsMatch(t, []wire.NodeID{node(2), node(3)}, sample(), "a proof of missing data does not read")
 }
 
 func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {

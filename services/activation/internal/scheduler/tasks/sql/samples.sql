@@ -1,7 +1,7 @@
 -- name: next_sample
 -- Chooses the identity of disks $1 whose sample is most overdue. Disks with open proofs are left alone.
 WITH busy AS MATERIALIZED (
-	SELECT DISTINCT s.disk FROM tasks AS t JOIN post_data AS s USING (node_id) WHERE t.kind = 2 AND t.state IN (1, 2)
+	SELECT DISTINCT s.disk FROM tasks AS t JOIN post_data AS s USING (node_id) WHERE t.kind = 2 AND t.state IN (1, 2) AND s.complete
 )
 UPDATE post_data SET sampled_at = clock_timestamp()
 WHERE node_id = (
