@@ -65,14 +65,14 @@ func (s *Service) initializeIn(
 		j.done.Store(min(position, total))
 	}
 	if err := s.fill(ctx, j, &opts, in); err != nil {
-		return nil, s.classifyInit(&opts, err)
+		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
 	if err := s.checkWritable(ctx, j); err != nil {
 		return nil, err
 	}
 	data, _, flaw, err := j.disk.data(opts.Dir)
 	if err != nil {
-		return nil, s.classifyInit(&opts, err)
+		return nil, s.classifyInit(ctx, j, &opts, err)
 	}
 	if flaw != nil {
 		return nil, &retryError{error: fmt.Errorf("the data is not complete after a run: %w", flaw), after: s.cfg.Retry}
@@ -136,7 +136,7 @@ func (s *Service) adopt(ctx context.Context, d *disk, o *postdata.Options, shrin
 }
 
 // classifyInit returns a retryError for transient errors.
-func (s *Service) classifyInit(o *postdata.Options, err error) error {
+func (s *Service) classifyInit(ctx context.Context, j *job, o *postdata.Options, err error) error {
 	var mismatch *postdata.MismatchError
 	var altered *postdata.AlteredError
 	switch {
@@ -157,5 +157,7 @@ func (s *Service) classifyInit(o *postdata.Options, err error) error {
 	if errors.Is(err, postdata.ErrDiskFull) && !begun && listErr == nil {
 		_ = postdata.Reset(o.Dir) // its metadata would claim the identity for this disk again
 	}
-	return &retryError{error: err, after: s.cfg.Retry, release: disk && !begun}
+	// A disk that has failed or is unmounted shows no labels either, and may return with those of many days.
+	empty := !begun && listErr == nil && j.done.Load() == 0 && s.checkWritable(ctx, j) == nil
+	return &retryError{error: err, after: s.cfg.Retry, release: disk && empty}
 }

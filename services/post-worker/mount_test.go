@@ -3,6 +3,7 @@ package postworker
 import (
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -83,6 +85,25 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+}
+
+// The queue must not forget labels that the worker cannot see at the moment.
+func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
+	w := start(t, t.TempDir(), nil)
+	file := filepath.Join(w.dir, "file")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	released := func(j *job, dir string) bool {
+		var retry *retryError
+		err := w.classifyInit(t.Context(), j, &postdata.Options{Dir: postdata.At(dir)}, syscall.EIO)
+		require.ErrorAs(t, err, &retry)
+		return retry.release
+	}
+	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offered()}}, filepath.Join(w.dir, "missing")
+	require.True(t, released(j, missing))
+	require.False(t, released(j, file), "it cannot be listed")
+	require.False(t, released(&job{mount: mount{w.disks[0], knownDisk}}, missing), "its disk is gone")
+	j.done.Store(1)
+	require.False(t, released(j, missing), "it had labels")
 }
 
 // The queue knows of no data on a drained disk, so only the worker can tell its mount point from a new disk.
