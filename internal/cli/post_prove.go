@@ -36,7 +36,7 @@ func postProve(e *env) *cobra.Command {
 	cfg := postdata.ProveConfig{
 		Nice:       cpu.ProvingNice,
 		SaveFailed: func(err error) { fmt.Fprintf(e.stderr, "work is lost if this is interrupted: %v\n", err) },
-		Damaged:    func(err error) { fmt.Fprintf(e.stderr, "%v; run post repair\n", err) },
+		Damaged:    func(_ uint64, err error) { fmt.Fprintf(e.stderr, "%v; run post repair\n", err) },
 	}
 	f.set.IntVar(&cfg.Threads, "threads", postThreads(), "`cores` to use")
 	pinnedFlag(f.set, &cfg.Cores)

@@ -55,7 +55,10 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 	rot := new(rotError)
 	for file := uint64(0); file < layout.Files && len(rot.wrong) < contract.MaxRepairs; file++ {
 		sample.From, sample.To = &file, &file
-		err := postdata.Check(ctx, dir, sample)
+		err := s.checkSuspects(ctx, j, dir, layout, file)
+		if err == nil {
+			err = postdata.Check(ctx, dir, sample)
+		}
 		if altered, ok := errors.AsType[*postdata.AlteredError](err); ok {
 			if rot.wrong = append(rot.wrong, layout.FirstOf(file)+altered.Offset/post.LabelSize); rot.error == nil {
 				rot.error = err
@@ -69,6 +72,21 @@ func (s *Service) checkIn(ctx context.Context, j *job, dir postdata.Dir) (protob
 		return nil, rot
 	}
 	return data, nil
+}
+
+// checkSuspects compares the labels of a file at which proofs have met damage, up to the first wrong one.
+func (s *Service) checkSuspects(ctx context.Context, j *job, dir postdata.Dir, layout post.Layout, file uint64) error {
+	for _, index := range j.disk.suspects.of(j.task.Node) {
+		if min(index/layout.LabelsPerFile, layout.Files-1) != file { // the data may have shrunk
+			continue
+		}
+		s.yield(j)(ctx)
+		if err := postdata.CheckLabel(ctx, dir, s.params.Scrypt, index); err != nil {
+			return err
+		}
+		j.disk.suspects.remove(j.task.Node, index)
+	}
+	return nil
 }
 
 // yield returns a function that waits while the disk of a task has proofs, which must not be slowed by seeks.

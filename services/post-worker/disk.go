@@ -39,7 +39,8 @@ type disk struct {
 	// after a result.
 	announcing sync.Mutex
 	// full is set if there was no space for the secret. Only the watcher uses it.
-	full bool
+	full     bool
+	suspects suspects
 
 	mu sync.Mutex
 	// secret is that of the last announcement; empty while the disk cannot be used.

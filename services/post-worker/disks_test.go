@@ -227,3 +227,25 @@ func TestRot_IsFoundAndRepaired(t *testing.T) {
 	require.Equal(t, whole, snapshot(t, dir))
 	w.mustEnd(t, sampleTask(3, 1), contract.TaskDone)
 }
+
+// A sample of one label in each file would hardly find the damage by itself.
+func TestRot_ThatAProofHasMetIsRepaired(t *testing.T) {
+	dir := t.TempDir()
+	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+	w, whole := start(t, dir, nil), snapshot(t, dir)
+	require.Empty(t, w.mustEnd(t, proveTask(1, 1), contract.TaskDone).Text)
+	labels := []byte(whole[postdata.FileName(1)])
+	labels[7*post.LabelSize]++
+	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), labels, 0o600))
+	w.disks[0].suspects.add(node(1), 128+7)
+	w.disks[0].suspects.add(node(1), 300) // it can be read again
+	require.NotEmpty(t, w.mustEnd(t, proveTask(2, 1), contract.TaskDone).Text)
+
+	sample := sampleTask(3, 1)
+	sample.Input = protobuf.MustMarshal(&contract.PostCheckInput{Labels: 1})
+	end := w.mustEnd(t, sample, contract.TaskFailed)
+	require.Equal(t, protobuf.MustMarshal(&contract.PostRepairInput{Wrong: []uint64{128 + 7}}), end.Result)
+	w.mustEnd(t, contract.Task{ID: 4, Kind: contract.PostRepair, Node: node(1), Input: end.Result}, contract.TaskDone)
+	w.mustEnd(t, sampleTask(5, 1), contract.TaskDone)
+	require.Empty(t, w.mustEnd(t, proveTask(6, 1), contract.TaskDone).Text)
+}

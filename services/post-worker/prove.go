@@ -86,8 +86,10 @@ func (s *Service) proof(
 			s.deps.Log.Warn("saving the work of a proof failed; it is lost if this worker restarts", "dir", dir,
 				"err", err)
 		},
-		Damaged: func(err error) {
-			s.deps.Log.Warn("PoST data damaged; run smeshery post repair", "dir", dir, "err", err)
+		Damaged: func(index uint64, err error) {
+			if j.disk.suspects.add(j.task.Node, index) {
+				s.deps.Log.Warn("PoST data damaged; it is checked after the proof", "dir", dir, "err", err)
+			}
 		},
 	}
 	switch {

@@ -288,6 +288,10 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		defer cancel()
 	}
 	end.Worker, end.Disk = s.worker, j.secret
+	if j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone &&
+		len(j.disk.suspects.of(j.task.Node)) > 0 {
+		end.Text = "the data is damaged" // the queue submits a sample
+	}
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
 		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)

@@ -136,6 +136,27 @@ func (c *fileCheck) proceed(ctx context.Context) error {
 	return nil
 }
 
+// CheckLabel compares one label with the computed one. It fails with an *AlteredError if it is wrong or unreadable.
+func CheckLabel(ctx context.Context, dir Dir, scrypt post.Scrypt, index uint64) error {
+	f, err := dir.open()
+	if err != nil {
+		return fmt.Errorf("check labels: %w", err)
+	}
+	defer f.close()
+	meta, layout, err := f.described()
+	if err != nil || index >= layout.Labels {
+		return err
+	}
+	k := index / layout.LabelsPerFile
+	c := fileCheck{
+		name: FileName(k), first: layout.FirstOf(k), commitment: post.Commitment(meta.NodeID, meta.CommitmentATX),
+	}
+	if c.labeler, err = post.NewLabeler(scrypt); err != nil {
+		return err
+	}
+	return c.run(ctx, f, []uint64{index - c.first})
+}
+
 // share compares positions of one file, with a thread for each labeler.
 func (c *fileCheck) share(ctx context.Context, dir *folder, positions []uint64, labelers []*post.Labeler) error {
 	threads, ctx := actor.NewGroup(ctx)

@@ -46,9 +46,9 @@ type ProveConfig struct {
 	// after a restart; default 30 s. SaveFailed, if set, is called when that fails.
 	SaveEvery  time.Duration
 	SaveFailed func(error)
-	// Damaged, if set, is called for each sector whose labels were computed because it cannot be
-	// read, and for each wrong label that is found. It must be safe for concurrent use.
-	Damaged func(error)
+	// Damaged, if set, is called with the first label of each sector that is found to be unreadable, and with each
+	// wrong label that is found. It must be safe for concurrent use.
+	Damaged func(index uint64, err error)
 }
 
 func (c *ProveConfig) setDefaults() {

@@ -131,7 +131,7 @@ func TestProve_LeavesOutRottenLabels(t *testing.T) {
 	clear(labels[:64*post.LabelSize])
 	require.NoError(t, os.WriteFile(path, labels, fileMode))
 	var damaged error
-	r.cfg.Damaged, r.cfg.SaveEvery = func(err error) { damaged = err }, time.Hour
+	r.cfg.Damaged, r.cfg.SaveEvery = func(_ uint64, err error) { damaged = err }, time.Hour
 	for challenge := range byte(10) {
 		_, err := r.prove(t, challenge, 0)
 		require.NoError(t, err)

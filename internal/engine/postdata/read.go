@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -22,8 +24,10 @@ const (
 	// maxCached is the size in bytes of data that may stay in the kernel's cache for the next pass.
 	maxCached  = 1 << 30
 	sectorSize = SectorLabels * post.LabelSize
-	// maxUnreadable is the number of unreadable sectors in a pass after which a disk counts as lost.
+	// maxUnreadable is the number of unreadable sectors in a pass whose labels are computed.
 	maxUnreadable = 64
+	// probes is the number of random sectors that must fail as well before a disk counts as lost.
+	probes = 3
 )
 
 // batch is a part of a file that is read and scanned at once.
@@ -31,6 +35,8 @@ type batch struct {
 	file uint64
 	off  uint64 // bytes
 	data []byte
+	// skipped is set if the data could not be read, and is not scanned.
+	skipped bool
 }
 
 // filesByDisk returns the numbers of the label files by the physical device that has them.
@@ -107,13 +113,40 @@ func (s *scan) readFile(ctx context.Context, k uint64) {
 		}
 		reading.Spawn(func() {
 			busy := s.busy.add(1)
-			if err := s.read(ctx, from, b); err != nil {
+			if err := s.fill(ctx, from, &b); err != nil {
 				s.stop(fmt.Errorf("prove: %w", err))
 			}
 			s.turn.Read(uint64(len(b.data)), busy+s.busy.add(-1))
 			s.filled <- b
 		})
 	}
+}
+
+// fill reads a batch, or skips it if it has more damage than can be computed in time. That makes a proof less likely
+// only by the share of its labels. It fails if the whole disk is lost.
+func (s *scan) fill(ctx context.Context, f io.ReaderAt, b *batch) error {
+	err := s.read(ctx, f, *b)
+	if !errors.Is(err, syscall.EIO) {
+		return err
+	}
+	files := s.filesBeside(b.file)
+	for range probes {
+		if Probe(s.dir, FileName(files[rand.IntN(len(files))])) == nil {
+			b.skipped = true
+			return nil
+		}
+	}
+	return err
+}
+
+// filesBeside returns the numbers of the files on the device that has file k.
+func (s *scan) filesBeside(k uint64) []uint64 {
+	for _, files := range s.disks {
+		if slices.Contains(files, k) {
+			return files
+		}
+	}
+	return []uint64{k}
 }
 
 // read fills a batch. The labels of unreadable sectors are computed: they must not cost an epoch.
@@ -130,11 +163,14 @@ func (s *scan) read(ctx context.Context, f io.ReaderAt, b batch) error {
 		return s.readSectors(ctx, f, b)
 	}
 	err = fmt.Errorf("%s is unreadable at byte %d: %w", FileName(b.file), b.off, err)
-	if !errors.Is(err, syscall.EIO) || s.unreadable.Add(1) > maxUnreadable {
+	if !errors.Is(err, syscall.EIO) {
 		return err
 	}
 	if s.cfg.Damaged != nil {
-		s.cfg.Damaged(err)
+		s.cfg.Damaged(s.firstLabel(b), err)
+	}
+	if s.unreadable.Add(1) > maxUnreadable {
+		return err
 	}
 	labeler, err := post.NewLabeler(s.cfg.Params.Scrypt)
 	if err == nil {

@@ -88,8 +88,9 @@ func (b badSectors) ReadAt(data []byte, off int64) (int, error) {
 func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	const size = 2 * maxUnreadable * sectorSize
 	var reported []error
+	report := func(_ uint64, err error) { reported = append(reported, err) }
 	s := &scan{folder: new(folder), prover: &prover{
-		cfg:  ProveConfig{Params: smallParams(), Damaged: func(err error) { reported = append(reported, err) }},
+		cfg:  ProveConfig{Params: smallParams(), Damaged: report},
 		meta: &post.Metadata{NodeID: wire.NodeID{1}}, layout: post.Layout{LabelsPerFile: size / post.LabelSize},
 	}}
 	labels := make([]byte, size)
@@ -106,6 +107,22 @@ func TestScan_ComputesUnreadableSectors(t *testing.T) {
 	err = s.read(t.Context(), badSectors{end: size}, b)
 	require.ErrorIs(t, err, unix.EIO)
 	require.NotErrorAs(t, err, new(*AlteredError), "data on an unplugged disk is not damaged: the proof is retried")
+}
+
+func TestScan_SkipsLargeDamageOfALivingDisk(t *testing.T) {
+	dir, opts := initialized(t)
+	p, err := newProver(At(dir), wire.Hash32{}, ProveConfig{Params: opts.Params})
+	require.NoError(t, err)
+	var damaged []uint64
+	p.cfg.Damaged = func(index uint64, _ error) { damaged = append(damaged, index) }
+	p.unreadable.Store(maxUnreadable)
+	s, b := &scan{folder: new(folder), prover: p}, batch{file: 1, data: make([]byte, 2*sectorSize)}
+	require.NoError(t, s.fill(t.Context(), badSectors{end: 2 * sectorSize}, &b))
+	require.True(t, b.skipped)
+	require.Equal(t, []uint64{p.layout.FirstOf(1)}, damaged)
+
+	require.NoError(t, os.RemoveAll(dir))
+	require.ErrorIs(t, s.fill(t.Context(), badSectors{end: 2 * sectorSize}, &b), unix.EIO)
 }
 
 func TestUncached_ReadsUnalignedParts(t *testing.T) {

@@ -86,7 +86,9 @@ func (s *scan) scanAll(ctx context.Context, scanner *post.Scanner) {
 	start, end := scanner.Nonces()
 	var hits []post.Hit
 	for b, ok := s.next(core); ok; b, ok = s.next(core) {
-		if core.acquire(ctx) {
+		if b.skipped {
+			s.done(b, nil)
+		} else if core.acquire(ctx) {
 			began := time.Now()
 			hits = scanner.Scan(b.data, s.firstLabel(b), hits[:0])
 			s.turn.Scanned(uint64(len(b.data)), post.NonceGroup(end-start), time.Since(began))

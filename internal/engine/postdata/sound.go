@@ -27,7 +27,7 @@ func (s *scan) sound(indices []uint64) []uint64 {
 		case !wrong: // or unreadable, and computed by the scan
 			sound = append(sound, index)
 		case s.cfg.Damaged != nil:
-			s.cfg.Damaged(altered)
+			s.cfg.Damaged(index, altered)
 		}
 	}
 	if 2*len(sound) >= len(indices) {

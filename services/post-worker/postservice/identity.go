@@ -55,7 +55,7 @@ func newIdentity(dir postdata.Dir, cfg postdata.ProveConfig, log *slog.Logger) (
 	}
 	cfg.Params.LabelsPerUnit = meta.LabelsPerUnit
 	cfg.SaveFailed = func(err error) { log.Warn("saving the work of a proof failed; a restart loses it", "err", err) }
-	cfg.Damaged = func(err error) { log.Warn("PoST data damaged; run smeshery post repair", "err", err) }
+	cfg.Damaged = func(_ uint64, err error) { log.Warn("PoST data damaged; run smeshery post repair", "err", err) }
 	return &identity{dir: dir, meta: meta, cfg: cfg, log: log}, nil
 }
 

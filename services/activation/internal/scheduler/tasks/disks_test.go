@@ -204,6 +204,19 @@ func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
 	require.Zero(t, incidents())
 }
 
+func TestSamples_FollowAProofThatHasMetDamage(t *testing.T) {
+	q := queue(t, Config{}) // without regular samples
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	for samples, text := range []string{"", "damaged"} {
+		q.submit(t, contract.PostProve, challenge(byte(samples)))
+		end := done(q.takeAll(t, contract.PostProve, 1, "w:a")[0],
+			&contract.PostProveResult{Post: wire.PostV1{Indices: []byte{1}}, Data: data(1)})
+		end.Text = text
+		require.NoError(t, q.Finish(t.Context(), end))
+		require.Len(t, q.takeAll(t, contract.PostCheck, 1, "w:a"), samples)
+	}
+}
+
 func TestDisks_ShowWhatIsMissing(t *testing.T) {
 	q := queue(t, Config{})
 	errorsOf := func() []string {

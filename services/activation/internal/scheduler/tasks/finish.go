@@ -197,6 +197,9 @@ func (e *ending) complete(ctx context.Context, tx pgx.Tx, t *task) (err error) {
 		if _, err = tx.Exec(ctx, statement("proved_by"), t.node[:], e.disk); err == nil {
 			_, err = tx.Exec(ctx, cancelSQL, [][]byte{t.node[:]}, []int16{int16(contract.K2Pow)})
 		}
+		if err == nil {
+			err = e.sampleDamage(ctx, tx, t)
+		}
 	case contract.PostInit:
 		var data contract.PostData
 		if err = protobuf.Unmarshal(e.Result, &data); err == nil {

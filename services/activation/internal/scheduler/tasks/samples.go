@@ -38,6 +38,16 @@ func (q *Queue) submitSample(ctx context.Context, disks []string) (due bool, err
 	return err == nil, err
 }
 
+// sampleDamage submits a sample if a proof has a text: then it has met damage. Its worker knows where, and adds these
+// labels to the sample.
+func (e *ending) sampleDamage(ctx context.Context, tx pgx.Tx, t *task) error {
+	if e.Text == "" || e.remote {
+		return nil
+	}
+	_, err := (&submission{kind: contract.PostCheck, node: t.node, input: sampleInput, again: true}).store(ctx, tx)
+	return err
+}
+
 // submitRepair submits the repair of the labels that a failed check has found to be wrong. Only the disk with the data
 // can request that, and the repair runs only there.
 func (e *ending) submitRepair(ctx context.Context, tx pgx.Tx, t *task) error {
