@@ -116,7 +116,7 @@ type need struct {
 }
 
 func (d *disk) needOf(j *job, now time.Time) need {
-	n := need{job: j, failed: d.failed}
+	n := need{job: j, failed: now.Before(d.failedUntil)}
 	for _, p := range d.parts {
 		seconds := float64(p.left) / d.rate.rate()
 		if n.all += seconds; !p.job.solving && !p.job.due(now).After(j.due(now)) {

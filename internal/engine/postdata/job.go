@@ -90,7 +90,7 @@ func (s *Scheduler) read(ctx context.Context, j *job, w Work) (found bool, err e
 		disks.Go(func() error {
 			return s.hold(reading, &p.claim, func(ctx context.Context) (bool, error) {
 				found, err := w.Read(ctx, s.turn(p))
-				s.locked(func() { p.disk.failed = err != nil && ctx.Err() == nil })
+				s.locked(func() { p.ended(err != nil && ctx.Err() == nil) })
 				if found {
 					return true, errFound
 				}
@@ -102,6 +102,19 @@ func (s *Scheduler) read(ctx context.Context, j *job, w Work) (found bool, err e
 		return true, nil
 	}
 	return false, err
+}
+
+// ended notes how a turn on the disk has ended. A failure counts until the job's deadline, or for a while if it has
+// none ahead. The caller holds the mutex.
+func (p *part) ended(failed bool) {
+	switch now := time.Now(); {
+	case !failed:
+		p.disk.failedUntil = time.Time{}
+	case p.job.Deadline.After(now):
+		p.disk.failedUntil = p.job.Deadline
+	default:
+		p.disk.failedUntil = now.Add(reserve)
+	}
 }
 
 func (s *Scheduler) cost(j *job, passes, nonces uint32) Cost {

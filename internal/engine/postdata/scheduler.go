@@ -35,8 +35,8 @@ type disk struct {
 	name  string
 	parts []*part // in the order of arrival
 	rate  meter   // bytes
-	// failed is true if the last proof that ended on it failed.
-	failed bool
+	// failedUntil is set if the last proof that ended on it failed. A failure does not count in the next gap.
+	failedUntil time.Time
 }
 
 // job is the state of a Run. All that changes is guarded by the scheduler's mutex.

@@ -250,3 +250,22 @@ func TestScheduler_AddsNoNoncesToASolvedPass(t *testing.T) {
 		require.EqualValues(t, 1, work.asked.Load())
 	})
 }
+
+// deadDisk is the work of a proof that has its k2pow, and cannot read.
+type deadDisk struct{ Work }
+
+func (deadDisk) Missing(uint32) []uint32 { return nil }
+
+func (deadDisk) Read(context.Context, *Turn) (bool, error) { return false, os.ErrClosed }
+
+func TestScheduler_ForgetsAFailureAfterItsGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, now := NewScheduler(1), time.Now()
+		_, err := s.Run(t.Context(), Job{
+			Devices: map[string]uint64{"a": 1}, Deadline: now.Add(12 * time.Hour), Nonces: 16, Local: true,
+		}, deadDisk{})
+		require.ErrorIs(t, err, os.ErrClosed)
+		require.True(t, s.disks[0].needOf(new(job), now.Add(11*time.Hour)).failed)
+		require.False(t, s.disks[0].needOf(new(job), now.Add(13*time.Hour)).failed)
+	})
+}
