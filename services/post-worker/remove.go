@@ -73,6 +73,13 @@ func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) 
 	if err := s.checkWritable(ctx, j); err != nil {
 		return nil, err
 	}
+	// An initialization does not hold the lock of the directory all the time, and a cancelled one ends late.
+	if s.running.has(func(o *job) bool {
+		return o.task.Kind == contract.PostInit && o.task.Node == j.task.Node && !o.ended.Load()
+	}) {
+		err := fmt.Errorf("%w: it is being initialized", postdata.ErrLocked)
+		return nil, &retryError{error: err, after: min(s.cfg.Retry, time.Second)}
+	}
 	dir, err := j.disk.of(ctx, j.task.Node)
 	if err != nil {
 		return nil, fmt.Errorf("delete: %w", err)

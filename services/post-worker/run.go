@@ -58,7 +58,7 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	for _, l := range lanes {
 		work.Spawn(func() {
-			if slices.Contains(l.kinds, contract.PostInit) { // the last disk may have the data already
+			if l.kinds[0] == contract.PostInit || l.kinds[0] == contract.PostDelete { // the last disk may have the data
 				s.awaitDisks(ctx)
 			}
 			s.work(ctx, background, l)
@@ -89,7 +89,8 @@ func (s *Service) lanes() []*lane {
 			lanes = append(lanes, &lane{kinds: kinds, slots: slots, notified: newWakeUp()})
 		}
 	}
-	add(s.cfg.Inits, contract.PostInit, contract.PostDelete)
+	add(s.cfg.Inits, contract.PostInit)
+	add(1, contract.PostDelete)
 	add(maxProofs, contract.PostProve)
 	add(1, contract.K2Pow) // one uses all threads
 	add(1, contract.PostCheck)
@@ -148,7 +149,8 @@ func (s *Service) work(ctx, background context.Context, l *lane) {
 	poll := time.NewTicker(interval)
 	defer poll.Stop()
 	for ctx.Err() == nil {
-		if room := len(free); room > 0 && !s.yields(l) {
+		// A request without room lets the queue stop an initialization for a more urgent one.
+		if room := len(free); (room > 0 || slices.Contains(l.kinds, contract.PostInit)) && !s.yields(l) {
 			for _, j := range s.take(ctx, l, room) {
 				<-free
 				l.notify() // a reply may have only a part of the open tasks

@@ -38,6 +38,8 @@ type job struct {
 	cancel      context.CancelCauseFunc
 	done, total atomic.Uint64
 	stopped     atomic.Bool
+	// ended is set when only the result is left to report.
+	ended atomic.Bool
 }
 
 // stop ends the work at its next batch.
@@ -172,6 +174,7 @@ func (s *Service) do(ctx context.Context, j *job) {
 	s.metrics.running.WithLabelValues(kind).Inc()
 	began := time.Now()
 	result, err := s.runTask(work, j)
+	j.ended.Store(true)
 	s.metrics.running.WithLabelValues(kind).Dec()
 	s.metrics.seconds.WithLabelValues(kind).Observe(time.Since(began).Seconds())
 	end := ending(t, result, err, context.Cause(work))

@@ -470,7 +470,7 @@ func TestTasks_AreCancelled(t *testing.T) {
 	w.queue.mu.Lock()
 	w.queue.stop = []uint64{1, 77}
 	for _, r := range w.queue.requests {
-		require.True(t, r.Max == 1 || slices.Contains(r.Kinds, contract.PostProve), r)
+		require.True(t, r.Max <= 1 || slices.Contains(r.Kinds, contract.PostProve), r)
 	}
 	w.queue.mu.Unlock()
 	require.Eventually(t, func() bool { return w.running.cancelled(1) }, 20*time.Second, time.Millisecond)
@@ -490,6 +490,24 @@ func TestTasks_AreCancelled(t *testing.T) {
 			break // the late one may have been in time
 		}
 	}
+}
+
+func TestInitialize_DelaysNeitherDeletionsNorUrgentData(t *testing.T) {
+	gate := make(chan struct{})
+	w := start(t, t.TempDir(), func(_ *Config, d *Deps) {
+		d.Engine = func() post.Engine { return &gated{cpu.New(1), gate} }
+	})
+	defer close(gate)
+	w.give(initTask(1, 1, 2))
+	require.Eventually(t, func() bool {
+		w.queue.mu.Lock()
+		defer w.queue.mu.Unlock()
+		return w.queue.heartbeats[1].Total > 0 && slices.ContainsFunc(w.queue.requests,
+			func(r contract.AcquireRequest) bool { return r.Max == 0 && r.Kinds[0] == contract.PostInit })
+	}, 20*time.Second, time.Millisecond, "the queue can displace the task")
+	w.mustEnd(t, contract.Task{ID: 2, Kind: contract.PostDelete, Node: node(2)}, contract.TaskDone)
+	end := w.mustEnd(t, contract.Task{ID: 3, Kind: contract.PostDelete, Node: node(1)}, contract.TaskRetry)
+	require.Contains(t, end.Text, "is being initialized")
 }
 
 func (r *running) cancelled(id uint64) bool {

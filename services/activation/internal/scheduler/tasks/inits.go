@@ -22,6 +22,8 @@ const (
 	maxRaces = 16
 	// maxWait bounds forecasts, in seconds: workers can report any speed.
 	maxWait = 1e9
+	// ordinary is the class of initializations of new labels.
+	ordinary = 2
 )
 
 // initialization is an open PostInit task.
@@ -64,6 +66,19 @@ func (q *Queue) acquireInits(ctx context.Context, worker string, names []string,
 		}
 	}
 	return tasks, nil
+}
+
+// displaceInit requeues an ordinary initialization of a busy worker if one of a more urgent class waits for it. The
+// worker learns of that with its next heartbeat, and resumes the data later.
+func (q *Queue) displaceInit(ctx context.Context, worker string, names []string) error {
+	next, _, err := q.nextInit(ctx, worker, names)
+	if err != nil || next == nil || next.class >= ordinary {
+		return err
+	}
+	if _, err := q.db.Exec(ctx, statement("displace_init"), worker); err != nil {
+		return fmt.Errorf("displace initialization: %w", err)
+	}
+	return nil
 }
 
 // nextInit returns the most urgent initialization that a worker's disks can have; nil if there is none.

@@ -182,12 +182,15 @@ func (q *Queue) notifyWorkers(kind contract.TaskKind) {
 	}
 }
 
-// Acquire assigns tasks to a worker.
+// Acquire assigns tasks to a worker. A request for PostInit with Max 0 may displace one that it has.
 func (q *Queue) Acquire(ctx context.Context, r contract.AcquireRequest) ([]contract.Task, error) {
 	kinds := store.Column(r.Kinds, func(k *contract.TaskKind) int16 { return int16(*k) })
 	worker, limit := r.Worker.Name(), int(min(r.Max, 256))
 	disks := store.Column(r.Disks, func(secret *string) string { return contract.DiskName(*secret) })
 	disks = append([]string{}, slices.DeleteFunc(disks, func(name string) bool { return name == "" })...) // not NULL
+	if limit == 0 && slices.Contains(r.Kinds, contract.PostInit) {
+		return nil, q.displaceInit(ctx, worker, disks)
+	}
 	take := func() ([]contract.Task, error) {
 		return q.acquire(ctx, takeSQL, worker, kinds, disks, limit, q.cfg.WorkerTimeout.Milliseconds())
 	}

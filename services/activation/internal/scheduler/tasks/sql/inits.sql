@@ -1,3 +1,11 @@
+-- name: displace_init
+-- Requeues the least urgent initialization of worker $1 that has class 2 in init_candidates.
+UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL
+WHERE state = 2 AND worker = $1 AND id = (
+	SELECT t.id FROM tasks AS t JOIN post_data AS s USING (node_id)
+	WHERE t.kind = 1 AND t.state = 2 AND t.worker = $1 AND CASE WHEN s.complete THEN t.units > s.units ELSE NOT s.finished END
+	ORDER BY t.registration DESC, t.id DESC LIMIT 1)
+
 -- name: init_candidates
 -- The initializations that worker $1 with disks $2 may take, the oldest of each that are alike. Missing or damaged data
 -- is initialized again only if an operator requests it, or drains its disk. Complete data waits for its open proof,
