@@ -470,7 +470,7 @@ func TestTasks_AreCancelled(t *testing.T) {
 	w.queue.mu.Lock()
 	w.queue.stop = []uint64{1, 77}
 	for _, r := range w.queue.requests {
-		require.True(t, r.Max <= 1 || slices.Contains(r.Kinds, contract.PostProve), r)
+		require.True(t, r.Max <= 1 || !slices.Contains(r.Kinds, contract.PostInit), r)
 	}
 	w.queue.mu.Unlock()
 	require.Eventually(t, func() bool { return w.running.cancelled(1) }, 20*time.Second, time.Millisecond)
