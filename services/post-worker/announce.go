@@ -9,6 +9,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
 )
 
 // announceInterval is how often a disk is announced on which nothing changed.
@@ -106,14 +107,15 @@ func (w *watcher) update(ctx context.Context, requested bool) error {
 	}
 	reply, err := w.announce(ctx, fresh)
 	if err == nil && reply != nil && w.isNew(reply) {
-		if createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) }); createErr != nil {
-			w.log.Error("new disk cannot be used", "err", createErr)
+		createErr := w.disk.call(ctx, func() error { return createSecret(w.disk.Path) })
+		if w.disk.full = hostos.Full(createErr); createErr != nil {
+			w.log.Error("new disk cannot be written", "err", createErr)
 		}
 		w.rescan(ctx)
 		reply, err = w.announce(ctx, true)
 	}
 	if err == nil && reply != nil {
-		w.accept(reply)
+		w.accept(ctx, reply)
 	}
 	return err
 }
@@ -177,8 +179,13 @@ func (w *watcher) count(r *contract.AnnounceRequest, sign float64) {
 }
 
 // accept offers the announced disk for tasks, and logs what is new about it.
-func (w *watcher) accept(reply *contract.AnnounceReply) {
+func (w *watcher) accept(ctx context.Context, reply *contract.AnnounceReply) {
 	r, d := &w.announced, w.disk
+	if r.Disk != "" && r.Status.Error == "" && r.Disk != d.offered() {
+		if err := d.rememberMount(ctx); err != nil {
+			w.log.Warn("storing the mount point of the disk failed", "err", err)
+		}
+	}
 	d.mu.Lock()
 	if d.secret = r.Disk; r.Status.Error != "" {
 		d.secret = ""

@@ -38,6 +38,8 @@ type job struct {
 	cancel      context.CancelCauseFunc
 	done, total atomic.Uint64
 	stopped     atomic.Bool
+	// ended is set when only the result is left to report.
+	ended atomic.Bool
 }
 
 // stop ends the work at its next batch.
@@ -172,6 +174,7 @@ func (s *Service) do(ctx context.Context, j *job) {
 	s.metrics.running.WithLabelValues(kind).Inc()
 	began := time.Now()
 	result, err := s.runTask(work, j)
+	j.ended.Store(true)
 	s.metrics.running.WithLabelValues(kind).Dec()
 	s.metrics.seconds.WithLabelValues(kind).Observe(time.Since(began).Seconds())
 	end := ending(t, result, err, context.Cause(work))
@@ -288,6 +291,10 @@ func (s *Service) finish(ctx context.Context, j *job, end *contract.FinishReques
 		defer cancel()
 	}
 	end.Worker, end.Disk = s.worker, j.secret
+	if j.task.Kind == contract.PostProve && end.Outcome == contract.TaskDone &&
+		len(j.disk.suspects.of(j.task.Node)) > 0 {
+		end.Text = "the data is damaged" // the queue submits a sample
+	}
 	for failures := 1; ; failures++ {
 		end.Attempt = j.attempt.Load()
 		_, err := bus.Request(ctx, s.deps.Bus, contract.FinishTask(), *end)
