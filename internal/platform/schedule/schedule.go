@@ -146,17 +146,17 @@ func (s Set) Next(st *State) Schedule {
 }
 
 // Present returns the schedule that an identity follows now: that of its stored challenge, whose publish epoch is
-// pending, or else Next. If no configured schedule has the phase shift of the challenge any more, the result has
-// the stored times and no PoETs.
+// pending, or else Next. A challenge retains its times. If no configured schedule has its phase shift any more, the
+// result has no PoETs.
 func (s Set) Present(st *State, pending wire.EpochID) Schedule {
 	last := &st.Last
 	if pending == 0 || last.Publish != pending {
 		return s.Next(st)
 	}
-	if found, ok := s.withPhase(last.Schedule, last.PhaseShift); ok {
-		return found
+	found, ok := s.withPhase(last.Schedule, last.PhaseShift)
+	if !ok {
+		found = Schedule{Name: last.Schedule, PoetParams: s.All[0].PoetParams}
 	}
-	removed := Schedule{Name: last.Schedule, PoetParams: s.All[0].PoetParams}
-	removed.PhaseShift, removed.CycleGap = last.PhaseShift, last.CycleGap
-	return removed
+	found.PhaseShift, found.CycleGap = last.PhaseShift, last.CycleGap
+	return found
 }

@@ -45,13 +45,14 @@ func TestSet_FollowsRenamedAndRemovedSchedules(t *testing.T) {
 		require.Equal(t, c.next, set.Next(&c.state).Name, c.state)
 		if c.state.Last.Publish > 0 {
 			require.Equal(t, c.state.Last.PhaseShift, present.PhaseShift, c.state)
+			require.Equal(t, c.state.Last.CycleGap, present.CycleGap, c.state)
 		}
 	}
 }
 
 func TestOutlook_CostOfAChange(t *testing.T) {
 	n, set := mainnetSet()
-	st := &State{Last: Challenge{Publish: 7, Schedule: Default, PhaseShift: 240 * time.Hour}}
+	st := &State{Last: Challenge{Publish: 7, Schedule: Default, PhaseShift: 240 * time.Hour, CycleGap: 12 * time.Hour}}
 	for _, c := range []struct {
 		hour    time.Duration // of epoch 7
 		pending wire.EpochID
