@@ -48,14 +48,15 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 }
 
 // mayCostEpoch reports whether a registered identity may miss a round on another schedule. The node's setting, which
-// an empty name selects, may be any of them. With auto, the node avoids that.
+// an empty name selects, may be any of them, and so may its choice with auto.
 func mayCostEpoch(row *node.Identity, to string, schedules []*pb.Schedule) bool {
 	from := slices.IndexFunc(schedules, func(s *pb.Schedule) bool { return s.Name == row.Schedule })
 	if from < 0 || row.Epoch == 0 && row.GapOpens.IsZero() {
 		return false
 	}
 	return slices.ContainsFunc(schedules, func(s *pb.Schedule) bool {
-		meant := to == "" || to == s.Name || to == schedule.PhaseName(s.PhaseShift.AsDuration())
+		meant := to == "" || to == schedule.Auto || to == s.Name ||
+			to == schedule.PhaseName(s.PhaseShift.AsDuration())
 		return meant && timesOf(schedules[from]).CostsEpoch(timesOf(s))
 	})
 }

@@ -28,7 +28,7 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		{node.Identity{}, api.IdentitySpec{Units: 8}, ""},
 		{node.Identity{Options: now, Schedule: "late"}, api.IdentitySpec{Units: 8, Schedule: "default"}, ""},
 		{smeshing, api.IdentitySpec{Units: 32, Schedule: "last"}, ""},
-		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, ""},
+		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, "schedule=auto"},
 		{smeshing, api.IdentitySpec{Units: 8, Schedule: "late"}, "units=8"},
 		{smeshing, api.IdentitySpec{Units: 16}, "schedule="},
 		{smeshing, api.IdentitySpec{Units: 8, Schedule: "default"}, "units=8,schedule=default"},
