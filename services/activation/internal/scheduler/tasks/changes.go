@@ -65,12 +65,17 @@ func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
 			continue
 		}
 		units := c.requested(r)
-		if units < c.units && (!c.shrink || c.own == 0) {
-			units = c.units
+		refused := units < c.units && (!c.shrink || c.own == 0)
+		if refused {
 			unconfirmed++
 		}
-		// A first ATX needs the size of the initial proof, which PoETs have accepted with the challenge.
-		if c.drained || !c.published {
+		// A first ATX needs the size of the initial proof, which PoETs have accepted with the challenge. A growth
+		// without a task was requested in a database that is lost.
+		stays := refused || !c.published || c.state == 0 && c.own == 0 && units == c.units
+		if stays && c.growing > 0 && !c.drained {
+			continue // a task for the present size would delete labels, and nobody has requested that
+		}
+		if stays || c.drained {
 			units = c.units
 		}
 		if err := q.reconcile(ctx, r, c, units); err != nil && !errors.Is(err, bus.Conflict) {

@@ -124,6 +124,35 @@ func TestReconcile_WithdrawnGrowthIsCleanedUp(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "w:a"))
 }
 
+func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
+	growing := func() (*Queue, *claim) {
+		q := queue(t, Config{WorkerTimeout: time.Hour})
+		q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, sized(1, 2))
+		q.smeshes(t, 1, 4, false)
+		q.publish(t, 1)
+		return q, q.changes(t, 1, "w:a")[0]
+	}
+	idle := func(q *Queue, why string) {
+		for range 2 {
+			require.Empty(t, q.changes(t, 1, "w:a"), why)
+			q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
+		}
+	}
+	q, task := growing()
+	q.smeshes(t, 1, 1, false)
+	idle(q, "fewer units are not confirmed")
+	require.NoError(t, q.Finish(t.Context(), done(task, new(sized(1, 4)))))
+
+	q, _ = growing()
+	q.exec(t, "DELETE FROM tasks; DELETE FROM atxs")
+	idle(q, "a new database lacks the ATX")
+	q.smeshes(t, 1, 0, false)
+	q.publish(t, 1)
+	idle(q, "a new database lacks the request")
+	q.smeshes(t, 1, 4, false)
+	require.EqualValues(t, 4, q.changes(t, 1, "w:a")[0].initInput(t).Units)
+}
+
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
 func draining(t *testing.T, nearRoom uint64) *Queue {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
