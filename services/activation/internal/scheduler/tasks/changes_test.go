@@ -192,6 +192,27 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no room")
 }
 
+func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
+	q := draining(t, unit)
+	move := q.changes(t, 1, "w:a", "w:b")[0]
+	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:a", "w:b"), 1)
+	q.exec(t, `UPDATE tasks SET heartbeat = heartbeat - interval '2 min' WHERE kind = 2;
+		INSERT INTO held_proofs SELECT worker, ARRAY[id], now() + interval '1 hour' FROM tasks WHERE kind = 2`)
+	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
+	var open int
+	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1 AND state = 1").Scan(&open)
+	require.NoError(t, err)
+	require.Zero(t, open, "the move is not submitted again")
+
+	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
+	q.exec(t, "DELETE FROM held_proofs")
+	require.Len(t, q.changes(t, 1, "w:a", "w:b"), 1, "the worker of the proof is lost")
+}
+
 func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
 	for name, prepare := range map[string]func(*Queue){
 		"its machine is full": func(q *Queue) { q.mount(t, "w:b", contract.DiskStatus{}, data(2)) },

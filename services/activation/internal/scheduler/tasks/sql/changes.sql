@@ -3,7 +3,8 @@
 -- supervised identity.
 SELECT s.node_id, s.commitment, s.units, s.growing, d.disk IS NOT NULL, coalesce(o.units, 0), coalesce(o.shrink, false),
 	p.remote, p.step = 'stopped', EXISTS (SELECT FROM atxs_of(s.node_id)),
-	s.complete AND EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id AND heartbeat > clock_timestamp() - interval '1 min'),
+	s.complete AND EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id
+		AND (heartbeat > clock_timestamp() - interval '1 min' OR (worker, id) IN (SELECT * FROM held_within(60000)))),
 	coalesce(t.state, 0), coalesce(t.units, 0), coalesce(t.state = 4 AND t.error <> 'cancelled', false),
 	coalesce(date_part('epoch', clock_timestamp() - t.ended_at), 0)
 FROM post_data AS s

@@ -15,7 +15,8 @@ WHERE t.kind = 1 AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timesta
 	AND CASE WHEN d.disk IS NOT NULL THEN t.units = s.units
 		ELSE (s.disk IS NULL OR s.disk = ANY ($2::text[])) AND coalesce(s.trouble, '') = '' END
 	AND CASE WHEN s.complete THEN NOT EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id AND state IN (1, 2)
-		AND (d.disk IS NULL OR heartbeat > clock_timestamp() - interval '1 min')) ELSE true END
+		AND (d.disk IS NULL OR heartbeat > clock_timestamp() - interval '1 min'
+			OR (worker, id) IN (SELECT * FROM held_within(60000)))) ELSE true END
 	-- After an invalid result, other workers have a minute to take the task.
 	AND (t.suspect IS NULL OR t.suspect <> $1 AND t.suspect <> ALL ($2) OR t.suspected_at < clock_timestamp() - interval '1 min')
 GROUP BY 2, 3, 4, 5, 6, 7, 8, 9, 10, 11
