@@ -37,6 +37,7 @@ func fullDisk(at time.Duration) *facts {
 		f.details = append(f.details, activation.LocalDetails{Node: id, Disk: "disk"})
 		f.scheduled[id] = activation.IdentitySchedule{Pending: 30, State: schedule.State{Last: schedule.Challenge{
 			Publish: 30, Schedule: schedule.Default, PhaseShift: f.network.Poet.PhaseShift,
+			CycleGap: f.network.Poet.CycleGap,
 		}}}
 	}
 	return f
