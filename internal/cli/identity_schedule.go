@@ -11,10 +11,8 @@ import (
 	"google.golang.org/grpc"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 )
-
-// nodeSchedule is the argument for the empty option. No schedule can have this name.
-const nodeSchedule = "-"
 
 func identitySchedule(e *env) *cobra.Command {
 	c := &cobra.Command{
@@ -35,7 +33,7 @@ earlier phase does, the command asks before it changes anything.`,
 			return exitError, usagef("expected a schedule and at least one identity")
 		}
 		r := &pb.SetScheduleRequest{Identities: args[1:], DryRun: true}
-		if args[0] != nodeSchedule {
+		if args[0] != schedule.Unset {
 			r.Schedule = args[0]
 		}
 		reply, err := setSchedule(ctx, n, r)

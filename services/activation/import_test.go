@@ -185,6 +185,29 @@ func TestKeyImport_GuardsWhatWasSigned(t *testing.T) {
 	require.ErrorContains(t, err, "the records are of")
 }
 
+func TestKeyImport_RetainsTheExportedSchedule(t *testing.T) {
+	from, to := newOwner(t, t.TempDir(), ""), newOwner(t, t.TempDir(), "")
+	request := func(o *owner, schedule string, h *contract.KeyTransfer) string {
+		reply, err := bus.Request(t.Context(), o.conn, contract.ImportKey(o.cfg.Replica), contract.ImportKeyRequest{
+			NamedIdentity: o.id(), Options: contract.IdentityOptions{Schedule: schedule}, KeyTransfer: h,
+		})
+		require.NoError(t, err)
+		require.True(t, reply.Imported)
+		options, err := read.OptionsOf(t.Context(), o.db, o.key.NodeID())
+		require.NoError(t, err)
+		return options.Schedule
+	}
+	require.Equal(t, "late", request(from, "late", from.transfer(nil, true)))
+	require.True(t, from.signs(1))
+	retired, err := from.retire()
+	require.NoError(t, err)
+
+	require.Equal(t, "late", request(to, "", to.transfer(retired.Records, false)))
+	require.Equal(t, "late", request(to, "", nil), "as for a further replica, or a repeated call")
+	require.Equal(t, "other", request(to, "other", nil))
+	require.Empty(t, request(to, "-", nil))
+}
+
 func TestKeyImport_OneNameForOneKey(t *testing.T) {
 	o := newOwner(t, t.TempDir(), "")
 	h := o.transfer(nil, true)

@@ -1072,12 +1072,12 @@ type ImportKeyRequest struct {
 	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Of its key file: NAME.key.
 	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	// These and schedule replace all options of the identity; see IdentityOptions.
+	// These and shrink replace the options of the identity; see IdentityOptions.
 	Units     uint32       `protobuf:"varint,3,opt,name=units,proto3" json:"units,omitempty"`
 	Coinbase  string       `protobuf:"bytes,4,opt,name=coinbase,proto3" json:"coinbase,omitempty"`
 	Placement string       `protobuf:"bytes,5,opt,name=placement,proto3" json:"placement,omitempty"`
 	Transfer  *KeyTransfer `protobuf:"bytes,6,opt,name=transfer,proto3" json:"transfer,omitempty"`
-	// It applies even if that costs an epoch; a dry run of SetSchedule returns whether it does.
+	// Empty retains the stored or transferred one; "-" is the node's. It may cost an epoch: see SetSchedule's dry run.
 	Schedule string `protobuf:"bytes,10,opt,name=schedule,proto3" json:"schedule,omitempty"`
 	// As in IdentityOptions.
 	Shrink        bool `protobuf:"varint,11,opt,name=shrink,proto3" json:"shrink,omitempty"`

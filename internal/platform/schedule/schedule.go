@@ -18,12 +18,23 @@ const (
 	Default = "default"
 	// Auto is the option with which the node chooses an identity's schedule.
 	Auto = "auto"
+	// Unset requests the empty option, which is that of the node.
+	Unset = "-"
 )
 
 var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,39}$`)
 
 // ValidName reports whether a text has the form of a schedule's name.
 func ValidName(name string) bool { return validName.MatchString(name) }
+
+// Imported returns an identity's option after the import of its key. The empty request retains the stored option: it
+// may have come with the identity's records, of which the client knows nothing.
+func Imported(requested, stored string) string {
+	if requested == Unset {
+		return ""
+	}
+	return cmp.Or(requested, stored)
+}
 
 // Schedule is a group of PoETs with the times of their rounds.
 type Schedule struct {

@@ -13,6 +13,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
@@ -31,7 +33,9 @@ func (h *Holder) serveImports(ctx context.Context) error {
 func (h *Holder) importKey(
 	ctx context.Context, r contract.ImportKeyRequest,
 ) (reply contract.ImportKeyReply, err error) {
-	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(&r.Options)); err != nil {
+	options := r.Options
+	options.Schedule = schedule.Imported(options.Schedule, "")
+	if err := cmp.Or(h.checkKeyName(r.Name), h.scheduler.CheckOptions(&options)); err != nil {
 		return reply, err
 	}
 	file, err := h.keyFile(r.NamedIdentity)
@@ -59,11 +63,21 @@ func (h *Holder) importKey(
 	if !reply.Imported {
 		return contract.ImportKeyReply{Imported: true}, h.accept(ctx, &r, &record, file != nil)
 	}
-	if err := h.scheduler.SaveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
+	if err := h.saveOptions(ctx, &r); err != nil {
 		return reply, err
 	}
 	h.add(*file)
 	return reply, nil
+}
+
+func (h *Holder) saveOptions(ctx context.Context, r *contract.ImportKeyRequest) error {
+	stored, err := read.ScheduleOf(ctx, h.deps.DB, r.Node)
+	if err != nil {
+		return err
+	}
+	options := r.Options
+	options.Schedule = schedule.Imported(options.Schedule, stored.Option)
+	return h.scheduler.SaveOptions(ctx, r.Node, r.Name, &options)
 }
 
 // ticketOf is valid for one directory of keys, and until the identity's state changes. All identities that are new
@@ -105,7 +119,7 @@ func (h *Holder) accept(ctx context.Context, r *contract.ImportKeyRequest, recor
 	if err := h.applyStatement(ctx, r.Node, statement, record); err != nil {
 		return refusal(err)
 	}
-	if err := h.scheduler.SaveOptions(ctx, r.Node, r.Name, &r.Options); err != nil {
+	if err := h.saveOptions(ctx, r); err != nil {
 		return err
 	}
 	file := keyfile.Identity{Name: r.Name, Key: key}

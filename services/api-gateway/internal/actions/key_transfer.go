@@ -14,6 +14,7 @@ import (
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -35,7 +36,8 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 		return nil, node.Failed(err)
 	}
 	// A schedule that was removed must not keep the key away from replicas.
-	if err := s.checkSchedule(r.Schedule); err != nil && r.Schedule != stored.Schedule {
+	option := schedule.Imported(r.Schedule, stored.Schedule)
+	if err := s.checkSchedule(option); err != nil && option != stored.Schedule {
 		return nil, err
 	}
 	k := keyImport{s.Node, replicas, contract.ImportKeyRequest{NamedIdentity: id, Options: contract.IdentityOptions{
@@ -60,7 +62,9 @@ func (s *Server) ImportKey(ctx context.Context, r *pb.ImportKeyRequest) (*pb.Imp
 	if reply, err := k.dryRun(ctx); err != nil || !reply.Imported {
 		return &pb.ImportKeyResponse{Ticket: reply.Ticket, KeyMissing: reply.KeyMissing}, statusOf(err).Err()
 	}
-	if reflect.DeepEqual(stored, k.request.Options) { // replicas only load the key, as they would at a restart
+	next := k.request.Options
+	next.Schedule = option
+	if reflect.DeepEqual(stored, next) { // replicas only load the key, as they would at a restart
 		return &pb.ImportKeyResponse{Imported: true}, statusOf(k.run(ctx)).Err()
 	}
 	_, err = s.record(ctx, fmt.Sprintf("Set the options of %s to %s", describe(id), options), k.run)

@@ -37,7 +37,7 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 		c.costs = append(c.costs, fmt.Sprintf("shrinking from %d to %d units deletes labels, and lowers the rewards",
 			row.Units, spec.Units))
 	}
-	if spec.Schedule != row.Options.Schedule && mayCostEpoch(row, spec.Schedule, schedules) {
+	if spec.Schedule != row.Options.Schedule && mayCostEpoch(i, row, schedules) {
 		c.options.Schedule, values = row.Options.Schedule, append(values, "schedule="+spec.Schedule)
 		c.costs = append(c.costs, "a schedule with an earlier phase than "+row.Schedule+" may cost an epoch")
 	}
@@ -49,9 +49,11 @@ func changeOf(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) cha
 
 // mayCostEpoch reports whether a registered identity may miss a round on another schedule. The node's setting, which
 // an empty name selects, may be any of them, and so may its choice with auto.
-func mayCostEpoch(row *node.Identity, to string, schedules []*pb.Schedule) bool {
+func mayCostEpoch(i *api.Identity, row *node.Identity, schedules []*pb.Schedule) bool {
+	to := i.Spec.Schedule
 	from := slices.IndexFunc(schedules, func(s *pb.Schedule) bool { return s.Name == row.Schedule })
-	if from < 0 || row.Epoch == 0 && row.GapOpens.IsZero() {
+	// An existing key may have ATXs that the node has not synced yet.
+	if from < 0 || row.Epoch == 0 && row.GapOpens.IsZero() && !i.Spec.ExistingKey {
 		return false
 	}
 	return slices.ContainsFunc(schedules, func(s *pb.Schedule) bool {
@@ -63,6 +65,15 @@ func mayCostEpoch(row *node.Identity, to string, schedules []*pb.Schedule) bool 
 
 func timesOf(s *pb.Schedule) forecast.Schedule {
 	return forecast.Schedule{Phase: s.PhaseShift.AsDuration(), Gap: s.CycleGap.AsDuration()}
+}
+
+// requestedSchedule returns that for ImportKey. It only removes a choice that the operator has seen: a snapshot may
+// still lack the one that came with the identity's records.
+func (c *change) requestedSchedule(row *node.Identity) string {
+	if c.options.Schedule == "" && row.Options.Schedule != "" {
+		return schedule.Unset
+	}
+	return c.options.Schedule
 }
 
 // problem returns nil unless a part of the change waits for a confirmation.

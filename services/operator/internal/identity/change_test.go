@@ -52,3 +52,17 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		require.False(t, changeOf(i, &c.row, schedules).options.Shrink, "a confirmation is for one change")
 	}
 }
+
+func TestChange_RetainsATransferredScheduleUntilConfirmed(t *testing.T) {
+	schedules := []*pb.Schedule{{Name: "default"}, {Name: "late", PhaseShift: durationpb.New(time.Hour)}}
+	i := &api.Identity{Spec: api.IdentitySpec{ExistingKey: true}}
+	requested := func(row node.Identity) string {
+		c := changeOf(i, &row, schedules)
+		return c.requestedSchedule(&row)
+	}
+	require.Empty(t, requested(node.Identity{}), "the snapshot is from before the transfer")
+	transferred := node.Identity{Options: node.Options{Schedule: "late"}, Schedule: "late"}
+	require.Equal(t, "late", requested(transferred))
+	i.Annotations = map[string]string{api.Confirm: "schedule="}
+	require.Equal(t, "-", requested(transferred))
+}

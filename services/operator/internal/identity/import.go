@@ -41,8 +41,8 @@ func (r *reconciler) importKey(ctx context.Context, i *api.Identity, s *node.Sna
 		return cluster.Unavailable(err)
 	}
 	k := keyImport{r, i, s.Actions, &pb.ImportKeyRequest{
-		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Schedule: o.Schedule,
-		Shrink: o.Shrink,
+		Name: i.KeyFile(), Units: o.Units, Coinbase: o.Coinbase, Placement: o.Placement, Shrink: o.Shrink,
+		Schedule: c.requestedSchedule(&row),
 	}}
 	if err := k.run(ctx); err != nil {
 		return err
