@@ -124,6 +124,35 @@ func TestReconcile_WithdrawnGrowthIsCleanedUp(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "w:a"))
 }
 
+func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
+	growing := func() (*Queue, *claim) {
+		q := queue(t, Config{WorkerTimeout: time.Hour})
+		q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, sized(1, 2))
+		q.smeshes(t, 1, 4, false)
+		q.publish(t, 1)
+		return q, q.changes(t, 1, "w:a")[0]
+	}
+	idle := func(q *Queue, why string) {
+		for range 2 {
+			require.Empty(t, q.changes(t, 1, "w:a"), why)
+			q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
+		}
+	}
+	q, task := growing()
+	q.smeshes(t, 1, 1, false)
+	idle(q, "fewer units are not confirmed")
+	require.NoError(t, q.Finish(t.Context(), done(task, new(sized(1, 4)))))
+
+	q, _ = growing()
+	q.exec(t, "DELETE FROM tasks; DELETE FROM atxs")
+	idle(q, "a new database lacks the ATX")
+	q.smeshes(t, 1, 0, false)
+	q.publish(t, 1)
+	idle(q, "a new database lacks the request")
+	q.smeshes(t, 1, 4, false)
+	require.EqualValues(t, 4, q.changes(t, 1, "w:a")[0].initInput(t).Units)
+}
+
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
 func draining(t *testing.T, nearRoom uint64) *Queue {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
@@ -166,6 +195,27 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no room")
+}
+
+func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
+	q := draining(t, unit)
+	move := q.changes(t, 1, "w:a", "w:b")[0]
+	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:a", "w:b"), 1)
+	q.exec(t, `UPDATE tasks SET heartbeat = heartbeat - interval '2 min' WHERE kind = 2;
+		INSERT INTO held_proofs SELECT worker, ARRAY[id], now() + interval '1 hour' FROM tasks WHERE kind = 2`)
+	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
+	var open int
+	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1 AND state = 1").Scan(&open)
+	require.NoError(t, err)
+	require.Zero(t, open, "the move is not submitted again")
+
+	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
+	q.exec(t, "DELETE FROM held_proofs")
+	require.Len(t, q.changes(t, 1, "w:a", "w:b"), 1, "the worker of the proof is lost")
 }
 
 func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
