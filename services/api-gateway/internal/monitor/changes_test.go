@@ -62,7 +62,9 @@ func TestChanges_GrowthWaitsForProofs(t *testing.T) {
 		f := withData()
 		f.details[0].Units = 8
 		task := f.change(8)
-		task.Created, task.State, task.Heartbeat = f.now.Add(-time.Hour), state, &f.now
+		if task.Created, task.State = f.now.Add(-time.Hour), state; state == contract.TaskRunning {
+			task.Heartbeat = &f.now
+		}
 		task.Done, task.Total, task.Advanced = 1, 2, new(task.Created)
 		require.Equal(t, problem, newInventory(f).problems[0].Name)
 		f.tasks = append(f.tasks, activation.Task{
