@@ -147,8 +147,11 @@ func postBoard() Dashboard {
 			},
 			{
 				Title: "GPU workers", Unit: "short", Queries: []Query{
-					{"max(smeshery_post_worker_gpu_workers)", "connected"},
-					{"max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)", "{{worker}} {{reason}}"},
+					{orZero("max(smeshery_post_worker_gpu_workers)"), "connected"},
+					{
+						orZero("max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)"),
+						"{{worker}} {{reason}}",
+					},
 				},
 			},
 			{
