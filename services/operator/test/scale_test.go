@@ -63,6 +63,8 @@ func BenchmarkScale(b *testing.B) {
 
 	f.measure("converge", f.converge)
 	activation.stop()
+	f.exec(`INSERT INTO activation.members (instance, identities, expires_at)
+		SELECT 'simulated', string_agg(node_id, ''), now() + interval '1 day' FROM activation.steps`)
 	f.measure("initialize", f.initialize)
 	f.operator.stop()
 	gateway.stop()
