@@ -70,7 +70,7 @@ func generate_proof(
 ) (result *C.Proof) {
 	defer recovered("generate_proof", &result, nil)
 	dir, ok := directory(name)
-	if !ok || challenge == nil {
+	if !ok || challenge == nil || nonces == 0 {
 		report(levelError, "generate_proof: invalid argument")
 		return nil
 	}
