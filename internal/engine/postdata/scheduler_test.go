@@ -152,9 +152,10 @@ func TestProve_HoldsNothingWhileItWaits(t *testing.T) {
 		var proofs sync.WaitGroup
 		device, err := hostos.Device(dir)
 		require.NoError(t, err)
-		proofs.Go(func() {
-			_, _ = scheduler.Run(ctx, Job{Devices: map[string]uint64{device: 1}, Nonces: 16}, new(reading))
-		})
+		// It holds the disk until the test ends: otherwise a proof could get its turn before its cancellation.
+		go func() {
+			_, _ = scheduler.Run(t.Context(), Job{Devices: map[string]uint64{device: 1}, Nonces: 16}, new(reading))
+		}()
 		synctest.Wait()
 		for range 192 {
 			proofs.Go(func() {
