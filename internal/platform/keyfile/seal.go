@@ -24,7 +24,7 @@ const minSecret = 32
 // with it passes the API gateway and NATS, which can neither read the key nor change its statement (ADR 0031).
 type TransferSecret string
 
-// SecretIn returns the secret of a node that is configured with none. It is beside the keys, so whoever can read it has
+// SecretIn returns the secret of a node that is configured with none. It is beside the keys, so a reader of it has
 // them already. The file exists only after the first import into the running node.
 func SecretIn(dir string) TransferSecret {
 	return TransferSecret(filepath.Join(dir, "transfer.secret"))

@@ -4,7 +4,7 @@
 {{- $labels := include "smeshery.selector" (dict "root" . "name" "operator") | fromYaml }}
 {{- /* It stays after an uninstall, like the keys and volumes. */}}
 {{- $metadata := dict "name" $name "labels" $labels "annotations" (dict "helm.sh/resource-policy" "keep") }}
-# A deleted namespace stays Terminating until somebody deletes its identities' keys and the claims of its disks themselves.
+# A deleted namespace stays Terminating until an administrator deletes its identities' keys and the claims of its disks themselves.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {{ toJson $metadata }}

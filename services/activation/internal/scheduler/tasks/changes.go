@@ -73,7 +73,7 @@ func (q *Queue) Reconcile(ctx context.Context, r *Requests) error {
 		// without a task was requested in a database that is lost.
 		stays := refused || !c.published || c.state == 0 && c.own == 0 && units == c.units
 		if stays && c.growing > 0 && !c.drained {
-			continue // a task for the present size would delete labels, and nobody has requested that
+			continue // a task for the present size would delete labels without a request
 		}
 		if stays || c.drained {
 			units = c.units
