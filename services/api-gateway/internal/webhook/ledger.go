@@ -35,7 +35,7 @@ func (l ledger) observe(now time.Time, s *monitor.Snapshot) {
 		}
 		if e := l[a.Key]; e != nil {
 			e.Alert, e.seen = a, now
-			if !s.Partial() { // so that the next disk is news after a whole machine has come back
+			if !s.Partial() { // so that the next failed disk is reported after a whole machine has recovered
 				e.sent = min(e.sent, max(a.Size, 1))
 			}
 		}
