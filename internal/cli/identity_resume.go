@@ -29,7 +29,7 @@ node, then run this command.
 It also brings back a retired identity whose last node is lost with its records.
 
 The identity first listens for two layers, and halts again at a sign of another node. It signs
-for no earlier layer. See docs/signing.md.`).withDatabase()
+for no earlier layer. See docs/concepts/signing.md.`).withDatabase()
 	yes, all := f.yesFlag(), f.set.Bool("all", false, "resume all identities that are halted")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		names := 1 - bit(*all)

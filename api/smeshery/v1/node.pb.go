@@ -26,7 +26,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// SigningState is whether the node signs for an identity; see docs/signing.md.
+// SigningState is whether the node signs for an identity; see docs/concepts/signing.md.
 type SigningState int32
 
 const (

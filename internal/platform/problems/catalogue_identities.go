@@ -21,7 +21,8 @@ var identitiesProblems = []*Problem{
 			"lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.",
 		Diagnosis: "Logs `signing records repaired` with the copy that was behind; whether all replicas of " +
 			"activation share one volume of keys.",
-		Resolution: "Nothing, if you know the cause. Never restore the other copy as well: see `docs/signing.md`.",
+		Resolution: "Nothing, if you know the cause. Never restore the other copy as well: see " +
+			"`docs/concepts/signing.md`.",
 	},
 	KeyMissing,
 	IdleKeyMissing,
@@ -91,7 +92,7 @@ var (
 		Diagnosis: "`smeshery identity list --state halted`; the rows `witnessed` of the table `activation.audit`; " +
 			"which other nodes have the keys.",
 		Resolution: "Stop every other node with these keys for ever. Then stop this node and run `smeshery identity " +
-			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/signing.md`.",
+			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/concepts/signing.md`.",
 	}
 	IdentityMalicious = &Problem{
 		Name: "IdentityMalicious", Severity: Critical,

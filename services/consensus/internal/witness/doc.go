@@ -1,5 +1,5 @@
 // Package witness shows the guard of activation what the network has of this node's identities, so that it notices
-// another node with the same keys (docs/signing.md).
+// another node with the same keys (docs/concepts/signing.md).
 //
 // Hare messages and proposals are shown as gossip delivers them, whether they are valid or not: a signature is enough.
 // Ballots that arrive otherwise, or before their key, are found in the table.

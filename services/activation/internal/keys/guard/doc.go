@@ -7,7 +7,7 @@
 //	lock the rows ─► lock the journal ─► merge both ─► decide ─► sync the journal ─► commit rows and audit ─► sign
 //
 // So either copy may be lost or set back: the next operation restores it from the other. Reconcile does that for
-// identities that do not sign. docs/signing.md has the states, and what each accident costs.
+// identities that do not sign. docs/concepts/signing.md has the states, and what each accident costs.
 //
 // Both copies may be old. A process cannot tell a crash from a snapshot of the whole machine that was set back, so it
 // signs nothing new in the layer in which it started. If it can see that neither copy is in its place, the identity

@@ -21,8 +21,8 @@ var (
 	firstSeed = flag.Uint64("first-schedule", 0, "the seed of the first one")
 )
 
-// The schedules that no design can make safe, by their names in docs/signing.md. The model draws them, too, but does
-// not take the step that would complete one.
+// The schedules that no design can make safe, by their names in docs/concepts/signing.md. The model draws them,
+// too, but does not take the step that would complete one.
 const (
 	unsafeClock    = "The clock goes back with both records"
 	unsafeSnapshot = "A snapshot undoes a move"
@@ -444,7 +444,7 @@ func TestModel_NeverTwoSignaturesForOneSlot(t *testing.T) {
 // Each schedule that the model leaves out is on the page, and does sign twice: none is left out without need.
 func TestModel_UnsafeSchedulesAreDocumented(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../../../../docs/signing.md")
+	page, err := os.ReadFile("../../../../../docs/concepts/signing.md")
 	require.NoError(t, err)
 	first, second := atx(5, 1), atx(5, 2)
 	another := func(n *node) *node { return newNode(t, storetest.DB(t, schema), n.clock) }

@@ -1,5 +1,5 @@
 // Package journal stores the signing records of identities in a file beside their keys. It is the second record;
-// Postgres has the first (docs/signing.md).
+// Postgres has the first (docs/concepts/signing.md).
 //
 // The file is a header and frames, each with a checksum. A frame has the records that one batch of signatures
 // changed, and is synced before any of them is computed. Since records merge in any order, reading is merging all
