@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -90,6 +91,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 	asroot.Require(t)
 	for name, protect := range map[string]func(*testing.T, *smalldisk.Disk, string){
 		"read-only": func(_ *testing.T, d *smalldisk.Disk, _ string) { d.ReadOnly(true) },
+		"full":      func(_ *testing.T, d *smalldisk.Disk, _ string) { d.Fill() },
 		"another user": func(t *testing.T, _ *smalldisk.Disk, dir string) {
 			require.NoError(t, filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 				return os.Chown(path, 4321, -1)
@@ -104,6 +106,7 @@ func TestDisks_NothingIsWrittenToThoseOfOthers_AsRoot(t *testing.T) {
 			before := tree(t, disk.Dir)
 			withState := func(c *Config, _ *Deps) { c.StateDir = state }
 			w := start(t, disk.Dir, withState)
+			require.NotEmpty(t, w.disks[0].offered())
 			r := <-w.queue.announced
 			require.True(t, proves(&r) && r.Status.ReadOnly && r.Disk != "" && r.Status.Error == "", r)
 			w.mustEnd(t, proveTask(1, 1), contract.TaskDone)
@@ -181,6 +184,27 @@ func TestYield_WaitsOnlyForProofsOfItsDisk(t *testing.T) {
 	})
 }
 
+func TestInitialize_PausesWhileItsDiskProves(t *testing.T) {
+	for _, units := range []uint32{2, 3} { // the second one grows
+		dir := t.TempDir()
+		if units > 2 {
+			initializeData(t, filepath.Join(dir, node(1).String()), node(1), wire.ATXID{1}, 2)
+		}
+		w := start(t, dir, nil)
+		proof := &job{task: new(proveTask(9, 2)), mount: mount{disk: w.disks[0]}, cancel: func(error) {}}
+		w.running.add(proof)
+		late := initTask(1, 1, units)
+		late.Timeout = 200
+		w.give(late)
+		require.Eventually(t, func() bool {
+			return len(w.queue.finished) > 0 || strings.Contains(w.logs.text(), "task cancelled")
+		}, 20*time.Second, time.Millisecond)
+		require.Empty(t, w.queue.finished)
+		w.running.remove(proof)
+		w.mustEnd(t, initTask(2, 1, units), contract.TaskDone)
+	}
+}
+
 // The damage includes labels that a start compares with the metadata.
 func TestRot_IsFoundAndRepaired(t *testing.T) {
 	root := t.TempDir()
@@ -202,4 +226,26 @@ func TestRot_IsFoundAndRepaired(t *testing.T) {
 	w.mustEnd(t, contract.Task{ID: 2, Kind: contract.PostRepair, Node: node(1), Input: end.Result}, contract.TaskDone)
 	require.Equal(t, whole, snapshot(t, dir))
 	w.mustEnd(t, sampleTask(3, 1), contract.TaskDone)
+}
+
+// A sample of one label in each file would hardly find the damage by itself.
+func TestRot_ThatAProofHasMetIsRepaired(t *testing.T) {
+	dir := t.TempDir()
+	initializeData(t, dir, node(1), wire.ATXID{1}, 2)
+	w, whole := start(t, dir, nil), snapshot(t, dir)
+	require.Empty(t, w.mustEnd(t, proveTask(1, 1), contract.TaskDone).Text)
+	labels := []byte(whole[postdata.FileName(1)])
+	labels[7*post.LabelSize]++
+	require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(1)), labels, 0o600))
+	w.disks[0].suspects.add(node(1), 128+7)
+	w.disks[0].suspects.add(node(1), 300) // it can be read again
+	require.NotEmpty(t, w.mustEnd(t, proveTask(2, 1), contract.TaskDone).Text)
+
+	sample := sampleTask(3, 1)
+	sample.Input = protobuf.MustMarshal(&contract.PostCheckInput{Labels: 1})
+	end := w.mustEnd(t, sample, contract.TaskFailed)
+	require.Equal(t, protobuf.MustMarshal(&contract.PostRepairInput{Wrong: []uint64{128 + 7}}), end.Result)
+	w.mustEnd(t, contract.Task{ID: 4, Kind: contract.PostRepair, Node: node(1), Input: end.Result}, contract.TaskDone)
+	w.mustEnd(t, sampleTask(5, 1), contract.TaskDone)
+	require.Empty(t, w.mustEnd(t, proveTask(6, 1), contract.TaskDone).Text)
 }

@@ -3,6 +3,7 @@ package postworker
 import (
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -83,6 +85,47 @@ func TestDisk_UnmountedWhileLabelsAreMade(t *testing.T) {
 	w.give(initTask(3, 1, 2))
 	end = <-w.queue.finished
 	require.Equal(t, contract.TaskDone, end.Outcome, end.Text)
+}
+
+// The queue must not forget labels that the worker cannot see at the moment.
+func TestInitialize_ReleasesOnlyDataThatIsKnownToBeEmpty(t *testing.T) {
+	w := start(t, t.TempDir(), nil)
+	file := filepath.Join(w.dir, "file")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	released := func(j *job, dir string) bool {
+		var retry *retryError
+		err := w.classifyInit(t.Context(), j, &postdata.Options{Dir: postdata.At(dir)}, syscall.EIO)
+		require.ErrorAs(t, err, &retry)
+		return retry.release
+	}
+	j, missing := &job{mount: mount{w.disks[0], w.disks[0].offered()}}, filepath.Join(w.dir, "missing")
+	require.True(t, released(j, missing))
+	require.False(t, released(j, file), "it cannot be listed")
+	require.False(t, released(&job{mount: mount{w.disks[0], knownDisk}}, missing), "its disk is gone")
+	j.done.Store(1)
+	require.False(t, released(j, missing), "it had labels")
+}
+
+// The queue knows of no data on a drained disk, so only the worker can tell its mount point from a new disk.
+func TestDisk_BareMountPointAfterARestart_AsRoot(t *testing.T) {
+	for _, disk := range []Disk{{}, {Path: "post", Create: true}} {
+		point, state := t.TempDir(), t.TempDir()
+		disk.Path = filepath.Join(point, disk.Path)
+		usable := func() bool {
+			w := start(t, "", func(c *Config, _ *Deps) { c.Disks, c.StateDir = []Disk{disk}, state })
+			defer w.stop()
+			return w.disks[0].offered() != ""
+		}
+		unmount := smalldisk.New(t, 1).Bind(point)
+		require.True(t, usable())
+		unmount()
+		require.False(t, usable())
+		left, err := os.ReadDir(point)
+		require.NoError(t, err)
+		require.Empty(t, left)
+		smalldisk.New(t, 1).Bind(point)
+		require.True(t, usable(), "a new disk in its place")
+	}
 }
 
 // A disk that became read-only still proves. Tasks that write are retried, with the reason.

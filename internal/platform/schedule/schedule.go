@@ -18,12 +18,23 @@ const (
 	Default = "default"
 	// Auto is the option with which the node chooses an identity's schedule.
 	Auto = "auto"
+	// Unset requests the empty option, which is that of the node.
+	Unset = "-"
 )
 
 var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,39}$`)
 
 // ValidName reports whether a text has the form of a schedule's name.
 func ValidName(name string) bool { return validName.MatchString(name) }
+
+// Imported returns an identity's option after the import of its key. The empty request retains the stored option: it
+// may have come with the identity's records, of which the client knows nothing.
+func Imported(requested, stored string) string {
+	if requested == Unset {
+		return ""
+	}
+	return cmp.Or(requested, stored)
+}
 
 // Schedule is a group of PoETs with the times of their rounds.
 type Schedule struct {
@@ -146,17 +157,17 @@ func (s Set) Next(st *State) Schedule {
 }
 
 // Present returns the schedule that an identity follows now: that of its stored challenge, whose publish epoch is
-// pending, or else Next. If no configured schedule has the phase shift of the challenge any more, the result has
-// the stored times and no PoETs.
+// pending, or else Next. A challenge retains its times. If no configured schedule has its phase shift any more, the
+// result has no PoETs.
 func (s Set) Present(st *State, pending wire.EpochID) Schedule {
 	last := &st.Last
 	if pending == 0 || last.Publish != pending {
 		return s.Next(st)
 	}
-	if found, ok := s.withPhase(last.Schedule, last.PhaseShift); ok {
-		return found
+	found, ok := s.withPhase(last.Schedule, last.PhaseShift)
+	if !ok {
+		found = Schedule{Name: last.Schedule, PoetParams: s.All[0].PoetParams}
 	}
-	removed := Schedule{Name: last.Schedule, PoetParams: s.All[0].PoetParams}
-	removed.PhaseShift, removed.CycleGap = last.PhaseShift, last.CycleGap
-	return removed
+	found.PhaseShift, found.CycleGap = last.PhaseShift, last.CycleGap
+	return found
 }

@@ -28,7 +28,7 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		{node.Identity{}, api.IdentitySpec{Units: 8}, ""},
 		{node.Identity{Options: now, Schedule: "late"}, api.IdentitySpec{Units: 8, Schedule: "default"}, ""},
 		{smeshing, api.IdentitySpec{Units: 32, Schedule: "last"}, ""},
-		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, ""},
+		{smeshing, api.IdentitySpec{Units: 16, Schedule: "auto"}, "schedule=auto"},
 		{smeshing, api.IdentitySpec{Units: 8, Schedule: "late"}, "units=8"},
 		{smeshing, api.IdentitySpec{Units: 16}, "schedule="},
 		{smeshing, api.IdentitySpec{Units: 8, Schedule: "default"}, "units=8,schedule=default"},
@@ -51,4 +51,18 @@ func TestChange_WaitsForAConfirmationOfLosses(t *testing.T) {
 		i.Spec.Units = 4
 		require.False(t, changeOf(i, &c.row, schedules).options.Shrink, "a confirmation is for one change")
 	}
+}
+
+func TestChange_RetainsATransferredScheduleUntilConfirmed(t *testing.T) {
+	schedules := []*pb.Schedule{{Name: "default"}, {Name: "late", PhaseShift: durationpb.New(time.Hour)}}
+	i := &api.Identity{Spec: api.IdentitySpec{ExistingKey: true}}
+	requested := func(row node.Identity) string {
+		c := changeOf(i, &row, schedules)
+		return c.requestedSchedule(&row)
+	}
+	require.Empty(t, requested(node.Identity{}), "the snapshot is from before the transfer")
+	transferred := node.Identity{Options: node.Options{Schedule: "late"}, Schedule: "late"}
+	require.Equal(t, "late", requested(transferred))
+	i.Annotations = map[string]string{api.Confirm: "schedule="}
+	require.Equal(t, "-", requested(transferred))
 }

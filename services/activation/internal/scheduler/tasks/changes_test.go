@@ -124,6 +124,35 @@ func TestReconcile_WithdrawnGrowthIsCleanedUp(t *testing.T) {
 	require.Empty(t, q.changes(t, 1, "w:a"))
 }
 
+func TestReconcile_GrowthThatNobodyWithdrewIsRetained(t *testing.T) {
+	growing := func() (*Queue, *claim) {
+		q := queue(t, Config{WorkerTimeout: time.Hour})
+		q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, sized(1, 2))
+		q.smeshes(t, 1, 4, false)
+		q.publish(t, 1)
+		return q, q.changes(t, 1, "w:a")[0]
+	}
+	idle := func(q *Queue, why string) {
+		for range 2 {
+			require.Empty(t, q.changes(t, 1, "w:a"), why)
+			q.exec(t, "UPDATE tasks SET ended_at = ended_at - interval '1 hour'")
+		}
+	}
+	q, task := growing()
+	q.smeshes(t, 1, 1, false)
+	idle(q, "fewer units are not confirmed")
+	require.NoError(t, q.Finish(t.Context(), done(task, new(sized(1, 4)))))
+
+	q, _ = growing()
+	q.exec(t, "DELETE FROM tasks; DELETE FROM atxs")
+	idle(q, "a new database lacks the ATX")
+	q.smeshes(t, 1, 0, false)
+	q.publish(t, 1)
+	idle(q, "a new database lacks the request")
+	q.smeshes(t, 1, 4, false)
+	require.EqualValues(t, 4, q.changes(t, 1, "w:a")[0].initInput(t).Units)
+}
+
 // draining returns a queue in which w:a, the disk that has proved last for identity 1, is drained.
 func draining(t *testing.T, nearRoom uint64) *Queue {
 	q := queue(t, Config{WorkerTimeout: time.Hour})
@@ -158,9 +187,35 @@ func TestDrain_CopiesWithinTheMachine(t *testing.T) {
 	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
 	disk, _ := q.stored(t, 1)
 	require.Equal(t, "w:b", disk, "the old copy is not used")
+	// After a restart, the drained disk may be announced first.
+	q.exec(t, "DELETE FROM workers; UPDATE disks SET worker = 'the last process'")
+	q.mount(t, "w:a", contract.DiskStatus{Room: 9 * unit}, data(1))
+	disk, _ = q.stored(t, 1)
+	require.Equal(t, "w:b", disk)
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
 	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
 	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "the drained disk has no room")
+}
+
+func TestDrain_WaitsForAProofThatWaitsForItsDisk(t *testing.T) {
+	q := draining(t, unit)
+	move := q.changes(t, 1, "w:a", "w:b")[0]
+	_, err := q.Submit(t.Context(), contract.PostProve, node(1), challenge(1), time.Hour, false)
+	require.NoError(t, err)
+	require.Len(t, q.takeAll(t, contract.PostProve, 1, "w:a", "w:b"), 1)
+	q.exec(t, `UPDATE tasks SET heartbeat = heartbeat - interval '2 min' WHERE kind = 2;
+		INSERT INTO held_proofs SELECT worker, ARRAY[id], now() + interval '1 hour' FROM tasks WHERE kind = 2`)
+	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"))
+	var open int
+	err = q.db.QueryRow(t.Context(), "SELECT count(*) FROM tasks WHERE kind = 1 AND state = 1").Scan(&open)
+	require.NoError(t, err)
+	require.Zero(t, open, "the move is not submitted again")
+
+	q.exec(t, "UPDATE tasks SET state = 1, result = NULL, ended_at = NULL WHERE kind = 1")
+	require.Empty(t, q.changes(t, 1, "w:a", "w:b"), "nor is one taken")
+	q.exec(t, "DELETE FROM held_proofs")
+	require.Len(t, q.changes(t, 1, "w:a", "w:b"), 1, "the worker of the proof is lost")
 }
 
 func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
@@ -182,6 +237,28 @@ func TestDrain_InitializesWhatCannotBeCopied(t *testing.T) {
 		require.NoError(t, q.Finish(t.Context(), done(tasks[0], new(data(1)))))
 		require.Len(t, q.takeAll(t, contract.PostProve, 1, "v:c"), 1, name)
 	}
+}
+
+func TestDrain_DisplacesAnOrdinaryInitialization(t *testing.T) {
+	q := draining(t, 9*unit)
+	// stops has the worker report that it is busy, and returns whether it is then told to stop a task.
+	stops := func(c *claim) bool {
+		require.Empty(t, q.takeAll(t, contract.PostInit, 0, "w:a", "w:b"))
+		stop, err := q.Heartbeat(t.Context(), worker("w").Name(), []contract.Heartbeat{{ID: c.ID, Attempt: c.Attempt}})
+		require.NoError(t, err)
+		return len(stop) > 0
+	}
+	q.submitInit(t, 3, contract.PostInitInput{Units: 1}, time.Time{})
+	q.submitInit(t, 4, contract.PostInitInput{Units: 1}, time.Time{})
+	ordinary := q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0]
+	require.False(t, stops(ordinary))
+	require.Empty(t, q.changes(t, 1, "w:a")) // it submits the move
+	require.True(t, stops(ordinary))
+	move := q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0]
+	require.Equal(t, node(1), move.Node)
+	require.False(t, stops(move))
+	require.NoError(t, q.Finish(t.Context(), done(move, new(data(1)))))
+	require.Equal(t, ordinary.ID, q.takeAll(t, contract.PostInit, 1, "w:a", "w:b")[0].ID)
 }
 
 func TestDrain_IsCancelled(t *testing.T) {

@@ -117,6 +117,14 @@ func TestPlacement_CompleteDataReplacesAnInitialization(t *testing.T) {
 	require.NotNil(t, q.takeOne(t, "old", "old", contract.PostInit))
 }
 
+func TestAnnounce_CopyOnTheSameWorkerIsNotUsedAfterAnOutage(t *testing.T) {
+	q := queue(t, Config{}) // the worker has not reported
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	q.mount(t, "w:b", contract.DiskStatus{}, data(1))
+	disk, _ := q.stored(t, 1)
+	require.Equal(t, "w:a", disk)
+}
+
 func TestReinitialize_UsesTheDirectoryThatTheDataHad(t *testing.T) {
 	q, d := queue(t, Config{}), data(1)
 	d.Dir = "/mnt/farm/node1"
@@ -170,6 +178,11 @@ func TestSamples_AreDailyAndSpareDisksThatProve(t *testing.T) {
 	_, err := q.db.Exec(t.Context(), "UPDATE post_data SET sampled_at = sampled_at - interval '25 hours'")
 	require.NoError(t, err)
 	require.Len(t, sample(), 3)
+
+	q.mount(t, "w:a", contract.DiskStatus{}, data(2))
+	q.submit(t, contract.PostProve, challenge(2))
+	q.exec(t, "UPDATE post_data SET sampled_at = '-infinity'")
+	require.ElementsMatch(t, []wire.NodeID{node(2), node(3)}, sample(), "a proof of missing data does not read")
 }
 
 func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
@@ -189,6 +202,19 @@ func TestSamples_WrongLabelsAreAProblemUntilRepaired(t *testing.T) {
 	require.Equal(t, failed.Result, repair.Input)
 	require.NoError(t, q.Finish(t.Context(), done(repair, new(data(1)))))
 	require.Zero(t, incidents())
+}
+
+func TestSamples_FollowAProofThatHasMetDamage(t *testing.T) {
+	q := queue(t, Config{}) // without regular samples
+	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
+	for samples, text := range []string{"", "damaged"} {
+		q.submit(t, contract.PostProve, challenge(byte(samples)))
+		end := done(q.takeAll(t, contract.PostProve, 1, "w:a")[0],
+			&contract.PostProveResult{Post: wire.PostV1{Indices: []byte{1}}, Data: data(1)})
+		end.Text = text
+		require.NoError(t, q.Finish(t.Context(), end))
+		require.Len(t, q.takeAll(t, contract.PostCheck, 1, "w:a"), samples)
+	}
 }
 
 func TestDisks_ShowWhatIsMissing(t *testing.T) {

@@ -1,3 +1,11 @@
+-- name: displace_init
+-- Requeues the least urgent initialization of worker $1 that has class 2 in init_candidates.
+UPDATE tasks SET state = 1, worker = NULL, heartbeat = NULL
+WHERE state = 2 AND worker = $1 AND id = (
+	SELECT t.id FROM tasks AS t JOIN post_data AS s USING (node_id)
+	WHERE t.kind = 1 AND t.state = 2 AND t.worker = $1 AND CASE WHEN s.complete THEN t.units > s.units ELSE NOT s.finished END
+	ORDER BY t.registration DESC, t.id DESC LIMIT 1)
+
 -- name: init_candidates
 -- The initializations that worker $1 with disks $2 may take, the oldest of each that are alike. Missing or damaged data
 -- is initialized again only if an operator requests it, or drains its disk. Complete data waits for its open proof,
@@ -15,7 +23,8 @@ WHERE t.kind = 1 AND (t.state = 1 OR t.state = 2 AND t.heartbeat < clock_timesta
 	AND CASE WHEN d.disk IS NOT NULL THEN t.units = s.units
 		ELSE (s.disk IS NULL OR s.disk = ANY ($2::text[])) AND coalesce(s.trouble, '') = '' END
 	AND CASE WHEN s.complete THEN NOT EXISTS (SELECT FROM tasks WHERE kind = 2 AND node_id = s.node_id AND state IN (1, 2)
-		AND (d.disk IS NULL OR heartbeat > clock_timestamp() - interval '1 min')) ELSE true END
+		AND (d.disk IS NULL OR heartbeat > clock_timestamp() - interval '1 min'
+			OR (worker, id) IN (SELECT * FROM held_within(60000)))) ELSE true END
 	-- After an invalid result, other workers have a minute to take the task.
 	AND (t.suspect IS NULL OR t.suspect <> $1 AND t.suspect <> ALL ($2) OR t.suspected_at < clock_timestamp() - interval '1 min')
 GROUP BY 2, 3, 4, 5, 6, 7, 8, 9, 10, 11
