@@ -22,6 +22,11 @@ CLOUDNATIVE_PG := github.com/cloudnative-pg/cloudnative-pg@v1.30.2
 ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
 CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
+GORELEASER := goreleaser:goreleaser=2.11
+ACTIONLINT := actionlint:actionlint=1.7.12
+
+# What tests and generators need beyond the packages of scripts/setup.
+TEST_PACKAGES := ocl-icd-libopencl1 pocl-opencl-icd prometheus protobuf-compiler libprotobuf-dev iproute2 nftables jq zstd
 
 # What the program says of itself; without git, internal/platform/version finds out more.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -42,13 +47,18 @@ RUNFLAGS  ?=
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-setup: ## install what is missing: Debian packages and Go modules
+.PHONY: run-setup
+run-setup: ## install what building and running need
 	@scripts/setup
 
-browser: ## the same, and Chromium for the console's tests
+setup: ## the same, and what the tests need
+	@scripts/setup $(TEST_PACKAGES)
+	@$(GO) mod download
+
+browser: setup ## the same, and Chromium for the console's tests
 	@scripts/setup chromium fonts-inter fonts-dejavu-core
 
-build: setup ## build bin/smeshery
+build: run-setup ## build bin/smeshery
 	@mkdir -p $(BIN)
 	@{ sleep 3 >/dev/null 2>&1; echo "build: compiling; the first time takes some minutes"; } & \
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
@@ -58,7 +68,7 @@ cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/
 	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) $(GO) build -ldflags "$(LDFLAGS)" \
 		-o $(BIN)/$$($(GO) env GOOS)-$$($(GO) env GOARCH)/ ./cmd/smeshery
 
-libpost: setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
+libpost: run-setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
 	@scripts/libpost $(BIN)
 
 run: build ## run a whole network in one process; again to go on
@@ -72,7 +82,7 @@ interop: build ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH
 	@rm -rf $(BUILD)/interop
 	@$(BIN)/smeshery testnet interop --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
 
-operator: setup ## build bin/smeshery-operator
+operator: run-setup ## build bin/smeshery-operator
 	$(GO) build -C services/operator -o $(BIN)/smeshery-operator
 
 operator-generate: ## rewrite what is derived from the types of its resources
@@ -85,18 +95,18 @@ operator-verify: operator-generate ## fail if that was stale
 
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
-operator-test: build operator ## test it with a real API server, node and workers
+operator-test: setup build operator ## test it with a real API server, node and workers
 	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST)
 
-operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
+operator-scale: setup build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
 	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
 .PHONY: image-programs images-test
-image-programs: setup
+image-programs: run-setup
 	@deploy/images/compile "$(LDFLAGS)" static dynamic operator
 
 images: image-programs ## build the container images; see deploy/images
@@ -194,7 +204,7 @@ bench: setup ## run the benchmarks
 screenshots: browser ## rewrite the console's pictures in docs/images
 	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
 
-generate: ## rewrite generated files
+generate: setup ## rewrite generated files
 	$(GO) generate ./...
 
 verify: generate ## fail if generated files are stale
