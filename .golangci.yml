@@ -3,7 +3,7 @@ version: "2"
 run:
   timeout: 15m
   tests: true
-  build-tags: [helm, kubernetes]
+  build-tags: [helm, history, kubernetes]
   allow-parallel-runners: true
   modules-download-mode: readonly
 

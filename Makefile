@@ -174,7 +174,12 @@ system-test-first:
 system-test-second:
 	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' ./...
 
-check: fmt lint test ## what a commit must pass
+check: fmt lint compatibility test ## what a commit must pass
+
+.PHONY: compatibility
+compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
+	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
+	$(GO) test -count=1 -tags history ./internal/testutil/compatibility
 
 vectors: setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report
@@ -188,7 +193,7 @@ fuzz: setup ## run every fuzz target for FUZZTIME
 lint: ## vet, the architecture's rules, buf, golangci-lint, dead code
 	$(GO) vet ./... ./test/...
 	$(GO) test ./internal/testutil/lint
-	@scripts/buf $(BUF_VERSION)
+	@scripts/buf $(BUF_VERSION) lint api
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
 

@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// next is the next release. The commit that is tagged with it also changes this line.
+// next is the next release. The commit that names a release in CHANGELOG.md raises it.
 const next = "v0.1.0"
 
 // Set by the linker (-X), in the Makefile.

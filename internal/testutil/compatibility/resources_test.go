@@ -1,0 +1,119 @@
+//go:build history
+
+package compatibility
+
+import (
+	"fmt"
+	"io/fs"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+)
+
+// jsonSchema has the keywords that are compared. Limits and patterns are not among them.
+type jsonSchema struct {
+	Ref           string `yaml:"$ref"`
+	Type          any
+	Enum          []any
+	Required      []string
+	Properties    map[string]*jsonSchema
+	Definitions   map[string]*jsonSchema
+	Items         *jsonSchema
+	Additional    *jsonSchema   `yaml:"additionalProperties"`
+	PropertyNames *jsonSchema   `yaml:"propertyNames"`
+	AllOf         []*jsonSchema `yaml:"allOf"`
+}
+
+// UnmarshalYAML takes the schemas true and false for empty ones.
+func (j *jsonSchema) UnmarshalYAML(node *yaml.Node) error {
+	type plain jsonSchema
+	if node.Kind == yaml.ScalarNode {
+		return nil
+	}
+	return node.Decode((*plain)(j))
+}
+
+// addSchema adds the fields of a schema at a path. References are to the definitions of top.
+func (s surface) addSchema(path string, j, top *jsonSchema) {
+	if j == nil {
+		return
+	}
+	s.offers[path] = true
+	if j.Type != nil {
+		s.offers[fmt.Sprintf("%s of type %v", path, j.Type)] = true
+	}
+	for _, value := range j.Enum {
+		s.offers[fmt.Sprintf("%s = %v", path, value)] = true
+	}
+	for _, name := range j.Required {
+		s.requires[path+"."+name] = path
+	}
+	for name, property := range j.Properties {
+		s.addSchema(path+"."+name, property, top)
+	}
+	s.addSchema(path+"[]", j.Items, top)
+	s.addSchema(path+".*", j.Additional, top)
+	s.addSchema(path+".KEY", j.PropertyNames, top)
+	s.addSchema(path, top.Definitions[strings.TrimPrefix(j.Ref, "#/definitions/")], top)
+	for _, part := range j.AllOf {
+		s.addSchema(path, part, top)
+	}
+}
+
+func resourcesOf(t *testing.T, tree fs.FS) surface {
+	t.Helper()
+	paths, err := fs.Glob(tree, "deploy/helm/smeshery/crds/*.yaml")
+	require.NoError(t, err)
+	s := newSurface()
+	for _, path := range paths {
+		var crd struct {
+			Metadata struct{ Name string }
+			Spec     struct {
+				Versions []struct {
+					Name   string
+					Schema map[string]*jsonSchema
+				}
+			}
+		}
+		require.NoError(t, yaml.Unmarshal([]byte(read(t, tree, path)), &crd))
+		for _, v := range crd.Spec.Versions {
+			top := v.Schema["openAPIV3Schema"]
+			s.addSchema(crd.Metadata.Name+"/"+v.Name, top, top)
+		}
+	}
+	return s
+}
+
+func valuesOf(t *testing.T, schema string) surface {
+	t.Helper()
+	s, top := newSurface(), new(jsonSchema)
+	require.NoError(t, yaml.Unmarshal([]byte(schema), top))
+	s.addSchema("values", top, top)
+	return s
+}
+
+func TestResources_FieldsStillExist(t *testing.T) {
+	requireCompatible(t, resourcesOf(t, released(t)), resourcesOf(t, working))
+}
+
+func TestChart_ValuesStillExist(t *testing.T) {
+	const path = "deploy/helm/smeshery/values.schema.json"
+	requireCompatible(t, valuesOf(t, read(t, released(t), path)), valuesOf(t, read(t, working, path)))
+}
+
+func TestSurface_FindsWhatBreaks(t *testing.T) {
+	before := valuesOf(t, `
+additionalProperties: false
+properties: {mode: {enum: [a, b]}, old: {}, size: {type: integer}, disks: {items: {$ref: "#/definitions/disk"}}}
+definitions: {disk: {properties: {name: {}, path: {}}}}`)
+	after := valuesOf(t, `
+additionalProperties: false
+properties: {mode: {enum: [a, c]}, new: {required: [x]}, size: {type: string}, disks: {items: {required: [name],
+  properties: {name: {}}}}}`)
+	require.Equal(t, []string{
+		"gone: values.disks[].path", "gone: values.mode = b", "gone: values.old", "gone: values.size of type integer",
+		"newly required: values.disks[].name",
+	}, after.breaks(before))
+}
