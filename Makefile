@@ -120,7 +120,32 @@ sbom: images ## list what they contain
 	@scripts/conda-tools $(SYFT)
 	@deploy/images/sbom
 
-chart-test: build ## test the Helm charts without a cluster
+# A snapshot is for this machine's architecture; IMAGES=false leaves out the images, which need Docker.
+.PHONY: release-tools snapshot snapshot-test release lint-workflows
+snapshot snapshot-test release: export PATH := $(PATH):$(BUILD)/tools
+snapshot snapshot-test release: export REGISTRY ?= ghcr.io/smeshery
+snapshot release: export PROGRAM_LDFLAGS = $(LDFLAGS)
+snapshot release: export NEXT = $(shell sed -n 's/^const next = "v\(.*\)"/\1/p' internal/platform/version/version.go)
+snapshot: export ARCHES ?= $(shell $(GO) env GOARCH)
+release: export ARCHES ?= amd64 arm64
+
+release-tools:
+	@scripts/setup $(foreach a,$(filter-out $(shell $(GO) env GOARCH),$(ARCHES)),crossbuild-essential-$(a))
+	@scripts/kubernetes-tools $(HELM)
+	@scripts/conda-tools $(GORELEASER)
+
+snapshot: release-tools ## build archives, packages, images and charts as a release would; see docs/releasing.md
+	goreleaser release --clean --snapshot
+
+snapshot-test: snapshot ## check them, and install the Debian package in a temporary system; needs root
+	@scripts/setup jq iproute2 mmdebstrap
+	@deploy/release/test
+
+release: release-tools ## build them from a tag, push the images, and draft a release on GitHub
+	@tag=$$($(GIT) describe --tags --exact-match) && deploy/release/notes "$${tag#v}" >$(BUILD)/notes.md
+	goreleaser release --clean --release-notes $(BUILD)/notes.md
+
+chart-test: setup build ## test the Helm charts without a cluster
 	@scripts/kubernetes-tools $(HELM)
 	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
 
@@ -181,7 +206,7 @@ compatibility: run-setup ## compare messages, schemas, settings and resources wi
 	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
 	$(GO) test -count=1 -tags history ./internal/testutil/compatibility
 
-vectors: setup ## run every vector file, a line each
+vectors: run-setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report
 
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
@@ -196,6 +221,10 @@ lint: ## vet, the architecture's rules, buf, golangci-lint, dead code
 	@scripts/buf $(BUF_VERSION) lint api
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
+
+lint-workflows: ## check the workflows of GitHub
+	@scripts/conda-tools $(ACTIONLINT)
+	PATH="$$PATH:$(BUILD)/tools" actionlint
 
 vuln: ## known vulnerabilities in what the program calls; skipped without a database
 	@scripts/vuln $(GOVULNCHECK_VERSION)

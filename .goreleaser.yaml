@@ -1,0 +1,82 @@
+# make snapshot and make release run this, and set its variables. See docs/releasing.md.
+version: 2
+project_name: smeshery
+dist: .build/dist
+
+snapshot:
+  version_template: "{{ .Env.NEXT }}-snapshot"
+
+before:
+  hooks:
+    - deploy/release/charts {{ .Version }}
+    # The images are put together from files, without a Dockerfile (ADR 0028).
+    - deploy/release/images build {{ .Version }}
+
+# The program loads RandomX and OpenCL while it runs. It needs cgo for that, but neither library when it is built.
+builds:
+  - &build
+    id: amd64
+    main: ./cmd/smeshery
+    targets: [linux_amd64_v1]
+    env: [CGO_ENABLED=1, CC=x86_64-linux-gnu-gcc]
+    skip: '{{ not (contains .Env.ARCHES "amd64") }}'
+    flags: [-trimpath]
+    ldflags: ["-s {{ .Env.PROGRAM_LDFLAGS }}"]
+    mod_timestamp: "{{ .CommitTimestamp }}"
+  - <<: *build
+    id: arm64
+    targets: [linux_arm64_v8.0]
+    env: [CGO_ENABLED=1, CC=aarch64-linux-gnu-gcc]
+    skip: '{{ not (contains .Env.ARCHES "arm64") }}'
+
+archives:
+  - formats: [tar.gz]
+    wrap_in_directory: true
+    files:
+      - LICENSE
+      - README.md
+      - CHANGELOG*
+      - {src: deploy/release/debian/smeshery.service, strip_parent: true}
+
+nfpms:
+  - formats: [deb]
+    description: |-
+      Spacemesh full node for thousands of identities
+      It runs as one process with a private PostgreSQL, or as a cluster of services.
+    homepage: https://github.com/smeshery/smeshery
+    maintainer: The Smeshery Authors <smeshery@users.noreply.github.com>
+    license: MIT
+    section: net
+    mtime: "{{ .CommitDate }}"
+    dependencies: [adduser, ca-certificates, libc6 (>= 2.34), librandomx0]
+    # Post-workers and services with an external database need no server.
+    recommends: [postgresql (>= 15)]
+    suggests: [ocl-icd-libopencl1]
+    contents:
+      - {src: deploy/release/debian/smeshery.service, dst: /lib/systemd/system/smeshery.service, file_info: {mode: 0644}}
+      - {src: deploy/release/debian/default, dst: /etc/default/smeshery, type: config|noreplace, file_info: {mode: 0644}}
+      - {dst: /etc/smeshery, type: dir, file_info: {mode: 0755}}
+      - {src: LICENSE, dst: /usr/share/doc/smeshery/copyright, file_info: {mode: 0644}}
+    scripts:
+      postinstall: deploy/release/debian/postinst
+      preremove: deploy/release/debian/prerm
+      postremove: deploy/release/debian/postrm
+
+checksum:
+  name_template: checksums.txt
+  extra_files: &charts
+    - glob: .build/charts/*.tgz
+
+publishers:
+  # A publisher runs for each artifact. This one selects only the file of checksums, and so runs once.
+  - name: images
+    ids: [none]
+    checksum: true
+    cmd: deploy/release/images push {{ .Version }}
+    env: ["REGISTRY={{ .Env.REGISTRY }}", "ARCHES={{ .Env.ARCHES }}"]
+
+release:
+  github: {owner: smeshery, name: smeshery}
+  # A maintainer reads it, and publishes it.
+  draft: true
+  extra_files: *charts
