@@ -91,6 +91,10 @@ linters:
       # A test may drop what its assertions do not need.
       - path: _test\.go
         linters: [bodyclose, durationcheck, errcheck, noctx]
+      # Grafana's SDK prefers a model of dashboards that only the newest Grafana reads.
+      - path: deploy/monitoring/
+        linters: [staticcheck]
+        text: "SA1019.*dashboardv2"
       # What cgo makes of calls.
       - path: _cgo\.go
         linters: [gocritic]

@@ -388,9 +388,12 @@ func TestChart_ValuesAreDocumentedAndUsed(t *testing.T) {
 func TestMonitoringChart(t *testing.T) {
 	m := render(t, "../monitoring", "")
 	require.Len(t, m["PrometheusRule/n-rules"].list("spec", "groups")[0].list("rules"), len(monitoring.Alerts()))
-	for _, d := range monitoring.Dashboards() {
-		raw, err := d.JSON()
-		require.NoError(t, err)
-		require.Equal(t, string(raw), m["ConfigMap/n-"+d.UID].at("data", "smeshery-"+d.UID+".json"))
+	files, err := monitoring.Files()
+	require.NoError(t, err)
+	for path, raw := range files {
+		if name, ok := strings.CutPrefix(path, "dashboards/"); ok {
+			configMap := m["ConfigMap/n-"+strings.TrimSuffix(name, ".json")]
+			require.Equal(t, string(raw), configMap.at("data", "smeshery-"+name))
+		}
 	}
 }

@@ -1,74 +1,76 @@
 package monitoring
 
 import (
+	"fmt"
+	"iter"
 	"regexp"
 	"strings"
+
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 )
 
-// Dashboard is a page of panels.
-type Dashboard struct {
-	// UID names the dashboard in links and its file.
-	UID   string
-	Title string
-	Rows  []Row
-}
-
-// Row is a titled group of panels.
-type Row struct {
-	Title  string
-	Panels []Panel
-}
-
-// Panel is a graph, or a number if Stat.
-type Panel struct {
-	Title string
-	// Help is the description; optional.
-	Help string
-	// Unit is a unit of Grafana: short, s, bytes, ops, percentunit.
-	Unit string
-	Stat bool
-	// Stacked stacks the series.
-	Stacked bool
-	Queries []Query
-}
-
-// Query is one or more series.
-type Query struct {
-	// Expr is PromQL. It must not use the label network, which Narrow adds. It may use Grafana's
-	// variables, such as $__rate_interval.
-	Expr   string
-	Legend string
-}
-
-// Dashboards returns all dashboards.
-func Dashboards() []Dashboard {
-	return []Dashboard{
+// Dashboards returns all dashboards, which the SDK has validated.
+func Dashboards() (all []dashboard.Dashboard, _ error) {
+	for _, b := range []*dashboard.DashboardBuilder{
 		networkBoard(), consensusBoard(), identitiesBoard(), postBoard(), poetBoard(), busBoard(),
 		databaseBoard(), apiBoard(),
+	} {
+		d, err := b.Build()
+		if err != nil {
+			return nil, fmt.Errorf("build dashboard: %w", err)
+		}
+		for i, p := range d.Panels { // links to a panel need its id
+			if p.Panel != nil {
+				p.Panel.Id = new(uint32(i + 1))
+			} else {
+				p.RowPanel.Id = uint32(i + 1)
+			}
+		}
+		all = append(all, d)
+	}
+	return all, nil
+}
+
+// Queries yields the expression of each query, after the titles of its dashboard and its panel.
+func Queries(all []dashboard.Dashboard) iter.Seq2[string, string] {
+	return func(yield func(where, expr string) bool) {
+		for i := range all {
+			for _, p := range all[i].Panels {
+				if p.Panel == nil {
+					continue
+				}
+				for _, target := range p.Panel.Targets {
+					if !yield(*all[i].Title+" / "+*p.Panel.Title, target.(prometheus.Dataquery).Expr) {
+						return
+					}
+				}
+			}
+		}
 	}
 }
 
-// Services are the services with a connection to the bus, by their names in metrics.
-func Services() []string {
+// onBus are the services with a connection to the bus, by their names in metrics.
+func onBus() []string {
 	return []string{"activation", "api_gateway", "consensus", "gossip", "post_worker", "state"}
 }
 
-// OnPostgres are the services with a pool of Postgres connections.
-func OnPostgres() []string {
+// onPostgres are the services with a pool of Postgres connections.
+func onPostgres() []string {
 	return []string{"activation", "api_gateway", "consensus", "gossip", "poet", "state"}
 }
 
-// Leased are the services whose active process holds a lease.
-func Leased() []string { return []string{"consensus", "poet", "state"} }
+// leased are the services whose active process holds a lease.
+func leased() []string { return []string{"consensus", "poet", "state"} }
 
-// Outboxes are the services with an outbox.
-func Outboxes() []string { return []string{"activation", "consensus", "state"} }
+// outboxes are the services with an outbox.
+func outboxes() []string { return []string{"activation", "consensus", "state"} }
 
 // each returns a query per service; SERVICE in expr is replaced by its name.
-func each(services []string, expr, legend string) []Query {
-	out := make([]Query, len(services))
+func each(services []string, expr, legend string) []*prometheus.DataqueryBuilder {
+	out := make([]*prometheus.DataqueryBuilder, len(services))
 	for i, s := range services {
-		out[i] = Query{strings.ReplaceAll(expr, "SERVICE", s), strings.ReplaceAll(legend, "SERVICE", s)}
+		out[i] = query(strings.ReplaceAll(expr, "SERVICE", s), strings.ReplaceAll(legend, "SERVICE", s))
 	}
 	return out
 }

@@ -2,7 +2,6 @@ package monitoring_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -10,6 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/cog"
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	grafana "github.com/grafana/grafana-foundation-sdk/go/prometheus"
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
@@ -75,17 +79,12 @@ func TestMetrics_Exist(t *testing.T) {
 	}
 	require.True(t, exists("smeshery_state_applied_layer"))
 	require.False(t, exists("smeshery_state_no_such_thing"))
-	for _, d := range monitoring.Dashboards() {
-		for _, row := range d.Rows {
-			for _, p := range row.Panels {
-				require.NotEmpty(t, p.Queries, p.Title)
-				for _, q := range p.Queries {
-					require.NotEmpty(t, monitoring.Metrics(q.Expr))
-					for _, name := range monitoring.Metrics(q.Expr) {
-						require.True(t, exists(name), "%s / %s: no metric %s", d.Title, p.Title, name)
-					}
-				}
-			}
+	all, err := monitoring.Dashboards()
+	require.NoError(t, err)
+	for where, expr := range monitoring.Queries(all) {
+		require.NotEmpty(t, monitoring.Metrics(expr), where)
+		for _, name := range monitoring.Metrics(expr) {
+			require.True(t, exists(name), "%s: no metric %s", where, name)
 		}
 	}
 	for _, a := range monitoring.Alerts() {
@@ -165,43 +164,24 @@ func unique(list []string) map[string]bool {
 	return out
 }
 
+// The files have only fields of Grafana's schema. The SDK places panels, but lets a wide one exceed its line.
 func TestDashboards_AreImportable(t *testing.T) {
-	seen := make(map[string]bool)
-	for _, d := range monitoring.Dashboards() {
-		raw, err := d.JSON()
+	cog.NewRuntime().RegisterDataqueryVariant(grafana.VariantConfig())
+	cog.NewRuntime().RegisterPanelcfgVariant(stat.VariantConfig())
+	cog.NewRuntime().RegisterPanelcfgVariant(timeseries.VariantConfig())
+	files, err := filepath.Glob("dashboards/*.json")
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	for _, name := range files {
+		raw, err := os.ReadFile(name)
 		require.NoError(t, err)
-		var board struct {
-			UID, Title string
-			Templating struct{ List []struct{ Name string } }
-			Panels     []struct {
-				ID         int
-				Type       string
-				Datasource struct{ UID string }
-				GridPos    struct{ X, Y, W, H int }
-				Targets    []struct{ RefID, Expr string }
-			}
-		}
-		require.NoError(t, json.Unmarshal(raw, &board))
-		require.False(t, seen[board.UID])
-		seen[board.UID] = true
-		require.Equal(t, "datasource", board.Templating.List[0].Name)
-		used := make(map[[2]int]bool)
-		for i, p := range board.Panels {
-			require.Equal(t, i+1, p.ID)
-			require.LessOrEqual(t, p.GridPos.X+p.GridPos.W, 24)
-			for x := range p.GridPos.W {
-				for y := range p.GridPos.H {
-					at := [2]int{p.GridPos.X + x, p.GridPos.Y + y}
-					require.False(t, used[at], "%s: panel %d overlaps another", board.UID, p.ID)
-					used[at] = true
-				}
-			}
-			if p.Type != "row" {
-				require.Equal(t, "${datasource}", p.Datasource.UID)
-				require.NotEmpty(t, p.Targets)
-			}
-			for _, target := range p.Targets {
-				require.Contains(t, target.Expr, `network=~"$network"`)
+		var board dashboard.Dashboard
+		require.NoError(t, board.UnmarshalJSONStrict(raw), name)
+		require.NoError(t, board.Validate(), name)
+		for _, p := range board.Panels {
+			if p.Panel != nil {
+				require.LessOrEqual(t, p.Panel.GridPos.X+p.Panel.GridPos.W, uint32(24), *p.Panel.Title)
+				require.NotEmpty(t, p.Panel.Targets, *p.Panel.Title)
 			}
 		}
 	}

@@ -1,22 +1,28 @@
 package monitoring
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // Files returns the generated files, by their paths relative to this directory.
 func Files() (map[string][]byte, error) {
 	out := map[string][]byte{"rules/smeshery.rules.yml": Rules(), "runbook.md": Runbook()}
-	for _, d := range Dashboards() {
-		b, err := d.JSON()
+	all, err := Dashboards()
+	if err != nil {
+		return nil, err
+	}
+	for i := range all {
+		b, err := json.MarshalIndent(all[i], "", "  ")
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("dashboard %s: %w", *all[i].Uid, err)
 		}
-		out["dashboards/"+d.UID+".json"] = b
+		out["dashboards/"+strings.TrimPrefix(*all[i].Uid, uidPrefix)+".json"] = append(b, '\n')
 	}
 	return out, nil
 }

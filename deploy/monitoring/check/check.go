@@ -89,39 +89,32 @@ func query(ctx context.Context, address string) (response, error) {
 // expand replaces Grafana's variables in a panel's expression, for a time range.
 func expand(expr string, window time.Duration) string {
 	span := strconv.Itoa(int(window.Seconds())) + "s"
-	return strings.NewReplacer("$network", ".*", "$__rate_interval", "30s", "$__range", span).
-		Replace(monitoring.Narrow(expr))
+	return strings.NewReplacer("$network", ".*", "$__rate_interval", "30s", "$__range", span).Replace(expr)
 }
 
 // Panels runs the queries of all dashboards for the time since from, and returns those that fail
 // or return no data.
 func Panels(ctx context.Context, prometheus string, from time.Time) ([]Problem, error) {
+	all, err := monitoring.Dashboards()
+	if err != nil {
+		return nil, err
+	}
 	now := time.Now()
 	var problems []Problem
-	for _, d := range monitoring.Dashboards() {
-		for _, row := range d.Rows {
-			for _, p := range row.Panels {
-				for _, q := range p.Queries {
-					expr := expand(q.Expr, now.Sub(from))
-					values := url.Values{
-						"query": {expr}, "step": {"1"},
-						"start": {strconv.FormatInt(from.Unix(), 10)}, "end": {strconv.FormatInt(now.Unix(), 10)},
-					}
-					a, err := query(ctx, prometheus+"/api/v1/query_range?"+values.Encode())
-					if ctx.Err() != nil {
-						return nil, context.Cause(ctx)
-					}
-					what := ""
-					if err != nil {
-						what = err.Error()
-					} else if !hasNumber(&a) {
-						what = "no data"
-					}
-					if what != "" {
-						problems = append(problems, Problem{d.Title + " / " + p.Title, expr, what})
-					}
-				}
-			}
+	for where, expr := range monitoring.Queries(all) {
+		expr = expand(expr, now.Sub(from))
+		values := url.Values{
+			"query": {expr}, "step": {"1"},
+			"start": {strconv.FormatInt(from.Unix(), 10)}, "end": {strconv.FormatInt(now.Unix(), 10)},
+		}
+		a, err := query(ctx, prometheus+"/api/v1/query_range?"+values.Encode())
+		switch {
+		case ctx.Err() != nil:
+			return nil, context.Cause(ctx)
+		case err != nil:
+			problems = append(problems, Problem{where, expr, err.Error()})
+		case !hasNumber(&a):
+			problems = append(problems, Problem{where, expr, "no data"})
 		}
 	}
 	return problems, nil
