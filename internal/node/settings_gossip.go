@@ -14,7 +14,7 @@ import (
 func (c *Config) gossip() gossip.Config {
 	s := c.Settings
 	out := gossip.Config{
-		Standalone: s.Main.Standalone, Hare4: c.Network.Hare4.Enable,
+		Standalone: s.Main.Standalone, Network: c.Network,
 		Replica: c.replica(contract.GossipService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
 	}
 	if !s.Main.Standalone {

@@ -4,6 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/pkg/layerclock"
+	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -17,6 +18,14 @@ type collector struct {
 	leading, beacon, processed, verified     *prometheus.Desc
 	inState, identities, lastBlock, waiting  *prometheus.Desc
 }
+
+// These have the names of go-spacemesh (spec 09 §16).
+var (
+	tortoiseLayers = prometheus.NewDesc("spacemesh_tortoise_state_layers",
+		"The tortoise's highest layer of each kind: last, processed, verified, evicted.", []string{"kind"}, nil)
+	tortoiseMode = prometheus.NewDesc("spacemesh_tortoise_mode",
+		"0 while the tortoise only verifies the local opinion, 1 while it counts all votes.", nil, nil)
+)
 
 func newCollector(s *Service) *collector {
 	desc := func(name, help string, labels ...string) *prometheus.Desc {
@@ -48,7 +57,7 @@ func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		c.clock, c.epoch, c.perEpoch, c.seconds, c.genesis, c.leading, c.beacon, c.processed, c.verified,
 		c.inState, c.identities,
-		c.lastBlock, c.waiting,
+		c.lastBlock, c.waiting, tortoiseLayers, tortoiseMode,
 	} {
 		ch <- d
 	}
@@ -83,6 +92,13 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	put(c.inState, float64(st.InState))
 	put(c.lastBlock, float64(st.LastBlock))
 	put(c.waiting, float64(st.Waiting))
+	votes := e.TortoiseStatus()
+	put(tortoiseMode, number(votes.Mode == tortoise.Full))
+	for kind, layer := range map[string]wire.LayerID{
+		"last": votes.Last, "processed": votes.Processed, "verified": votes.Verified, "evicted": votes.Evicted,
+	} {
+		put(tortoiseLayers, float64(layer), kind)
+	}
 	for name, of := range map[string]wire.EpochID{"current": epoch, "next": epoch + 1} {
 		_, ok := e.BeaconOf(of)
 		put(c.beacon, number(ok), name)

@@ -72,6 +72,8 @@ func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error
 		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied,
 	})
 	syncer.Resume(ctx)
+	s.metrics.spacemesh.position.Store(new(syncer.Position))
+	defer s.metrics.spacemesh.position.Store(nil)
 	if err := s.serveStatus(ctx, syncer.Report); err != nil {
 		return err
 	}

@@ -16,6 +16,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/internal/fetching"
 	"github.com/smeshery/smeshery/services/gossip/internal/syncing"
@@ -23,6 +25,8 @@ import (
 
 // Config is the service's configuration.
 type Config struct {
+	// Network has the names and the times of topics. With hare4, full lists of its messages are served to peers.
+	Network network.Params
 	// Workers is the number of messages of a topic that are published concurrently; 0 is 64.
 	Workers int
 	// VoteTTL is the age after which votes are dropped instead of published; 0 is 10 s.
@@ -40,8 +44,6 @@ type Config struct {
 	// Replica, ExclusiveID and LeaseTTL are those of lease.Config; by default "gossip" and 15 s.
 	Replica, ExclusiveID string
 	LeaseTTL             time.Duration
-	// Hare4 serves full lists of compact hare messages to peers.
-	Hare4 bool
 }
 
 // FetchConfig has the parameters of fetching.
@@ -90,7 +92,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	}
 	s := &Service{cfg: cfg, deps: deps}
 	var err error
-	if s.metrics, err = newMetrics(deps.Registry, deps.Bus, deps.Network); err != nil {
+	if s.metrics, err = newMetrics(&s.cfg, deps.Registry, deps.Bus, deps.Network); err != nil {
 		return nil, fmt.Errorf("gossip: %w", err)
 	}
 	s.fetcher = fetching.New(cfg.Fetch, fetching.Deps{
@@ -201,8 +203,14 @@ func (s *Service) host(context.Context, contract.None) (contract.HostReply, erro
 // all layers except the last one, or the node is standalone.
 func (s *Service) followConsensus(ctx context.Context) func() contract.GossipReply {
 	polled := bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), time.Second)
-	return func() contract.GossipReply {
+	position := func() syncing.Position {
 		progress, ok := polled.Latest()
-		return contract.GossipReply{Synced: s.cfg.Standalone || ok && progress.Processed+2 > progress.Current}
+		p := syncing.Position{Complete: progress.Processed, Processed: progress.Processed}
+		if s.cfg.Standalone || ok && progress.Processed+2 > progress.Current {
+			p.Sync, p.ATXSynced = catchup.Synced, true
+		}
+		return p
 	}
+	s.metrics.spacemesh.position.Store(&position)
+	return func() contract.GossipReply { return contract.GossipReply{Synced: position().Sync == catchup.Synced} }
 }

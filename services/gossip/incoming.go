@@ -18,7 +18,8 @@ const completeTimeout = 30 * time.Second
 // the result is Unknown, so that the peer is not penalised.
 func (s *Service) validate(
 	ctx context.Context, peer string, topic contract.GossipTopic, body []byte,
-) validation.Result {
+) (r validation.Result) {
+	defer func(arrived time.Time) { s.metrics.spacemesh.validated(topic, body, arrived, r.Action) }(time.Now())
 	submit := func() (validation.Result, error) {
 		return bus.Request(ctx, s.deps.Bus, contract.GossipIn(topic), contract.PeerMessage{Peer: peer, Body: body})
 	}

@@ -37,9 +37,11 @@ type metrics struct {
 	served   *prometheus.CounterVec
 	fetched  *prometheus.CounterVec
 	sets     prometheus.Histogram
+
+	spacemesh *spacemeshMetrics
 }
 
-func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network) (*metrics, error) {
+func newMetrics(cfg *Config, registry prometheus.Registerer, conn *bus.Conn, network Network) (*metrics, error) {
 	const prefix = "smeshery_gossip_"
 	m := &metrics{
 		outgoing: prometheus.NewCounterVec(prometheus.CounterOpts{
@@ -57,6 +59,7 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 			Help:    "Time from the first request for an active set until it is stored.",
 			Buckets: prometheus.ExponentialBuckets(0.25, 4, 6),
 		}),
+		spacemesh: newSpacemeshMetrics(&cfg.Network, network),
 	}
 	for _, topic := range contract.GossipTopics() {
 		for _, outcome := range []string{published, retried, expired} {
@@ -78,9 +81,9 @@ func newMetrics(registry prometheus.Registerer, conn *bus.Conn, network Network)
 	}
 	peers := prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: prefix + "peers", Help: "Connected peers."},
 		func() float64 { return float64(len(network.Peers())) })
-	for _, c := range []prometheus.Collector{
+	for _, c := range append(m.spacemesh.collectors(),
 		m.outgoing, m.served, m.fetched, m.sets, peers, bus.NewStreamMetrics(conn),
-	} {
+	) {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}

@@ -26,6 +26,8 @@ type Network interface {
 	Request(ctx context.Context, peer, protocol string, request []byte, read func(response io.Reader) error) error
 	// Peers returns the connected peers, in no order.
 	Peers() []string
+	// PubSubPeers counts the peers by their version of gossip.
+	PubSubPeers() map[string]int
 	// Describe returns a description of the local host and its peers.
 	Describe() contract.HostReply
 	// Ban closes all connections to a peer that broke a rule, and refuses it for some time.
@@ -61,6 +63,9 @@ func (NoPeers) Request(context.Context, string, string, []byte, func(io.Reader) 
 
 // Peers implements Network.
 func (NoPeers) Peers() []string { return nil }
+
+// PubSubPeers implements Network.
+func (NoPeers) PubSubPeers() map[string]int { return nil }
 
 // Describe implements Network.
 func (NoPeers) Describe() contract.HostReply { return contract.HostReply{} }

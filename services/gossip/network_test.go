@@ -166,7 +166,9 @@ func TestFullLists(t *testing.T) {
 			return nil, nil
 		})
 	require.NoError(t, err)
-	run(t, gossip.Config{Hare4: true}, gossip.Deps{Bus: serving(contract.GossipService), Network: hub.Join("peer")})
+	var cfg gossip.Config
+	cfg.Network.Hare4.Enable = true
+	run(t, cfg, gossip.Deps{Bus: serving(contract.GossipService), Network: hub.Join("peer")})
 	node := hub.Join("node")
 	run(t, gossip.Config{}, gossip.Deps{Bus: asking(contract.GossipService), Network: node})
 	consensus := asking(contract.ConsensusService)

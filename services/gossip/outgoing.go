@@ -39,6 +39,7 @@ func (s *Service) publish(topic contract.GossipTopic, d *bus.Delivery[[]byte]) e
 		s.metrics.count(topic, retried)
 		return err
 	}
+	s.metrics.spacemesh.observeLatency(topic, d.Message, time.Now())
 	s.metrics.count(topic, published)
 	return nil
 }

@@ -19,7 +19,7 @@ func (s *Service) handlers() map[string]ServeFunc {
 	if s.deps.DB != nil {
 		s.addFetchHandlers(handlers)
 	}
-	if s.cfg.Hare4 {
+	if s.cfg.Network.Hare4.Enable {
 		handlers[peer.Hare4Protocol] = s.serveFullList
 	}
 	return handlers

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -16,6 +17,24 @@ type metrics struct {
 	validations *prometheus.CounterVec
 	reverts     prometheus.Counter
 	txs         *prometheus.CounterVec
+	vm          vmMetrics
+}
+
+// vmMetrics have the names of go-spacemesh (spec 09 §16).
+type vmMetrics struct{ txs, invalid, fees, subsidy, rewards, burnt prometheus.Counter }
+
+func newVMMetrics() vmMetrics {
+	counter := func(name, help string) prometheus.Counter {
+		return prometheus.NewCounter(prometheus.CounterOpts{Name: "spacemesh_vm_" + name, Help: help})
+	}
+	return vmMetrics{
+		txs:     counter("txs", "Transactions of applied blocks."),
+		invalid: counter("invalid_txs", "Transactions of applied blocks that had no effect."),
+		fees:    counter("fees", "Fees of applied blocks, in smidge."),
+		subsidy: counter("subsidy", "Subsidies of applied blocks, in smidge."),
+		rewards: counter("rewards", "Rewards that applied blocks paid to all identities of the network, in smidge."),
+		burnt:   counter("rewards_burn", "Fees and subsidies of applied blocks that were not paid, in smidge."),
+	}
 }
 
 func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
@@ -34,6 +53,7 @@ func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
 		txs: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "transactions_total", Help: "Transactions of applied blocks, by outcome.",
 		}, []string{"outcome"}),
+		vm: newVMMetrics(),
 	}
 	if registry == nil {
 		return m, nil
@@ -44,9 +64,13 @@ func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
 	counter := func(name, help string, f func() float64) prometheus.Collector {
 		return prometheus.NewCounterFunc(prometheus.CounterOpts{Name: prefix + name, Help: help}, f)
 	}
+	applied := func() float64 { return float64(s.ledger.Tip().ID) }
 	for _, c := range []prometheus.Collector{
 		m.phases, m.validations, m.reverts, m.txs,
-		gauge("applied_layer", "The highest applied layer.", func() float64 { return float64(s.ledger.Tip().ID) }),
+		m.vm.txs, m.vm.invalid, m.vm.fees, m.vm.subsidy, m.vm.rewards, m.vm.burnt,
+		prometheus.NewGaugeFunc(
+			prometheus.GaugeOpts{Name: "spacemesh_vm_applied_layer", Help: "The highest applied layer."}, applied),
+		gauge("applied_layer", "The highest applied layer.", applied),
 		gauge("mempool_transactions", "Transactions in the mempool.", func() float64 { return float64(s.pool.Len()) }),
 		gauge("cached_accounts", "Entries of the account cache.", func() float64 {
 			n, _, _ := s.ledger.CacheStats()
@@ -72,6 +96,21 @@ func newMetrics(s *Service, registry prometheus.Registerer) (*metrics, error) {
 		}
 	}
 	return m, nil
+}
+
+func (m *metrics) countBlock(e *vm.Effects) {
+	m.txs.WithLabelValues("executed").Add(float64(len(e.Executed)))
+	m.txs.WithLabelValues("ineffective").Add(float64(len(e.Ineffective)))
+	var paid uint64
+	for i := range e.Rewards {
+		paid += e.Rewards[i].TotalReward
+	}
+	m.vm.txs.Add(float64(len(e.Executed) + len(e.Ineffective)))
+	m.vm.invalid.Add(float64(len(e.Ineffective)))
+	m.vm.fees.Add(float64(e.Fees))
+	m.vm.subsidy.Add(float64(e.Subsidy))
+	m.vm.rewards.Add(float64(paid))
+	m.vm.burnt.Add(float64(e.Subsidy + e.Fees - paid))
 }
 
 func (m *metrics) observe(phase string, took time.Duration) {

@@ -244,8 +244,7 @@ func (s *Service) link(ctx context.Context, r contract.ProposedTransactions) (co
 
 // applied counts the transactions of layers that were written, and has them published and listed.
 func (s *Service) applied(e *vm.Effects) {
-	s.metrics.txs.WithLabelValues("executed").Add(float64(len(e.Executed)))
-	s.metrics.txs.WithLabelValues("ineffective").Add(float64(len(e.Ineffective)))
+	s.metrics.countBlock(e)
 	s.relay.Notify()
 	notify(s.applications)
 }

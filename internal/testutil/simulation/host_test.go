@@ -81,6 +81,9 @@ func (h host) Peers() (names []string) {
 	return names
 }
 
+// PubSubPeers implements gossip.Network.
+func (h host) PubSubPeers() map[string]int { return nil }
+
 // Describe implements gossip.Network.
 func (h host) Describe() contract.HostReply { return contract.HostReply{} }
 

@@ -143,7 +143,7 @@ func (p *process) runGossip() error {
 	defer p.requests.Wait()
 	params := p.net.params
 	return gossip.Lead(p.ctx, gossip.Config{
-		Standalone: p.net.standalone, Hare4: params.Hare4.Enable,
+		Standalone: p.net.standalone, Network: params,
 		Sync: &gossip.SyncConfig{
 			Network: params, Interval: params.LayerDuration / 2, EpochEndFraction: 0.5,
 			Threshold: 3, GossipDuration: params.LayerDuration,

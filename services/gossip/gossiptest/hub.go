@@ -111,5 +111,8 @@ func (n *Node) connected(id string) bool {
 	return id != n.id && n.hub.nodes[id] != nil && !n.hub.cut[[2]string{n.id, id}]
 }
 
+// PubSubPeers implements gossip.Network.
+func (*Node) PubSubPeers() map[string]int { return nil }
+
 // Describe implements gossip.Network.
 func (n *Node) Describe() contract.HostReply { return contract.HostReply{ID: n.id} }

@@ -10,11 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
 // inValidation returns the number of a topic's messages that are being validated, or wait in a lane.
 func inValidation(h *Host, topic contract.GossipTopic) (n int) {
-	l := h.pubsub.Load().mesh.validator.topics[topicNames(&h.cfg.Network)[topic]].lanes
+	l := h.pubsub.Load().mesh.validator.topics[topics.Names(&h.cfg.Network)[topic]].lanes
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, own := range l.peers {

@@ -18,12 +18,14 @@ type mesh struct {
 	names     map[string]contract.GossipTopic
 	mu        sync.Mutex
 	topics    map[string]map[libpeer.ID]struct{}
+	versions  map[libpeer.ID]protocol.ID
 }
 
 func newMesh(names map[contract.GossipTopic]string, metrics *hostMetrics, v *validator) *mesh {
 	m := &mesh{
 		metrics: metrics, validator: v,
 		names: make(map[string]contract.GossipTopic), topics: make(map[string]map[libpeer.ID]struct{}),
+		versions: make(map[libpeer.ID]protocol.ID),
 	}
 	for topic, name := range names {
 		m.names[name] = topic
@@ -54,10 +56,33 @@ func (m *mesh) Prune(p libpeer.ID, topic string) {
 	delete(m.topics[topic], p)
 }
 
+// PubSubPeers implements gossip.Network.
+func (h *Host) PubSubPeers() map[string]int {
+	p := h.pubsub.Load()
+	if p == nil {
+		return nil
+	}
+	p.mesh.mu.Lock()
+	defer p.mesh.mu.Unlock()
+	counts := make(map[string]int)
+	for _, version := range p.mesh.versions {
+		counts[string(version)]++
+	}
+	return counts
+}
+
+// OnNewOutboundStream implements pubsub.RawTracer.
+func (m *mesh) OnNewOutboundStream(p libpeer.ID, version protocol.ID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.versions[p] = version
+}
+
 // OnClosedOutboundStream implements pubsub.RawTracer.
 func (m *mesh) OnClosedOutboundStream(p libpeer.ID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	delete(m.versions, p)
 	for _, peers := range m.topics {
 		delete(peers, p)
 	}
@@ -98,11 +123,10 @@ func (m *mesh) count(message *pubsub.Message, outcome string) {
 // untraced has the methods of pubsub.RawTracer that mesh does not need.
 type untraced struct{}
 
-func (untraced) OnNewOutboundStream(libpeer.ID, protocol.ID) {}
-func (untraced) Join(string)                                 {}
-func (untraced) Leave(string)                                {}
-func (untraced) ValidateMessage(*pubsub.Message)             {}
-func (untraced) ThrottlePeer(libpeer.ID)                     {}
-func (untraced) RecvRPC(*pubsub.RPC)                         {}
-func (untraced) SendRPC(*pubsub.RPC, libpeer.ID)             {}
-func (untraced) UndeliverableMessage(*pubsub.Message)        {}
+func (untraced) Join(string)                          {}
+func (untraced) Leave(string)                         {}
+func (untraced) ValidateMessage(*pubsub.Message)      {}
+func (untraced) ThrottlePeer(libpeer.ID)              {}
+func (untraced) RecvRPC(*pubsub.RPC)                  {}
+func (untraced) SendRPC(*pubsub.RPC, libpeer.ID)      {}
+func (untraced) UndeliverableMessage(*pubsub.Message) {}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
 const metricPrefix = "smeshery_gossip_"
@@ -49,9 +50,18 @@ type hostMetrics struct {
 	pings    *prometheus.CounterVec
 	scores   *prometheus.GaugeVec
 	clock    prometheus.Gauge
+	// peersOffset is clock under the name of go-spacemesh.
+	peersOffset prometheus.Gauge
 
 	connections, streams, traffic, mesh *prometheus.Desc
 }
+
+// These have the names of go-spacemesh (spec 09 §16).
+var (
+	totalConnections   = prometheus.NewDesc("spacemesh_p2p_total_connections", "Connections with peers.", nil, nil)
+	streamsPerProtocol = prometheus.NewDesc("spacemesh_p2p_streams_per_protocol", "Open streams, by protocol.",
+		[]string{"protocol"}, nil)
+)
 
 func newMetrics(h *Host) *hostMetrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
@@ -85,13 +95,16 @@ func newMetrics(h *Host) *hostMetrics {
 			Name: metricPrefix + "clock_offset_seconds",
 			Help: "By how much the peers' clocks are ahead of the local one, as their median.",
 		}),
+		peersOffset: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "spacemesh_clock_peers_offset", Help: "Seconds between the peers' clocks and the local one.",
+		}),
 		connections: read("connections", "Connections with peers, by direction.", "direction"),
 		streams:     read("streams", "Open streams, by protocol.", "protocol"),
 		traffic: read("traffic_bytes_total", "Transferred bytes, by protocol and direction.",
 			"protocol", "direction"),
 		mesh: read("mesh_peers", "Peers that relay a topic.", "topic"),
 	}
-	for topic := range topicNames(&h.cfg.Network) {
+	for topic := range topics.Names(&h.cfg.Network) {
 		for _, o := range []string{accepted, duplicate, ignored, rejected, throttled} {
 			m.messages.WithLabelValues(string(topic), o)
 		}
@@ -104,26 +117,19 @@ func newMetrics(h *Host) *hostMetrics {
 	return m
 }
 
-func (m *hostMetrics) vectors() []prometheus.Collector {
-	return []prometheus.Collector{
-		m.messages, m.validate, m.dropped, m.bans, m.unsent, m.dials, m.pings, m.scores, m.clock,
-	}
-}
-
 // Describe implements prometheus.Collector.
 func (m *hostMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{m.connections, m.streams, m.traffic, m.mesh} {
+	for _, d := range []*prometheus.Desc{
+		m.connections, m.streams, m.traffic, m.mesh, totalConnections, streamsPerProtocol,
+	} {
 		to <- d
-	}
-	for _, v := range m.vectors() {
-		v.Describe(to)
 	}
 }
 
 // Collect implements prometheus.Collector.
 func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
-	gauge := func(d *prometheus.Desc, value int, label string) {
-		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), label)
+	gauge := func(d *prometheus.Desc, value int, labels ...string) {
+		to <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(value), labels...)
 	}
 	directions, streams := map[string]int{"inbound": 0, "outbound": 0}, make(map[string]int)
 	for _, c := range m.host.libp2p.Network().Conns() {
@@ -135,8 +141,10 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 	for direction, n := range directions {
 		gauge(m.connections, n, direction)
 	}
+	gauge(totalConnections, directions["inbound"]+directions["outbound"])
 	for protocol, n := range streams {
 		gauge(m.streams, n, protocol)
+		gauge(streamsPerProtocol, n, protocol)
 	}
 	for protocol, t := range m.host.activity.protocolTraffic() {
 		if protocol != contract.TotalTraffic {
@@ -149,9 +157,6 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 		for topic, joined := range p.topics {
 			gauge(m.mesh, p.mesh.size(joined.String()), string(topic))
 		}
-	}
-	for _, v := range m.vectors() {
-		v.Collect(to)
 	}
 }
 
@@ -193,7 +198,9 @@ func (m *hostMetrics) register(registry prometheus.Registerer) error {
 	if registry == nil {
 		return nil
 	}
-	collectors := []prometheus.Collector{m}
+	collectors := []prometheus.Collector{
+		m, m.messages, m.validate, m.dropped, m.bans, m.unsent, m.dials, m.pings, m.scores, m.clock, m.peersOffset,
+	}
 	if m.host.cfg.TransportMetrics {
 		collectors = append(collectors, transportMetrics{prometheus.DefaultGatherer})
 	}

@@ -10,6 +10,7 @@ import (
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
 var (
@@ -31,7 +32,7 @@ type pubsubs struct {
 
 // startPubSub joins the network's topics (spec 08 §4).
 func (h *Host) startPubSub(ctx context.Context, validate validateFunc) (*pubsubs, error) {
-	names := topicNames(&h.cfg.Network)
+	names := topics.Names(&h.cfg.Network)
 	v := h.newValidator(names, validate)
 	p := &pubsubs{ctx: ctx, topics: make(map[contract.GossipTopic]*pubsub.Topic), mesh: newMesh(names, h.metrics, v)}
 	if h.cfg.Gossip.Disable {

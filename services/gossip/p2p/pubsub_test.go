@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/services/gossip"
+	"github.com/smeshery/smeshery/services/gossip/internal/topics"
 )
 
 type received struct {
@@ -63,6 +64,7 @@ func TestGossip_RelaysEveryTopic(t *testing.T) {
 		require.Equal(t, received{1, topic, string(topic)}, <-messages)
 		require.Equal(t, received{2, topic, string(topic)}, <-messages)
 	}
+	require.Equal(t, 1, hosts[0].PubSubPeers()["/meshsub/1.2.0"])
 }
 
 // What is not accepted ends at the host that validated it. A rejection costs the connection.
@@ -129,7 +131,7 @@ func TestGossipParams_AreThoseOfTheProtocol(t *testing.T) {
 func TestGossip_DropsMessagesAboveAPeersMemory(t *testing.T) {
 	c := localConfig(t)
 	c.Gossip.MaxBytes = 6
-	v := listen(t, c).newValidator(topicNames(&c.Network), nil)
+	v := listen(t, c).newValidator(topics.Names(&c.Network), nil)
 	m := &pb.Message{Topic: new(peer.TopicATX), Data: []byte("abc")}
 	v.count(v.topics[peer.TopicProposal], "full", &pubsub.Message{Message: m}, 1)
 	for from, remaining := range map[libpeer.ID]int{"full": 0, "other": 1} {

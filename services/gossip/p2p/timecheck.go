@@ -62,6 +62,7 @@ func (h *Host) reportTime(round *peer.TimeRound) {
 	}
 	offset := round.Offset()
 	h.metrics.clock.Set(offset.Seconds())
+	h.metrics.peersOffset.Set(offset.Seconds())
 	if offset.Abs() > h.cfg.Time.MaxOffset {
 		h.log.Warn("local clock differs from that of the peers", "offset", offset)
 	}

@@ -37,6 +37,9 @@ type Metrics struct {
 	// Repairs counts signing records that were behind their other copy, by Database or File.
 	Repairs  *prometheus.CounterVec
 	GuardRun prometheus.Histogram
+	// These have the names of go-spacemesh (spec 09 §16).
+	PostsWaiting prometheus.Gauge
+	postSeconds  prometheus.Histogram
 }
 
 const prefix = "smeshery_activation_"
@@ -80,6 +83,14 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 			Name: prefix + "guard_seconds", Help: "Time from a request for signatures to the commit of its rows.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 4, 8),
 		}),
+		PostsWaiting: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "spacemesh_activation_post_verification_waiting_total",
+			Help: "PoST proofs of ATXs whose verification has not finished.",
+		}),
+		postSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name: "spacemesh_activation_post_verification_seconds", Help: "Time to verify a PoST proof.",
+			Buckets: prometheus.ExponentialBuckets(1, 2, 20),
+		}),
 	}
 	for _, object := range []string{"atx", "malfeasance", "poet"} {
 		m.objects.WithLabelValues(object, validation.Accept.String(), "")
@@ -94,7 +105,7 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 	}
 	for _, c := range []prometheus.Collector{
 		m.seconds, m.checks, m.waits, m.objects, m.batches, m.conflicts, m.Signing, m.Audited, m.Held, m.States,
-		m.Repairs, m.GuardRun,
+		m.Repairs, m.GuardRun, m.PostsWaiting, m.postSeconds,
 	} {
 		if err := registry.Register(c); err != nil {
 			return nil, fmt.Errorf("activation metrics: %w", err)
@@ -107,6 +118,11 @@ func New(registry prometheus.Registerer) (*Metrics, error) {
 func (m *Metrics) Verified(k Kind, n int, took time.Duration) {
 	m.checks.WithLabelValues(string(k)).Add(float64(n))
 	m.seconds.WithLabelValues(string(k)).Add(took.Seconds())
+	if k == Post {
+		for range n {
+			m.postSeconds.Observe(took.Seconds() / float64(n))
+		}
+	}
 }
 
 // Waited counts the time that a batch waited for verifications.

@@ -197,6 +197,13 @@ type Status struct {
 	Waiting uint32
 }
 
+// TortoiseStatus returns the progress of counting votes.
+func (e *Engine) TortoiseStatus() tortoise.Status {
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	return e.tortoise.Status()
+}
+
 // Status returns the node's progress.
 func (e *Engine) Status() Status {
 	e.mu.RLock()

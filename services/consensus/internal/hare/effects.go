@@ -24,8 +24,10 @@ func (d *Driver) do(v *version, effects []protocol.Effect) {
 		case protocol.Fetch:
 			d.fetch(v, e)
 		case protocol.WeakCoin:
+			d.deps.Metrics.reached(stageCoin)
 			d.coin(e)
 		case protocol.Result:
+			d.deps.Metrics.reached(stageResult)
 			d.deps.Log.Info("hare output agreed", telemetry.KeyLayer, e.Layer, "proposals", len(e.Proposals))
 			d.deps.Results.Enqueue(e.Layer, e.Proposals)
 			if a := v.ahead[e.Layer]; a != nil {
@@ -35,6 +37,7 @@ func (d *Driver) do(v *version, effects []protocol.Effect) {
 			d.deps.Log.Warn("hare equivocation detected", telemetry.KeySmesher, e.Node)
 			d.spawn(func(ctx context.Context) { d.deps.Node.ReportMalfeasance(ctx, e.Proof) })
 		case protocol.AddLayer:
+			d.deps.Metrics.reached(stageStarted)
 			d.deps.HareLayers.Add(e.Layer)
 		case protocol.RemoveLayer:
 			d.deps.HareLayers.Remove(e.Layer)

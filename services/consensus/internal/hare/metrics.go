@@ -14,7 +14,11 @@ type Metrics struct {
 	published, unsigned prometheus.Counter
 	late                prometheus.Counter
 	publishDelay        prometheus.Histogram
+	sessions            *prometheus.CounterVec
 }
+
+// Stages of a session, as go-spacemesh names them (spec 09 §16).
+const stageStarted, stageCoin, stageResult, stageTerminated = "started", "weakcoin", "result", "terminated"
 
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -41,12 +45,25 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help:    "From the start of a round until the messages of this node's identities are published.",
 			Buckets: prometheus.ExponentialBuckets(0.002, 2, 14),
 		}),
+		sessions: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "spacemesh_hare_session",
+			Help: "Sessions of hare 3 and hare 4 that reached a stage: started, weakcoin, result, terminated.",
+		}, []string{"stage"}),
+	}
+	for _, stage := range []string{stageStarted, stageCoin, stageResult, stageTerminated} {
+		m.sessions.WithLabelValues(stage)
 	}
 	for _, outcome := range []string{"agreed", "failed"} {
 		m.layers.WithLabelValues(outcome)
 	}
-	r.MustRegister(m.messages, m.layers, m.published, m.unsigned, m.late, m.publishDelay)
+	r.MustRegister(m.messages, m.layers, m.published, m.unsigned, m.late, m.publishDelay, m.sessions)
 	return m
+}
+
+func (m *Metrics) reached(stage string) {
+	if m != nil {
+		m.sessions.WithLabelValues(stage).Inc()
+	}
 }
 
 func (m *Metrics) validated(v validation.Action) {
@@ -64,6 +81,7 @@ func (m *Metrics) ended(err error) {
 		outcome = "failed"
 	}
 	m.layers.WithLabelValues(outcome).Inc()
+	m.reached(stageTerminated)
 }
 
 func (m *Metrics) sent(messages int, after time.Duration) {

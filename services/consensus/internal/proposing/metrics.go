@@ -9,7 +9,7 @@ import (
 // Metrics of proposing.
 type Metrics struct {
 	built, late, invalid prometheus.Counter
-	delay                prometheus.Histogram
+	delay, build         prometheus.Histogram
 	unsigned             *prometheus.CounterVec
 }
 
@@ -31,6 +31,10 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Name: prefix + "delay_seconds", Help: "From the start of a layer until its proposals are published.",
 			Buckets: prometheus.ExponentialBuckets(0.005, 2, 14),
 		}),
+		build: prometheus.NewHistogram(prometheus.HistogramOpts{ // as in go-spacemesh (spec 09 §16)
+			Name: "spacemesh_miner_proposal_build_seconds", Help: "Time to build and publish a layer's proposals.",
+			Buckets: prometheus.ExponentialBuckets(0.1, 2, 10),
+		}),
 		unsigned: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: prefix + "unsigned_total",
 			Help: "Signatures and proofs for proposals that activation refused or did not return.",
@@ -39,6 +43,6 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	for _, what := range []string{signing.Proposal.String(), signing.Ballot.String(), "eligibility"} {
 		m.unsigned.WithLabelValues(what)
 	}
-	r.MustRegister(m.built, m.late, m.invalid, m.delay, m.unsigned)
+	r.MustRegister(m.built, m.late, m.invalid, m.delay, m.build, m.unsigned)
 	return m
 }

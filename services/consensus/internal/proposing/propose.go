@@ -38,6 +38,7 @@ type work struct {
 
 // propose makes the proposals of members with slots in the layer.
 func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due []*member) (int, error) {
+	began := b.deps.Now()
 	opinion, meshHash, err := b.deps.Node.Opinion(ctx, layer)
 	if err != nil {
 		return 0, err
@@ -73,6 +74,7 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		return 0, err
 	}
 	b.observe(layer, len(works))
+	b.deps.Metrics.build.Observe(b.deps.Now().Sub(began).Seconds())
 	return len(works), nil
 }
 

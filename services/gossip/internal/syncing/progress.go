@@ -6,6 +6,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -26,6 +27,21 @@ func (s *Syncer) recordLength(publish wire.EpochID, from peer.ID, length int) {
 		s.listed = lengths{publish, make(map[peer.ID]int)}
 	}
 	s.listed.ofPeer[from] = length
+}
+
+// Position is how far a node has synced.
+type Position struct {
+	Sync      catchup.Sync
+	ATXSynced bool
+	// Complete is the last layer whose ballots were fetched, and Processed the last one that consensus has processed.
+	Complete, Processed wire.LayerID
+}
+
+// Position returns how far the node has synced.
+func (s *Syncer) Position() Position {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return Position{s.state.Sync(), s.state.ATXSynced(), s.complete, s.processed}
 }
 
 // Report returns Status, with the size of the epoch whose ATXs are being fetched. That is the median of the lists,

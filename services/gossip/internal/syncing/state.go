@@ -62,6 +62,7 @@ func (s *Syncer) processLayers(ctx context.Context, first, last wire.LayerID) ([
 	if err != nil {
 		return nil, fmt.Errorf("process layers %s to %s: %w", first, last, err)
 	}
+	s.update(func() { s.processed = max(s.processed, last) })
 	s.deps.Log.Debug("missed layers processed", telemetry.KeyLayer, last, "from", first)
 	return reply.Missing, nil
 }

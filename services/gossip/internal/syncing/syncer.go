@@ -105,6 +105,8 @@ type Syncer struct {
 	state *catchup.State
 	// complete is the last layer of which the node has the ballots that its peers list; 0 until the state is known.
 	complete wire.LayerID
+	// processed is the last layer that consensus is known to have processed.
+	processed wire.LayerID
 	// certified is the last layer with a certificate that consensus has not followed yet; 0 if there is none.
 	certified wire.LayerID
 	sources   map[wire.EpochID]sources
@@ -236,7 +238,7 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 				s.state.Resume()
 			}
 		}
-		p.LastSynced = s.complete
+		p.LastSynced, s.processed = s.complete, p.Processed
 	})
 	return p, nil
 }

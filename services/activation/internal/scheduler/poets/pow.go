@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -46,6 +48,8 @@ type solver struct {
 	searches *semaphore.Weighted
 	// cores are the same for all PoETs.
 	cores *semaphore.Weighted
+	// last has the nanoseconds of the last proof of work for any PoET.
+	last *atomic.Int64
 }
 
 // powSearch is how far a proof of work has come: nonce is the solution, or the next one to try.
@@ -53,6 +57,8 @@ type powSearch struct {
 	params poet.PowParams
 	nonce  uint64
 	solved bool
+	// took is the time on a core.
+	took time.Duration
 }
 
 // solve resumes a search.
@@ -76,8 +82,11 @@ func (s solver) solve(ctx context.Context, search *powSearch, r *Registration) e
 // step releases its core.
 func (s solver) step(search *powSearch, r *Registration) {
 	defer s.cores.Release(1)
+	began := time.Now()
 	nonce, found := poet.SolvePow(search.params, r.Node[:], r.Challenge[:], search.nonce, powStep)
+	search.took += time.Since(began)
 	if search.nonce += powStep; found {
 		search.nonce, search.solved = nonce, true
+		s.last.Store(int64(search.took))
 	}
 }

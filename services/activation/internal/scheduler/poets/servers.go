@@ -3,6 +3,8 @@ package poets
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -20,7 +22,11 @@ type Servers struct {
 	list  []*Server
 	// byAddress has the *Server of each configured and each normalised address.
 	byAddress sync.Map
+	lastPow   atomic.Int64
 }
+
+// LastPow returns how long a core worked on the last proof of work for a registration.
+func (all *Servers) LastPow() time.Duration { return time.Duration(all.lastPow.Load()) }
 
 // New returns the servers of schedules; it sends no request.
 func New(schedules []schedule.Schedule, cfg Config, deps Deps) (*Servers, error) {
@@ -53,7 +59,7 @@ func (all *Servers) newServer(address string, of schedule.Schedule) (*Server, er
 	}
 	s := &Server{
 		cfg: cfg, deps: all.deps, name: client.Address(), schedule: of, client: client,
-		solver: solver{searches: semaphore.NewWeighted(cfg.PowWorkers), cores: all.cores},
+		solver: solver{searches: semaphore.NewWeighted(cfg.PowWorkers), cores: all.cores, last: &all.lastPow},
 		rounds: make(map[roundKey]*shared.Value[*Round]), accepted: make(map[wire.EpochID][]string),
 	}
 	s.info.ErrorTTL, s.pow.ErrorTTL = errorTTL, errorTTL

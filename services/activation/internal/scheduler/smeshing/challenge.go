@@ -107,7 +107,7 @@ var errSpent = errors.New("another challenge was built for this epoch")
 // challenge waits until registration opens, chooses what to build on, and stores it (spec 04 §5.6).
 func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 	var spent wire.EpochID
-	for {
+	for first := true; ; first = false {
 		st, err := w.followNext(ctx) // again after waiting: another schedule or a newer ATX changes the plan
 		if err != nil {
 			return nil, err
@@ -119,7 +119,11 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 			if err != nil {
 				return err
 			}
-			if plan = st.Plan(w.times(), w.now(), max(epochOf(prev), spent)); !plan.Wait {
+			now := w.now()
+			if plan = st.Plan(w.times(), now, max(epochOf(prev), spent)); first {
+				w.metrics.observeWindow(w.times(), plan, now)
+			}
+			if !plan.Wait {
 				c, err = w.build(ctx, plan.Publish, prev, &st)
 			}
 			return err

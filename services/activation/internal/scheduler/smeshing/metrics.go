@@ -21,6 +21,10 @@ type metrics struct {
 	failures  *prometheus.CounterVec
 	restarts  prometheus.Counter
 	searches  prometheus.Histogram
+	// These have the names of go-spacemesh (spec 09 §16).
+	window *prometheus.HistogramVec
+	post   prometheus.Gauge
+	pow    prometheus.GaugeFunc
 
 	steps, closes, ends, failing, mismatch *prometheus.Desc
 }
@@ -66,6 +70,7 @@ func newMetrics(s *Smesher) *metrics {
 		ends: desc("publish_ends_seconds",
 			"Least time that an identity has left to publish its pending ATX; absent without pending ATXs."),
 	}
+	m.addSpacemesh()
 	for _, operation := range []string{opRegister, opProof} {
 		for _, outcome := range []string{outcomeOK, outcomeFailed} {
 			m.requests.WithLabelValues(operation, outcome)
@@ -77,12 +82,45 @@ func newMetrics(s *Smesher) *metrics {
 	return m
 }
 
+// Conditions of an identity that begins to prepare a registration, as labels.
+const onTime, tooLate = "ontime", "late"
+
+func (m *metrics) addSpacemesh() {
+	const prefix = "spacemesh_activation_"
+	m.window = prometheus.NewHistogramVec(prometheus.HistogramOpts{
+		Name: prefix + "publish_window_seconds", Buckets: prometheus.ExponentialBuckets(1, 2, 10),
+		Help: "When an identity is ready for its next registration: the time until registration closes (ontime), " +
+			"and the time by which the identity has missed the round of this epoch (late).",
+	}, []string{"condition"})
+	m.window.WithLabelValues(onTime)
+	m.window.WithLabelValues(tooLate)
+	m.post = prometheus.NewGauge(prometheus.GaugeOpts{
+		Name: prefix + "post_duration",
+		Help: "Nanoseconds from the request for the last PoST proof of any identity until its result.",
+	})
+	m.pow = prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: prefix + "poet_pow_duration", Help: "Nanoseconds of the last proof of work for a registration at a PoET.",
+	}, func() float64 { return float64(m.s.deps.PoETs.LastPow()) })
+}
+
+// observeWindow records the margin of an identity that has made the plan for its next ATX.
+func (m *metrics) observeWindow(c atx.Calendar, plan atx.Plan, now time.Time) {
+	if c.EpochAt(now) < plan.Registration && !now.Before(c.RoundStart(plan.Publish-1)) {
+		m.window.WithLabelValues(tooLate).Observe(now.Sub(c.RoundStart(plan.Publish - 1)).Seconds())
+	}
+	m.window.WithLabelValues(onTime).Observe(c.RoundStart(plan.Publish).Sub(now).Seconds())
+}
+
 func (m *metrics) register(r prometheus.Registerer) error {
 	if r == nil {
 		return nil
 	}
-	if err := r.Register(m); err != nil {
-		return fmt.Errorf("smeshing metrics: %w", err)
+	for _, c := range []prometheus.Collector{
+		m, m.published, m.requests, m.failures, m.restarts, m.searches, m.window, m.post, m.pow,
+	} {
+		if err := r.Register(c); err != nil {
+			return fmt.Errorf("smeshing metrics: %w", err)
+		}
 	}
 	return nil
 }
@@ -114,11 +152,6 @@ func reasonOf(err error) string {
 
 // Describe implements prometheus.Collector.
 func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
-	m.published.Describe(ch)
-	m.requests.Describe(ch)
-	m.failures.Describe(ch)
-	m.restarts.Describe(ch)
-	m.searches.Describe(ch)
 	ch <- m.steps
 	ch <- m.closes
 	ch <- m.ends
@@ -128,11 +161,6 @@ func (m *metrics) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m *metrics) Collect(ch chan<- prometheus.Metric) {
-	m.published.Collect(ch)
-	m.requests.Collect(ch)
-	m.failures.Collect(ch)
-	m.restarts.Collect(ch)
-	m.searches.Collect(ch)
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}

@@ -2,12 +2,17 @@ package smeshing
 
 import (
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// gathered returns the values of counters and gauges by name and labels.
+// gathered returns the values of counters and gauges, and the sums of histograms, by name and labels.
 func gathered(t *testing.T, r *prometheus.Registry) map[string]float64 {
 	families, err := r.Gather()
 	require.NoError(t, err)
@@ -18,7 +23,7 @@ func gathered(t *testing.T, r *prometheus.Registry) map[string]float64 {
 			for _, l := range m.GetLabel() {
 				key += " " + l.GetValue()
 			}
-			out[key] = m.GetCounter().GetValue() + m.GetGauge().GetValue()
+			out[key] = m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetHistogram().GetSampleSum()
 		}
 	}
 	return out
@@ -36,6 +41,7 @@ func TestMetrics_OfAnEpoch(t *testing.T) {
 	require.GreaterOrEqual(t, now[prefix+"poet_requests_total register ok"], 4.0)
 	require.Zero(t, now[prefix+"poet_requests_total register failed"])
 	require.Positive(t, now[prefix+"registration_closes_seconds"])
+	require.Positive(t, now["spacemesh_activation_publish_window_seconds ontime"])
 	workers := 0.0
 	for _, step := range allSteps {
 		workers += now[prefix+"identity_steps "+string(step)]
@@ -43,4 +49,26 @@ func TestMetrics_OfAnEpoch(t *testing.T) {
 	require.InDelta(t, 2, workers, 0)
 	w.stop()
 	require.Empty(t, w.positions())
+}
+
+// go-spacemesh counts an identity that is late twice: for the round that it has missed, and for the next one.
+func TestMetrics_PublishWindow(t *testing.T) {
+	const day = 24 * time.Hour
+	c := atx.CalendarOf(new(network.Mainnet()))
+	for _, expected := range []struct {
+		previous           wire.EpochID
+		into, onTime, late time.Duration
+	}{
+		{30, 10*day - time.Hour, time.Hour, 0},
+		{30, 11 * day, 13 * day, day},
+	} {
+		m, registry := newMetrics(nil), prometheus.NewPedanticRegistry()
+		registry.MustRegister(m.window)
+		now := c.EpochStart(30).Add(expected.into)
+		m.observeWindow(c, c.PlanChallenge(now, &expected.previous), now)
+		require.Equal(t, map[string]float64{
+			"spacemesh_activation_publish_window_seconds ontime": expected.onTime.Seconds(),
+			"spacemesh_activation_publish_window_seconds late":   expected.late.Seconds(),
+		}, gathered(t, registry))
+	}
 }

@@ -85,8 +85,10 @@ func (w *worker) provePost(ctx context.Context, challenge wire.Hash32, due, abor
 		ctx, cancel = w.deps.Clock.WithDeadline(ctx, abort)
 		defer cancel()
 	}
+	began := w.now()
 	proof, err := w.deps.PostProvider.Prove(ctx, w.id, challenge, due, abort)
 	if err == nil {
+		w.metrics.post.Set(float64(w.now().Sub(began)))
 		err = w.usable(ctx, challenge, &proof)
 	}
 	if ctx.Err() != nil {

@@ -109,6 +109,8 @@ func (in *Intake) posts(ctx context.Context, priority verifying.Priority, checks
 		return slices.Repeat([]checkResult{{post: atx.PostFinding{Valid: true}}}, len(checks))
 	}
 	results := make([]checkResult, len(checks))
+	in.metrics.PostsWaiting.Add(float64(len(checks)))
+	defer in.metrics.PostsWaiting.Sub(float64(len(checks)))
 	found, errs := in.verifier.Posts(ctx, priority, checks)
 	for i := range results {
 		results[i] = checkResult{post: found[i], err: errs[i]}
