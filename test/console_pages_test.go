@@ -48,6 +48,9 @@ func (b *browser) checkOverview(f *farm) {
 	require.NoError(b.tb, err)
 	b.shows(".countdown", closes.Add(5*time.Hour+30*time.Minute).Format("15:04"))
 	b.until(`chart.plot.data[1].at(-1) > 0`)
+	b.until(`(chart.setAttribute("series", "[[0,1,2],[0,0,5]]"), chart.plot.scales.x.max < 3)`) // no future epochs
+	b.open("/")
+	b.until(`chart.plot.data[0].length > 3`)
 	b.inspect("overview")
 
 	b.press("#theme", kb.Enter)

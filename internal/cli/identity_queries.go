@@ -91,10 +91,17 @@ func listKeyFiles(n *nodeClient, query string) error {
 }
 
 func identityInfo(e *env) *cobra.Command {
+	var present uint32
 	return nodeCallOr(e, "info IDENTITY", "show an identity with its history; of a stopped node, its key file",
 		func(ctx context.Context, conn *grpc.ClientConn, args []string) (*pb.IdentityHistory, error) {
-			return pb.NewNodeServiceClient(conn).GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
-		}, showHistory, showKeyFile)
+			client := pb.NewNodeServiceClient(conn)
+			s, err := client.GetStatus(ctx, new(pb.GetStatusRequest))
+			if err != nil {
+				return nil, err
+			}
+			present = s.Epoch
+			return client.GetIdentity(ctx, &pb.GetIdentityRequest{Identity: args[0]})
+		}, func(w io.Writer, h *pb.IdentityHistory) { showHistory(w, h, present) }, showKeyFile)
 }
 
 func showKeyFile(n *nodeClient, args []string) error {
@@ -109,7 +116,7 @@ func showKeyFile(n *nodeClient, args []string) error {
 	return err
 }
 
-func showHistory(w io.Writer, h *pb.IdentityHistory) {
+func showHistory(w io.Writer, h *pb.IdentityHistory, present uint32) {
 	fmt.Fprintf(w, "id\t%s\nstate\t%s\ncoinbase\t%s\ndata\t%s\n", h.Identity.GetId(), h.Identity.GetState(), h.Coinbase,
 		h.DataLocation)
 	if change := h.Identity.GetStorage().GetChange(); change != "" {
@@ -119,7 +126,7 @@ func showHistory(w io.Writer, h *pb.IdentityHistory) {
 	if why := h.Identity.GetSigning().GetMessage(); why != "" {
 		fmt.Fprintf(w, "\t%s\n", why)
 	}
-	showIncome(w, h.Identity.GetIncome())
+	showIncome(w, h.Identity.GetIncome(), present)
 	steps := func(title string, all []*pb.Step) {
 		fmt.Fprintf(w, "\n%s\n", title)
 		for _, s := range all {
@@ -128,7 +135,13 @@ func showHistory(w io.Writer, h *pb.IdentityHistory) {
 	}
 	steps("setup", h.Setup)
 	for _, e := range h.Epochs {
-		steps(fmt.Sprintf("epoch %d: weight %d, rewards %s", e.Epoch, e.Weight, rewards.Coins(e.Rewards)), e.Steps)
+		title := epochTitle(e.Epoch, present)
+		if e.Epoch <= present {
+			title += fmt.Sprintf(": weight %d, rewards %s", e.Weight, rewards.Coins(e.Rewards))
+		} else if e.Atx != "" {
+			title += fmt.Sprintf(": weight %d", e.Weight)
+		}
+		steps(title, e.Steps)
 	}
 	showTasks(w, h.Tasks)
 	showProofs(w, h.Proofs)

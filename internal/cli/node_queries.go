@@ -70,8 +70,11 @@ func progressText(p *pb.Progress) string {
 }
 
 func showStatus(w io.Writer, s *pb.Status) {
-	fmt.Fprintf(w, "network\t%s, epoch %d, layer %d, applied %d\nsynced\t%t, %d peers\n",
-		s.Network, s.Epoch, s.Layer, s.AppliedLayer, s.Synced, s.Peers)
+	position := fmt.Sprintf("epoch %d, layer %d, applied %d", s.Epoch, s.Layer, s.AppliedLayer)
+	if genesis := s.Clock.GetGenesis(); s.Time.AsTime().Before(genesis.AsTime()) {
+		position = "begins at " + localTime(genesis)
+	}
+	fmt.Fprintf(w, "network\t%s, %s\nsynced\t%t, %d peers\n", s.Network, position, s.Synced, s.Peers)
 	if s.Sync != nil {
 		printRow(w, "", s.Sync.Text(s.Time.AsTime()))
 	}
@@ -83,7 +86,7 @@ func showStatus(w io.Writer, s *pb.Status) {
 	if e := s.Totals.GetEligibilities(); e.GetTotal() > 0 {
 		printRow(w, "eligibilities", e.Text())
 	}
-	showIncome(w, s.Income)
+	showIncome(w, s.Income, s.Epoch)
 	for _, p := range s.Poets {
 		printRow(w, "PoET", p.Poet+": "+p.Text())
 	}
@@ -103,10 +106,18 @@ func showStatus(w io.Writer, s *pb.Status) {
 	}
 }
 
-func showIncome(w io.Writer, all []*pb.Income) {
+// epochTitle marks an epoch that has not begun, whose zeros are no results.
+func epochTitle(epoch, present uint32) string {
+	if epoch > present {
+		return fmt.Sprintf("epoch %d (not begun)", epoch)
+	}
+	return fmt.Sprint("epoch ", epoch)
+}
+
+func showIncome(w io.Writer, all []*pb.Income, present uint32) {
 	for _, i := range all {
 		if i.Expected+i.Lost > 0 {
-			printRow(w, fmt.Sprint("epoch ", i.Epoch), i.Text())
+			printRow(w, epochTitle(i.Epoch, present), i.Text())
 		}
 	}
 }

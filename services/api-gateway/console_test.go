@@ -284,3 +284,18 @@ func TestConsole_DatabaseUnavailable(t *testing.T) {
 	v.expect(200, "The history is unavailable", "GET /identities/known")
 	v.expect(503, "Postgres is unavailable</strong> since <time", "GET /layers")
 }
+
+func TestConsole_FutureIsNotPast(t *testing.T) {
+	t.Parallel()
+	v := visit(t, nil, apigateway.ConsoleConfig{Auth: "local"})
+	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">0 SMH</td><td class="number">–`,
+		"GET /")
+
+	v.gateway = v.another(t, func(cfg *apigateway.Config) {
+		cfg.Console = apigateway.ConsoleConfig{Auth: "local", Listener: "127.0.0.1:0"}
+		cfg.Network.Genesis.Time = v.Seed.Now().Add(time.Hour)
+	})
+	v.expect(200, "The network has not begun", "GET /")
+	v.expect(200, "The first layer begins", "GET /layers")
+	v.expect(404, "Layer 0 has not begun", "GET /layers/0")
+}

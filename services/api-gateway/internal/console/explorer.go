@@ -41,7 +41,13 @@ func (c *Console) readLayers(ctx context.Context, from, to wire.LayerID) ([]laye
 	return rows, nil
 }
 
+// hasBegun reports whether the genesis has passed. Before it, the present layer is 0 too.
+func (c *Console) hasBegun() bool { return !c.Node.Now().Before(c.Node.Network.Genesis.Time) }
+
 func (c *Console) layers(ctx context.Context, r *request) (any, error) {
+	if !c.hasBegun() {
+		return listOf[layerRow](0, nil), nil
+	}
 	to := r.now.Status.Layer - min(r.now.Status.Layer, r.offset())
 	rows, err := c.readLayers(ctx, wire.LayerID(to-min(to, listRows)), wire.LayerID(to))
 	return listOf(r.offset(), rows), err
@@ -55,6 +61,9 @@ type layerView struct {
 
 func (c *Console) layer(ctx context.Context, r *request) (any, error) {
 	id := wire.LayerID(r.number("id"))
+	if !c.hasBegun() {
+		return nil, notFound("Layer %d has not begun, because the genesis is in the future.", id)
+	}
 	if present := c.Node.CurrentLayer(); id > present {
 		return nil, notFound("Layer %d has not begun; the present one is %d.", id, present)
 	}

@@ -20,10 +20,12 @@ type overviewView struct {
 	// Chart has epochs and their rewards in SMH, as JSON for uPlot.
 	Chart             string
 	Present, Previous uint64
+	Begun             bool
 }
 
 func (c *Console) overview(_ context.Context, r *request) (any, error) {
 	v := overviewView{Timeline: newTimeline(&c.Node.Network, r.now.SchedulesInUse(), r.now.Status.Time.AsTime())}
+	v.Begun = c.hasBegun()
 	series := [2][]float64{{}, {}}
 	for _, e := range r.now.Status.Rewards {
 		series[0], series[1] = append(series[0], float64(e.Epoch)), append(series[1], float64(e.Amount)/rewards.SMH)

@@ -30,7 +30,7 @@
         cursor: {x: false, y: false, drag: {x: false}},
         legend: {markers: {show: false, fill: () => "inherit"}},
         scales: {
-          x: {time: false, range: () => [(this.series[0][0] ?? 0) - 0.6, Math.max(this.series[0].at(-1) ?? 0, 7) + 0.6]},
+          x: {time: false, range: () => [(this.series[0][0] ?? 0) - 0.6, (this.series[0].at(-1) ?? 0) + 0.6]},
           y: {range: (_, min, max) => [0, max * 1.1 || 1]},
         },
         axes: [
@@ -38,7 +38,7 @@
           {...axis, size: 80, grid: {stroke: css("borderTopColor"), width: 1}, values: (_, all) => all.map(v => `${compact.format(v)} SMH`)},
         ],
         series: [
-          {label: "Epoch", value: (plot, v) => v ?? plot.data[0].at(-1)},
+          {label: "Epoch", value: (plot, v) => v == null || v === plot.data[0].at(-1) ? `${plot.data[0].at(-1) ?? 0}, so far` : v},
           {
             label: "Rewards", value: (plot, v) => `${(v ?? plot.data[1].at(-1) ?? 0).toLocaleString("en")} SMH`,
             fill: css("fill"), width: 0, points: {show: false}, paths: uPlot.paths.bars({size: [0.7, 48], radius: 0.15}),
