@@ -57,7 +57,7 @@ func Rules() []byte {
 			fmt.Fprintf(&b, "        labels:\n          severity: %s\n", a.Severity)
 		}
 		fmt.Fprintf(&b, "        annotations:\n          summary: %q\n          runbook: %q\n",
-			a.Summary, "deploy/monitoring/runbook.md#"+a.Entry)
+			a.Summary, "docs/reference/problems.md#"+a.Entry)
 	}
 	return []byte(b.String())
 }

@@ -140,7 +140,9 @@ func databaseBoard() *dashboard.DashboardBuilder {
 		)).
 		WithPanel(graph("Hit rate of the account cache", units.PercentUnit,
 			query(
-				orZero("sum(rate(smeshery_state_cache_hits_total"+rate+")) / (sum(rate(smeshery_state_cache_hits_total"+rate+")) + sum(rate(smeshery_state_cache_misses_total"+rate+")))"),
+				orZero("sum(rate(smeshery_state_cache_hits_total"+rate+")) / "+
+					"(sum(rate(smeshery_state_cache_hits_total"+rate+")) + "+
+					"sum(rate(smeshery_state_cache_misses_total"+rate+")))"),
 				"hits",
 			),
 		).Description("Share of reads from the cache."))

@@ -10,6 +10,15 @@ import (
 // condition Ready. Only its leader has it.
 const OperatorResources = "smeshery_operator_resources"
 
+// External returns the problems that only Prometheus finds.
+func External() problems.Group {
+	g := problems.Group{Title: "What a node cannot see itself"}
+	for i := range external {
+		g.Problems = append(g.Problems, &external[i].Problem)
+	}
+	return g
+}
+
 // external are the problems that a node cannot see itself. Their summaries are templates of Prometheus.
 var external = []struct {
 	expr string

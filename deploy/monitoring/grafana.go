@@ -43,6 +43,7 @@ func number(title, unit string, queries ...*prometheus.DataqueryBuilder) *stat.P
 	return stat.NewPanelBuilder().Title(title).Unit(unit).Span(4).Height(4).
 		Datasource(source()).Targets(targets(queries)).
 		ReduceOptions(common.NewReduceDataOptionsBuilder().Calcs([]string{"lastNotNull"})).
+		Orientation(common.VizOrientationAuto).
 		ColorScheme(dashboard.NewFieldColorBuilder().Mode(dashboard.FieldColorModeIdFixed).FixedColor("blue"))
 }
 

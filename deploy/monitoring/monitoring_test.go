@@ -2,6 +2,7 @@ package monitoring_test
 
 import (
 	"bytes"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -14,12 +15,17 @@ import (
 	grafana "github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
-	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/deploy/monitoring"
 	"github.com/smeshery/smeshery/deploy/monitoring/check"
+	"github.com/smeshery/smeshery/deploy/monitoring/inventory"
+	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/problems"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
 func TestFiles_AreCurrent(t *testing.T) {
@@ -37,45 +43,35 @@ func TestFiles_AreCurrent(t *testing.T) {
 	}
 }
 
-// described records the names of all metrics that are registered, including those without any
-// series yet.
-type described struct {
-	prometheus.Registerer
-	names map[string][]string // with their labels
-}
+var metrics []inventory.Metric
 
-var fqName = regexp.MustCompile(`fqName: "([^"]+)".*variableLabels: \{(.*)\}\}`)
-
-func (d *described) Register(c prometheus.Collector) error {
-	ch := make(chan *prometheus.Desc)
-	go func() {
-		c.Describe(ch)
-		close(ch)
-	}()
-	for desc := range ch {
-		m := fqName.FindStringSubmatch(desc.String())
-		d.names[m[1]] = strings.Split(m[2], ",")
+// everyMetric runs the services once for all tests.
+func everyMetric(t *testing.T) []inventory.Metric {
+	if metrics == nil {
+		var err error
+		metrics, err = inventory.List(t.Context(), storetest.URL(t, node.Schemas()...), t.TempDir())
+		require.NoError(t, err)
 	}
-	return d.Registerer.Register(c)
-}
-
-func (d *described) MustRegister(all ...prometheus.Collector) {
-	for _, c := range all {
-		if err := d.Register(c); err != nil {
-			panic(err)
-		}
-	}
+	return metrics
 }
 
 func TestMetrics_Exist(t *testing.T) {
-	known := everyMetric(t)
+	known := map[string]bool{monitoring.OperatorResources: true} // of another module, which tests it
+	for _, m := range everyMetric(t) {
+		known[m.Name] = true
+	}
+	families, err := telemetry.NewProcessRegistry("version", "commit").Gather()
+	require.NoError(t, err)
+	for _, f := range families {
+		known[f.GetName()] = true
+	}
 	exists := func(name string) bool {
 		for _, suffix := range []string{"", "_bucket", "_count", "_sum"} {
-			if base, ok := strings.CutSuffix(name, suffix); ok && known[base] != nil {
+			if base, ok := strings.CutSuffix(name, suffix); ok && known[base] {
 				return true
 			}
 		}
-		return name == monitoring.OperatorResources // of another module, which tests it
+		return false
 	}
 	require.True(t, exists("smeshery_state_applied_layer"))
 	require.False(t, exists("smeshery_state_no_such_thing"))
@@ -116,10 +112,10 @@ func TestChecks_ReadMetricsThatExist(t *testing.T) {
 	}
 	for _, q := range all {
 		found := false
-		for name, labels := range everyMetric(t) {
-			if _, ok := q.Selects(name); ok {
+		for _, m := range everyMetric(t) {
+			if _, ok := q.Selects(m.Name); ok {
 				found = true
-				require.Subset(t, append(labels, ""), append(strings.Split(q.By, ","), q.Label), name)
+				require.Subset(t, append([]string{""}, m.Labels...), append(strings.Split(q.By, ","), q.Label), m.Name)
 			}
 		}
 		require.True(t, found, "no metric %s", q.Metric)
@@ -127,39 +123,65 @@ func TestChecks_ReadMetricsThatExist(t *testing.T) {
 }
 
 func TestMetrics_HavePrefixOfService(t *testing.T) {
-	pattern := regexp.MustCompile(
-		`^(smeshery_(activation|api_gateway|build|consensus|gossip|poet|post_worker|process|state)_|go_|process_)`)
-	for name := range everyMetric(t) {
-		require.Regexp(t, pattern, name)
+	unused := make(map[string]bool)
+	prefixes := []string{"smeshery_(build|process|gpu_worker)_", "certifier_", "spacemesh_"}
+	for _, service := range node.Services() {
+		prefix := "smeshery_" + strings.ReplaceAll(service, "-", "_") + "_"
+		prefixes, unused[prefix] = append(prefixes, prefix), true
 	}
+	pattern := regexp.MustCompile("^(" + strings.Join(prefixes, "|") + ")")
+	for _, m := range everyMetric(t) {
+		require.Regexp(t, pattern, m.Name)
+		require.NotEmpty(t, m.Help, m.Name)
+		delete(unused, pattern.FindString(m.Name))
+	}
+	require.Empty(t, unused, "package inventory must run every service")
 }
 
-func TestRunbook_HasEntryForEachAlert(t *testing.T) {
-	runbook := monitoring.Runbook()
-	entries := submatches(`(?m)^### (\S+)$`, runbook)
-	require.Len(t, unique(entries), len(entries))
-	require.Contains(t, entries, "NoBlocks")
-	for _, a := range monitoring.Alerts() {
-		if a.Severity != "" { // the others are for the problems of the catalogue
-			require.Contains(t, entries, a.Name)
+// The file has one series of each of these metrics, as go-spacemesh 1.7 served it.
+func TestMetrics_AreThoseOfGoSpacemesh(t *testing.T) {
+	raw, err := os.ReadFile("testdata/go-spacemesh.prom")
+	require.NoError(t, err)
+	families, err := new(expfmt.NewTextParser(model.LegacyValidation)).TextToMetricFamilies(bytes.NewReader(raw))
+	require.NoError(t, err)
+	for _, m := range everyMetric(t) {
+		if !strings.HasPrefix(m.Name, "spacemesh_") {
+			continue
 		}
+		f := families[m.Name]
+		require.NotNil(t, f, "go-spacemesh has no metric %s", m.Name)
+		delete(families, m.Name)
+		var labels []string
+		var buckets []float64
+		for _, l := range f.GetMetric()[0].GetLabel() {
+			labels = append(labels, l.GetName())
+		}
+		for _, b := range f.GetMetric()[0].GetHistogram().GetBucket() {
+			if !math.IsInf(b.GetUpperBound(), 1) {
+				buckets = append(buckets, b.GetUpperBound())
+			}
+		}
+		require.Equal(t, strings.ToLower(f.GetType().String()), m.Type, m.Name)
+		require.ElementsMatch(t, labels, m.Labels, m.Name)
+		require.Equal(t, buckets, m.Buckets, m.Name)
 	}
-	for _, part := range []string{"Meaning", "Diagnosis", "Resolution"} {
-		require.Len(t, submatches(`(?m)^- \*\*`+part+`:\*\* (\S.*)$`, runbook), len(entries))
+	require.Empty(t, families, "these are not exported")
+}
+
+func TestProblems_HaveOneCompleteEntry(t *testing.T) {
+	seen := make(map[string]bool)
+	for _, g := range append(problems.Catalogue(), monitoring.External()) {
+		for _, p := range g.Problems {
+			require.False(t, seen[p.Name], p.Name)
+			seen[p.Name] = true
+			require.NotContains(t, []string{p.Meaning, p.Diagnosis, p.Resolution}, "", p.Name)
+		}
 	}
 }
 
 func submatches(pattern string, in []byte) (out []string) {
 	for _, m := range regexp.MustCompile(pattern).FindAllSubmatch(in, -1) {
 		out = append(out, string(m[1]))
-	}
-	return out
-}
-
-func unique(list []string) map[string]bool {
-	out := make(map[string]bool)
-	for _, s := range list {
-		out[s] = true
 	}
 	return out
 }
@@ -176,7 +198,7 @@ func TestDashboards_AreImportable(t *testing.T) {
 		raw, err := os.ReadFile(name)
 		require.NoError(t, err)
 		var board dashboard.Dashboard
-		require.NoError(t, board.UnmarshalJSONStrict(raw), name)
+		require.Empty(t, board.UnmarshalJSONStrict(raw), name) // a list of errors, which is never nil
 		require.NoError(t, board.Validate(), name)
 		for _, p := range board.Panels {
 			if p.Panel != nil {

@@ -12,7 +12,7 @@ import (
 
 // Files returns the generated files, by their paths relative to this directory.
 func Files() (map[string][]byte, error) {
-	out := map[string][]byte{"rules/smeshery.rules.yml": Rules(), "runbook.md": Runbook()}
+	out := map[string][]byte{"rules/smeshery.rules.yml": Rules()}
 	all, err := Dashboards()
 	if err != nil {
 		return nil, err

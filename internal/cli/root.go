@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +15,9 @@ const (
 	accounts  = "Identities, coins and PoST data:"
 	operation = "Operation:"
 )
+
+// Commands returns the tree of all commands, for the reference. They print to out.
+func Commands(out io.Writer) *cobra.Command { return rootCommand(&env{stdout: out, stderr: out}) }
 
 func rootCommand(e *env) *cobra.Command {
 	root := e.parent("smeshery", "", "Smeshery runs Spacemesh identities.")

@@ -17,5 +17,3 @@
 //   - A setting has an effect, or Ignored reports it.
 //   - Resume refuses what would reinterpret the history in a data directory, and nothing else.
 package config
-
-//go:generate go run ../tools/reference ../../docs/reference/configuration.md

@@ -291,8 +291,10 @@ func TestConsole_FutureIsNotPast(t *testing.T) {
 	v.expect(200, `<span class="badge idle">not begun</span></td><td class="number">0 SMH</td><td class="number">–`,
 		"GET /")
 
+	token := filepath.Join(t.TempDir(), "token")
+	require.NoError(t, os.WriteFile(token, []byte(operatorToken), 0o600))
 	v.gateway = v.another(t, func(cfg *apigateway.Config) {
-		cfg.Console = apigateway.ConsoleConfig{Auth: "local", Listener: "127.0.0.1:0"}
+		cfg.Console = apigateway.ConsoleConfig{Auth: "local", Listener: "127.0.0.1:0", OperatorTokenFile: token}
 		cfg.Network.Genesis.Time = v.Seed.Now().Add(time.Hour)
 	})
 	v.expect(200, "The network has not begun", "GET /")

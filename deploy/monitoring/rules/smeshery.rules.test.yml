@@ -27,7 +27,7 @@ tests:
           - exp_labels: {network: n, problem: NoLeaseHeld, severity: critical, component: state}
             exp_annotations:
               summary: NoLeaseHeld in state
-              runbook: deploy/monitoring/runbook.md#noleaseheld
+              runbook: docs/reference/problems.md#noleaseheld
       - {eval_time: 3m, alertname: NodeProblem}
 
   - name: a process has a problem
@@ -42,7 +42,7 @@ tests:
           - exp_labels: {instance: a, problem: QueueOld, severity: warning, component: state, subject: state.execute}
             exp_annotations:
               summary: 'QueueOld in state: state.execute'
-              runbook: deploy/monitoring/runbook.md#queueold
+              runbook: docs/reference/problems.md#queueold
 
   - name: a gateway is gone, another hangs, and a third network is checked
     interval: 1m

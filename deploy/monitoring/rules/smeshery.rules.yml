@@ -7,13 +7,13 @@ groups:
           max by (network, problem, severity, component, subject) (smeshery_api_gateway_problem)
         annotations:
           summary: "{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}"
-          runbook: "deploy/monitoring/runbook.md#{{ $labels.problem | toLower }}"
+          runbook: "docs/reference/problems.md#{{ $labels.problem | toLower }}"
       - alert: ProcessProblem
         expr: |-
           max by (network, instance, problem, severity, component, subject) (smeshery_process_problem)
         annotations:
           summary: "{{ $labels.problem }}{{ with $labels.component }} in {{ . }}{{ end }}{{ with $labels.subject }}: {{ . }}{{ end }}"
-          runbook: "deploy/monitoring/runbook.md#{{ $labels.problem | toLower }}"
+          runbook: "docs/reference/problems.md#{{ $labels.problem | toLower }}"
       - alert: NothingScraped
         expr: |-
           absent(smeshery_build_info)
@@ -22,7 +22,7 @@ groups:
           severity: critical
         annotations:
           summary: "No Smeshery process is scraped"
-          runbook: "deploy/monitoring/runbook.md#nothingscraped"
+          runbook: "docs/reference/problems.md#nothingscraped"
       - alert: GatewayMissing
         expr: |-
           count by (network) (smeshery_build_info)
@@ -32,7 +32,7 @@ groups:
           severity: critical
         annotations:
           summary: "No gateway checks the node"
-          runbook: "deploy/monitoring/runbook.md#gatewaymissing"
+          runbook: "docs/reference/problems.md#gatewaymissing"
       - alert: ProcessRestarting
         expr: |-
           changes(process_start_time_seconds[30m]) > 3
@@ -40,7 +40,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value | humanize }} times in half an hour"
-          runbook: "deploy/monitoring/runbook.md#processrestarting"
+          runbook: "docs/reference/problems.md#processrestarting"
       - alert: SeveralLeaders
         expr: |-
           sum by (network) (smeshery_consensus_leading) > 1
@@ -49,7 +49,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value | humanize }} processes act as leader of consensus"
-          runbook: "deploy/monitoring/runbook.md#severalleaders"
+          runbook: "docs/reference/problems.md#severalleaders"
       - alert: OperatorMissing
         expr: |-
           (max by (network) (last_over_time(smeshery_operator_resources[14d])) > 0)
@@ -59,7 +59,7 @@ groups:
           severity: critical
         annotations:
           summary: "No operator leads"
-          runbook: "deploy/monitoring/runbook.md#operatormissing"
+          runbook: "docs/reference/problems.md#operatormissing"
       - alert: ResourcesNotReady
         expr: |-
           max by (network, kind, reason) (smeshery_operator_resources{reason!~"Ready|Probing"}) > 0
@@ -68,4 +68,4 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $value | humanize }} resources of kind {{ $labels.kind }} report {{ $labels.reason }}"
-          runbook: "deploy/monitoring/runbook.md#resourcesnotready"
+          runbook: "docs/reference/problems.md#resourcesnotready"

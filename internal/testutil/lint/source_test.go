@@ -27,10 +27,10 @@ type goFile struct {
 func (f goFile) dir() string  { return pathDir(f.path) }
 func (f goFile) isTest() bool { return strings.HasSuffix(f.path, "_test.go") }
 
-// isProgram reports whether the file is part of a program, and not of a test or of what only tests use.
+// isProgram reports whether the file is part of a program, and not of a test or of what only tests and generators use.
 func (f goFile) isProgram() bool {
-	forTests := under(f.dir(), []string{"internal/testutil", "test", "deploy"}) || strings.HasSuffix(f.dir(), "test")
-	return !f.isTest() && !forTests
+	outside := []string{"internal/testutil", "internal/reference", "test", "deploy"}
+	return !f.isTest() && !under(f.dir(), outside) && !strings.HasSuffix(f.dir(), "test")
 }
 
 // imports returns the import paths of the file.

@@ -56,12 +56,8 @@ type hostMetrics struct {
 	connections, streams, traffic, mesh *prometheus.Desc
 }
 
-// These have the names of go-spacemesh (spec 09 §16).
-var (
-	totalConnections   = prometheus.NewDesc("spacemesh_p2p_total_connections", "Connections with peers.", nil, nil)
-	streamsPerProtocol = prometheus.NewDesc("spacemesh_p2p_streams_per_protocol", "Open streams, by protocol.",
-		[]string{"protocol"}, nil)
-)
+// totalConnections has the name of go-spacemesh (spec 09 §16).
+var totalConnections = prometheus.NewDesc("spacemesh_p2p_total_connections", "Connections with peers.", nil, nil)
 
 func newMetrics(h *Host) *hostMetrics {
 	counter := func(name, help string, labels ...string) *prometheus.CounterVec {
@@ -119,9 +115,7 @@ func newMetrics(h *Host) *hostMetrics {
 
 // Describe implements prometheus.Collector.
 func (m *hostMetrics) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{
-		m.connections, m.streams, m.traffic, m.mesh, totalConnections, streamsPerProtocol,
-	} {
+	for _, d := range []*prometheus.Desc{m.connections, m.streams, m.traffic, m.mesh, totalConnections} {
 		to <- d
 	}
 }
@@ -144,7 +138,6 @@ func (m *hostMetrics) Collect(to chan<- prometheus.Metric) {
 	gauge(totalConnections, directions["inbound"]+directions["outbound"])
 	for protocol, n := range streams {
 		gauge(m.streams, n, protocol)
-		gauge(streamsPerProtocol, n, protocol)
 	}
 	for protocol, t := range m.host.activity.protocolTraffic() {
 		if protocol != contract.TotalTraffic {

@@ -1,31 +1,15 @@
-// Command reference writes the reference of all settings to the file in its argument.
 package main
 
 import (
-	"bytes"
-	_ "embed"
-	"fmt"
-	"os"
+	"io/fs"
 	"slices"
 	"strings"
 
 	"github.com/smeshery/smeshery/internal/config"
-	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
-//go:embed introduction.txt
-var introduction string
-
-func main() {
-	if err := atomicfile.Replace(os.Args[1], reference(), 0o644); err != nil {
-		fmt.Fprintln(os.Stderr, "reference:", err)
-		os.Exit(1)
-	}
-}
-
-func reference() []byte {
-	out := bytes.NewBufferString(introduction)
+func settings(p *page, _ fs.FS) error {
 	var section string
 	var unused []config.Setting
 	for _, s := range config.Table() {
@@ -35,18 +19,18 @@ func reference() []byte {
 		}
 		if s.Section() != section {
 			section = s.Section()
-			fmt.Fprintf(out, "\n### %s\n\n| key | flag | kind | default | meaning |\n|---|---|---|---|---|\n", section)
+			p.paragraph("### %s", section)
+			p.table("key", "flag", "kind", "default", "meaning")
 		}
-		help := strings.ReplaceAll(s.Help, "*", `\*`)
-		fmt.Fprintf(out, "| `%s` | %s | %s | %s | %s |\n", s.Path, flags(s), s.Kind, defaults(s), help)
+		p.row(code(s.Path), flags(s), string(s.Kind), defaults(s), prose(s.Help))
 	}
-	out.WriteString("\n## Settings without effect\n\nThese settings are accepted so that files of go-spacemesh " +
-		"work unchanged. `smeshery config check` and the log of a start report those that are set.\n\n" +
-		"| key | flag |\n|---|---|\n")
+	p.paragraph("## Settings without effect\n\nThese settings are accepted so that files of go-spacemesh " +
+		"work unchanged. `smeshery config check` and the log of a start report those that are set.")
+	p.table("key", "flag")
 	for _, s := range unused {
-		fmt.Fprintf(out, "| `%s` | %s |\n", s.Path, flags(s))
+		p.row(code(s.Path), flags(s))
 	}
-	return out.Bytes()
+	return nil
 }
 
 func flags(s config.Setting) string {
