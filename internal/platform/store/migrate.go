@@ -109,18 +109,9 @@ CREATE TABLE IF NOT EXISTS schema_version (
 	name       text        NOT NULL,
 	sum        text        NOT NULL,
 	applied_at timestamptz NOT NULL DEFAULT now(),
+	oldest     integer     NOT NULL,
 	PRIMARY KEY (part, version)
 );
-DO $do$
-BEGIN
-	-- Releases without this column ran beside no other.
-	IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'schema_version'::regclass AND attname = 'oldest') THEN
-		ALTER TABLE schema_version ADD COLUMN oldest integer;
-		UPDATE schema_version SET oldest = version;
-		ALTER TABLE schema_version ALTER COLUMN oldest SET NOT NULL;
-	END IF;
-END
-$do$;
 COMMENT ON TABLE schema_version IS 'Migrations that were applied; written by smeshery migrate only.';
 COMMENT ON COLUMN schema_version.oldest IS 'The version that programs must know to run beside this one.';`
 
@@ -278,7 +269,7 @@ func (s Schema) check(ctx context.Context, db Querier) (newer bool, err error) {
 	for _, part := range s.Parts {
 		c, err := part.compare(ctx, db, s.Name)
 		switch Code(err) {
-		case "42P01", "3F000", "42703": // no such table, schema, or column
+		case "42P01", "3F000": // no such table or schema
 			return false, ErrSchemaTooOld
 		}
 		switch {

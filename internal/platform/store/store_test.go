@@ -120,25 +120,6 @@ func TestCheck_OlderPrograms(t *testing.T) {
 	require.Equal(t, "42501", store.Code(err), "an older program does not change permissions")
 }
 
-func TestMigrate_OfReleasesWithoutCompatibility(t *testing.T) {
-	t.Parallel()
-	url := storetest.URL(t)
-	require.NoError(t, store.Migrate(t.Context(), url, alpha2))
-	db, owner := storetest.Open(t, url, "alpha"), storetest.Open(t, url, "")
-	_, err := owner.Exec(t.Context(), "ALTER TABLE alpha.schema_version DROP COLUMN oldest")
-	require.NoError(t, err)
-	require.ErrorIs(t, store.Check(t.Context(), db, alpha2), store.ErrSchemaTooOld)
-
-	alpha3 := schema("alpha", fstest.MapFS{
-		"0001_init.up.sql": first, "0002_note.up.sql": second, "0003_more.up.sql": file("CREATE TABLE more (n int)"),
-	})
-	for _, s := range []store.Schema{alpha2, alpha3} {
-		require.NoError(t, store.Migrate(t.Context(), url, s))
-		require.NoError(t, store.Check(t.Context(), db, alpha2))
-		require.ErrorIs(t, store.Check(t.Context(), db, alpha), store.ErrSchemaTooNew)
-	}
-}
-
 func TestCheck_EmptyDatabase(t *testing.T) {
 	t.Parallel()
 	db := storetest.Open(t, storetest.URL(t), "")

@@ -201,3 +201,456 @@ CREATE TABLE audit (
 	detail  text NOT NULL DEFAULT ''
 );
 COMMENT ON TABLE audit IS 'Every signature and refusal, every change of a lease; kept.';
+
+-- The life of identities, up to certificates: each table is a step that a restart, or another
+-- process, goes on from. Writers hold the lease of the identity.
+
+CREATE TABLE initializations (
+	node_id    bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	commitment bytea NOT NULL CHECK (length(commitment) = 32),
+	units      bigint NOT NULL,
+	complete   boolean NOT NULL DEFAULT false
+);
+COMMENT ON TABLE initializations IS 'What the data of identities was begun with; it stays so for the life of the data.';
+
+CREATE TABLE initial_posts (
+	node_id    bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	nonce      bigint NOT NULL,
+	indices    bytea NOT NULL,
+	pow        bigint NOT NULL,
+	challenge  bytea NOT NULL CHECK (length(challenge) = 32),
+	units      bigint NOT NULL,
+	commitment bytea NOT NULL CHECK (length(commitment) = 32),
+	vrf_nonce  bigint NOT NULL
+);
+COMMENT ON TABLE initial_posts IS 'A verified proof of space of each identity: its first, or one that certifiers are shown.';
+
+CREATE TABLE challenges (
+	node_id       bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	publish_epoch bigint NOT NULL,
+	sequence      bigint NOT NULL,
+	previous      bytea CHECK (length(previous) = 32),
+	positioning   bytea NOT NULL CHECK (length(positioning) = 32),
+	-- Of an initial ATX.
+	commitment    bytea CHECK (length(commitment) = 32),
+	nonce         bigint,
+	indices       bytea,
+	pow           bigint,
+	-- Once a proof of a PoET is chosen: its reference, and the nodes of the membership, 32 bytes each.
+	poet_ref      bytea CHECK (length(poet_ref) = 32),
+	poet          text,
+	member_nodes  bytea,
+	member_index  bigint,
+	CHECK ((previous IS NULL) = (commitment IS NOT NULL AND nonce IS NOT NULL AND indices IS NOT NULL AND pow IS NOT NULL)),
+	CHECK ((poet_ref IS NULL) = (member_nodes IS NULL AND member_index IS NULL))
+);
+COMMENT ON TABLE challenges IS 'What each identity registers with PoETs, and the proof that came of it.';
+
+CREATE TABLE registrations (
+	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
+	poet      text NOT NULL,
+	-- The public key that the PoET claimed; NULL if it is not known.
+	poet_key  bytea CHECK (length(poet_key) = 32),
+	challenge bytea NOT NULL CHECK (length(challenge) = 32),
+	round     text NOT NULL,
+	-- Nanoseconds since 1970.
+	round_end bigint NOT NULL,
+	PRIMARY KEY (node_id, poet)
+);
+COMMENT ON TABLE registrations IS 'PoETs that took an identity''s challenge, by their normalised address; the key finds one that has moved.';
+
+CREATE TABLE niposts (
+	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	nonce           bigint NOT NULL,
+	indices         bytea NOT NULL,
+	pow             bigint NOT NULL,
+	labels_per_unit bigint NOT NULL,
+	units           bigint NOT NULL,
+	vrf_nonce       bigint NOT NULL,
+	-- Fixed with the proof, so that the ATX has the same bytes whenever it is assembled.
+	coinbase        bytea NOT NULL CHECK (length(coinbase) = 24)
+);
+COMMENT ON TABLE niposts IS 'The proof of space on the chosen PoET proof: all that an ATX lacked.';
+
+CREATE TABLE certificates (
+	node_id   bytea NOT NULL CHECK (length(node_id) = 32),
+	certifier bytea NOT NULL,
+	-- The PoETs that it is used for; NULL after an import.
+	poets     text[],
+	data      bytea NOT NULL,
+	signature bytea NOT NULL,
+	PRIMARY KEY (node_id, certifier)
+);
+COMMENT ON TABLE certificates IS 'What lets identities register with PoETs without a proof of work.';
+
+CREATE TABLE steps (
+	node_id       bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	name          text NOT NULL,
+	step          text NOT NULL,
+	publish_epoch bigint NOT NULL DEFAULT 0,
+	-- Nanoseconds since 1970; 0 where nothing is waited for.
+	until         bigint NOT NULL DEFAULT 0,
+	message       text NOT NULL DEFAULT '',
+	since         timestamptz NOT NULL DEFAULT clock_timestamp(),
+	remote        boolean NOT NULL DEFAULT false
+);
+COMMENT ON TABLE steps IS 'Where each identity is in its life, for people to look at; nothing depends on it.';
+COMMENT ON COLUMN steps.remote IS 'Without data the identity waits for its post-service; otherwise post-workers initialize it.';
+
+CREATE TABLE members (
+	instance   text PRIMARY KEY CHECK (instance <> ''),
+	-- 32 bytes for each identity whose key the process has.
+	identities bytea NOT NULL,
+	expires_at timestamptz NOT NULL,
+	waits_until timestamptz NOT NULL DEFAULT '-infinity'
+);
+COMMENT ON TABLE members IS 'Processes that share the identities, as long as they are alive.';
+COMMENT ON COLUMN members.waits_until IS 'Until then the process takes no identities from those that do not wait.';
+
+CREATE TABLE identity_schedules (
+	node_id        bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	option         text NOT NULL DEFAULT '',
+	assigned       text NOT NULL DEFAULT '',
+	changed        bigint NOT NULL DEFAULT 0,
+	last_challenge jsonb NOT NULL DEFAULT '{"publish_epoch": 0}'
+);
+COMMENT ON TABLE identity_schedules IS 'The schedule.State of identities. A file beside the keys has the same, and repairs this table.';
+COMMENT ON COLUMN identity_schedules.changed IS 'Microseconds since 1970. It grows in the order of commits, under the lock "schedules".';
+CREATE INDEX identity_schedules_changed ON identity_schedules (changed);
+
+CREATE TABLE tasks (
+	id         bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	kind       smallint NOT NULL CHECK (kind > 0),
+	node_id    bytea NOT NULL CHECK (length(node_id) = 32),
+	-- What makes two wishes the same task, beside kind and node.
+	key        bytea NOT NULL,
+	input      bytea NOT NULL,
+	-- 1 waiting, 2 running, 3 done, 4 failed.
+	state      smallint NOT NULL DEFAULT 1 CHECK (state IN (1, 2, 3, 4)),
+	-- When the result is of no use any more.
+	deadline   timestamptz NOT NULL DEFAULT 'infinity',
+	-- The end of a proof's cycle gap, which depends on the identity's schedule.
+	due        timestamptz,
+	not_before timestamptz NOT NULL DEFAULT '-infinity',
+	attempts   integer NOT NULL DEFAULT 0,
+	worker     text,
+	heartbeat  timestamptz,
+	-- The disk, or for a proof of work the worker, that returned an invalid result, and when.
+	suspect    text,
+	suspected_at timestamptz,
+	-- In units of the kind: labels, bytes.
+	done       bigint NOT NULL DEFAULT 0,
+	total      bigint NOT NULL DEFAULT 0,
+	-- Of an initialization: its units and its directory, as in the input; when the identity's registrations close, in
+	-- milliseconds of Unix time modulo the epoch; and the Unix time of the one that its last attempt could reach.
+	units        bigint NOT NULL DEFAULT 0,
+	dir          text NOT NULL DEFAULT '',
+	phase        bigint NOT NULL DEFAULT 0,
+	registration bigint NOT NULL DEFAULT 0,
+	result     bytea,
+	-- Why it failed, or why it waits again.
+	error      text NOT NULL DEFAULT '',
+	created_at timestamptz NOT NULL DEFAULT clock_timestamp(),
+	ended_at   timestamptz,
+	taken_at   timestamptz,
+	measured_at timestamptz,
+	measured_done bigint NOT NULL DEFAULT 0,
+	advanced_at timestamptz,
+	UNIQUE (kind, node_id, key),
+	CHECK ((state = 2) = (worker IS NOT NULL AND heartbeat IS NOT NULL)),
+	CHECK ((state = 3) = (result IS NOT NULL)),
+	CHECK ((state IN (3, 4)) = (ended_at IS NOT NULL))
+);
+COMMENT ON TABLE tasks IS 'Work for machines; the most urgent deadline goes first.';
+COMMENT ON COLUMN tasks.attempts IS 'Tells takings of a task apart: only the last may beat and finish.';
+COMMENT ON COLUMN tasks.taken_at IS 'The start of the last attempt.';
+COMMENT ON COLUMN tasks.measured_done IS 'The first progress of the attempt or pass, at measured_at: speeds leave out what earlier attempts did.';
+COMMENT ON COLUMN tasks.advanced_at IS 'When done last changed.';
+CREATE INDEX tasks_waiting ON tasks (deadline, id) WHERE state = 1;
+CREATE INDEX tasks_running ON tasks (heartbeat) WHERE state = 2;
+CREATE INDEX tasks_due ON tasks (deadline) WHERE state IN (1, 2);
+CREATE INDEX tasks_ended ON tasks (ended_at) WHERE state IN (3, 4);
+
+CREATE TABLE held_proofs (
+	worker    text PRIMARY KEY,
+	tasks     bigint[] NOT NULL,
+	heartbeat timestamptz NOT NULL
+);
+COMMENT ON TABLE held_proofs IS 'A worker''s last heartbeat for all its proofs that did not advance; their rows in tasks are not written.';
+
+-- The body is a string, so that the function is not bound to the table: a restore replaces that with the old one.
+CREATE FUNCTION held_within(milliseconds bigint) RETURNS TABLE (worker text, id bigint) LANGUAGE sql STABLE AS $$
+	SELECT h.worker, unnest(h.tasks) FROM activation.held_proofs AS h
+	WHERE h.heartbeat >= statement_timestamp() - milliseconds * interval '1 millisecond'
+$$;
+
+-- Data that is gone is not data that was never made: it is waited for, unless an
+-- operator requests that it is initialized again.
+CREATE TABLE post_data (
+	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	-- The disk that the data lies on; NULL while no worker has begun.
+	disk           text,
+	commitment      bytea CHECK (length(commitment) = 32),
+	units           bigint NOT NULL DEFAULT 0,
+	labels_per_unit bigint NOT NULL DEFAULT 0,
+	nonce           bigint,
+	complete        boolean NOT NULL DEFAULT false,
+	-- The disk that returned the last valid proof.
+	proved_by       text,
+	-- Its directory on the disk's machine.
+	dir             text NOT NULL DEFAULT '',
+	-- When the last sample of its labels began, or they were made.
+	sampled_at      timestamptz NOT NULL DEFAULT '-infinity',
+	-- A larger size for which its disk has labels or reserves room; 0 is none.
+	growing         bigint NOT NULL DEFAULT 0,
+	-- The disk that receives it from a drained one.
+	moving_to       text,
+	finished        boolean NOT NULL DEFAULT false,
+	trouble         text NOT NULL DEFAULT '',
+	reported        text NOT NULL DEFAULT '',
+	reinitialize    boolean NOT NULL DEFAULT false,
+	CHECK (NOT complete OR (disk IS NOT NULL AND commitment IS NOT NULL AND nonce IS NOT NULL))
+);
+COMMENT ON TABLE post_data IS 'Where data of own identities lies; only workers with that disk get its tasks.';
+COMMENT ON COLUMN post_data.finished IS 'The data was complete once.';
+COMMENT ON COLUMN post_data.trouble IS 'Why data that was begun cannot be used now; empty if nothing is wrong.';
+COMMENT ON COLUMN post_data.reported IS 'The trouble that operators were notified of.';
+COMMENT ON COLUMN post_data.reinitialize IS 'An operator requested that what is missing is initialized again.';
+CREATE INDEX post_data_by_disk ON post_data (disk, sampled_at);
+
+-- Anybody may connect for an identity. Who proved goes before data on disks, who did not
+-- never keeps it from proving.
+CREATE TABLE post_services (
+	node_id         bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	-- The process that has the connection; it says so again and again.
+	holder          text NOT NULL,
+	connection      bigint NOT NULL,
+	seen            timestamptz NOT NULL,
+	commitment      bytea NOT NULL CHECK (length(commitment) = 32),
+	units           bigint NOT NULL,
+	labels_per_unit bigint NOT NULL,
+	nonce           bigint,
+	proved          boolean NOT NULL DEFAULT false
+);
+COMMENT ON TABLE post_services IS 'Post-services that are connected: one for an identity.';
+COMMENT ON COLUMN post_services.proved IS 'A proof of this connection was verified.';
+
+CREATE TABLE preserved (
+	place    bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+	id       bytea NOT NULL CHECK (length(id) = 32),
+	received bigint NOT NULL,
+	blob     bytea NOT NULL
+);
+COMMENT ON TABLE preserved IS 'ATXs on which own identities build and which a checkpoint lacks: they are judged again, in this order, before identities live on.';
+
+CREATE TABLE awaited_atxs (
+	node_id       bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	atx           bytea NOT NULL CHECK (length(atx) = 32),
+	publish_epoch bigint NOT NULL
+);
+COMMENT ON TABLE awaited_atxs IS 'The last ATX that an identity published on another node. Until it is stored here, no ATX is built: two on the same previous one are malfeasance.';
+
+CREATE TABLE settings (
+	name       text PRIMARY KEY,
+	-- JSON, as in requests.
+	value      text NOT NULL,
+	configured text NOT NULL,
+	since      timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+COMMENT ON TABLE settings IS 'What operators set over the API; it goes before the configuration.';
+COMMENT ON COLUMN settings.configured IS 'What the configuration said then: if it says something else since, that is newer.';
+
+CREATE TABLE disks (
+	-- Empty for a place at which no disk is mounted.
+	name    text NOT NULL,
+	place   text NOT NULL CHECK (place <> ''),
+	present boolean NOT NULL DEFAULT true,
+	-- The worker that announced it there last.
+	worker  text NOT NULL DEFAULT '',
+	-- The DiskStatus of its last announcement, and when that was made or its worker stopped.
+	status  jsonb NOT NULL DEFAULT '{}',
+	seen    timestamptz NOT NULL DEFAULT clock_timestamp(),
+	-- The bytes that all data which is placed on it may have. Writing labels does not change that.
+	capacity bigint NOT NULL DEFAULT 0,
+	rehearsed_at timestamptz NOT NULL DEFAULT '-infinity',
+	rehearsed_by text NOT NULL DEFAULT '',
+	PRIMARY KEY (name, place)
+);
+COMMENT ON TABLE disks IS 'Disks by the places (WORKER:DISK) where workers found them, and whether each is there now.';
+COMMENT ON COLUMN disks.rehearsed_at IS 'When its last rehearsal was submitted, for the worker rehearsed_by.';
+CREATE INDEX disks_by_place ON disks (place);
+
+CREATE TABLE drains (
+	disk  text PRIMARY KEY,
+	-- Those of its data when the drain began.
+	units bigint NOT NULL
+);
+COMMENT ON TABLE drains IS 'Disks whose data moves to others. A row outlasts the drain: the disk still has the old copies.';
+
+CREATE TABLE signing_records (
+	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	state   text NOT NULL DEFAULT 'listening' CHECK (state IN ('active', 'listening', 'halted', 'retired')),
+	reason  text NOT NULL DEFAULT 'no_history',
+	since   bigint NOT NULL DEFAULT 0,
+	marks   bytea NOT NULL DEFAULT '',
+	digest  bigint NOT NULL DEFAULT 0,
+	stopped boolean NOT NULL GENERATED ALWAYS AS (state IN ('halted', 'retired')) STORED
+) WITH (fillfactor = 40); -- each round of hare may update every row
+ALTER TABLE signing_records ALTER COLUMN marks SET STORAGE PLAIN;
+COMMENT ON TABLE signing_records IS 'The signing.Record of each local identity. A file beside the keys has the same, and repairs this table.';
+COMMENT ON COLUMN signing_records.state IS 'Follows from the reason.';
+COMMENT ON COLUMN signing_records.since IS 'When the reason began, in microseconds since 1970.';
+COMMENT ON COLUMN signing_records.marks IS 'The highest signed slots of each kind, with the hashes of the signed bytes.';
+COMMENT ON COLUMN signing_records.digest IS 'A checksum of the marks, by which the table is compared with the file.';
+COMMENT ON COLUMN signing_records.stopped IS 'No process holds the identity''s lease, and no work is done for it.';
+
+CREATE TABLE signing_database (
+	one   boolean PRIMARY KEY DEFAULT true CHECK (one),
+	place text NOT NULL
+);
+COMMENT ON TABLE signing_database IS 'Where the signing records were written. A database that was restored or copied finds itself elsewhere.';
+
+CREATE TABLE identity_options (
+	node_id  bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	key_file text NOT NULL,
+	units    bigint NOT NULL CHECK (units >= 0),
+	coinbase bytea CHECK (length(coinbase) = 24),
+	placement text NOT NULL,
+	-- An operator has confirmed that the labels beyond units are deleted.
+	shrink   boolean NOT NULL DEFAULT false
+);
+COMMENT ON TABLE identity_options IS 'Settings of single identities; 0, NULL and the empty text are those of the node.';
+
+-- What operators look at, up to workers. No decision of the node depends on it.
+
+CREATE TABLE step_history (
+	node_id       bytea NOT NULL CHECK (length(node_id) = 32),
+	publish_epoch bigint NOT NULL,
+	step          text NOT NULL,
+	began         timestamptz NOT NULL,
+	failure       text NOT NULL,
+	PRIMARY KEY (node_id, publish_epoch, step)
+);
+COMMENT ON TABLE step_history IS 'When each step first began, and its last failure; retries add no rows. Maintained by a trigger on steps.';
+
+CREATE FUNCTION record_step() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	INSERT INTO step_history AS h
+	VALUES (NEW.node_id, NEW.publish_epoch, NEW.step, NEW.since, NEW.message)
+	ON CONFLICT (node_id, publish_epoch, step) DO UPDATE SET failure = excluded.failure
+	WHERE excluded.failure NOT IN ('', h.failure);
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER record_step AFTER INSERT OR UPDATE ON steps FOR EACH ROW EXECUTE FUNCTION record_step();
+
+CREATE TABLE ended_sessions (
+	id       text PRIMARY KEY CHECK (octet_length(id) <= 64),
+	operator boolean NOT NULL,
+	expires  timestamptz NOT NULL
+);
+COMMENT ON TABLE ended_sessions IS 'The last sessions of the console whose users signed out, for each role.';
+
+CREATE TABLE missed_epochs (
+	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	epoch   bigint NOT NULL,
+	noticed timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+COMMENT ON TABLE missed_epochs IS 'Identities that work on an ATX without having published the one before, for whatever reason; epoch is the target of that one.';
+
+CREATE FUNCTION record_missed_epoch() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+DECLARE
+	published bigint := (SELECT max(publish_epoch) FROM last_posts_of(NEW.node_id, 4294967296));
+BEGIN
+	IF coalesce(published < NEW.publish_epoch - 1, EXISTS (
+		SELECT FROM step_history WHERE node_id = NEW.node_id AND publish_epoch BETWEEN 1 AND NEW.publish_epoch - 1
+	)) THEN
+		INSERT INTO missed_epochs AS m VALUES (NEW.node_id, NEW.publish_epoch)
+		ON CONFLICT (node_id) DO UPDATE SET epoch = excluded.epoch, noticed = excluded.noticed WHERE m.epoch <> excluded.epoch;
+	ELSE
+		DELETE FROM missed_epochs WHERE node_id = NEW.node_id;
+	END IF;
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER record_missed_epoch AFTER UPDATE ON steps FOR EACH ROW
+	WHEN (NEW.publish_epoch NOT IN (0, OLD.publish_epoch)) EXECUTE FUNCTION record_missed_epoch();
+
+CREATE TABLE poet_rounds (
+	publish_epoch bigint NOT NULL,
+	poet          text NOT NULL,
+	ticks         bigint NOT NULL,
+	PRIMARY KEY (publish_epoch, poet)
+);
+COMMENT ON TABLE poet_rounds IS 'The ticks of the valid proofs that PoETs returned for local identities, chosen or not.';
+
+CREATE TABLE interruptions (
+	node_id bytea NOT NULL CHECK (length(node_id) = 32),
+	cause   text NOT NULL,
+	day     date NOT NULL DEFAULT current_date,
+	began   timestamptz NOT NULL DEFAULT clock_timestamp(),
+	ended   timestamptz NOT NULL DEFAULT 'infinity',
+	PRIMARY KEY (node_id, cause, day)
+);
+COMMENT ON TABLE interruptions IS 'When identities were halted, stopped or without their data. Those that begin on the same day share a row. Maintained by triggers.';
+CREATE INDEX interruptions_recent ON interruptions (ended);
+
+CREATE FUNCTION begin_interruption() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	INSERT INTO interruptions (node_id, cause)
+	SELECT NEW.node_id, TG_ARGV[0]
+	WHERE NOT EXISTS (SELECT FROM interruptions WHERE node_id = NEW.node_id AND cause = TG_ARGV[0] AND NOT isfinite(ended))
+	ON CONFLICT (node_id, cause, day) DO UPDATE SET ended = 'infinity';
+	RETURN NULL;
+END
+$$;
+CREATE FUNCTION end_interruption() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+BEGIN
+	UPDATE interruptions SET ended = clock_timestamp() WHERE node_id = NEW.node_id AND cause = TG_ARGV[0] AND NOT isfinite(ended);
+	RETURN NULL;
+END
+$$;
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF state ON signing_records FOR EACH ROW
+	WHEN (NEW.state = 'halted') EXECUTE FUNCTION begin_interruption('halted');
+CREATE TRIGGER end_interruption AFTER UPDATE OF state ON signing_records FOR EACH ROW
+	WHEN (OLD.state = 'halted' AND NEW.state <> 'halted') EXECUTE FUNCTION end_interruption('halted');
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF step ON steps FOR EACH ROW
+	WHEN (NEW.step = 'stopped') EXECUTE FUNCTION begin_interruption('stopped');
+CREATE TRIGGER end_interruption AFTER UPDATE OF step ON steps FOR EACH ROW
+	WHEN (OLD.step = 'stopped' AND NEW.step <> 'stopped') EXECUTE FUNCTION end_interruption('stopped');
+CREATE TRIGGER begin_interruption AFTER INSERT OR UPDATE OF trouble ON post_data FOR EACH ROW
+	WHEN (NEW.trouble <> '') EXECUTE FUNCTION begin_interruption('data_missing');
+CREATE TRIGGER end_interruption AFTER UPDATE OF trouble ON post_data FOR EACH ROW
+	WHEN (OLD.trouble <> '' AND NEW.trouble = '') EXECUTE FUNCTION end_interruption('data_missing');
+
+CREATE TABLE workers (
+	name   text PRIMARY KEY,
+	report jsonb NOT NULL CHECK (octet_length(report::text) < 65536),
+	seen   timestamptz NOT NULL DEFAULT clock_timestamp()
+);
+COMMENT ON TABLE workers IS 'The last report of each post-worker that runs or was lost.';
+
+-- Signatures, which are nearly all rows, do not pay for this index.
+CREATE INDEX audit_rare ON audit (event, id) WHERE event IN ('refused', 'action');
+CREATE INDEX audit_results ON audit (major) WHERE event = 'action_result';
+
+CREATE TABLE proof_costs (
+	node_id          bytea NOT NULL CHECK (length(node_id) = 32),
+	rehearsal        boolean NOT NULL GENERATED ALWAYS AS (passes = 0) STORED,
+	ended_at         timestamptz NOT NULL DEFAULT clock_timestamp(),
+	disk             text NOT NULL,
+	-- The other columns are those of bus.v1.ProofCost. Times are in milliseconds, and rates for a second.
+	bytes            bigint NOT NULL,
+	nonces           integer NOT NULL,
+	passes           integer NOT NULL,
+	solving          bigint NOT NULL,
+	reading          bigint NOT NULL,
+	read_rate        bigint NOT NULL,
+	hash_rate        bigint NOT NULL,
+	scan_rate        bigint NOT NULL,
+	remote_hash_rate bigint NOT NULL,
+	cores            integer NOT NULL
+);
+COMMENT ON TABLE proof_costs IS 'The last 32 proofs and 32 rehearsals of each identity, as their workers report them.';
+CREATE INDEX proof_costs_by_node ON proof_costs (node_id, rehearsal, ended_at);
+CREATE INDEX proof_costs_by_disk ON proof_costs (disk, rehearsal, ended_at);

@@ -88,6 +88,58 @@ CREATE TABLE network (
 	one_row    boolean PRIMARY KEY DEFAULT true CHECK (one_row),
 	genesis_id bytea NOT NULL CHECK (length(genesis_id) = 20),
 	-- The first layer whose ballots are not pruned; 0 if none are.
-	retained   bigint NOT NULL DEFAULT 0
+	retained   bigint NOT NULL DEFAULT 0,
+	restored   bigint NOT NULL DEFAULT 0
 );
 COMMENT ON TABLE network IS 'The network that the rows belong to.';
+COMMENT ON COLUMN network.restored IS 'The layer that a checkpoint was restored at; 0 where the rows are the whole history.';
+
+CREATE TABLE prepared_sets (
+	epoch  bigint PRIMARY KEY,
+	hash   bytea NOT NULL CHECK (length(hash) = 32),
+	weight bigint NOT NULL
+);
+COMMENT ON TABLE prepared_sets IS 'The active set that the first ballots of this node''s identities name in an epoch.';
+
+CREATE TABLE schedules (
+	epoch   bigint NOT NULL,
+	node_id bytea NOT NULL CHECK (length(node_id) = 32),
+	atx     bytea NOT NULL CHECK (length(atx) = 32),
+	beacon  bytea NOT NULL CHECK (length(beacon) = 4),
+	-- One VRF proof of 80 bytes for each slot, in their order.
+	proofs  bytea NOT NULL CHECK (length(proofs) % 80 = 0),
+	PRIMARY KEY (epoch, node_id)
+);
+COMMENT ON TABLE schedules IS 'Proofs of eligibility of this node''s identities, so that a start need not make them again.';
+
+CREATE TABLE built (
+	node_id bytea PRIMARY KEY CHECK (length(node_id) = 32),
+	layer   bigint NOT NULL
+);
+COMMENT ON TABLE built IS 'The last layer for which an identity''s ballot was sent for signing; it only grows.';
+
+CREATE TABLE attempts (
+	layer   bigint PRIMARY KEY,
+	outcome text NOT NULL
+);
+COMMENT ON TABLE attempts IS 'How proposing ended in each layer in which consensus ran; only for display.';
+
+CREATE TABLE executing (layer bigint PRIMARY KEY);
+COMMENT ON TABLE executing IS 'Layers of which the state executes hare''s output before there is a block: until the output is stored, a crash leaves a block that nobody named.';
+
+-- Unlogged, because the layers are over when Postgres has recovered from a crash.
+CREATE UNLOGGED TABLE proposals (
+	id    bytea PRIMARY KEY CHECK (length(id) = 20),
+	layer bigint NOT NULL,
+	blob  bytea NOT NULL
+);
+ALTER TABLE proposals ALTER COLUMN blob SET STORAGE EXTERNAL; -- ids do not compress
+COMMENT ON TABLE proposals IS 'Proposals of the last layers, as the bytes that arrived, for peers that request them and for the next leader.';
+
+CREATE TABLE bootstrap (
+	name      text PRIMARY KEY,
+	epoch     bigint NOT NULL,
+	beacon    bytea NOT NULL CHECK (length(beacon) = 4),
+	activeset bytea CHECK (length(activeset) = 32)
+);
+COMMENT ON TABLE bootstrap IS 'Documents of the bootstrap server: beacons (0 is none) and hashes of active sets of recent epochs.';
