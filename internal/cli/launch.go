@@ -42,6 +42,7 @@ func checkPorts(ctx context.Context, cfg *config.Config) error {
 		{"api.grpc-json-listener", cfg.API.JSONListener},
 		{"smeshery.poet-listener", cfg.Smeshery.PoetListener},
 		{"smeshery.poet-rpc-listener", cfg.Smeshery.PoetRPCListener},
+		{"smeshery.bootstrap-listener", cfg.Smeshery.BootstrapListener},
 		{"smeshery.metrics-listener", cfg.Smeshery.MetricsListener},
 	}
 	if !cfg.DefaultConsole() {

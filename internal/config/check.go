@@ -100,6 +100,7 @@ func (c *Config) Check() error {
 	k.post()
 	k.poet()
 	k.schedules()
+	k.certifier()
 	k.smeshing()
 	k.listeners()
 	k.peers()
@@ -188,12 +189,8 @@ func (c *checker) beacon() {
 			c.add("beacon.beacon-"+name, "%v, expected more than 0", d)
 		}
 	}
-	if b.RoundsNumber == 0 {
-		return // the beacon is switched off
-	}
-	later := min(b.RoundsNumber, 1<<20) - 1
-	takes := b.ProposalDuration + b.FirstVotingRoundDuration +
-		time.Duration(later)*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
+	p, _ := c.beaconParams() // Params reports invalid fractions
+	takes := p.Duration()
 	if epoch := layer * time.Duration(layers); takes >= epoch {
 		c.add("main.layers-per-epoch",
 			"the beacon takes %v, but an epoch of %d layers of %v is only %v: use more or longer layers, "+
@@ -262,6 +259,9 @@ func (c *checker) counts() {
 func (c *checker) recovery() {
 	text := c.Recovery.URI
 	if text == "" {
+		if c.Smeshery.CheckpointFile != "" {
+			c.add("recovery.recovery-uri", "missing: --checkpoint-file is a copy of the file at that URL")
+		}
 		return
 	}
 	if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
@@ -373,7 +373,7 @@ func (c *checker) listeners() {
 		"api.grpc-tls-listener": c.API.TLSListener, "api.grpc-json-listener": c.API.JSONListener,
 		"smeshery.poet-listener":     s.PoetListener,
 		"smeshery.poet-rpc-listener": s.PoetRPCListener, "smeshery.metrics-listener": s.MetricsListener,
-		"smeshery.console-listener": s.ConsoleListener,
+		"smeshery.console-listener": s.ConsoleListener, "smeshery.bootstrap-listener": s.BootstrapListener,
 	} {
 		if text != "" && !listenable(text) {
 			c.add(path, "%q, expected an address such as 127.0.0.1:9092", text)

@@ -31,7 +31,7 @@ func (c *Config) disabled(s Setting) bool {
 	switch section := s.Section(); {
 	case c.Main.Standalone && slices.Contains([]string{"bootstrap", "fetch", "p2p", "syncer", "time"}, section):
 		return true
-	case s.Path == "smeshery.serve-bandwidth":
+	case s.Path == "smeshery.serve-bandwidth", s.Path == "smeshery.p2p-key-file":
 		return c.Main.Standalone
 	case section == "recovery":
 		return c.Recovery.URI == ""
@@ -43,7 +43,7 @@ func (c *Config) disabled(s Setting) bool {
 		return !c.P2P.EnableTCPTransport
 	case strings.HasPrefix(s.Path, "p2p.relay-server."):
 		return !c.P2P.RelayServer.Enable
-	case strings.HasPrefix(s.Path, "smeshery.poet-"):
+	case strings.HasPrefix(s.Path, "smeshery.poet-") && !strings.HasPrefix(s.Path, "smeshery.poet-schedule"):
 		return c.Smeshery.PoetListener == "" && len(c.Smeshery.Targets) == 0
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/big"
+	"regexp"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/network"
@@ -20,6 +21,24 @@ func (s *Settings) Params() (p network.Params, err error) {
 	p = s.protocol()
 	p.Beacon, err = s.beaconParams()
 	return p, err
+}
+
+// ValidNetworkName reports whether a text has 1 to 40 lower-case letters, digits and inner dashes, as the names of
+// Kubernetes objects do.
+func ValidNetworkName(text string) bool { return networkName.MatchString(text) }
+
+var networkName = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$`)
+
+// NetworkName returns the name to show for the network. A network that is only based on a preset must not look like
+// the preset's, so its name is its genesis extra data.
+func (c *Config) NetworkName() string {
+	switch extra := c.Genesis.ExtraData; {
+	case extra == c.preset.Genesis.ExtraData:
+		return cmp.Or(c.Preset, network.MainnetName)
+	case ValidNetworkName(extra):
+		return extra
+	}
+	return "custom"
 }
 
 // protocol returns the parameters except those of the beacon, which may be invalid.

@@ -1,6 +1,8 @@
 package config
 
 import (
+	"crypto/ed25519"
+	"encoding/base64"
 	"net"
 	"strings"
 )
@@ -47,4 +49,21 @@ func (c *Config) PoetURLs() (urls []string) {
 		}
 	}
 	return urls
+}
+
+// PoetCertifierKey returns the public key of the local PoET's certifier; empty if it has none or it is invalid.
+func (c *Config) PoetCertifierKey() []byte {
+	key, _ := base64.StdEncoding.DecodeString(c.Smeshery.PoetCertifierKey) // see Check
+	return key
+}
+
+// certifier checks the certifier that the local PoET advertises.
+func (c *checker) certifier() {
+	url, key := c.Smeshery.PoetCertifierURL, c.Smeshery.PoetCertifierKey
+	if url != "" && !isPoetURL(url) {
+		c.add("smeshery.poet-certifier-url", "%q, expected a URL such as https://certifier.example", url)
+	}
+	if (url != "" || key != "") && len(c.PoetCertifierKey()) != ed25519.PublicKeySize {
+		c.add("smeshery.poet-certifier-key", "%q, expected the certifier's public key: 32 bytes in base64", key)
+	}
 }

@@ -485,6 +485,12 @@ type Smeshery struct {
 	PoetSchedule          string        `mapstructure:"poet-schedule"`
 	PoetListener          string        `mapstructure:"poet-listener"`
 	PoetRPCListener       string        `mapstructure:"poet-rpc-listener"`
+	PoetKeyFile           string        `mapstructure:"poet-key-file"`
+	PoetCertifierURL      string        `mapstructure:"poet-certifier-url"`
+	PoetCertifierKey      string        `mapstructure:"poet-certifier-key"`
+	BootstrapListener     string        `mapstructure:"bootstrap-listener"`
+	CheckpointFile        string        `mapstructure:"checkpoint-file"`
+	P2PKeyFile            string        `mapstructure:"p2p-key-file"`
 	APICores              int           `mapstructure:"api-cores"`
 	APIRequestBytes       int           `mapstructure:"api-request-bytes"`
 	APIRequestsBytes      int           `mapstructure:"api-requests-bytes"`

@@ -86,7 +86,8 @@ func contracts() map[string]contract {
 			subscribes: append(each(Services(), Problems), LayerTick(), WebhookStates()),
 			consumes:   []subject{AllEvents()},
 		},
-		PoetService: {},
+		PoetService:      {},
+		BootstrapService: {calls: []subject{GossipStatus()}},
 		SupervisorAccount: {
 			calls: slices.Concat(each(GossipTopics(), GossipIn), each(Hints(), SyncIn), []subject{
 				ConsensusStatus(), ImportLayer(), ProcessLayer(), GossipStatus(), Host(),

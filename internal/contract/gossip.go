@@ -12,6 +12,7 @@ const (
 	ActivationService = "activation"
 	StateService      = "state"
 	PoetService       = "poet"
+	BootstrapService  = "bootstrap"
 	PostWorkerService = "post-worker"
 	APIService        = "api-gateway"
 )
@@ -20,6 +21,7 @@ const (
 func Services() []string {
 	return []string{
 		GossipService, ConsensusService, ActivationService, StateService, PoetService, PostWorkerService, APIService,
+		BootstrapService,
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
@@ -79,6 +80,12 @@ func live() []module {
 				Starting: w.starting,
 			})
 		}},
+		{name: contract.BootstrapService, schema: bootstrap.Schema(), optional: true, stage: 3,
+			build: func(cfg Config, w wiring) (service, error) {
+				return bootstrap.New(cfg.bootstrap(), bootstrap.Deps{
+					DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now,
+				})
+			}},
 	}
 }
 

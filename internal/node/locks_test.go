@@ -38,7 +38,7 @@ func TestAttack_OtherRolesLockNoTableOfActivation(t *testing.T) {
 	_, err = login(t, url, "").Exec(t.Context(),
 		"BEGIN; LOCK activation."+strings.Join(tables, ", activation.")+" IN ROW EXCLUSIVE MODE")
 	require.NoError(t, err)
-	for _, schema := range []string{"reader", "consensus", "state", "gossip", "poet"} {
+	for _, schema := range []string{"reader", "consensus", "state", "gossip", "poet", "bootstrap"} {
 		conn := login(t, url, store.WriterRole(schema))
 		_, err = conn.Exec(t.Context(), "SET lock_timeout = '1s'")
 		require.NoError(t, err)

@@ -67,8 +67,9 @@ func LogModules() telemetry.Modules {
 		"conState": {"services/state"}, "executor": {"services/state"},
 		"txHandler": {"services/state"}, "vm": {"services/state"},
 		"p2p": {"services/gossip"}, "fetcher": {"services/gossip"},
-		"sync": {"services/gossip"}, "bootstrap": {"services/gossip"},
-		"clock": {"internal/platform/clock"}, "timesync": {"services/gossip"},
+		"sync":                    {"services/gossip"},
+		contract.BootstrapService: {"services/consensus/internal/bootstrap", "services/bootstrap"},
+		"clock":                   {"internal/platform/clock"}, "timesync": {"services/gossip"},
 		"stateDb":  {"internal/platform/store"},
 		"cachedDb": {"internal/platform/store"}, "grpc": {"services/api-gateway"},
 		contract.PoetService: {"services/poet"},
@@ -83,9 +84,10 @@ func LogModules() telemetry.Modules {
 	slices.Sort(all)
 	all = slices.Compact(all)
 	for _, m := range live() {
-		var paths []string
+		paths := out[m.name]
 		for _, path := range all {
-			if dir := root + "services/" + m.name; path == dir || strings.HasPrefix(path, dir+"/") {
+			if dir := root + "services/" + m.name; !slices.Contains(paths, path) &&
+				(path == dir || strings.HasPrefix(path, dir+"/")) {
 				paths = append(paths, path)
 			}
 		}

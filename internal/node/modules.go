@@ -99,9 +99,11 @@ func selectModules(cfg *Config) ([]module, error) {
 		all = live()
 	}
 	if len(cfg.Targets) == 0 {
-		if cfg.Settings != nil && cfg.poet().Listen == "" { // its identities register elsewhere
-			all = slices.DeleteFunc(all, func(m module) bool { return m.name == contract.PoetService })
-		}
+		// Most nodes use the PoETs and the bootstrap server of others.
+		all = slices.DeleteFunc(all, func(m module) bool {
+			return m.name == contract.PoetService && cfg.poet().Listen == "" ||
+				m.name == contract.BootstrapService && cfg.bootstrap().Listen == ""
+		})
 		return all, nil
 	}
 	var out []module

@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/poet"
 	"github.com/smeshery/smeshery/services/state"
@@ -68,6 +69,7 @@ func Configure(s *config.Config, log *slog.Logger) (Config, error) {
 // configOf returns the part of a Config that follows from settings.
 func configOf(s *config.Config) (Config, error) {
 	params, err := s.Params()
+	params.Name = s.NetworkName()
 	own := &s.Smeshery
 	return Config{
 		Settings: s, Network: params, Targets: own.Targets,
@@ -78,6 +80,7 @@ func configOf(s *config.Config) (Config, error) {
 		},
 		Recovery: recovery.Config{
 			URI: s.Recovery.URI, Layer: wire.LayerID(s.Recovery.Layer), PreserveOwn: s.Recovery.PreserveOwnATX,
+			File: own.CheckpointFile,
 		},
 	}, err
 }
@@ -138,9 +141,18 @@ func (c *Config) poet() poet.Config {
 	own := &c.Settings.Smeshery
 	return poet.Config{
 		Network: c.Network, Listen: own.PoetListener, ListenRPC: own.PoetRPCListener,
-		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10,
+		Dir: filepath.Join(c.DataDir, "poet"), Nice: 10, KeyFile: own.PoetKeyFile,
+		CertifierURL: own.PoetCertifierURL, CertifierKey: c.Settings.PoetCertifierKey(),
 		PowDifficulty: own.PoetPowDifficulty, Registrations: own.PoetRegistrations, ConnLimits: c.connectionLimits(),
 		Replica: c.replica(contract.PoetService), ExclusiveID: c.exclusiveID(), LeaseTTL: c.leaseTTL(),
+	}
+}
+
+func (c *Config) bootstrap() bootstrap.Config {
+	own := &c.Settings.Smeshery
+	return bootstrap.Config{
+		Network: c.Network, Listen: own.BootstrapListener, Checkpoint: own.CheckpointFile,
+		ConnLimits: c.connectionLimits(),
 	}
 }
 

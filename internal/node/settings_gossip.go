@@ -52,7 +52,8 @@ func (c *Config) host() *p2p.Config {
 	s, t := &c.Settings.P2P, &c.Settings.Time.PeerSync
 	level, _ := telemetry.ParseLevel(s.LogLevel) // it is valid: see Check
 	return &p2p.Config{
-		Network: c.Network, Dir: s.DataDir, Listen: s.Listen, Advertise: s.AdvertiseAddress,
+		Network: c.Network, Dir: s.DataDir, KeyFile: c.Settings.Smeshery.P2PKeyFile,
+		Listen: s.Listen, Advertise: s.AdvertiseAddress,
 		TCP: s.EnableTCPTransport, QUIC: s.EnableQUICTransport,
 		DisableReusePort: s.DisableReusePort, DisableNATPort: s.DisableNATPort,
 		Reachability: reachabilities[s.Reachability], AutoNAT: p2p.AutoNATConfig(s.AutoNATServer),

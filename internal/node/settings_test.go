@@ -49,7 +49,7 @@ func effect(c *Config) []any {
 	process.Settings = nil
 	return []any{
 		process, c.gossip(), c.host(), c.poet(), c.activation(), c.worker(), c.state(), c.consensus(), c.api(),
-		c.pow(), c.admin(), logConfig(s), s.LogLevels(),
+		c.bootstrap(), c.pow(), c.admin(), logConfig(s), s.LogLevels(),
 		s.Smeshery.Identities, s.Smeshery.LogFile, // read when the data directory is opened
 	}
 }
@@ -101,7 +101,8 @@ func otherValue(t *testing.T, s config.Setting, network string) any {
 		"beacon-q": "1/7", "beacon-theta": "1/7", "genesis-time": "2030-01-02T03:04:05Z", "preset": "fastnet",
 		"post-pow-difficulty": strings.Repeat("7", 64), "blocklist": "7.0.0.0/8", "p2p-reachability": "public",
 		"p2p.listen": "/ip4/7.7.7.7", "advertise-address": "/ip4/7.7.7.7", "log-encoder": "json",
-		"provider": 7, "powflags": 7, "db-skip-migrations": 7, "eviction-strategy": 1, "post-init-keys": "7.key",
+		"poet-certifier-key": "Nzc3", "provider": 7,
+		"powflags": 7, "db-skip-migrations": 7, "eviction-strategy": 1, "post-init-keys": "7.key",
 		"smeshing-coinbase": map[string]string{
 			"mainnet":    "sm1qqqqqqz9rf583slhn38g6q6a562ctltv9fv5w8q2gdz9k",
 			"standalone": "standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg",

@@ -148,6 +148,15 @@ type BeaconParams struct {
 	WeakCoinRoundDuration    time.Duration
 }
 
+// Duration returns how long the protocol runs, from the start of an epoch (spec 05 §12).
+func (b *BeaconParams) Duration() time.Duration {
+	if b.RoundsNumber == 0 {
+		return 0
+	}
+	later := time.Duration(min(b.RoundsNumber, 1<<20) - 1)
+	return b.ProposalDuration + b.FirstVotingRoundDuration + later*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
+}
+
 // Fraction is an exact ratio.
 type Fraction struct{ Num, Denom uint64 }
 

@@ -10,6 +10,9 @@ import (
 // (spec 05 §6.2). One more is for the block and its certificate.
 const busyRounds = 8
 
+// Busy returns the time from the start of a layer until its block is certified, if the first iteration succeeds.
+func (h *HareParams) Busy() time.Duration { return h.PreroundDelay + busyRounds*h.RoundDuration }
+
 // UntilGracefulShutdown returns the time until work can move to another process without missing a
 // proposal or hare's output; 0 if it can now. That is in the first quarter of what hare leaves of
 // a layer, so that the successor has the rest to recover (ADR 0027).
@@ -19,7 +22,7 @@ func (p *Params) UntilGracefulShutdown(now time.Time) time.Duration {
 	if p.Hare4.Enable && layer >= p.Hare4.EnableLayer {
 		hare = &p.Hare4
 	}
-	opens := hare.PreroundDelay + busyRounds*hare.RoundDuration
+	opens := hare.Busy()
 	closes := opens + (p.LayerDuration-opens)/4
 	switch at := now.Sub(p.Clock().Start(layer)); {
 	case layer < p.EffectiveGenesis() || opens >= p.LayerDuration:

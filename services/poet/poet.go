@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
@@ -41,6 +42,8 @@ type Config struct {
 	ListenConfig string
 	// Dir has the files of rounds in progress; empty runs no worker.
 	Dir string
+	// KeyFile has the PoET's key; empty is the one that the first start generated.
+	KeyFile string
 	// ConnLimits limits connections; the zero value selects the defaults.
 	ConnLimits connlimit.Limits
 	// PowDifficulty is the number of leading zero bits of a registration's proof of work.
@@ -305,7 +308,11 @@ func (s *Service) claim(ctx context.Context) (db.Server, error) {
 	c := s.schedule
 	calendar := fmt.Sprintf("genesis %s, epoch %s, phase shift %s, cycle gap %s",
 		c.Genesis.UTC().Format(time.RFC3339), c.EpochDuration, c.PhaseShift, c.CycleGap)
-	return db.Claim(ctx, s.deps.DB, db.Server{Key: key, PowChallenge: challenge}, calendar)
+	stored, err := db.Claim(ctx, s.deps.DB, db.Server{Key: key, PowChallenge: challenge}, calendar)
+	if err == nil && s.cfg.KeyFile != "" {
+		stored.Key, err = keyfile.LoadSeed(s.cfg.KeyFile)
+	}
+	return stored, err
 }
 
 func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Server, proved chan<- struct{}) error {

@@ -25,6 +25,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -375,6 +376,22 @@ func TestRun_RefusesAnotherCalendar(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.ErrorContains(t, s.Run(t.Context()), "another schedule")
+}
+
+func TestClaim_KeyFileReplacesTheGeneratedKey(t *testing.T) {
+	w := newWorld(t)
+	s := &Service{cfg: w.cfg, deps: Deps{DB: storetest.Open(t, w.url, "poet")}}
+	generated, err := s.claim(t.Context())
+	require.NoError(t, err)
+	s.cfg.KeyFile = filepath.Join(t.TempDir(), "poet.key")
+	_, err = s.claim(t.Context())
+	require.ErrorIs(t, err, os.ErrNotExist)
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	require.NoError(t, os.WriteFile(s.cfg.KeyFile, append(keyfile.FormatSeed(key), '\n'), 0o600))
+	given, err := s.claim(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, key, given.Key)
+	require.Equal(t, generated.PowChallenge, given.PowChallenge)
 }
 
 func TestNew_ReportsAllProblems(t *testing.T) {

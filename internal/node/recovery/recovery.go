@@ -1,11 +1,11 @@
 package recovery
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -23,6 +23,8 @@ import (
 type Config struct {
 	// URI is the URL of the file; empty is no recovery.
 	URI string
+	// File is a local copy of the file, which is read instead; optional.
+	File string
 	// Layer is the first layer of the new history.
 	Layer wire.LayerID
 	// PreserveOwn preserves the ATXs that the next ATXs of local identities depend on.
@@ -96,6 +98,14 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		deps.Log.Info("checkpoint already restored", "layer", have.Restored)
 		return have.Restored, nil
 	}
+	if cfg.File != "" {
+		file, err := os.Open(cfg.File)
+		if err != nil {
+			return 0, fmt.Errorf("--checkpoint-file: %w", err)
+		}
+		defer file.Close()
+		return cfg.Layer, restoreTx(ctx, tx, cfg, deps, file)
+	}
 	deps.Log.Info("downloading checkpoint", "uri", cfg.URI)
 	file, err := download.Open(ctx, cfg.URI, 0, download.Version{})
 	if errors.Is(err, download.ErrUnavailable) {
@@ -109,10 +119,6 @@ func recoverTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps) (wire.La
 		return 0, fmt.Errorf("--recovery-uri %s: %w", cfg.URI, err)
 	}
 	defer file.Close()
-	// Services cache the old history. Those that connect later check the restored layer.
-	if err := bulk.AwaitIdle(ctx, tx.Conn(), cmp.Or(deps.SessionTimeout, sessionTimeout), false); err != nil {
-		return 0, err
-	}
 	return cfg.Layer, restoreTx(ctx, tx, cfg, deps, file)
 }
 

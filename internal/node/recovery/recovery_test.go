@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -274,6 +275,7 @@ func TestRecover_ReturnsErrors(t *testing.T) {
 		err    error
 	}{
 		"no layer":     {func() { w.cfg.Layer = 0 }, ErrNoLayer},
+		"local copy":   {func() { w.cfg.File = "/nonexistent" }, os.ErrNotExist},
 		"scheme":       {func() { w.cfg.URI = "file:///etc/passwd" }, download.ErrScheme},
 		"empty file":   {send(""), checkpoint.ErrJSON},
 		"no JSON":      {send("hello"), checkpoint.ErrJSON},

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -31,6 +32,10 @@ const logEvery = 30 * time.Second
 
 // restoreTx replaces the history while it reads the file, and commits.
 func restoreTx(ctx context.Context, tx pgx.Tx, cfg *Config, deps *Deps, file io.Reader) error {
+	// Services cache the old history. Those that connect later check the restored layer.
+	if err := bulk.AwaitIdle(ctx, tx.Conn(), cmp.Or(deps.SessionTimeout, sessionTimeout), false); err != nil {
+		return err
+	}
 	backup := fmt.Sprintf("backup_%d_", deps.Now().Unix())
 	r := &restore{tx: tx}
 	if err := r.begin(ctx, cfg, deps, backup); err != nil {

@@ -9,6 +9,7 @@ func Catalogue() []Group {
 		{"Identities", identitiesProblems},
 		{"PoST work", workProblems},
 		{"PoET", poetProblems},
+		{"Bootstrap server", bootstrapProblems},
 		{"Bus and gossip", busProblems},
 		{"Database and disks", databaseProblems},
 		{"API", apiProblems},

@@ -40,6 +40,8 @@ var steady = strings.Join([]string{
 	`activation_tasks_oldest_seconds{kind="PostInit",state="waiting"} 2e7`,
 	"post_worker_gpu_waiting_seconds 0", `post_worker_gpu_worker_dropped{worker="a",reason="failed"} 0`,
 	`poet_request_seconds_count{operation="submit",status="200"} 1920`,
+	`bootstrap_overdue_seconds{document="beacon"} 0`, `bootstrap_published_total{document="beacon",reason="planned"} 1`,
+	`bootstrap_requests_total{document="none",status="404"} 9`,
 	`consensus_bus_queue_dropped_total{subject="a"} 0`, `consensus_bus_queue_rejected_total{subject="a"} 0`,
 	`consensus_bus_queue_oldest_seconds{subject="a"} 2`, `consensus_bus_panics_total{subject="a"} 0`,
 	`consensus_bus_calls_total{subject="a",code="ok"} 9`, "consensus_outbox_oldest_seconds 1",

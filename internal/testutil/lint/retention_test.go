@@ -44,6 +44,7 @@ var untimedRetention = map[string][]string{
 		"pkg/atx/atxcache:Evict", "pkg/beacon:evict", "pkg/tortoise:evict", "services/consensus/internal/engine:evict",
 		"services/activation:prune", "services/activation/internal/db:PruneBodies",
 		"services/consensus/internal/db:bootstrap", "services/consensus/internal/db:proposals",
+		"services/bootstrap/internal/db:documents", "services/bootstrap/internal/db:pieces",
 	},
 	"It is a cache, and the value is read or computed again.": {
 		"internal/engine/postdata:evict",

@@ -119,7 +119,7 @@ var write = regexp.MustCompile(
 	`(?i)\b(?:insert\s+into|update|delete\s+from|copy|truncate(?:\s+table)?)\s+([a-z_]+)\.[a-z_]+`)
 
 func TestTables_OneWriter(t *testing.T) {
-	owners := []string{"activation", "consensus", "state", "poet", "gossip"}
+	owners := []string{"activation", "consensus", "state", "poet", "gossip", "bootstrap"}
 	check := func(path, text string) {
 		for _, m := range write.FindAllStringSubmatch(text, -1) {
 			schema := strings.ToLower(m[1])

@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -118,7 +119,13 @@ func (d *documents) document(ctx context.Context, epoch wire.EpochID, kind boots
 		beacon := wire.Sum(set[0][:]) // any value that no client can choose
 		update.Beacon = wire.Beacon(beacon[:4])
 	}
-	raw = update.Encode()
+	var b bytes.Buffer
+	_ = bootstrap.Write(&b, epoch, update.Beacon, func(yield func(wire.ATXID, error) bool) {
+		for _, id := range set {
+			yield(id, nil)
+		}
+	})
+	raw = b.Bytes()
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}

@@ -76,18 +76,6 @@ func parse(raw []byte, version string) (*Update, []string, error) {
 	return &Update{Epoch: wire.EpochID(epoch.Number), Beacon: wire.Beacon(beacon[:4])}, epoch.ActiveSet, nil
 }
 
-// Encode returns the document of an update.
-func (u *Update) Encode() []byte {
-	d := document{Version: Version}
-	epoch := &d.Data.Epoch
-	epoch.Number, epoch.Beacon = uint32(u.Epoch), hex.EncodeToString(u.Beacon[:])
-	for _, id := range u.ActiveSet {
-		epoch.ActiveSet = append(epoch.ActiveSet, hex.EncodeToString(id[:]))
-	}
-	raw, _ := json.Marshal(&d) // it has only texts and numbers
-	return raw
-}
-
 // lenientATXID converts any text to an id, like go-spacemesh: hex with or without 0x or
 // with an odd number of digits, and of other text the part that can be decoded.
 func lenientATXID(text string) wire.ATXID {

@@ -24,18 +24,18 @@ func TestRead_SortsFullBuckets(t *testing.T) {
 	for i := range u.ActiveSet[100:] {
 		u.ActiveSet[i][0] = 7
 	}
-	d, err := Read(bytes.NewReader(u.Encode()), Version, func(*Document) {})
+	d, err := Read(bytes.NewReader(encode(u)), Version, func(*Document) {})
 	require.NoError(t, err)
 	sorted := slices.SortedFunc(slices.Values(u.ActiveSet), wire.Compare[wire.ATXID])
 	require.True(t, slices.Equal(sorted, slices.Concat(slices.Collect(d.Set)...)))
 
 	u.ActiveSet[60_000] = u.ActiveSet[5]
-	_, err = Read(bytes.NewReader(u.Encode()), Version, func(*Document) {})
+	_, err = Read(bytes.NewReader(encode(u)), Version, func(*Document) {})
 	require.ErrorIs(t, err, ErrSchema)
 }
 
 func BenchmarkRead(b *testing.B) {
-	raw := unsorted(5_400_000).Encode()
+	raw := encode(unsorted(5_400_000))
 	b.ReportAllocs()
 	for b.Loop() {
 		_, err := Read(bytes.NewReader(raw), Version, func(*Document) {})

@@ -107,7 +107,7 @@ func TestUpdate_EncodedIsParsed(t *testing.T) {
 	for _, u := range []Update{
 		{Epoch: 2, Beacon: wire.Beacon{1, 2, 3, 4}, ActiveSet: []wire.ATXID{{9}, {31: 7}}}, {Epoch: 3},
 	} {
-		parsed, err := Parse(u.Encode(), Version)
+		parsed, err := Parse(encode(&u), Version)
 		require.NoError(t, err)
 		require.Equal(t, &u, parsed)
 	}

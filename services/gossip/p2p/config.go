@@ -17,6 +17,8 @@ type Config struct {
 	Network network.Params
 	// Dir stores the host's key and the peers that were connected. It is created.
 	Dir string
+	// KeyFile has the host's key instead, and must exist; optional.
+	KeyFile string
 
 	// Listen has multiaddresses, for each enabled transport and family.
 	Listen []string

@@ -85,7 +85,7 @@ func Listen(cfg Config, deps Deps) (*Host, error) {
 }
 
 func (h *Host) listen() error {
-	key, err := loadKey(h.cfg.Dir)
+	key, err := loadKey(h.cfg.Dir, h.cfg.KeyFile)
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -17,14 +18,14 @@ import (
 
 const keyFile = "p2p.key"
 
-// loadKey reads the host's key from dir, or creates it there (spec 08 §2.1).
-func loadKey(dir string) (crypto.PrivKey, error) {
+// loadKey reads the host's key from a file. Without one it reads it from dir, or creates it there (spec 08 §2.1).
+func loadKey(dir, file string) (crypto.PrivKey, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("p2p key: %w", err)
 	}
-	path := filepath.Join(dir, keyFile)
+	path := cmp.Or(file, filepath.Join(dir, keyFile))
 	raw, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) && file == "" {
 		return createKey(path)
 	}
 	if err != nil {
@@ -50,7 +51,7 @@ func createKey(path string) (crypto.PrivKey, error) {
 // PeerID returns the peer id of the host whose Config.Dir is dir. It creates the key if there
 // is none.
 func PeerID(dir string) (string, error) {
-	key, err := loadKey(dir)
+	key, err := loadKey(dir, "")
 	if err != nil {
 		return "", err
 	}

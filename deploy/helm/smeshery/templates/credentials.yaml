@@ -3,7 +3,7 @@
 {{- $old := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-credentials") }}
 {{- $seed := dig "data" "seed" "" $old | b64dec | default (randAlphaNum 48) }}
 {{- $lines := dict }}
-{{- range list "reader" "activation" "consensus" "gossip" "poet" "state" }}
+{{- range list "reader" "activation" "bootstrap" "consensus" "gossip" "poet" "state" }}
   {{- $_ := set $lines . (printf "*:*:*:smeshery_%s:%s\n" . (print "postgres/" . "/" $seed | sha256sum)) }}
 {{- end }}
 apiVersion: v1

@@ -1,0 +1,49 @@
+package config
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// sharedPrefixes select the local settings whose right value follows from the network.
+var sharedPrefixes = []string{
+	"bootstrap.bootstrap-", "main.regossip-atx-interval", "main.prune-activesets-from", "p2p.bootnodes",
+	"p2p.disable-natport", "p2p.min-peers", "p2p.p2p-private-network", "poet.", "post.", "recovery.recovery-",
+	"smeshing.smeshing-opts.smeshing-opts-numunits", "syncer.",
+}
+
+// public reports whether a setting may be in the file of a network. go-spacemesh refuses the section smeshery.
+func public(s Setting) bool {
+	switch {
+	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
+		return false
+	case s.Kind == Local:
+		return slices.ContainsFunc(sharedPrefixes, func(prefix string) bool { return strings.HasPrefix(s.Path, prefix) })
+	}
+	return true
+}
+
+// Public returns the file that all nodes of a network share, both Smeshery's and go-spacemesh's. It states each rule
+// of the protocol, so that the network does not depend on the presets of a release. It has nothing of a single node,
+// such as a coinbase or a path: omitted lists such settings that were set.
+func (c *Config) Public() (file []byte, omitted []string, err error) {
+	file, err = c.file(func(l leaf) bool {
+		switch s := setting(l.path); {
+		case !public(s):
+			if c.set[l.path] && used(l) {
+				omitted = append(omitted, l.path)
+			}
+			return false
+		case s.Kind == Local || s.Section() == "smeshing":
+			return c.changed(l)
+		}
+		return l.String() != "null" && (l.path != "preset" || c.Preset != "")
+	})
+	return file, omitted, err
+}
+
+// Duration returns the field of a setting that is a duration. It panics for other paths.
+func (s *Settings) Duration(path string) *time.Duration {
+	return s.leaf(path).value.Addr().Interface().(*time.Duration)
+}

@@ -1,0 +1,27 @@
+package keyfile
+
+import (
+	"crypto/ed25519"
+	"encoding/base64"
+	"fmt"
+	"os"
+	"strings"
+)
+
+// FormatSeed returns the content of the key file of a PoET or a certifier: the key's seed in base64.
+func FormatSeed(key ed25519.PrivateKey) []byte {
+	return base64.StdEncoding.AppendEncode(nil, key.Seed())
+}
+
+// LoadSeed reads a file of FormatSeed.
+func LoadSeed(path string) (ed25519.PrivateKey, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	seed, err := base64.StdEncoding.DecodeString(strings.TrimSpace(string(raw)))
+	if err != nil || len(seed) != ed25519.SeedSize {
+		return nil, fmt.Errorf("%s: expected %d bytes in base64", path, ed25519.SeedSize)
+	}
+	return ed25519.NewKeyFromSeed(seed), nil
+}

@@ -1,0 +1,5 @@
+-- name: beacon
+SELECT beacon FROM consensus.beacons WHERE epoch = $1
+
+-- name: has_ballots_from
+SELECT coalesce(max(layer) >= $1, false) FROM consensus.ballots

@@ -1,0 +1,89 @@
+package bootstrap
+
+import (
+	"net/http"
+	"os"
+	"path"
+	"strconv"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
+)
+
+// CheckpointName is the last element of the checkpoint's URL.
+const CheckpointName = "checkpoint.json"
+
+// serve ignores the directories of a path, so that a proxy need not remove them. A response with an error has no
+// body, because nodes read any body as a document (spec 08 §12.1).
+func (s *Service) serve(plain http.ResponseWriter, r *http.Request) {
+	w := &response{ResponseWriter: plain, status: http.StatusOK, sent: s.metrics.sent}
+	name, label := path.Base(r.URL.Path), labelNone
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store") // a missing document may be published at any time
+	switch d, exists := (*s.documents.Load())[name]; {
+	case r.Method != http.MethodGet && r.Method != http.MethodHead:
+		w.WriteHeader(http.StatusMethodNotAllowed)
+	case exists:
+		label = labels[d.Kind]
+		s.serveDocument(w, r, d)
+	case name == CheckpointName && s.cfg.Checkpoint != "":
+		label = labelCheckpoint
+		s.serveCheckpoint(w, r)
+	default:
+		w.WriteHeader(http.StatusNotFound)
+	}
+	s.metrics.requests.WithLabelValues(label, strconv.Itoa(w.status)).Inc()
+}
+
+func (s *Service) serveDocument(w *response, r *http.Request, d db.Document) {
+	w.Header().Set("Cache-Control", "public, max-age=3600")
+	w.Header().Set("Content-Length", strconv.Itoa(bootstrap.Length(d.Epoch, d.IDs)))
+	if r.Method == http.MethodHead {
+		return
+	}
+	// After an error the body is shorter than its length, so that the connection is closed and the node retries.
+	err := bootstrap.Write(w, d.Epoch, d.Beacon, db.ActiveSet(r.Context(), s.deps.DB, d))
+	if err != nil && w.failed == nil && r.Context().Err() == nil {
+		w.status = http.StatusInternalServerError
+	}
+}
+
+func (s *Service) serveCheckpoint(w *response, r *http.Request) {
+	f, err := os.Open(s.cfg.Checkpoint)
+	if err != nil {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Cache-Control", "no-cache") // a later restart has another file
+	http.ServeContent(w, r, CheckpointName, info.ModTime(), f)
+}
+
+// response records what is sent.
+type response struct {
+	http.ResponseWriter
+	status int
+	sent   prometheus.Counter
+	// failed is the error of the connection, which is no fault of the server.
+	failed error
+}
+
+// WriteHeader implements http.ResponseWriter.
+func (w *response) WriteHeader(status int) {
+	w.status = status
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Write implements http.ResponseWriter.
+func (w *response) Write(b []byte) (n int, _ error) {
+	n, w.failed = w.ResponseWriter.Write(b)
+	w.sent.Add(float64(n))
+	return n, w.failed
+}

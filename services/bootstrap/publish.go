@@ -1,0 +1,180 @@
+package bootstrap
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"iter"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/store/read/activation"
+	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
+)
+
+const (
+	// statusTimeout bounds a request for the status of gossip.
+	statusTimeout = 2 * time.Second
+	// pageIDs is the number of ids in a query.
+	pageIDs = 1 << 16
+)
+
+var (
+	errNotSynced = errors.New("the node is not synced")
+	errTooEarly  = errors.New("the node may still learn the beacon from ballots")
+)
+
+// kinds are in the order of their urgency.
+var kinds = []bootstrap.Suffix{bootstrap.BeaconOnly, bootstrap.ActiveSetOnly}
+
+// runPublisher polls twice as often as nodes do (spec 08 §12.1).
+func (s *Service) runPublisher(ctx context.Context) {
+	for last := ""; ; {
+		err := s.poll(ctx)
+		if text := fmt.Sprint(err); text != last && ctx.Err() == nil {
+			if last = text; err != nil {
+				s.deps.Log.Warn("bootstrap document not published; retrying", telemetry.KeyErr, err)
+			}
+		}
+		if actor.Sleep(ctx, min(s.cfg.Network.LayerDuration/10, 10*time.Second)) != nil {
+			return
+		}
+	}
+}
+
+// refresh reads the documents of all replicas.
+func (s *Service) refresh(ctx context.Context) error {
+	documents, err := db.Documents(ctx, s.deps.DB)
+	if err == nil {
+		s.documents.Store(&documents)
+	}
+	return err
+}
+
+// poll publishes the documents that are due and needed, and deletes those that no node requests.
+func (s *Service) poll(ctx context.Context) error {
+	t, now := timetable{&s.cfg.Network}, s.deps.Now()
+	current := t.Epoch(t.Clock().LayerAt(now))
+	errs := []error{s.refresh(ctx)}
+	for _, kind := range kinds {
+		var overdue time.Duration
+		for epoch := max(current, t.first()); epoch <= current+1; epoch++ {
+			late := now.Sub(t.due(epoch, kind))
+			if _, exists := (*s.documents.Load())[bootstrap.Name(epoch, kind)]; exists || late < 0 {
+				continue
+			}
+			if err := s.publish(ctx, db.Document{Epoch: epoch, Kind: kind}, now); err != nil {
+				errs, overdue = append(errs, fmt.Errorf("%s: %w", bootstrap.Name(epoch, kind), err)), max(overdue, late)
+			}
+		}
+		s.metrics.overdue.WithLabelValues(labels[kind]).Set(overdue.Seconds())
+	}
+	for _, d := range *s.documents.Load() {
+		if d.Epoch+1 < current {
+			return errors.Join(append(errs, db.DeleteBefore(ctx, s.deps.DB, current-1))...)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// publish publishes a document if it is needed. It fails if the node cannot decide that.
+func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (err error) {
+	t, needed, planned := timetable{&s.cfg.Network}, false, false
+	if d.Kind == bootstrap.BeaconOnly {
+		d.Beacon, err = s.beacon(ctx, d.Epoch, now)
+		needed, planned = d.Beacon != wire.Beacon{}, !t.hasProtocol(d.Epoch)
+	} else {
+		needed, err = s.needsActiveSet(ctx, d.Epoch)
+		planned = d.Epoch == t.first()
+	}
+	if err != nil || !needed {
+		return err
+	}
+	added, err := db.Insert(ctx, s.deps.DB, d, s.activeSet(ctx, d.Epoch))
+	if err != nil {
+		return err
+	}
+	if added {
+		reason := map[bool]string{true: reasonPlanned, false: reasonFallback}[planned]
+		s.metrics.published.WithLabelValues(labels[d.Kind], reason).Inc()
+		s.deps.Log.Info("bootstrap document published", telemetry.KeyEpoch, d.Epoch, "document", labels[d.Kind],
+			"reason", reason)
+	}
+	return s.refresh(ctx)
+}
+
+// beacon returns the beacon to publish for an epoch; zero if the nodes have their own.
+func (s *Service) beacon(ctx context.Context, epoch wire.EpochID, now time.Time) (none wire.Beacon, _ error) {
+	t := timetable{&s.cfg.Network}
+	known, err := consensus.Beacon(ctx, s.deps.DB, epoch)
+	switch {
+	case err != nil, known != none && t.hasProtocol(epoch):
+		return none, err
+	case known != none: // it was published before this database was lost
+		return known, nil
+	}
+	voting := max(t.FirstLayer(epoch), t.EffectiveGenesis()+1)
+	since := now.Sub(t.Clock().Start(voting))
+	if since >= 0 || t.hasProtocol(epoch) {
+		if err := s.synced(ctx); err != nil {
+			return none, err
+		}
+	}
+	if since >= 0 {
+		voted, err := consensus.HasBallotsFrom(ctx, s.deps.DB, voting)
+		if err != nil {
+			return none, err
+		}
+		if since < t.patience(voted) {
+			return none, errTooEarly
+		}
+	}
+	var random wire.Beacon
+	for random == none {
+		_, _ = rand.Read(random[:]) // never fails
+	}
+	return random, nil
+}
+
+// needsActiveSet reports whether the network has no blocks since the start of the epoch before. Without ballots there
+// are no committees, and without the weak coin of a committee there may be no ballots.
+func (s *Service) needsActiveSet(ctx context.Context, epoch wire.EpochID) (bool, error) {
+	last, err := state.LastAppliedBlock(ctx, s.deps.DB)
+	if err != nil || last >= s.cfg.Network.FirstLayer(max(epoch, 2)-1) {
+		return false, err
+	}
+	return true, s.synced(ctx)
+}
+
+// synced returns nil if what the node lacks is also unknown to the network.
+func (s *Service) synced(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	status, err := bus.Request(ctx, s.deps.Bus, contract.GossipStatus(), contract.None{})
+	if err == nil && (!status.Synced || !status.ATXSynced) {
+		return errNotSynced
+	}
+	return err
+}
+
+// activeSet yields the ATXs for an epoch whose identities are not malicious, up to the most that nodes accept.
+func (s *Service) activeSet(ctx context.Context, epoch wire.EpochID) iter.Seq2[[]wire.ATXID, error] {
+	return func(yield func([]wire.ATXID, error) bool) {
+		var after []byte
+		for left := wire.MaxActiveSet; left > 0; left -= pageIDs {
+			page, err := activation.HonestIDs(ctx, s.deps.DB, epoch-1, after, min(left, pageIDs))
+			if !yield(page, err) || len(page) < pageIDs {
+				return
+			}
+			after = page[len(page)-1][:]
+		}
+	}
+}

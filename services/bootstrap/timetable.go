@@ -1,0 +1,46 @@
+package bootstrap
+
+import (
+	"time"
+
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// timetable has the epochs and the times of documents.
+type timetable struct{ *network.Params }
+
+// first is the epoch of the first ballots.
+func (t timetable) first() wire.EpochID { return t.Epoch(t.EffectiveGenesis() + 1) }
+
+func (t timetable) start(epoch wire.EpochID) time.Time { return t.Clock().Start(t.FirstLayer(epoch)) }
+
+// hasProtocol reports whether the beacon protocol runs for an epoch. It begins with the epoch before (spec 05 §12).
+func (t timetable) hasProtocol(epoch wire.EpochID) bool {
+	return t.Beacon.RoundsNumber > 0 && t.FirstLayer(epoch-1) > t.EffectiveGenesis()
+}
+
+// due returns the time from which a document may be published. An active set should be complete, and yet arrive
+// before nodes prepare their own. A beacon must not replace one that the protocol is still computing.
+func (t timetable) due(epoch wire.EpochID, kind bootstrap.Suffix) time.Time {
+	quarter := t.LayerDuration * time.Duration(t.LayersPerEpoch) / 4
+	due := t.start(epoch).Add(-max(t.LayerDuration, min(2*t.ActiveSet.Window, quarter)))
+	if kind != bootstrap.BeaconOnly || !t.hasProtocol(epoch) {
+		return due
+	}
+	if ended := t.start(epoch - 1).Add(t.Beacon.Duration() + t.LayerDuration/2); ended.After(due) {
+		return ended
+	}
+	return due
+}
+
+// patience returns how long a beacon waits in an epoch that has begun. Ballots show that others have a beacon, and
+// another one would devalue them. But if they are too few for nodes to adopt their beacon (spec 05 §18.2), they must
+// not cost the network an epoch.
+func (t timetable) patience(ballots bool) time.Duration {
+	if !ballots {
+		return t.LayerDuration
+	}
+	return t.LayerDuration * time.Duration(2+2*t.Beacon.SyncWeightUnits/max(t.LayerAverageSize, 1))
+}
