@@ -30,7 +30,11 @@ func rootCommand(e *env) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{networks, []*cobra.Command{standaloneCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
+		{
+			networks, []*cobra.Command{
+				standaloneCommand(e), runCommand(e), networkCommand(e), testnetCommand(e), replayCommand(e),
+			},
+		},
 		{
 			accounts, []*cobra.Command{
 				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),

@@ -23,3 +23,17 @@ SELECT pubkey, prev_atxid, coalesce(prev_atx_index, 0), units FROM posts WHERE a
 
 -- name: malicious_marriage
 SELECT EXISTS (SELECT 1 FROM malfeasance WHERE pubkey = ?)
+
+-- name: atxs_by_identity
+-- The columns are those of atxs_where, without the blob.
+SELECT id, epoch, pubkey, received, effective_num_units, 0, base_tick_height, tick_count, sequence, nonce, coinbase,
+	commitment_atx, 0, marriage_atx, 0, NULL
+FROM atxs
+ORDER BY pubkey, epoch DESC
+
+-- name: newest_accounts
+-- SQLite takes the other columns from the row with the maximum.
+SELECT address, balance, next_nonce, max(layer_updated), template, state FROM accounts GROUP BY address ORDER BY address
+
+-- name: last_applied
+SELECT coalesce(max(id), 0) FROM layers WHERE applied_block IS NOT NULL

@@ -1,0 +1,11 @@
+// Package launch creates the files of a network: the configuration that all nodes share, the keys of its services,
+// and values for the Helm chart (ADR 0063).
+//
+// A new network starts from a preset, whose times are scaled to its layers and epochs. A restarted network retains
+// its genesis and its calendar, and continues from a checkpoint in the epoch in which its first new ATXs count.
+//
+// Invariants:
+//   - The public file is checked as a node reads it, and has only settings that go-spacemesh knows.
+//   - Only the directory keys has secrets.
+//   - No file is ever replaced, and nothing is left behind after an error.
+package launch

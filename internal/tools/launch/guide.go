@@ -1,0 +1,186 @@
+package launch
+
+import (
+	"fmt"
+	"math"
+	"net"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"github.com/smeshery/smeshery/internal/engine/forecast"
+	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/rewards"
+)
+
+// Summary describes the network and its first dates.
+func (n *Network) Summary() string {
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	p, calendar, first := &n.Params, n.calendar(), n.firstEpoch()
+	id, unit := p.Genesis.ID(), p.Post.LabelsPerUnit*post.LabelSize
+	at := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+	fmt.Fprintf(w, "network\t%s, genesis id %x, addresses %s1…\n", n.Name, id[:], p.HRP)
+	fmt.Fprintf(w, "genesis\t%s\n", at(p.Genesis.Time))
+	fmt.Fprintf(w, "timing\tlayers of %v, epochs of %d layers (%v), hare rounds of %v\n", p.LayerDuration,
+		p.LayersPerEpoch, p.LayerDuration*time.Duration(p.LayersPerEpoch), p.Hare3.RoundDuration)
+	for _, poet := range n.services.PoETs {
+		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift, poet.CycleGap)
+	}
+	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; a disk with %s/s proves about %s in the gap\n",
+		humanize.IBytes(unit), p.Post.MinNumUnits, humanize.Bytes(uint64(forecast.AssumedReadRate)),
+		humanize.IBytes(uint64(math.Floor(provable(&p.Post, p.Poet.CycleGap)))*unit))
+	fmt.Fprintf(w, "%s\n", n.funds())
+	fmt.Fprintf(w, "register by\t%s: until then the services and at least two nodes with PoST data must run\n",
+		at(calendar.RoundStart(first-1)))
+	fmt.Fprintf(w, "first rewards\t%s, in layer %d of epoch %d\n", at(calendar.EpochStart(first)),
+		p.FirstLayer(first), first)
+	_ = w.Flush() // a builder never fails
+	return b.String()
+}
+
+func (n *Network) funds() string {
+	if h := n.old; h != nil {
+		return fmt.Sprintf("checkpoint\t%d identities with ATXs up to epoch %d; %d accounts with %s, %d of them "+
+			"spawned vaults", h.identities, h.epoch, h.accounts, rewards.Coins(h.coins), h.vaults)
+	}
+	var accounts int
+	var coins uint64
+	for _, a := range n.Params.Genesis.Accounts {
+		if a.Balance > 0 {
+			accounts, coins = accounts+1, coins+a.Balance
+		}
+	}
+	return fmt.Sprintf("funds\t%s in %d accounts and %d vaults", rewards.Coins(coins), accounts-len(n.vaults),
+		len(n.vaults))
+}
+
+// listener returns :PORT for a server with a URL. One without a port is behind a proxy.
+func listener(text string, otherwise int) string {
+	if u, err := url.Parse(text); err == nil && u.Port() != "" {
+		return ":" + u.Port()
+	}
+	return ":" + strconv.Itoa(otherwise)
+}
+
+var plainWord = regexp.MustCompile(`^[\w./:=+-]+$`)
+
+// quote returns a word of a shell.
+func quote(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// guide is Markdown that is also readable on a terminal.
+type guide struct {
+	strings.Builder
+	*Network
+	// from is the directory of the network as the commands name it.
+	from string
+}
+
+func (g *guide) in(name ...string) string {
+	return quote(filepath.Join(g.from, filepath.Join(name...)))
+}
+
+func (g *guide) step(text string, lines ...string) {
+	fmt.Fprintf(g, "%s\n\n    %s\n\n", text, strings.Join(lines, " \\\n      "))
+}
+
+// Guide returns the commands that start and join the network, whose directory they name as dir.
+func (n *Network) Guide(dir string) string {
+	g := &guide{Network: n, from: dir}
+	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and give it to no member.\n\n",
+		g.in(ConfigFile), g.in(KeysDir))
+	if len(n.vaults) > 0 {
+		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n", g.in(vaultsFile))
+	}
+	served := n.services.CheckpointURL == n.services.BootstrapURL+"/"+CheckpointFile
+	if n.old != nil && !served {
+		fmt.Fprintf(g, "Upload %s to %s before any node starts.\n\n", g.in(CheckpointFile), n.services.CheckpointURL)
+	}
+	if n.services.Release == "" {
+		g.machine()
+	}
+	if n.old == nil || !served {
+		g.chart()
+	}
+	g.step("A member joins with the public file and one command; go-spacemesh accepts the same file:",
+		"smeshery run --config "+ConfigFile+" --data-dir "+n.Name+"-node --smeshing-start")
+	if len(n.services.schedules()) > 0 {
+		g.step("To use the PoETs with other phases, a member also needs "+schedulesFile+", and adds:",
+			`--poet-schedules "$(cat `+schedulesFile+`)" --poet-schedule `+n.services.schedules()[0].Name)
+	}
+	if n.old != nil {
+		g.WriteString("A member of the old network names its existing data directory instead.\n")
+	}
+	return strings.TrimSpace(g.String()) + "\n"
+}
+
+// run returns the start of the command for a process that has the port of a bootnode; of none if that is negative.
+func (g *guide) run(name string, bootnode int) string {
+	command := fmt.Sprintf("smeshery run --config %s --data-dir %s-%s", g.in(ConfigFile), g.Name, name)
+	if bootnode < 0 {
+		return command
+	}
+	// The flag --listen would add to the default address.
+	if _, port, _ := net.SplitHostPort(g.services.Bootnodes[bootnode]); port != strconv.Itoa(bootnodePort) {
+		command = "SMESHERY_P2P_LISTEN=/ip4/0.0.0.0/tcp/" + port + " " + command
+	}
+	return command
+}
+
+func (g *guide) poetFlags(i int) string {
+	s := g.services
+	p := &s.PoETs[i]
+	flags := fmt.Sprintf("--poet-listener %s --poet-key-file %s", listener(p.URL, poetPort+i),
+		quote(PoETKey(g.from, p.Name)))
+	if s.Certifier {
+		flags += fmt.Sprintf(" \\\n      --poet-certifier-url %s --poet-certifier-key %s", quote(s.CertifierURL),
+			s.certifierPublicKey())
+	}
+	return flags
+}
+
+func (g *guide) machine() {
+	s := g.services
+	server := "--bootstrap-listener " + listener(s.BootstrapURL, bootstrapPort)
+	if g.old != nil {
+		server += " --checkpoint-file " + g.in(CheckpointFile)
+	}
+	g.step("Start the first node before all others. It is a bootnode, a PoET and the bootstrap server:",
+		g.run("first", 0)+" --smeshing-start", "--p2p-key-file "+quote(BootnodeKey(g.from, 0)), g.poetFlags(0), server)
+	for i := 1; i < len(s.Bootnodes); i++ {
+		g.step("Start the bootnode "+s.Bootnodes[i]+":", g.run(bootnodeName(i), i),
+			"--p2p-bootnode --p2p-key-file "+quote(BootnodeKey(g.from, i)),
+			"--grpc-public-listener 127.0.0.1:0 --grpc-private-listener 127.0.0.1:0 --metrics-listener 127.0.0.1:0")
+	}
+	for i := 1; i < len(s.PoETs); i++ {
+		p := &s.PoETs[i]
+		g.step("Start the PoET "+p.Name+":", g.run("poet-"+p.Name, -1)+" --target poet --metrics-listener 127.0.0.1:0",
+			fmt.Sprintf("--phase-shift %v --cycle-gap %v --grace-period %v", p.PhaseShift, p.CycleGap, s.grace(p)),
+			g.poetFlags(i))
+	}
+	if s.Certifier {
+		g.step("Start the certifier:", fmt.Sprintf(`CERTIFIER_SIGNING_KEY="$(cat %s)" smeshery certifier --config %s`,
+			g.in(KeysDir, certifierKeyFile), g.in(certifierFile)))
+	}
+}
+
+func (g *guide) chart() {
+	text, release := "In Kubernetes, one release runs all services. Store the keys, and then install it:", g.services.Release
+	if release == "" {
+		text, release = "Or run all services in Kubernetes, and route their addresses to its Services:", g.Name
+	}
+	g.step(text, fmt.Sprintf("kubectl create secret generic %s --from-file=%s\n    "+
+		"helm install %s deploy/helm/smeshery --set coinbase=ADDRESS", g.secretName(), g.in(KeysDir), release),
+		fmt.Sprintf("-f %s -f %s", g.in(valuesFile), g.in(servicesFile)))
+}

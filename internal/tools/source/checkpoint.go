@@ -1,0 +1,111 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"iter"
+
+	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// checkpointATXs is the number of ATXs of each identity in a checkpoint, as in those of nodes (spec 07 §11.3).
+const checkpointATXs = 4
+
+// Written describes the database from which a checkpoint was written.
+type Written struct {
+	// Layer is the last applied one.
+	Layer wire.LayerID
+	// Malicious is the number of identities that were left out.
+	Malicious int
+	// Golden reports whether an ATX commits to the golden ATX, as the first ATXs of each network do.
+	Golden bool
+}
+
+// WriteCheckpoint streams the checkpoint of the last applied layer. After an error the output must be discarded.
+func (s *Snapshot) WriteCheckpoint(ctx context.Context, w io.Writer) (out Written, err error) {
+	if err := s.db.QueryRowContext(ctx, statement("last_applied")).Scan(&out.Layer); err != nil {
+		return out, &Error{Path: s.path, Err: fmt.Errorf("%s: %w", Layers, err)}
+	}
+	malicious, weddings := make(map[wire.NodeID]bool), make(map[wire.ATXID]bool)
+	rows := checkpoint.Source{
+		ATXs: s.checkpointATXs(ctx, weddings, &out.Golden), Versions: s.newestAccounts(ctx, out.Layer),
+		Malicious: func(id wire.NodeID) bool { return malicious[id] },
+	}
+	for identity, err := range s.Identities(ctx) {
+		if err != nil {
+			return out, err
+		}
+		malicious[identity.NodeID] = true
+	}
+	for m, err := range s.Marriages(ctx) {
+		if err != nil {
+			return out, err
+		}
+		if weddings[m.ATX] = true; m.Malicious {
+			malicious[m.NodeID] = true
+		}
+		rows.Marriages = append(rows.Marriages, checkpoint.Marriage{
+			ID: int64(m.ID), ATX: m.ATX, Index: m.Index, Smesher: m.NodeID, MarriedTo: m.Target, Signature: m.Signature,
+		})
+	}
+	out.Malicious = len(malicious)
+	err = checkpoint.Write(w, out.Layer, checkpointATXs, rows)
+	return out, err
+}
+
+// checkpointATXs yields all ATXs by identity, but reads the posts only of those that a checkpoint has.
+func (s *Snapshot) checkpointATXs(
+	ctx context.Context, weddings map[wire.ATXID]bool, golden *bool,
+) iter.Seq2[checkpoint.ATX, error] {
+	return func(yield func(checkpoint.ATX, error) bool) {
+		var identity wire.NodeID
+		newer, goldenATX := 0, s.params.Genesis.GoldenATX()
+		for a, err := range scanQuery(ctx, s.database, ATXs, readDerived, statement("atxs_by_identity")) {
+			if newer++; a.NodeID != identity {
+				identity, newer = a.NodeID, 0
+			}
+			if err == nil && (newer < checkpointATXs || weddings[a.ID]) {
+				if a.Posts, err = s.posts(ctx, a.ID); err == nil && len(a.Posts) == 0 {
+					err = &Error{Path: s.path, Err: fmt.Errorf("ATX %s has no row in the table posts", a.ID)}
+				}
+			}
+			row := a.checkpointed()
+			*golden = *golden || row.Commitment == goldenATX
+			if !yield(row, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+func (a *ATX) checkpointed() checkpoint.ATX {
+	out := checkpoint.ATX{
+		ID: a.ID, PublishEpoch: a.PublishEpoch, VRFNonce: a.VRFNonce, BaseTickHeight: a.BaseHeight, TickCount: a.Ticks,
+		Smesher: a.NodeID, Sequence: a.Sequence, Coinbase: a.Coinbase, NumUnits: a.Units,
+		Units: make(map[wire.NodeID]uint32, len(a.Posts)),
+	}
+	if a.Commitment != nil {
+		out.Commitment = *a.Commitment
+	}
+	if a.Marriage != nil {
+		out.Marriage = *a.Marriage
+	}
+	for _, p := range a.Posts {
+		out.Units[p.NodeID] = p.Units
+	}
+	return out
+}
+
+// newestAccounts yields the newest version of each account as one of a layer. A node that was killed may have executed
+// a block without marking its layer as applied, and such a version must not hide the whole account.
+func (s *Snapshot) newestAccounts(ctx context.Context, layer wire.LayerID) iter.Seq2[wire.Account, error] {
+	return scanQuery(ctx, s.database, Accounts, func(f *fields) wire.Account {
+		a := readAccount(f)
+		return wire.Account{
+			Layer: layer, Address: a.Address, Balance: a.Balance, NextNonce: a.NextNonce,
+			TemplateAddress: a.Template, State: a.State,
+		}
+	}, statement("newest_accounts"))
+}
