@@ -34,6 +34,8 @@ func testnetCommand(e *env) *cobra.Command {
 	preset := c.Flags().String("preset", "fastnet", "`name` of the parameters of a new network")
 	file := c.Flags().StringP("config", "c", "",
 		"`file` with settings for all nodes, instead of those of the last start")
+	checkpoint := c.Flags().String("from-checkpoint", "",
+		"restart the network of --config from this checkpoint or state.sql `file`, with new identities")
 	completePresets(c)
 	c.AddCommand(
 		testnetStatus(e, dir), testnetCompare(e, dir),
@@ -43,7 +45,7 @@ func testnetCommand(e *env) *cobra.Command {
 		testnetControl(e, dir, "partition NODE...", "separate nodes from all others"),
 		testnetControl(e, dir, "heal", "end a partition"),
 		testnetControl(e, dir, "add", "add a node, which syncs from genesis"),
-		testnetInterop(e, dir), testnetHelmValues(e, dir), testnetAttach(e, dir),
+		testnetInterop(e, dir), testnetAttach(e, dir),
 	)
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		switch err := noArguments(args); {
@@ -54,7 +56,9 @@ func testnetCommand(e *env) *cobra.Command {
 		case *identities < 1 || *identities > config.MaxIdentities:
 			return exitError, usagef("--identities: %d, expected 1 to %d", *identities, config.MaxIdentities)
 		}
-		o := testnet.Options{Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file}
+		o := testnet.Options{
+			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file, Checkpoint: *checkpoint,
+		}
 		err := runTestnet(ctx, e, *dir, o, func(ctx context.Context, n *testnet.Network) error {
 			screen := e.screen()
 			return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
@@ -84,11 +88,9 @@ func runTestnet(
 	if _, err := testnet.StatusOf(ctx, dir); err == nil {
 		return fmt.Errorf("a testnet already runs in %s; smeshery testnet stop ends it", dir)
 	}
-	cfg, _, err := config.Resolve(config.Input{Optional: true, Args: []string{"--preset", o.Preset}})
-	if err != nil {
+	if _, _, err := config.Resolve(config.Input{Optional: true, Args: []string{"--preset", o.Preset}}); err != nil {
 		return errUsage{err}
 	}
-	o.HRP = cfg.Main.NetworkHRP
 	plan, err := testnet.LoadPlan(ctx, dir, o)
 	if err != nil {
 		return err
@@ -107,7 +109,7 @@ func runTestnet(
 	fmt.Fprintf(e.stdout, "network    %s, %d nodes, genesis %s\n",
 		plan.Preset, len(plan.Nodes), plan.Genesis.Local().Format(time.DateTime))
 	funds := "are funded"
-	if plan.First > 0 {
+	if plan.Restarted {
 		funds = "receive the rewards; balances are those of the checkpoint"
 	}
 	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n",

@@ -14,8 +14,8 @@ import (
 
 const interopText = `Runs a new fastnet of two Smeshery nodes and two of go-spacemesh, which needs its
 post-service beside it. Checks that they agree, that transactions enter through both kinds, that a
-new node of each kind syncs from the other kind, and that no node rejects a message. Exits with 1 if
-a check fails.`
+new node of each kind syncs from the other kind, and that no node rejects a message. Then it restarts
+the network from the state.sql of go-spacemesh, and checks it again. Exits with 1 if a check fails.`
 
 func testnetInterop(e *env, dir *string) *cobra.Command {
 	c := &cobra.Command{
@@ -50,7 +50,7 @@ func runInterop(ctx context.Context, e *env, dir, goSpacemesh string, epochs int
 	var report testnet.Report
 	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
 	err := runTestnet(ctx, e, dir, o, func(ctx context.Context, n *testnet.Network) error {
-		fmt.Fprintf(e.stdout, "The checks take about %d minutes; testnet status shows the nodes.\n\n", epochs+3)
+		fmt.Fprintf(e.stdout, "The checks take about %d minutes; testnet status shows the nodes.\n\n", epochs+9)
 		if report = n.Interop(ctx, epochs); ctx.Err() != nil {
 			return fmt.Errorf("checks aborted: %w", ctx.Err())
 		}

@@ -1,44 +1,28 @@
 package testnet
 
 import (
-	"encoding/json"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/tools/launch"
 )
 
-func TestCluster_OneNetwork(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, WriteCluster(dir, 3))
-	require.Error(t, WriteCluster(dir, 3), "the wallet is never replaced")
-	n, err := Attach(t.TempDir(), filepath.Join(dir, planFile))
+func TestAttach_OnlyObserves(t *testing.T) {
+	p, err := loadPlan(t, t.TempDir(), Options{})
 	require.NoError(t, err)
-	require.Len(t, n.members(), 3)
-
-	for i, m := range n.members() {
-		raw, err := os.ReadFile(filepath.Join(dir, m.Name, "values.json"))
-		require.NoError(t, err)
-		var values struct {
-			Network, Coinbase string
-			Config            json.RawMessage
-		}
-		require.NoError(t, json.Unmarshal(raw, &values))
-		cfg, _, err := config.Resolve(config.Input{File: values.Config, Args: []string{"--preset", values.Network}})
-		require.NoError(t, err)
-		params, err := cfg.Params()
-		require.NoError(t, err)
-		require.Equal(t, n.documents.params, params)
-		require.Equal(t, n.Plan.coinbase(i), values.Coinbase)
-		require.Contains(t, cfg.API.PublicServices, "smeshery_status")
-	}
+	file := filepath.Join(p.launched(), launch.ConfigFile)
+	_, err = Attach(t.TempDir(), file, []string{"127.0.0.1:1"})
+	require.ErrorContains(t, err, "NAME=HOST:PORT")
+	n, err := Attach(t.TempDir(), file, []string{"a=127.0.0.1:1", "b=127.0.0.1:2"})
+	require.NoError(t, err)
+	require.Len(t, n.members(), 2)
+	require.Equal(t, &p.params, n.params())
 
 	reply := httptest.NewRecorder()
-	n.handler(t.Context(), nil).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=1", http.NoBody))
-	require.Contains(t, reply.Body.String(), "kubectl")
+	n.handler(t.Context(), nil).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=a", http.NoBody))
+	require.Contains(t, reply.Body.String(), "only observed")
 }

@@ -22,9 +22,10 @@ type Comparison struct {
 	// block.
 	Layers uint32 `json:"layers"`
 	Blocks int    `json:"blocks"`
-	// ATXs is the number for each epoch, from epoch 0 on, without the last one: its ATXs are
-	// still being published.
-	ATXs []uint32 `json:"atxs"`
+	// ATXs is the number for each epoch from FirstEpoch on, without the last one: its ATXs are
+	// still being published. Those before a checkpoint are left out, because nodes retain their own.
+	ATXs       []uint32 `json:"atxs"`
+	FirstEpoch uint32   `json:"first_epoch"`
 	// Differences has the layers and epochs in which they differ.
 	Differences []Difference `json:"differences"`
 }
@@ -51,7 +52,8 @@ type history struct {
 // Compare compares the whole history of all running nodes: the blocks, aggregated hashes and
 // state roots of all layers, and the ATXs of all epochs.
 func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
-	found := make(map[string]*history)
+	found, params := make(map[string]*history), n.params()
+	firstEpoch := uint32(max(params.Epoch(params.Restored), 1) - 1)
 	var all actor.Group
 	var lock sync.Mutex
 	var failures []error
@@ -60,7 +62,7 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 			continue
 		}
 		all.Spawn(func() {
-			h, err := m.history(ctx, n.documents.params.LayersPerEpoch)
+			h, err := m.history(ctx, firstEpoch, params.LayersPerEpoch)
 			lock.Lock()
 			defer lock.Unlock()
 			if err != nil {
@@ -74,11 +76,11 @@ func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
 	if len(found) < 2 && failures == nil {
 		failures = append(failures, errors.New("fewer than two nodes run"))
 	}
-	return comparisonOf(found), errors.Join(failures...)
+	return comparisonOf(found, firstEpoch), errors.Join(failures...)
 }
 
-func comparisonOf(found map[string]*history) *Comparison {
-	c := new(Comparison)
+func comparisonOf(found map[string]*history, firstEpoch uint32) *Comparison {
+	c := &Comparison{FirstEpoch: firstEpoch}
 	epochs := 0
 	first := true
 	for _, h := range found {
@@ -101,7 +103,7 @@ func comparisonOf(found map[string]*history) *Comparison {
 	}
 	for epoch := range epochs {
 		count := func(h *history) string { return fmt.Sprint(h.atxs[epoch]) }
-		if c.same(fmt.Sprintf("ATXs of epoch %d", epoch), found, count) {
+		if c.same(fmt.Sprintf("ATXs of epoch %d", int(firstEpoch)+epoch), found, count) {
 			for _, h := range found {
 				c.ATXs = append(c.ATXs, h.atxs[epoch])
 				break
@@ -125,7 +127,7 @@ func (c *Comparison) same(what string, found map[string]*history, fact func(*his
 	return len(values) <= 1
 }
 
-func (m *member) history(ctx context.Context, layersPerEpoch uint32) (*history, error) {
+func (m *member) history(ctx context.Context, firstEpoch, layersPerEpoch uint32) (*history, error) {
 	conn, err := m.dial()
 	if err != nil {
 		return nil, err
@@ -134,7 +136,7 @@ func (m *member) history(ctx context.Context, layersPerEpoch uint32) (*history, 
 	if err := h.readLayers(ctx, pb.NewLayerServiceClient(conn)); err != nil {
 		return nil, err
 	}
-	return h, h.countATXs(ctx, pb.NewActivationServiceClient(conn), h.last/layersPerEpoch)
+	return h, h.countATXs(ctx, pb.NewActivationServiceClient(conn), firstEpoch, h.last/layersPerEpoch)
 }
 
 func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) error {
@@ -159,9 +161,9 @@ func (h *history) readLayers(ctx context.Context, from pb.LayerServiceClient) er
 	}
 }
 
-// countATXs counts those of the epochs before one, and then up to the first epoch without any.
-func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient, before uint32) error {
-	for epoch := uint32(0); ; epoch++ {
+// countATXs counts those of the epochs from first to before, and then up to the first epoch without any.
+func (h *history) countATXs(ctx context.Context, from pb.ActivationServiceClient, first, before uint32) error {
+	for epoch := first; ; epoch++ {
 		reply, err := from.ActivationsCount(ctx, &pb.ActivationsCountRequest{Epoch: &epoch})
 		if err != nil || reply.Count == 0 && epoch >= max(before, 1) {
 			return err
@@ -175,7 +177,7 @@ func (c *Comparison) Text() string {
 	const shown = 10
 	var b strings.Builder
 	fmt.Fprintf(&b, "layers 0 to %d are applied by all running nodes; %d have a block\n", c.Layers, c.Blocks)
-	fmt.Fprintf(&b, "ATXs by epoch: %v\n", c.ATXs)
+	fmt.Fprintf(&b, "ATXs by epoch, from epoch %d: %v\n", c.FirstEpoch, c.ATXs)
 	if len(c.Differences) == 0 {
 		b.WriteString("blocks, mesh hashes, state roots and ATXs are the same on all nodes\n")
 		return b.String()

@@ -23,6 +23,6 @@ func (c atxCounts) ActivationsCount(
 // After a checkpoint or a pause some epochs have no ATXs.
 func TestHistory_CountsATXsAfterEmptyEpochs(t *testing.T) {
 	var h history
-	require.NoError(t, h.countATXs(t.Context(), atxCounts{byEpoch: map[uint32]uint32{2: 6, 4: 3, 5: 1}}, 4))
+	require.NoError(t, h.countATXs(t.Context(), atxCounts{byEpoch: map[uint32]uint32{2: 6, 4: 3, 5: 1}}, 0, 4))
 	require.Equal(t, []uint32{0, 0, 6, 0, 3, 1}, h.atxs)
 }

@@ -15,32 +15,14 @@ import (
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 const socketFile = "control.sock"
 
-// Serve accepts the commands of Control, and serves bootstrap documents, until ctx ends or the command
-// shutdown has stopped all nodes.
+// Serve accepts the commands of Control until ctx ends, or the command shutdown has stopped all nodes.
 func (n *Network) Serve(ctx context.Context) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	group, ctx := actor.NewGroup(ctx)
-	group.Go(func() error { return n.serveControl(ctx, end) })
-	if n.Plan.Bootstrap != "" {
-		serving, stop := context.WithCancel(context.WithoutCancel(ctx))
-		group.Go(func() error { return n.documents.serve(serving, n.Plan.Bootstrap) })
-		group.Spawn(func() {
-			defer stop() // only after the nodes, which poll it
-			<-ctx.Done()
-			n.Stop()
-		})
-	}
-	return group.Wait()
-}
-
-func (n *Network) serveControl(ctx context.Context, end func()) error {
 	path := filepath.Join(n.dir, socketFile)
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -49,12 +31,7 @@ func (n *Network) serveControl(ctx context.Context, end func()) error {
 	if err != nil {
 		return err
 	}
-	return serve(ctx, l, n.handler(ctx, end))
-}
-
-// serve serves HTTP until ctx ends.
-func serve(ctx context.Context, l net.Listener, h http.Handler) error {
-	server := &http.Server{Handler: h, ReadHeaderTimeout: time.Second}
+	server := &http.Server{Handler: n.handler(ctx, end), ReadHeaderTimeout: time.Second}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return err

@@ -21,7 +21,6 @@ func (n *Node) kind() string {
 func (n *Node) forGoSpacemesh(all map[string]section) {
 	delete(all, "smeshery")
 	delete(all["api"], "publicservices")
-	all["bootstrap"]["interval"] = "2s" // a document is ready one layer before its epoch
 	all["p2p"]["p2p-reachability"] = "public"
 }
 

@@ -48,35 +48,54 @@ func (r Report) Text() string {
 	return b.String()
 }
 
-// Interop checks a new network of Smeshery and go-spacemesh over some epochs with ballots. Two epochs before
-// their end, a new node of each kind joins. The caller runs Serve meanwhile.
-func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
-	params := &n.documents.params
-	first := n.documents.first()
-	end := first + wire.EpochID(epochs)
-	start := func(e wire.EpochID) time.Time { return params.Clock().Start(params.FirstLayer(e)) }
-	check := func(name string, until time.Time, run func(context.Context) (string, error)) {
-		ctx, cancel := context.WithDeadline(ctx, until)
-		defer cancel()
-		found, err := run(ctx)
-		r = append(r, Check{name, found, err})
-	}
-	founders, from, to := n.members(), params.FirstLayer(first), params.FirstLayer(end)-1
+// check adds the result of a check that must end by a time.
+func (r *Report) check(ctx context.Context, name string, until time.Time, run func(context.Context) (string, error)) {
+	ctx, cancel := context.WithDeadline(ctx, until)
+	defer cancel()
+	found, err := run(ctx)
+	*r = append(*r, Check{name, found, err})
+}
 
-	_ = actor.Sleep(ctx, time.Until(start(first))) // if ctx ends, the checks fail
+// start returns the start of an epoch.
+func (n *Network) start(e wire.EpochID) time.Time {
+	params := n.params()
+	return params.Clock().Start(params.FirstLayer(e))
+}
+
+// Interop checks a new network of Smeshery and go-spacemesh over some epochs with ballots, and then restarts it from a
+// state.sql. The caller runs Serve meanwhile.
+func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
+	first := n.params().Epoch(n.params().EffectiveGenesis() + 1)
+	end, founders := first+wire.EpochID(epochs), n.members()
+
+	_ = actor.Sleep(ctx, time.Until(n.start(first))) // if ctx ends, the checks fail
 	before := sampleTimes(founders)
-	check("transactions", start(end-1), func(ctx context.Context) (string, error) { return n.transact(ctx, founders) })
-	_ = actor.Sleep(ctx, time.Until(start(end-2)))
+	r.check(ctx, "transactions", n.start(end-1), func(ctx context.Context) (string, error) {
+		return n.transact(ctx, founders)
+	})
+	_ = actor.Sleep(ctx, time.Until(n.start(end-2)))
 	r = append(r, Check{Name: "processor", Found: sampleTimes(founders).since(before)})
-	check("sync", start(end+2), func(ctx context.Context) (string, error) { return n.syncNewNodes(ctx, founders) })
-	check("agreement", start(end+3), func(ctx context.Context) (string, error) { return n.agree(ctx, from, to) })
+	if n.checkEnd(ctx, &r, founders, end); r.Passed() {
+		n.checkRestart(ctx, &r, founders)
+	}
+	return r
+}
+
+// checkEnd checks the last two epochs before end, at whose start a new node of each kind joins.
+func (n *Network) checkEnd(ctx context.Context, r *Report, founders []*member, end wire.EpochID) {
+	params := n.params()
+	r.check(ctx, "sync", n.start(end+2), func(ctx context.Context) (string, error) {
+		return n.syncNewNodes(ctx, founders)
+	})
+	r.check(ctx, "agreement", n.start(end+3), func(ctx context.Context) (string, error) {
+		return n.agree(ctx, params.EffectiveGenesis()+1, params.FirstLayer(end)-1)
+	})
 	soon := time.Now().Add(time.Minute)
-	check("rewards", soon, func(ctx context.Context) (string, error) {
+	r.check(ctx, "rewards", soon, func(ctx context.Context) (string, error) {
 		return n.rewarded(ctx, founders, params.FirstLayer(end-2))
 	})
-	check("messages", soon, n.validated)
-	check("processes", soon, func(context.Context) (string, error) { return n.uninterrupted() })
-	return r
+	r.check(ctx, "messages", soon, n.validated)
+	r.check(ctx, "processes", soon, func(context.Context) (string, error) { return n.uninterrupted() })
 }
 
 // await polls until check returns nil. When ctx ends, it returns the last error that was not caused by that.
@@ -105,7 +124,7 @@ func (n *Network) syncNewNodes(ctx context.Context, founders []*member) (string,
 		if failures[i] = err; err != nil {
 			continue
 		}
-		since, layer := time.Now(), n.documents.params.Clock().LayerAt(time.Now())
+		since, layer := time.Now(), n.params().Clock().LayerAt(time.Now())
 		syncs.Spawn(func() {
 			failures[i] = await(ctx, func() error { return m.reached(ctx, layer) })
 			found[i] = fmt.Sprintf("%s from %s in %s", node.kind(), other.kind(), time.Since(since).Round(time.Second))
@@ -140,7 +159,7 @@ func (n *Network) agree(ctx context.Context, first, last wire.LayerID) (string, 
 		return "", fmt.Errorf("expected equal layers %d to %d, most with a block\n%s", first, last, c.Text())
 	}
 	return fmt.Sprintf("%d nodes have the same %d blocks, mesh hashes and state roots in layers %d to %d; "+
-		"ATXs by epoch: %v", len(n.members()), c.Blocks, first, c.Layers, c.ATXs), nil
+		"ATXs from epoch %d: %v", len(n.members()), c.Blocks, first, c.Layers, c.FirstEpoch, c.ATXs), nil
 }
 
 // uninterrupted fails if a node exited. Its counters of rejected messages would have been lost, too.

@@ -49,7 +49,7 @@ func (n *Network) transaction(key signing.WalletKey, nonce uint64) []byte {
 	if nonce > 0 {
 		raw = vm.Spend(vm.Principal(vm.Wallet, &args), vm.SpendArgs{To: wire.Address{23: 1}, Amount: coin}, payload)
 	}
-	genesis := n.documents.params.Genesis.ID()
+	genesis := n.params().Genesis.ID()
 	signature := key.SignTransaction(genesis[:], raw)
 	return append(raw, signature[:]...)
 }

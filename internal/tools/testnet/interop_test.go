@@ -12,9 +12,9 @@ import (
 func TestPlan_WithGoSpacemesh(t *testing.T) {
 	dir := t.TempDir()
 	p, err := LoadPlan(t.Context(), dir,
-		Options{Preset: "fastnet", HRP: "stest", Nodes: 2, Identities: 1, GoSpacemesh: "/bin/go-spacemesh"})
+		Options{Preset: "fastnet", Nodes: 2, Identities: 1, GoSpacemesh: "/bin/go-spacemesh"})
 	require.NoError(t, err)
-	require.NoError(t, p.add(t.Context(), dir, Node{OnlyPeers: []string{p.Nodes[1].address()}}))
+	require.NoError(t, p.add(t.Context(), Node{OnlyPeers: []string{p.Nodes[1].address()}}))
 	var all [3]struct{ Smeshery, P2P, API, Smeshing section }
 	for i := range all {
 		raw, err := p.settings(i)

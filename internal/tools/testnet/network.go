@@ -3,6 +3,7 @@ package testnet
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,22 +11,23 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/tools/process"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
 // Network is a running network.
 type Network struct {
-	Plan      *Plan
-	dir       string
-	program   string
-	notify    func(format string, args ...any)
-	documents *documents
-	attached  bool // see Attach
+	Plan     *Plan
+	dir      string
+	program  string
+	notify   func(format string, args ...any)
+	attached bool // see Attach
 
 	mu    sync.Mutex // for Plan, too
 	nodes []*member
@@ -52,24 +54,57 @@ func Start(
 	ctx context.Context, dir, program string, plan *Plan, notify func(format string, args ...any),
 ) (*Network, error) {
 	n := &Network{Plan: plan, dir: dir, program: program, notify: notify}
-	for i := range plan.Nodes {
-		m, err := n.prepare(i)
-		if err != nil {
-			return nil, err
-		}
-		n.nodes = append(n.nodes, m)
-	}
-	if err := n.Heal(); err != nil {
+	if err := n.startNodes(ctx, len(plan.Nodes)); err != nil {
+		n.Stop()
 		return nil, err
-	}
-	var err error
-	if n.documents, err = n.newDocuments(); err != nil {
-		return nil, err
-	}
-	for _, m := range n.nodes {
-		m.start(ctx)
 	}
 	return n, nil
+}
+
+// checkpointTimeout is the time for the first node to restore a checkpoint.
+const checkpointTimeout = 30 * time.Minute
+
+// startNodes starts the first nodes of the plan. None may be running.
+func (n *Network) startNodes(ctx context.Context, count int) error {
+	nodes := make([]*member, count)
+	for i := range nodes {
+		var err error
+		if nodes[i], err = n.prepare(i); err != nil {
+			return err
+		}
+	}
+	n.mu.Lock()
+	n.nodes = nodes
+	n.mu.Unlock()
+	if err := n.Heal(); err != nil {
+		return err
+	}
+	if nodes[0].start(ctx); n.Plan.Restarted { // without the checkpoint, others would continue the old network
+		ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
+		defer cancel()
+		if err := await(ctx, func() error { return listens(ctx, n.Plan.Bootstrap) }); err != nil {
+			return fmt.Errorf("bootstrap server: %w; see %s", err, nodes[0].process.Log)
+		}
+	}
+	for _, m := range nodes {
+		m.start(ctx)
+	}
+	return nil
+}
+
+func listens(ctx context.Context, address string) error {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	if err != nil {
+		return err
+	}
+	return conn.Close()
+}
+
+// params returns the parameters of the network, which must not be changed.
+func (n *Network) params() *network.Params {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return new(n.Plan.params)
 }
 
 // prepare writes the configuration of a node.
@@ -109,14 +144,14 @@ func (n *Network) Add(ctx context.Context) (string, error) {
 func (n *Network) add(ctx context.Context, node Node) (*member, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if err := n.Plan.add(ctx, n.dir, node); err != nil {
+	if err := n.Plan.add(ctx, node); err != nil {
 		return nil, err
 	}
 	m, err := n.prepare(len(n.Plan.Nodes) - 1)
 	if err != nil {
 		return nil, err
 	}
-	if err := n.Plan.save(n.dir); err != nil {
+	if err := n.Plan.save(); err != nil {
 		return nil, err
 	}
 	n.nodes = append(n.nodes, m)

@@ -1,28 +1,27 @@
 package testnet
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"net"
 	"os"
+	"path"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
+	"github.com/smeshery/smeshery/internal/tools/launch"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wallet"
-	"github.com/smeshery/smeshery/pkg/wire"
-	apigateway "github.com/smeshery/smeshery/services/api-gateway"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 )
 
@@ -39,19 +38,24 @@ const (
 type Plan struct {
 	Preset  string    `json:"preset"`
 	Genesis time.Time `json:"genesis"`
-	// First is the layer in which the identities were made: 0, or that of a checkpoint of another network.
-	First wire.LayerID `json:"first,omitempty"`
+	// Launch is the directory with the files of package launch, in that of the testnet.
+	Launch string `json:"launch"`
+	// Restarted: they have a checkpoint.
+	Restarted bool `json:"restarted,omitempty"`
 	// Accounts are the funded accounts of the network's wallet; node N's rewards go to the
 	// Nth, from the first again if there are fewer.
 	Accounts []string `json:"accounts"`
-	PoET     string   `json:"poet"`
-	// Bootstrap is the address of the bootstrap server, which this program runs.
+	// PoET and Bootstrap are the addresses of those servers, which run in the first node.
+	PoET      string `json:"poet"`
 	Bootstrap string `json:"bootstrap"`
 	// Settings are for all nodes, by section, in the format of a configuration file.
 	Settings map[string]section `json:"settings,omitempty"`
 	Nodes    []Node             `json:"nodes"`
 	// GoSpacemesh is the path of that program, if it runs some of the nodes.
 	GoSpacemesh string `json:"go_spacemesh,omitempty"`
+
+	dir    string
+	params network.Params
 }
 
 // Node has the addresses of a node, host:port.
@@ -71,12 +75,10 @@ type Node struct {
 // address is the multiaddress at which other nodes dial the node.
 func (n *Node) address() string { return n.Listen + "/p2p/" + n.PeerID }
 
-type section map[string]any
-
 // Options describe a new network.
 type Options struct {
-	// Preset names its parameters, and HRP is the prefix of its addresses.
-	Preset, HRP string
+	// Preset names its parameters, unless Config does.
+	Preset string
 	// Nodes is their number, Identities that of each.
 	Nodes, Identities int
 	// Config is a configuration file for all nodes. It also replaces the settings of an existing
@@ -84,6 +86,16 @@ type Options struct {
 	Config string
 	// GoSpacemesh is the path of that program. It runs every second node; empty is none.
 	GoSpacemesh string
+	// Checkpoint is a checkpoint or a state.sql of the network of Config, which is restarted; optional.
+	Checkpoint string
+
+	// now is the clock; nil is time.Now.
+	now func() time.Time
+}
+
+func (o *Options) resolve() (*config.Config, error) {
+	cfg, _, err := config.Resolve(config.Input{Optional: true, Preset: o.Preset, Path: o.Config})
+	return cfg, err
 }
 
 // LoadPlan returns the plan of a directory, with the settings of Config, or writes one for a new
@@ -96,44 +108,36 @@ func LoadPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := new(Plan)
-	if err := json.Unmarshal(raw, p); err != nil {
+	p := &Plan{dir: dir}
+	if err := decodeExactly(raw, p); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, planFile), err)
 	}
-	if o.Config == "" {
-		return p, nil
+	if o.Config != "" {
+		if p.Settings, err = readSections(o.Config); err != nil {
+			return nil, err
+		}
 	}
-	if err := p.configure(o.Config); err != nil {
+	if err := p.readParams(); err != nil {
 		return nil, err
 	}
-	return p, p.save(dir)
-}
-
-// configure replaces the settings with those of a file.
-func (p *Plan) configure(path string) error {
-	raw, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	p.Settings = nil
-	if err := json.Unmarshal(raw, &p.Settings); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	return nil
+	return p, p.save()
 }
 
 func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
-	now := time.Now()
-	p := &Plan{Preset: o.Preset, Genesis: now.Add(genesisDelay).UTC().Truncate(time.Second), GoSpacemesh: o.GoSpacemesh}
+	now, p := time.Now(), &Plan{dir: dir, GoSpacemesh: o.GoSpacemesh}
+	cfg, err := o.resolve()
+	if err != nil {
+		return nil, err
+	}
 	if o.Config != "" {
-		if err := p.configure(o.Config); err != nil {
+		if p.Settings, err = readSections(o.Config); err != nil {
 			return nil, err
 		}
 	}
 	if err := os.MkdirAll(dir, 0o711); err != nil {
 		return nil, err
 	}
-	secrets, err := p.fund(o.HRP, o.Nodes, now)
+	secrets, err := p.fund(cfg.Main.NetworkHRP, o.Nodes, now)
 	if err != nil {
 		return nil, err
 	}
@@ -144,41 +148,64 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	p.PoET, p.Bootstrap = ports[0], ports[1]
 	for i := range o.Nodes {
 		n := Node{Identities: o.Identities, GoSpacemesh: o.GoSpacemesh != "" && i%2 == 1}
-		if err := p.add(ctx, dir, n); err != nil {
+		if err := p.add(ctx, n); err != nil {
 			return nil, err
 		}
 	}
-	params, err := p.params()
-	if err != nil {
+	if err := p.launch(ctx, "network", o); err != nil {
 		return nil, err
 	}
-	// A network from a checkpoint does not wait for all the layers before it.
-	p.First = params.Restored
-	p.Genesis = p.Genesis.Add(-time.Duration(p.First) * params.LayerDuration).Truncate(time.Second)
 	// A wallet is never replaced, so it is written once the settings are known to be valid.
 	if err := datadir.SaveWallet(filepath.Join(dir, datadir.WalletFile), secrets, "", now, rand.Reader); err != nil {
 		return nil, err
 	}
-	return p, p.save(dir)
+	return p, p.save()
 }
 
-// params returns the parameters of the network, as its nodes read them.
-func (p *Plan) params() (network.Params, error) {
+// launch writes the files of a network to a subdirectory, as smeshery network create does, and selects them.
+func (p *Plan) launch(ctx context.Context, name string, o Options) error {
+	cfg, err := o.resolve()
+	if err != nil {
+		return err
+	}
+	first := &p.Nodes[0]
+	options := launch.Options{
+		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg, Start: launch.When{Delay: genesisDelay}, Now: time.Now,
+		Checkpoint: o.Checkpoint,
+		Services: launch.Services{
+			Bootnodes: []string{net.JoinHostPort(launch.DefaultHost, path.Base(first.Listen))},
+			PoETs:     []launch.PoET{{Name: launch.MainPoET, URL: "http://" + p.PoET}}, BootstrapURL: "http://" + p.Bootstrap,
+		},
+	}
+	if o.now != nil {
+		options.Now = o.now
+	}
+	if p.Restarted = o.Checkpoint != ""; !p.Restarted {
+		for _, a := range p.Accounts {
+			options.Accounts = append(options.Accounts, network.GenesisAccount{Address: a, Balance: funds})
+		}
+	}
+	n, err := launch.Create(ctx, filepath.Join(p.dir, name), options)
+	if err != nil {
+		return err
+	}
+	p.Launch, p.Preset, p.Genesis, first.PeerID = name, cfg.Preset, n.Params.Genesis.Time, n.BootnodeID(0)
+	return p.readParams()
+}
+
+// launched returns the directory with the files of package launch.
+func (p *Plan) launched() string { return filepath.Join(p.dir, p.Launch) }
+
+func (p *Plan) readParams() error {
 	settings, err := p.settings(0)
-	if err != nil {
-		return network.Params{}, err
+	if err == nil {
+		p.params, err = paramsOf(config.Input{File: settings})
 	}
-	cfg, _, err := config.Resolve(config.Input{File: settings})
-	if err != nil {
-		return network.Params{}, err
-	}
-	params, err := cfg.Params()
-	params.Restored = wire.LayerID(cfg.Recovery.Layer)
-	return params, err
+	return err
 }
 
 // add adds a node, with a name and addresses.
-func (p *Plan) add(ctx context.Context, dir string, n Node) error {
+func (p *Plan) add(ctx context.Context, n Node) error {
 	ports, err := p.freePorts(ctx, 6)
 	if err != nil {
 		return err
@@ -187,7 +214,7 @@ func (p *Plan) add(ctx context.Context, dir string, n Node) error {
 	n.Public, n.Private, n.Post, n.JSON, n.Metric = ports[1], ports[2], ports[3], ports[4], ports[5]
 	host, port, _ := net.SplitHostPort(ports[0])
 	n.Listen = fmt.Sprintf("/ip4/%s/tcp/%s", host, port)
-	if n.PeerID, err = p2p.PeerID(n.p2p(dir)); err != nil {
+	if n.PeerID, err = p2p.PeerID(n.p2p(p.dir)); err != nil {
 		return err
 	}
 	p.Nodes = append(p.Nodes, n)
@@ -197,12 +224,12 @@ func (p *Plan) add(ctx context.Context, dir string, n Node) error {
 // p2p returns the directory of the node's host.
 func (n *Node) p2p(dir string) string { return filepath.Join(dir, n.Name, "p2p") }
 
-func (p *Plan) save(dir string) error {
+func (p *Plan) save() error {
 	raw, err := json.MarshalIndent(p, "", "  ")
 	if err != nil {
 		return err
 	}
-	return atomicfile.Replace(filepath.Join(dir, planFile), append(raw, '\n'), 0o600)
+	return atomicfile.Replace(filepath.Join(p.dir, planFile), append(raw, '\n'), 0o600)
 }
 
 // fund returns a new wallet, whose accounts become those of the network.
@@ -252,65 +279,3 @@ func (p *Plan) freePorts(ctx context.Context, n int) (out []string, err error) {
 
 // coinbase is the account for the rewards of a node.
 func (p *Plan) coinbase(i int) string { return p.Accounts[i%len(p.Accounts)] }
-
-// genesis returns that section of the configuration of all nodes.
-func (p *Plan) genesis() section {
-	balances := make(map[string]uint64, len(p.Accounts))
-	for _, a := range p.Accounts {
-		balances[a] = funds
-	}
-	return section{"genesis-time": p.Genesis.Format(time.RFC3339), "accounts": balances}
-}
-
-// publicServices add the node's status to the default ones, so that the table needs no credentials, also in Kubernetes.
-func publicServices() []string {
-	return slices.Concat(apigateway.DefaultConfig().PublicServices, []string{apigateway.StatusAPI})
-}
-
-// settings returns the configuration file of a node.
-func (p *Plan) settings(i int) ([]byte, error) {
-	n := &p.Nodes[i]
-	peers := section{
-		"listen": []string{n.Listen}, "min-peers": min(len(p.Nodes)-1, 10),
-		"p2p-private-network": true, "disable-natport": true,
-	}
-	smeshery := section{
-		"identities": max(1, n.Identities), "post-init-keys": []string{"*"}, "metrics-listener": n.Metric,
-	}
-	switch {
-	case i == 0:
-		smeshery["poet-listener"] = p.PoET
-	case len(n.OnlyPeers) > 0:
-		peers["bootnodes"], peers["min-peers"], peers["disable-dht"] = n.OnlyPeers, len(n.OnlyPeers), true
-	default:
-		peers["bootnodes"] = []string{p.Nodes[0].address()}
-	}
-	all := map[string]section{
-		"genesis": p.genesis(),
-		"main":    {"poet-servers": []section{{"address": "http://" + p.PoET}}},
-		"p2p":     peers,
-		"api": {
-			"grpc-public-listener": n.Public, "grpc-private-listener": n.Private, "grpc-post-listener": n.Post,
-			"grpc-json-listener": n.JSON, "grpc-tls-listener": "", "publicservices": publicServices(),
-		},
-		"bootstrap": {"bootstrap-url": "http://" + p.Bootstrap},
-		"smeshing":  {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.coinbase(i)},
-		"smeshery":  smeshery,
-	}
-	if n.GoSpacemesh {
-		n.forGoSpacemesh(all)
-	}
-	out := section{"preset": p.Preset}
-	for name, given := range p.Settings {
-		out[name] = given
-	}
-	for name, own := range all {
-		merged := maps.Clone(p.Settings[name])
-		if merged == nil {
-			merged = make(section)
-		}
-		maps.Copy(merged, own)
-		out[name] = merged
-	}
-	return json.MarshalIndent(out, "", "  ")
-}

@@ -8,26 +8,68 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/pkg/network"
 )
 
-func loadPlan(t *testing.T, dir, settings string) (*Plan, error) {
-	config := filepath.Join(t.TempDir(), "config.json")
-	require.NoError(t, os.WriteFile(config, []byte(settings), 0o600))
-	return LoadPlan(t.Context(), dir, Options{Preset: "fastnet", HRP: "stest", Nodes: 2, Identities: 1, Config: config})
+func loadPlan(t *testing.T, dir string, o Options) (*Plan, error) {
+	o.Preset, o.Nodes, o.Identities = "fastnet", 2, 1
+	return LoadPlan(t.Context(), dir, o)
 }
 
-// A new network from a checkpoint begins at its layer, and has beacons until its identities make them.
-func TestPlan_FromACheckpoint(t *testing.T) {
+func configFile(t *testing.T, settings string) string {
+	path := filepath.Join(t.TempDir(), "config.json")
+	require.NoError(t, os.WriteFile(path, []byte(settings), 0o600))
+	return path
+}
+
+func nodeConfig(t *testing.T, p *Plan, i int) *config.Config {
+	raw, err := p.settings(i)
+	require.NoError(t, err)
+	cfg, _, err := config.Resolve(config.Input{File: raw})
+	require.NoError(t, err)
+	require.NoError(t, cfg.Check())
+	return cfg
+}
+
+func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	dir := t.TempDir()
-	_, err := loadPlan(t, dir, `{"recovery": {"recovery-lair": 1001}}`)
+	_, err := loadPlan(t, dir, Options{Config: configFile(t, `{"recovery": {"recovery-lair": 1001}}`)})
 	require.ErrorContains(t, err, "recovery-lair")
 
-	before := time.Now().Add(-time.Second)
-	p, err := loadPlan(t, dir, `{"recovery": {"recovery-uri": "http://127.0.0.1/snapshot", "recovery-layer": 1001}}`)
+	p, err := loadPlan(t, dir, Options{Config: configFile(t, `{"smeshery": {"log-level": "debug"}}`)})
 	require.NoError(t, err)
-	d, err := (&Network{Plan: p}).newDocuments()
+	expected := network.Fastnet()
+	expected.Genesis.Time, expected.Genesis.Accounts = p.Genesis, p.params.Genesis.Accounts
+	require.Equal(t, expected, p.params)
+	require.Len(t, p.params.Genesis.Accounts, 2)
+	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
+	require.Equal(t, "http://"+first.Smeshery.BootstrapListener, second.Bootstrap.URL)
+	require.Equal(t, []string{"http://" + first.Smeshery.PoetListener}, second.PoetURLs())
+	require.EqualValues(t, []string{p.Nodes[0].address()}, second.P2P.Bootnodes)
+	require.FileExists(t, first.Smeshery.P2PKeyFile)
+	require.Equal(t, "debug", second.Smeshery.LogLevel)
+
+	again, err := loadPlan(t, dir, Options{})
 	require.NoError(t, err)
-	require.WithinRange(t, d.params.Clock().Start(1001).Add(-genesisDelay), before, time.Now())
-	require.Equal(t, []wire.EpochID{250, 253}, []wire.EpochID{d.first(), d.last})
+	require.Equal(t, p, again)
+}
+
+// The old network's configuration names services that are gone.
+func TestPlan_FromACheckpoint(t *testing.T) {
+	const cases = "../../../testdata/go-spacemesh"
+	old := t.TempDir()
+	sourcetest.RealNode(t, cases, old)
+	p, err := loadPlan(t, t.TempDir(), Options{
+		Config: filepath.Join(cases, "config.json"), Checkpoint: filepath.Join(old, "state.sql"),
+		now: func() time.Time { return time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC) },
+	})
+	require.NoError(t, err)
+	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
+	require.FileExists(t, first.Smeshery.CheckpointFile)
+	require.Equal(t, "http://"+p.Bootstrap+"/checkpoint.json", second.Recovery.URI)
+	require.Equal(t, "http://"+p.Bootstrap, second.Bootstrap.URL)
+	require.Equal(t, []string{"http://" + p.PoET}, second.PoetURLs())
+	require.Equal(t, "interop", second.Genesis.ExtraData)
 }

@@ -1,0 +1,110 @@
+package testnet
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/tools/launch"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// restartEpochs is the number of epochs with ballots after the restart. The beacon of the second one is the first
+// that the nodes compute.
+const restartEpochs = 3
+
+// checkRestart stops the network, restarts its founders from the state.sql of a go-spacemesh node, and checks it again.
+func (n *Network) checkRestart(ctx context.Context, r *Report, founders []*member) {
+	r.check(ctx, "restart", time.Now().Add(10*time.Minute), func(ctx context.Context) (string, error) {
+		stopped := n.params().Clock().LayerAt(time.Now())
+		if err := n.restart(ctx, founders); err != nil {
+			return "", err
+		}
+		accounts, err := n.restored(ctx)
+		return fmt.Sprintf("stopped in layer %d, continues in layer %d; all nodes have the %d accounts of the state.sql",
+			stopped, n.params().Restored, accounts), err
+	})
+	if !r.Passed() {
+		return
+	}
+	params, founders := n.params(), n.members()
+	end := params.Epoch(params.Restored) + restartEpochs
+	_ = actor.Sleep(ctx, time.Until(n.start(end-2))) // if ctx ends, the checks fail
+	n.checkEnd(ctx, r, founders, end)
+}
+
+// restart starts nodes again in their data directories, with the files of a restarted network.
+func (n *Network) restart(ctx context.Context, founders []*member) error {
+	n.Stop()
+	from := founders[slices.IndexFunc(founders, func(m *member) bool { return m.GoSpacemesh })]
+	n.mu.Lock()
+	err := n.Plan.launch(ctx, "restart", Options{
+		Config:     filepath.Join(n.Plan.launched(), launch.ConfigFile),
+		Checkpoint: filepath.Join(n.dir, from.Name, "state.sql"),
+	})
+	if err == nil {
+		err = n.Plan.save()
+	}
+	n.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return n.startNodes(ctx, len(founders))
+}
+
+// restored waits until all nodes have the accounts of the checkpoint, and returns their number.
+func (n *Network) restored(ctx context.Context) (int, error) {
+	f, err := os.Open(filepath.Join(n.Plan.launched(), launch.CheckpointFile))
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close()
+	params := n.params()
+	var accounts []wire.Account
+	if err := checkpoint.Read(f, params.Restored, func(b *checkpoint.Batch) error {
+		accounts = append(accounts, b.Accounts...)
+		return nil
+	}); err != nil {
+		return 0, err
+	}
+	ctx, cancel := context.WithDeadline(ctx, params.Clock().Start(params.Restored))
+	defer cancel()
+	for _, m := range n.members() {
+		for _, a := range accounts {
+			if err := await(ctx, func() error { return m.has(ctx, params.HRP, a) }); err != nil {
+				return 0, fmt.Errorf("%s (%s): %w", m.Name, m.kind(), err)
+			}
+		}
+	}
+	return len(accounts), nil
+}
+
+// has returns nil if the node has a version of an account.
+func (m *member) has(ctx context.Context, hrp string, a wire.Account) error {
+	conn, err := m.dial()
+	if err != nil {
+		return err
+	}
+	text := address.Text(hrp, a.Address)
+	list, err := v2.NewAccountServiceClient(conn).List(ctx, &v2.AccountRequest{Addresses: []string{text}, Limit: 1})
+	if err != nil {
+		return err
+	}
+	if len(list.Accounts) == 0 {
+		return fmt.Errorf("account %s is missing", text)
+	}
+	if got := list.Accounts[0].GetCurrent(); got.GetBalance() != a.Balance || got.GetCounter() != a.NextNonce ||
+		got.GetLayer() != uint32(a.Layer) {
+		return fmt.Errorf("account %s is {%v}, expected %d smidge and nonce %d in layer %d",
+			text, got, a.Balance, a.NextNonce, a.Layer)
+	}
+	return nil
+}
