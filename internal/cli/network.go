@@ -33,7 +33,7 @@ func networkCommand(e *env) *cobra.Command {
 		Use: "create --name NAME [flags]", Short: "write the files of a new or a restarted network",
 		Long: networkCreateText, DisableFlagsInUseLine: true,
 	}
-	f := newNetworkFlags(c)
+	f := newLaunchFlags(c)
 	e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if err := noArguments(args); err != nil {
 			return exitError, err
@@ -48,7 +48,7 @@ func networkCommand(e *env) *cobra.Command {
 }
 
 // createNetwork asks questions unless ask is nil.
-func createNetwork(ctx context.Context, e *env, f *networkFlags, ask *interview) error {
+func createNetwork(ctx context.Context, e *env, f *launchFlags, ask *interview) error {
 	if ask != nil {
 		if err := ask.all(ctx); err != nil {
 			return err
@@ -77,9 +77,9 @@ func createNetwork(ctx context.Context, e *env, f *networkFlags, ask *interview)
 	}
 }
 
-func (f *networkFlags) dir() string { return cmp.Or(f.out, f.Name) }
+func (f *launchFlags) dir() string { return cmp.Or(f.out, f.Name) }
 
-func (f *networkFlags) create(ctx context.Context, e *env) (*launch.Network, error) {
+func (f *launchFlags) create(ctx context.Context, e *env) (*launch.Network, error) {
 	if err := f.validate(); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (f *networkFlags) create(ctx context.Context, e *env) (*launch.Network, err
 }
 
 // resolve returns the settings of the preset, the file and the flags. Those of a node in the environment are ignored.
-func (f *networkFlags) resolve() (*config.Config, error) {
+func (f *launchFlags) resolve() (*config.Config, error) {
 	in := config.Input{Optional: true, Path: f.config, Args: f.settings}
 	if f.preset != "" && f.preset != network.MainnetName { // the default, which no flag of a node names
 		in.Args = append([]string{"--preset", f.preset}, in.Args...)

@@ -20,8 +20,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// networkFlags are those of network create.
-type networkFlags struct {
+// launchFlags are those of network create.
+type launchFlags struct {
 	launch.Options
 	set                      *pflag.FlagSet
 	out, config, preset, hrp string
@@ -33,9 +33,9 @@ type networkFlags struct {
 	pinned []string
 }
 
-func newNetworkFlags(c *cobra.Command) *networkFlags {
+func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs := c.Flags()
-	f := &networkFlags{set: fs, pinned: []string{"genesis-time", "unit-size", "min-units", "hrp"}}
+	f := &launchFlags{set: fs, pinned: []string{"genesis-time", "unit-size", "min-units", "hrp"}}
 	fs.SortFlags = false
 	fs.Func("name", "`NAME` of the network: lower-case letters, digits and -", f.setName)
 	fs.StringVarP(&f.out, "out", "o", "", "new `DIRECTORY` for the files (default the name)")
@@ -61,7 +61,7 @@ func newNetworkFlags(c *cobra.Command) *networkFlags {
 }
 
 // declareSettings accepts the flags of a node that are rules of a network, and shows the most important ones.
-func (f *networkFlags) declareSettings() {
+func (f *launchFlags) declareSettings() {
 	shown := map[string]string{
 		"layer-duration": "`DURATION` of a layer", "layers-per-epoch": "`NUMBER` of layers in an epoch",
 		"phase-shift":  "`DURATION` from the start of an epoch to that of a PoET round",
@@ -81,7 +81,7 @@ func (f *networkFlags) declareSettings() {
 	}
 }
 
-func (f *networkFlags) declareServices() {
+func (f *launchFlags) declareServices() {
 	fs, s := f.set, &f.Services
 	fs.StringVar(&s.Host, "host", "", "`HOST` at which members reach the services (default "+launch.DefaultHost+")")
 	fs.StringVar(&s.Release, "release", "", "use the addresses of the Services of this Helm release `NAME` instead")
@@ -95,7 +95,7 @@ func (f *networkFlags) declareServices() {
 	fs.BoolVar(&s.Private, "private", false, "let nodes use private addresses; implied if a bootnode has one")
 }
 
-func (f *networkFlags) validate() error {
+func (f *launchFlags) validate() error {
 	switch restart := f.Checkpoint != ""; {
 	case f.Name == "":
 		return usagef("--name is required")
@@ -111,7 +111,7 @@ func (f *networkFlags) validate() error {
 }
 
 // setting returns the function that validates and records a flag of a node.
-func (f *networkFlags) setting(flag string) func(string) error {
+func (f *launchFlags) setting(flag string) func(string) error {
 	return func(text string) error {
 		if err := config.Flags().Lookup(flag).Value.Set(text); err != nil {
 			return err
@@ -121,7 +121,7 @@ func (f *networkFlags) setting(flag string) func(string) error {
 	}
 }
 
-func (f *networkFlags) setName(text string) error {
+func (f *launchFlags) setName(text string) error {
 	if !config.ValidNetworkName(text) {
 		return errors.New("expected up to 40 lower-case letters, digits and -")
 	}
@@ -129,7 +129,7 @@ func (f *networkFlags) setName(text string) error {
 	return nil
 }
 
-func (f *networkFlags) setStart(text string) error {
+func (f *launchFlags) setStart(text string) error {
 	if d, err := time.ParseDuration(text); err == nil && d >= time.Second {
 		f.Start = launch.When{Delay: d}
 	} else if t, err := time.Parse(time.RFC3339, text); err == nil && !t.IsZero() {
@@ -140,7 +140,7 @@ func (f *networkFlags) setStart(text string) error {
 	return nil
 }
 
-func (f *networkFlags) setUnitSize(text string) error {
+func (f *launchFlags) setUnitSize(text string) error {
 	size, err := humanize.ParseBytes(text)
 	if err != nil || size == 0 || size%post.LabelSize != 0 {
 		return fmt.Errorf("expected a size such as 64GiB that is a multiple of %d bytes", post.LabelSize)
@@ -148,7 +148,7 @@ func (f *networkFlags) setUnitSize(text string) error {
 	return f.setting("post-labels-per-unit")(strconv.FormatUint(size/post.LabelSize, 10))
 }
 
-func (f *networkFlags) addAccount(text string) error {
+func (f *launchFlags) addAccount(text string) error {
 	address, amount, ok := strings.Cut(text, "=")
 	if !ok {
 		return errors.New("expected ADDRESS=AMOUNT")
@@ -160,7 +160,7 @@ func (f *networkFlags) addAccount(text string) error {
 	return err
 }
 
-func (f *networkFlags) addVault(text string) error {
+func (f *launchFlags) addVault(text string) error {
 	v := launch.Vault{Required: 1}
 	err := parseFields(text, map[string]func(string) error{
 		"required": unsigned(&v.Required, 8), "start": unsigned(&v.Start, 32), "end": unsigned(&v.End, 32),
@@ -182,7 +182,7 @@ func (f *networkFlags) addVault(text string) error {
 	return err
 }
 
-func (f *networkFlags) addPoET(text string) error {
+func (f *launchFlags) addPoET(text string) error {
 	var p launch.PoET
 	err := parseFields(text, map[string]func(string) error{
 		"name":        func(text string) error { p.Name = text; return nil },

@@ -22,20 +22,20 @@ import (
 type interview struct {
 	in    *bufio.Reader
 	out   io.Writer
-	flags *networkFlags
+	flags *launchFlags
 }
 
-func newInterview(in io.Reader, out io.Writer, flags *networkFlags) *interview {
+func newInterview(in io.Reader, out io.Writer, flags *launchFlags) *interview {
 	return &interview{bufio.NewReader(in), out, flags}
 }
 
 type question struct {
 	flag, text string
 	// current returns the value that an empty reply retains. It is nil for a list, which an empty reply ends.
-	current func(*networkFlags, *config.Config) any
+	current func(*launchFlags, *config.Config) any
 }
 
-func currentStart(f *networkFlags, c *config.Config) any {
+func currentStart(f *launchFlags, c *config.Config) any {
 	switch {
 	case !f.Start.At.IsZero():
 		return f.Start.At
@@ -46,28 +46,28 @@ func currentStart(f *networkFlags, c *config.Config) any {
 }
 
 var (
-	nameQuestion = question{"name", "Name of the network", func(f *networkFlags, _ *config.Config) any { return f.Name }}
+	nameQuestion = question{"name", "Name of the network", func(f *launchFlags, _ *config.Config) any { return f.Name }}
 	hostQuestion = question{"host", "Host name or IP address at which members reach the services",
-		func(*networkFlags, *config.Config) any { return launch.DefaultHost }}
+		func(*launchFlags, *config.Config) any { return launch.DefaultHost }}
 	restartQuestion = question{"restart-time", "Time by which the services and the nodes run, or a delay", currentStart}
 	presetQuestion  = question{"preset", "Base parameters: mainnet, testnet, or fastnet for epochs of a minute",
-		func(_ *networkFlags, c *config.Config) any { return cmp.Or(c.Preset, network.MainnetName) }}
+		func(_ *launchFlags, c *config.Config) any { return cmp.Or(c.Preset, network.MainnetName) }}
 
 	// parameterQuestions are repeated if the replies do not work together.
 	parameterQuestions = []question{
 		{"genesis-time", "Genesis time, such as 2030-01-02T15:00:00Z, or a delay", currentStart},
 		{"layer-duration", "Duration of a layer",
-			func(_ *networkFlags, c *config.Config) any { return c.Main.LayerDuration }},
+			func(_ *launchFlags, c *config.Config) any { return c.Main.LayerDuration }},
 		{"layers-per-epoch", "Layers in an epoch",
-			func(_ *networkFlags, c *config.Config) any { return c.Main.LayersPerEpoch }},
-		{"cycle-gap", "Cycle gap, in which identities prove their data", func(_ *networkFlags, c *config.Config) any {
+			func(_ *launchFlags, c *config.Config) any { return c.Main.LayersPerEpoch }},
+		{"cycle-gap", "Cycle gap, in which identities prove their data", func(_ *launchFlags, c *config.Config) any {
 			if c.IsSet("poet.cycle-gap") {
 				return c.Poet.CycleGap
 			}
 			return "the preset's share of an epoch"
 		}},
 		{"unit-size", "Size of a unit of PoST data",
-			func(_ *networkFlags, c *config.Config) any {
+			func(_ *launchFlags, c *config.Config) any {
 				return humanize.IBytes(c.Post.LabelsPerUnit * post.LabelSize)
 			}},
 	}

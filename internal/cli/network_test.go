@@ -60,7 +60,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 func TestNetworkCreate_AsksUntilTheRepliesWork(t *testing.T) {
 	var out bytes.Buffer
 	c, dir := new(cobra.Command), filepath.Join(t.TempDir(), "net")
-	f := newNetworkFlags(c)
+	f := newLaunchFlags(c)
 	require.NoError(t, c.ParseFlags([]string{"--out", dir, "--host", "10.0.0.1"}))
 	account := address.Text("sm", wire.Address{9: 1})
 	replies := []string{

@@ -114,6 +114,7 @@ func runTestnet(
 	}
 	fmt.Fprintf(e.stdout, "directory  %s, with a wallet (no password) whose %d accounts %s\n",
 		dir, len(plan.Accounts), funds)
+	fmt.Fprintf(e.stdout, "config     %s, with which other nodes join\n", plan.PublicFile())
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
 	var server actor.Group
 	ctx, end := context.WithCancel(ctx)

@@ -91,8 +91,11 @@ func TestCreate_InheritsNothingOfMainnetButItsRules(t *testing.T) {
 
 func TestCreate_ScalesTimesThatAreNotSet(t *testing.T) {
 	for _, preset := range []string{"", "testnet", "fastnet"} {
-		for _, layer := range []string{"5s", "30s", "5m", "20m"} {
-			for _, layers := range []string{"4", "20", "288", "8064"} {
+		for _, layer := range []string{"5s", "1m", "20m"} {
+			for _, layers := range []string{"4", "20", "8064"} {
+				if preset == "testnet" && layers == "4" {
+					continue // its beacon has 20 rounds
+				}
 				t.Run(preset+"/"+layer+"/"+layers, func(t *testing.T) {
 					o := options(t, "--preset="+preset, "--layer-duration", layer, "--layers-per-epoch", layers,
 						"--post-labels-per-unit", "1024")

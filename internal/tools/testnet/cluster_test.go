@@ -3,18 +3,15 @@ package testnet
 import (
 	"net/http"
 	"net/http/httptest"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/smeshery/smeshery/internal/tools/launch"
 )
 
 func TestAttach_OnlyObserves(t *testing.T) {
 	p, err := loadPlan(t, t.TempDir(), Options{})
 	require.NoError(t, err)
-	file := filepath.Join(p.launched(), launch.ConfigFile)
+	file := p.PublicFile()
 	_, err = Attach(t.TempDir(), file, []string{"127.0.0.1:1"})
 	require.ErrorContains(t, err, "NAME=HOST:PORT")
 	n, err := Attach(t.TempDir(), file, []string{"a=127.0.0.1:1", "b=127.0.0.1:2"})

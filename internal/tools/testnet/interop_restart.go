@@ -47,7 +47,7 @@ func (n *Network) restart(ctx context.Context, founders []*member) error {
 	from := founders[slices.IndexFunc(founders, func(m *member) bool { return m.GoSpacemesh })]
 	n.mu.Lock()
 	err := n.Plan.launch(ctx, "restart", Options{
-		Config:     filepath.Join(n.Plan.launched(), launch.ConfigFile),
+		Config:     n.Plan.PublicFile(),
 		Checkpoint: filepath.Join(n.dir, from.Name, "state.sql"),
 	})
 	if err == nil {

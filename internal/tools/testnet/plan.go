@@ -196,6 +196,9 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 // launched returns the directory with the files of package launch.
 func (p *Plan) launched() string { return filepath.Join(p.dir, p.Launch) }
 
+// PublicFile returns the path of the configuration with which any node joins the network.
+func (p *Plan) PublicFile() string { return filepath.Join(p.launched(), launch.ConfigFile) }
+
 func (p *Plan) readParams() error {
 	settings, err := p.settings(0)
 	if err == nil {

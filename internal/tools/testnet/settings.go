@@ -58,7 +58,7 @@ func paramsOf(in config.Input) (network.Params, error) {
 // settings returns the configuration file of a node: the network's public file, with the settings for all nodes and
 // those of this node.
 func (p *Plan) settings(i int) ([]byte, error) {
-	public, err := readSections(filepath.Join(p.launched(), launch.ConfigFile))
+	public, err := readSections(p.PublicFile())
 	if err != nil {
 		return nil, err
 	}
