@@ -48,8 +48,8 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 	fs.Func("min-units", "`NUMBER` of units of the smallest identity", f.setting("post-min-numunits"))
 	fs.StringVar(&f.hrp, "hrp", "", "`PREFIX` of addresses (default that of the preset: sm or stest)")
 	fs.Func("account", "a funded account as `ADDRESS=AMOUNT`, in smidge or such as 100SMH; repeatable", f.addAccount)
-	fs.Func("vault", "a funded vault as `keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER`; repeatable",
-		f.addVault)
+	fs.Func("vault", "a funded vault, with the `FIELDS`\n"+
+		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "", "restart the network of this checkpoint or state.sql `FILE`")
 	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
@@ -87,8 +87,8 @@ func (f *launchFlags) declareServices() {
 	fs.StringVar(&s.Release, "release", "", "use the addresses of the Services of this Helm release `NAME` instead")
 	fs.StringArrayVar(&s.Bootnodes, "bootnode", nil, "a bootnode at `HOST:PORT`; repeatable")
 	fs.IntVar(&f.bootnodes, "bootnodes", 1, "`NUMBER` of bootnodes")
-	fs.Func("poet", "one more PoET as `name=NAME,phase-shift=DURATION,cycle-gap=DURATION,url=URL`, of which only "+
-		"the name is required; repeatable", f.addPoET)
+	fs.Func("poet", "one more PoET, with the `FIELDS` name=NAME and optionally\n"+
+		"phase-shift=DURATION,cycle-gap=DURATION,url=URL; repeatable", f.addPoET)
 	fs.StringVar(&s.BootstrapURL, "bootstrap-url", "", "`URL` of the bootstrap server")
 	fs.BoolVar(&s.Certifier, "certifier", false, "run a certifier, whose certificates the PoETs accept")
 	fs.StringVar(&s.CertifierURL, "certifier-url", "", "`URL` of the certifier")

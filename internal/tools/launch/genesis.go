@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"time"
 
@@ -85,9 +86,14 @@ func (n *Network) prepareNew(o *Options) error {
 	return derive(n.cfg)
 }
 
+var prefix = regexp.MustCompile(`^[a-z]{1,20}$`)
+
 // fund replaces the accounts of the preset.
 func (n *Network) fund(o *Options) error {
 	hrp, accounts := n.cfg.Main.NetworkHRP, slices.Clone(o.Accounts)
+	if !prefix.MatchString(hrp) {
+		return fmt.Errorf("--hrp: %q, expected up to 20 lower-case letters, such as sm", hrp)
+	}
 	if n.cfg.IsSet("genesis.accounts") {
 		accounts = append(accounts, n.cfg.Genesis.Accounts.Sorted()...)
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"github.com/smeshery/smeshery/internal/engine/forecast"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
 )
@@ -33,8 +32,8 @@ func (n *Network) Summary() string {
 	for _, poet := range n.services.PoETs {
 		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift, poet.CycleGap)
 	}
-	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; a disk with %s/s proves about %s in the gap\n",
-		humanize.IBytes(unit), p.Post.MinNumUnits, humanize.Bytes(uint64(forecast.AssumedReadRate)),
+	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; one hard disk and %d cores prove about %s in the gap\n",
+		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
 		humanize.IBytes(uint64(math.Floor(provable(&p.Post, p.Poet.CycleGap)))*unit))
 	fmt.Fprintf(w, "%s\n", n.funds())
 	fmt.Fprintf(w, "register by\t%s: until then the services and at least two nodes with PoST data must run\n",
