@@ -68,7 +68,9 @@ func (f *launchFlags) declareSettings() {
 		"cycle-gap":    "`DURATION` between two PoET rounds, in which identities prove their data",
 		"grace-period": "`DURATION` before a PoET round in which identities register",
 	}
-	replaced := []string{"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules"}
+	replaced := []string{
+		"", "preset", "genesis-time", "genesis-extra-data", "accounts", "poet-servers", "poet-schedules",
+	}
 	for _, s := range config.Table() {
 		if s.Kind == config.Local || s.Kind == config.Unused || slices.Contains(replaced, s.Flag) {
 			continue

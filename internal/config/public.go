@@ -19,7 +19,7 @@ func public(s Setting) bool {
 	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
 		return false
 	case s.Kind == Local:
-		return slices.ContainsFunc(sharedPrefixes, func(prefix string) bool { return strings.HasPrefix(s.Path, prefix) })
+		return slices.ContainsFunc(sharedPrefixes, func(p string) bool { return strings.HasPrefix(s.Path, p) })
 	}
 	return true
 }

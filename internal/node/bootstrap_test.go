@@ -59,7 +59,8 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 		t.Cleanup(c.Close)
 		return c
 	}
-	_, err = bus.Serve(t.Context(), connect(contract.GossipService), contract.GossipStatus(), bus.Queue{Length: 8},
+	_, err = bus.Serve(t.Context(), connect(contract.GossipService), contract.GossipStatus(),
+		bus.Queue{Length: 8, Full: actor.Reject},
 		func(context.Context, contract.None) (contract.GossipReply, error) {
 			return contract.GossipReply{Synced: w.synced.Load(), ATXSynced: true}, nil
 		})

@@ -30,7 +30,8 @@ func (n *Network) Summary() string {
 	fmt.Fprintf(w, "timing\tlayers of %v, epochs of %d layers (%v), hare rounds of %v\n", p.LayerDuration,
 		p.LayersPerEpoch, p.LayerDuration*time.Duration(p.LayersPerEpoch), p.Hare3.RoundDuration)
 	for _, poet := range n.services.PoETs {
-		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift, poet.CycleGap)
+		fmt.Fprintf(w, "PoET %s\t%s, phase shift %v, cycle gap %v\n", poet.Name, poet.URL, poet.PhaseShift,
+			poet.CycleGap)
 	}
 	fmt.Fprintf(w, "PoST data\tunits of %s, at least %d; one hard disk and %d cores prove about %s in the gap\n",
 		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
@@ -100,7 +101,8 @@ func (n *Network) Guide(dir string) string {
 	fmt.Fprintf(g, "Publish %s. The directory %s is private: back it up, and give it to no member.\n\n",
 		g.in(ConfigFile), g.in(KeysDir))
 	if len(n.vaults) > 0 {
-		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n", g.in(vaultsFile))
+		fmt.Fprintf(g, "Give %s to the owners of the vaults. They cannot spend the coins without it.\n\n",
+			g.in(vaultsFile))
 	}
 	served := n.services.CheckpointURL == n.services.BootstrapURL+"/"+CheckpointFile
 	if n.old != nil && !served {
@@ -175,7 +177,8 @@ func (g *guide) machine() {
 }
 
 func (g *guide) chart() {
-	text, release := "In Kubernetes, one release runs all services. Store the keys, and then install it:", g.services.Release
+	text := "In Kubernetes, one release runs all services. Store the keys, and then install it:"
+	release := g.services.Release
 	if release == "" {
 		text, release = "Or run all services in Kubernetes, and route their addresses to its Services:", g.Name
 	}

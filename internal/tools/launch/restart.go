@@ -149,7 +149,8 @@ func (h *history) read(ctx context.Context, path string, golden wire.ATXID) erro
 	err = checkpoint.Read(f, 1, func(b *checkpoint.Batch) error {
 		for i := range b.ATXs {
 			a := &b.ATXs[i]
-			if h.epoch, h.golden = max(h.epoch, a.PublishEpoch), h.golden || a.Commitment == golden; a.Smesher != identity {
+			h.epoch, h.golden = max(h.epoch, a.PublishEpoch), h.golden || a.Commitment == golden
+			if a.Smesher != identity {
 				identity, h.identities = a.Smesher, h.identities+1
 			}
 		}

@@ -62,7 +62,8 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 		require.NotZero(t, a.Commitment, "PoST data is bound to it")
 		require.Equal(t, map[wire.NodeID]uint32{a.Smesher: a.NumUnits}, a.Units)
 	}
-	require.Equal(t, history{layer: 125, epoch: 31, identities: 6, accounts: 4, coins: n.old.coins, golden: true}, *n.old)
+	require.Equal(t, &history{layer: 125, epoch: 31, identities: 6, accounts: 4, coins: n.old.coins, golden: true},
+		n.old)
 
 	// The restarted network can be restarted again, from its own files.
 	again := options(t, "--config", filepath.Join(n.dir, ConfigFile))

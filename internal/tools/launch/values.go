@@ -66,7 +66,8 @@ func (n *Network) serviceValues() object {
 	}
 	if s.Certifier {
 		values["certifier"] = object{
-			"enabled": true, "url": s.CertifierURL, "publicKey": s.certifierPublicKey(), "config": n.certifierSettings(),
+			"enabled": true, "url": s.CertifierURL, "publicKey": s.certifierPublicKey(),
+			"config": n.certifierSettings(),
 		}
 	}
 	return object{"networkServices": values}

@@ -29,7 +29,7 @@ func (n *Network) checkRestart(ctx context.Context, r *Report, founders []*membe
 			return "", err
 		}
 		accounts, err := n.restored(ctx)
-		return fmt.Sprintf("stopped in layer %d, continues in layer %d; all nodes have the %d accounts of the state.sql",
+		return fmt.Sprintf("a state.sql of layer %d continues in layer %d; all nodes have its %d accounts",
 			stopped, n.params().Restored, accounts), err
 	})
 	if !r.Passed() {

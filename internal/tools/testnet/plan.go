@@ -173,8 +173,9 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg, Start: launch.When{Delay: genesisDelay}, Now: time.Now,
 		Checkpoint: o.Checkpoint,
 		Services: launch.Services{
-			Bootnodes: []string{net.JoinHostPort(launch.DefaultHost, path.Base(first.Listen))},
-			PoETs:     []launch.PoET{{Name: launch.MainPoET, URL: "http://" + p.PoET}}, BootstrapURL: "http://" + p.Bootstrap,
+			Bootnodes:    []string{net.JoinHostPort(launch.DefaultHost, path.Base(first.Listen))},
+			PoETs:        []launch.PoET{{Name: launch.MainPoET, URL: "http://" + p.PoET}},
+			BootstrapURL: "http://" + p.Bootstrap,
 		},
 	}
 	if o.now != nil {
