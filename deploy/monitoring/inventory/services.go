@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/gpuworker"
 	"github.com/smeshery/smeshery/internal/engine/provider"
 	"github.com/smeshery/smeshery/internal/platform/bus"
+	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/mtls"
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -21,6 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/activation"
 	apigateway "github.com/smeshery/smeshery/services/api-gateway"
+	"github.com/smeshery/smeshery/services/bootstrap"
 	"github.com/smeshery/smeshery/services/certifier"
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/gossip"
@@ -68,6 +70,7 @@ func (w *wiring) build(ctx context.Context) (err error) {
 		w.add(ctx, contract.ConsensusService, "consensus", w.consensus),
 		w.add(ctx, contract.StateService, "state", w.state),
 		w.add(ctx, contract.APIService, "", w.gateway),
+		w.add(ctx, contract.BootstrapService, "bootstrap", w.bootstrap),
 		w.addPoet(ctx), w.addPostWorker(), w.addGPUWorker(ctx),
 	)
 }
@@ -123,6 +126,11 @@ func (w *wiring) gossip(db *store.DB, c *bus.Conn) (service, error) {
 	sync := &gossip.SyncConfig{Network: w.network, Interval: time.Second}
 	return gossip.New(gossip.Config{Network: w.network, Sync: sync},
 		gossip.Deps{DB: db, Bus: c, Log: w.log, Registry: w.registry, Network: host})
+}
+
+func (w *wiring) bootstrap(db *store.DB, c *bus.Conn) (service, error) {
+	return bootstrap.New(bootstrap.Config{Network: w.network, Listen: anyPort, ConnLimits: connlimit.DefaultLimits()},
+		bootstrap.Deps{DB: db, Bus: c, Log: w.log, Registry: w.registry, Now: time.Now})
 }
 
 func (w *wiring) activation(db *store.DB, c *bus.Conn) (service, error) {
