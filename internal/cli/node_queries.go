@@ -70,7 +70,10 @@ func progressText(p *pb.Progress) string {
 }
 
 func showStatus(w io.Writer, s *pb.Status) {
-	position := fmt.Sprintf("epoch %d, layer %d, applied %d", s.Epoch, s.Layer, s.AppliedLayer)
+	position := fmt.Sprintf("epoch %d, layer %d", s.Epoch, s.Layer)
+	if s.AppliedLayer <= s.Layer { // the state begins at the last layer before the first ballots
+		position += fmt.Sprint(", applied ", s.AppliedLayer)
+	}
 	if genesis := s.Clock.GetGenesis(); s.Time.AsTime().Before(genesis.AsTime()) {
 		position = "begins at " + localTime(genesis)
 	}
