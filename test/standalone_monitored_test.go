@@ -65,6 +65,15 @@ func monitored(t *testing.T, prometheus string) {
 	waitForSeries(t, prometheus,
 		"max(smeshery_state_applied_layer) > max(smeshery_consensus_effective_genesis_layer) + 10"+
 			" and sum(smeshery_consensus_hare_outputs_total) > 8 and sum(smeshery_poet_rounds_proved_total) > 1")
+	for _, series := range []string{
+		`syncer_sync_state{state="synced"}`, "syncer_layer", "activation_post_duration", "activation_poet_pow_duration",
+		`activation_publish_window_seconds_sum{condition="ontime"}`, "activation_post_verification_seconds_count",
+		`message_latency_seconds_count{type="pp1"}`, `message_latency_seconds_count{type="commit"}`,
+		`hare_session{stage="result"}`, `tortoise_state_layers{kind="verified"}`, "miner_proposal_build_seconds_count",
+		"vm_rewards",
+	} {
+		waitForSeries(t, prometheus, "spacemesh_"+series+" > 0")
+	}
 	problems, err := check.Panels(t.Context(), prometheus, began)
 	require.NoError(t, err)
 	for _, p := range problems {

@@ -112,8 +112,8 @@ func postBoard() *dashboard.DashboardBuilder {
 			query("sum(rate(smeshery_post_worker_repaired_labels_total"+rate+"))", "repaired"),
 		)).
 		WithPanel(graph("GPU workers", units.Short,
-			query("max(smeshery_post_worker_gpu_workers)", "connected"),
-			query("max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)", "{{worker}} {{reason}}"),
+			query(orZero("max(smeshery_post_worker_gpu_workers)"), "connected"),
+			query(orZero("max by (worker, reason) (smeshery_post_worker_gpu_worker_dropped)"), "{{worker}} {{reason}}"),
 		)).
 		WithPanel(graph("Data read for proofs", units.BytesPerSecondSI,
 			query("sum(rate(smeshery_post_worker_scanned_bytes_total"+rate+"))", "read"),
