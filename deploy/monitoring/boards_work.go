@@ -175,5 +175,16 @@ func poetBoard() *dashboard.DashboardBuilder {
 		WithPanel(graph("Requests of local identities", units.Short,
 			query("sum by (operation, outcome) (increase(smeshery_activation_poet_requests_total"+rate+"))",
 				"{{operation}} {{outcome}}"),
+		)).
+		WithRow(row("Bootstrap server and certifier, if you run them")).
+		WithPanel(graph("Overdue documents", units.Seconds,
+			query(orZero("max by (document) (smeshery_bootstrap_overdue_seconds)"), "{{document}}"),
+		)).
+		WithPanel(graph("Requests for documents", units.OpsPerSecond,
+			query(orZero("sum by (document, status) (rate(smeshery_bootstrap_requests_total"+rate+"))"),
+				"{{document}} {{status}}"),
+		)).
+		WithPanel(graph("Requests for certificates", units.OpsPerSecond,
+			query(orZero("sum by (status) (rate(certifier_requests_total"+rate+"))"), "{{status}}"),
 		))
 }

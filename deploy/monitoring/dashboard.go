@@ -88,7 +88,7 @@ func anyOf(services []string, expr string) string {
 func orZero(expr string) string { return "(" + expr + ") or on() vector(0)" }
 
 // selector matches a metric with its label matchers.
-var selector = regexp.MustCompile(`\b((?:smeshery|go|process)_[a-z0-9_]+)(\{[^}]*\})?`)
+var selector = regexp.MustCompile(`\b((?:smeshery|certifier|go|process)_[a-z0-9_]+)(\{[^}]*\})?`)
 
 // Narrow restricts an expression to the networks that are selected on the dashboard.
 func Narrow(expr string) string {
