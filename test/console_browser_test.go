@@ -119,6 +119,12 @@ func (b *browser) follow(selector string) {
 	b.until(`!window.left`)
 }
 
+// markGenerated labels a screenshot, so that no reader takes its peers and rewards for those of a real network.
+const markGenerated = `document.body.prepend(Object.assign(document.createElement("div"), {
+	id: "generated", textContent: "Generated test data, not a real network",
+	style: "background: #ffe9a8; color: #151a26; font-size: 15px; line-height: 30px; text-align: center",
+})), true`
+
 // inspect checks what all pages have in common, and takes a screenshot on request.
 func (b *browser) inspect(name string) {
 	b.tb.Helper()
@@ -136,6 +142,8 @@ func (b *browser) inspect(name string) {
 			`v.nodes[0].html + v.nodes[0].failureSummary))`), name)
 	}
 	if *screenshots != "" && name != "" {
+		b.eval(markGenerated)
+		defer b.eval(`document.getElementById("generated")?.remove(), true`)
 		width, height := b.eval(`innerWidth`).(float64), b.eval(`innerHeight`).(float64)
 		b.do(chromedp.EmulateViewport(int64(width), int64(min(1900, b.eval(`document.body.offsetHeight`).(float64)))))
 		image, err := inBrowser(b, chromedp.CaptureScreenshot())
