@@ -127,7 +127,7 @@ var (
 		Diagnosis: "As for LayerNotApplied; `smeshery_state_serving` (0 everywhere: NoLeaseHeld).",
 		Resolution: "Restart state if it hangs. If consensus logs `blocks of lost layers are not stored`, state was " +
 			"restored from a backup that lacks them and no peer has them: restore a newer one, or recover from a " +
-			"checkpoint (`docs/operations/running.md`). If a block is permanently rejected, the log names the broken " +
+			"checkpoint (`docs/operations/backups.md`). If a block is permanently rejected, the log names the broken " +
 			"rule: back up the data directory and report it.",
 	}
 	NoBlocks = &Problem{
