@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 )
@@ -18,12 +19,15 @@ func migrateCommand(e *env) *cobra.Command {
 			"allowed to create schemas and roles. Put passwords into PGPASSFILE.\n\n" +
 			"Each service has its own role. --passfile sets the passwords of these roles to those in\n" +
 			"FILE, and adds missing ones to FILE. Start services with a URL without a user, such as\n" +
-			"postgres://db/smeshery?passfile=FILE.",
+			"postgres://db/smeshery?passfile=FILE.\n\n" +
+			"With --config it also restores the checkpoint that the section recovery of that file names,\n" +
+			"unless the database has it already. All services must be stopped for that.",
 	}
 	fs := c.Flags()
 	database := fs.String("database", "", "`URL` of the Postgres database")
 	dir := fs.String("data-dir", "", "`directory` of a stopped node with a private Postgres, instead of --database")
 	passfile := fs.String("passfile", "", "`FILE` in the format of PGPASSFILE, with the services' passwords")
+	file := fs.String("config", "", "configuration `FILE` of the node, for its checkpoint")
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if err := noArguments(args); err != nil {
 			return exitError, err
@@ -42,6 +46,10 @@ func migrateCommand(e *env) *cobra.Command {
 		for _, s := range node.Schemas() {
 			fmt.Fprintf(e.stdout, "schema %s is up to date\n", s.Name)
 		}
+		// It comes before the passwords, so that the services of a new node cannot log in earlier.
+		if err := restoreCheckpoint(ctx, e, *file, url); err != nil {
+			return exitError, err
+		}
 		if *passfile == "" {
 			return exitOK, nil
 		}
@@ -51,4 +59,16 @@ func migrateCommand(e *env) *cobra.Command {
 		fmt.Fprintf(e.stdout, "services log in with the passwords in %s\n", *passfile)
 		return exitOK, nil
 	})
+}
+
+// restoreCheckpoint restores the checkpoint of a configuration file. Without a file it does nothing.
+func restoreCheckpoint(ctx context.Context, e *env, file, ownerURL string) error {
+	if file == "" {
+		return nil
+	}
+	cfg, _, err := config.Resolve(config.Input{Path: file})
+	if err != nil {
+		return fmt.Errorf("--config: %w", err)
+	}
+	return node.Recover(ctx, cfg, ownerURL, node.NewLog(e.stderr, cfg))
 }

@@ -17,13 +17,15 @@ import (
 const runText = `Usage: smeshery run --data-dir DIR [flags]
        smeshery run --target SERVICE --nats URL --database URL --config FILE [flags]
        smeshery run --target post-worker --nats URL --config FILE [flags]
+       smeshery run --target poet --poet-listener ADDRESS --config FILE --data-dir DIR [flags]
 
 Runs a node of a network with peers. Without --nats and --database, one process is the
 whole node, with a private Postgres and an embedded NATS server.
 
 With them, it runs some services of a node; prepare the database with smeshery migrate.
 Replicas of a service share its work or are standbys. A post-worker uses no database.
-Logs go to stderr.
+A PoET needs no other service: without the two servers it starts its own in the data
+directory, so that it depends on no node. Logs go to stderr.
 The services are %s.
 
 The defaults below are those of mainnet.
@@ -42,6 +44,28 @@ func wholeNode(cfg *config.Config) bool {
 	return cfg.Smeshery.NATS == "" && cfg.Smeshery.Database == "" && len(cfg.Smeshery.Targets) == 0
 }
 
+// checkServers returns an error unless a process with some services has the servers that those need.
+func checkServers(cfg *config.Config) error {
+	own := &cfg.Smeshery
+	only := func(service string) bool { return slices.Equal(own.Targets, []string{service}) }
+	missing := func(flag string) error {
+		return usagef("--%s is missing; without both, one process runs the whole node", flag)
+	}
+	switch separatePoet := only(contract.PoetService) && own.NATS == "" && own.Database == ""; {
+	case separatePoet && own.PoetListener == "":
+		return usagef("--poet-listener is missing: the address at which identities register")
+	case separatePoet && cfg.Genesis.Time.IsZero():
+		return usagef("--genesis-time is missing: the rounds of a PoET follow from it; use the network's --config")
+	case separatePoet:
+		return nil
+	case own.NATS == "":
+		return missing("nats")
+	case own.Database == "" && !only(contract.PostWorkerService):
+		return missing("database")
+	}
+	return nil
+}
+
 func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 	if err := refuseGoSpacemesh(cfg, e.args); err != nil {
 		return exitError, err
@@ -49,14 +73,8 @@ func runServices(ctx context.Context, e *env, cfg *config.Config) (int, error) {
 	if wholeNode(cfg) {
 		return prepareNode(ctx, e, cfg)
 	}
-	servers := [][2]string{{"nats", cfg.Smeshery.NATS}}
-	if !slices.Equal(cfg.Smeshery.Targets, []string{contract.PostWorkerService}) {
-		servers = append(servers, [2]string{"database", cfg.Smeshery.Database})
-	}
-	for _, s := range servers {
-		if s[1] == "" {
-			return exitError, usagef("--%s is missing; without both, one process runs the whole node", s[0])
-		}
+	if err := checkServers(cfg); err != nil {
+		return exitError, err
 	}
 	if err := node.Check(cfg); err != nil {
 		return exitError, err

@@ -181,7 +181,7 @@ func (n *Node) prepareDatabase(ctx context.Context) (err error) {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
 	}
 	// Restoring a checkpoint may take longer than startLimit.
-	if err := n.recover(ctx); err != nil {
+	if err := n.cfg.recover(ctx, n.reader, n.log); err != nil {
 		return n.cfg.flagError("--database", n.cfg.DatabaseURL, err)
 	}
 	return nil
@@ -225,25 +225,44 @@ func (n *Node) openDatabase(ctx context.Context) (err error) {
 
 // recover restores a checkpoint if one is configured and needed. The restored layer comes
 // from the database, not from the configuration.
-func (n *Node) recover(ctx context.Context) error {
-	restored, err := CheckNetwork(ctx, n.reader, n.cfg.Network.Genesis)
+func (c *Config) recover(ctx context.Context, db store.Querier, log *slog.Logger) error {
+	restored, err := CheckNetwork(ctx, db, c.Network.Genesis)
 	if err != nil {
 		return err
 	}
-	if needed, _ := checkpoint.Recovery(restored, n.cfg.Recovery.Layer); n.cfg.Recovery.URI != "" && needed {
-		if n.cfg.AdminURL == "" {
+	if slices.Equal(c.Targets, []string{contract.PoetService}) {
+		return nil // it reads no history, and must not depend on the server of the checkpoint
+	}
+	if needed, _ := checkpoint.Recovery(restored, c.Recovery.Layer); c.Recovery.URI != "" && needed {
+		if c.AdminURL == "" {
 			return fmt.Errorf("%w: --database-admin is missing", recovery.ErrRole)
 		}
-		done, err := recovery.Recover(ctx, n.cfg.Recovery, recovery.Deps{
-			Database: n.cfg.AdminURL, Network: n.cfg.Network, Now: n.cfg.Now, Log: n.log,
+		done, err := recovery.Recover(ctx, c.Recovery, recovery.Deps{
+			Database: c.AdminURL, Network: c.Network, Now: c.Now, Log: log,
 		})
 		if err != nil {
 			return err
 		}
 		restored = done
 	}
-	n.cfg.Network.Restored = restored
+	c.Network.Restored = restored
 	return nil
+}
+
+// Recover restores the checkpoint that settings name in a migrated database, if that is needed. It is for nodes whose
+// services must not have ownerURL, the login of the database's owner.
+func Recover(ctx context.Context, settings *config.Config, ownerURL string, log *slog.Logger) error {
+	cfg, err := configOf(settings)
+	if err != nil {
+		return err
+	}
+	cfg.Targets, cfg.AdminURL, cfg.Now = nil, ownerURL, time.Now
+	conn, err := store.Connect(ctx, ownerURL)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
+	return cfg.recover(ctx, conn, log)
 }
 
 // bus returns the NATS configuration of a service or the supervisor.

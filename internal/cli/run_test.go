@@ -1,0 +1,25 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// deploy/helm starts a PoET with its own servers.
+func TestRun_NamesWhatItsServicesLack(t *testing.T) {
+	for flags, expected := range map[string]string{
+		"--target=poet": "--poet-listener is missing",
+		"--target=poet --poet-listener=127.0.0.1:0":  "--genesis-time is missing",
+		"--target=poet --nats=nats://127.0.0.1:1":    "--database is missing",
+		"--target=poet --database=postgres://a/b":    "--nats is missing",
+		"--target=poet,state --poet-listener=:10010": "--nats is missing",
+		"--target=post-worker":                       "--nats is missing",
+	} {
+		out := new(output)
+		args := append([]string{"run", "--preset=fastnet", "--data-dir", t.TempDir()}, strings.Fields(flags)...)
+		require.NotEqual(t, exitOK, run(t.Context(), &env{stdout: out, stderr: out}, args), flags)
+		require.Contains(t, out.String(), expected, flags)
+	}
+}
