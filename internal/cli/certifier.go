@@ -12,11 +12,15 @@ import (
 	"os"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/spf13/cobra"
 
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/services/certifier"
 )
@@ -26,7 +30,8 @@ func certifierCommand(e *env) *cobra.Command {
 		Use: "certifier [--config FILE]", Short: "sign certificates for identities with valid PoST proofs",
 		Long: "Serves POST /certify: it verifies a PoST proof, and signs a certificate with which the identity may\n" +
 			"register at PoETs that trust this certifier. Settings are in the file, and in variables such as\n" +
-			"CERTIFIER_LISTEN.",
+			"CERTIFIER_LISTEN. The address of the setting metrics serves /metrics with the certifier's problems,\n" +
+			"/healthz and /readyz.",
 	}
 	path := c.PersistentFlags().StringP("config", "c", "config.yml", "`file` with settings; also CERTIFIER_CONFIG_PATH")
 	keys := e.withRun(&cobra.Command{Use: "generate-keys", Short: "make a key, and print it as JSON"},
@@ -104,9 +109,27 @@ func serveCertifier(ctx context.Context, e *env, s *certifier.Settings) error {
 		if err != nil {
 			return errors.Join(err, l.Close())
 		}
-		group.Go(func() error { return telemetry.Admin{Metrics: registry}.Serve(ctx, metrics) })
+		group.Go(func() error { return serveCertifierAdmin(ctx, metrics, registry) })
 	}
 	fmt.Fprintf(e.stdout, "certifier on http://%s\n", l.Addr())
 	group.Go(func() error { return actor.ServeHTTP(ctx, server, l, 10*time.Second) })
+	return group.Wait()
+}
+
+// serveCertifierAdmin serves the probes and the metrics, and finds the problems in those, until ctx ends.
+func serveCertifierAdmin(ctx context.Context, l net.Listener, registry *prometheus.Registry) error {
+	build := version.Get()
+	process := telemetry.NewProcessRegistry(build.Version, build.Commit)
+	sampler, tracker := problems.NewSampler(), problems.NewTracker(problems.ProcessMetric)
+	process.MustRegister(tracker)
+	group, ctx := actor.NewGroup(ctx)
+	group.Spawn(func() {
+		for actor.Sleep(ctx, contract.ProblemsInterval) == nil {
+			families, _ := registry.Gather() // counters cannot fail
+			now := time.Now()
+			tracker.Update(now, sampler.Find(now, families))
+		}
+	})
+	group.Go(func() error { return telemetry.Admin{Metrics: prometheus.Gatherers{process, registry}}.Serve(ctx, l) })
 	return group.Wait()
 }

@@ -64,6 +64,8 @@ func New(cfg Config, deps Deps) *Certifier {
 			Name: "certifier_requests_total", Help: "Requests for certificates, by the status of their responses.",
 		}, []string{"status"}),
 	}
+	// Checks of problems compare the refusals with this series, also while no request has succeeded.
+	c.requests.WithLabelValues(strconv.Itoa(http.StatusOK))
 	deps.Registry.MustRegister(c.requests)
 	return c
 }

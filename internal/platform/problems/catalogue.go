@@ -8,6 +8,7 @@ func Catalogue() []Group {
 		{"Duties of consensus", dutiesProblems},
 		{"Identities", identitiesProblems},
 		{"PoST work", workProblems},
+		{"Certifier", certifierProblems},
 		{"PoET", poetProblems},
 		{"Bootstrap server", bootstrapProblems},
 		{"Bus and gossip", busProblems},
