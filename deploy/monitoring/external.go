@@ -48,6 +48,20 @@ var external = []struct {
 		},
 	},
 	{
+		`max by (network, network_service) (last_over_time(smeshery_build_info{network_service!=""}[14d]))` + "\n" +
+			"unless on (network, network_service) smeshery_build_info",
+		problems.Problem{
+			Name: "NetworkServiceMissing", For: 5 * time.Minute, Severity: problems.Critical,
+			Summary: "The network's service {{ $labels.network_service }} is not running",
+			Meaning: "A bootnode, a PoET, the certifier or the bootstrap server was scraped earlier, and is not " +
+				"scraped now, so it cannot report its own problems. The chart sets the label `network_service`. " +
+				"Identities that have no other PoET can lose an epoch, and new nodes need a bootnode.",
+			Diagnosis: "`kubectl describe` and `kubectl logs` of its pod; targets in Prometheus.",
+			Resolution: "Restore its pod. If you removed the service, silence the alert: it ends after 14 days, " +
+				"which is an epoch of mainnet.",
+		},
+	},
+	{
 		"changes(process_start_time_seconds[30m]) > 3",
 		problems.Problem{
 			Name: "ProcessRestarting", Severity: problems.Warning,

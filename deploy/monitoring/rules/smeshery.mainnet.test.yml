@@ -7,6 +7,8 @@ tests:
     interval: 10m
     input_series:
       - {series: 'smeshery_build_info', values: '1x2020'}
+      - {series: 'smeshery_build_info{network_service="poet-main",instance="a"}', values: '1x999 stale'}
+      - {series: 'smeshery_build_info{network_service="poet-main",instance="b"}', values: '_x1000 1x1020'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '70x2020'}
       - {series: 'smeshery_consensus_leading{instance="a"}', values: '1x999 0x1020'}
       - {series: 'smeshery_consensus_leading{instance="b"}', values: '0x999 1x1020'}
@@ -19,6 +21,7 @@ tests:
     interval: 5m
     input_series:
       - {series: 'smeshery_build_info', values: '1x2750'}
+      - {series: 'smeshery_build_info{network_service="poet-main"}', values: '1x2735 stale'}
       - {series: 'smeshery_api_gateway_status_age_seconds', values: '5x2735 stale'}
       - {series: 'smeshery_api_gateway_problem{problem="DiskUnavailable",severity="critical"}', values: '_x2736 1x14'}
       - {series: 'smeshery_process_problem{problem="DiskFull",severity="critical"}', values: '_x2736 1x14'}
@@ -34,6 +37,7 @@ tests:
           - {labels: '{alertname="NodeProblem"}', value: 1}
           - {labels: '{alertname="ProcessProblem"}', value: 1}
           - {labels: '{alertname="GatewayMissing"}', value: 1}
+          - {labels: '{alertname="NetworkServiceMissing"}', value: 1}
           - {labels: '{alertname="ProcessRestarting"}', value: 1}
           - {labels: '{alertname="SeveralLeaders"}', value: 1}
           - {labels: '{alertname="OperatorMissing"}', value: 1}

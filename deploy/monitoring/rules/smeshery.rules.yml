@@ -33,6 +33,16 @@ groups:
         annotations:
           summary: "No gateway checks the node"
           runbook: "docs/reference/problems.md#gatewaymissing"
+      - alert: NetworkServiceMissing
+        expr: |-
+          max by (network, network_service) (last_over_time(smeshery_build_info{network_service!=""}[14d]))
+          unless on (network, network_service) smeshery_build_info
+        for: 300s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The network's service {{ $labels.network_service }} is not running"
+          runbook: "docs/reference/problems.md#networkservicemissing"
       - alert: ProcessRestarting
         expr: |-
           changes(process_start_time_seconds[30m]) > 3
