@@ -28,6 +28,8 @@ type Network struct {
 	program  string
 	notify   func(format string, args ...any)
 	attached bool // see Attach
+	// prometheus has the memory and the processor time of attached nodes; it may be empty.
+	prometheus string
 
 	mu    sync.Mutex // for Plan, too
 	nodes []*member

@@ -45,9 +45,9 @@ type Status struct {
 	Separated bool `json:"separated"`
 	// Differs: another node has another root after the same layer.
 	Differs bool `json:"differs"`
-	// Memory is the resident size of the node's process in bytes, without Postgres.
+	// Memory is the resident size of the node's processes in bytes, without Postgres.
 	Memory int64 `json:"memory"`
-	// CPU is the time that it used, in seconds.
+	// CPU is the time that they used, in seconds.
 	CPU float64 `json:"cpu"`
 }
 
@@ -92,7 +92,16 @@ func (n *Network) Status(ctx context.Context) []Status {
 	for i, m := range nodes {
 		all.Spawn(func() { out[i] = m.status(ctx) })
 	}
+	var usage map[string]stat
+	if n.prometheus != "" {
+		usage, _ = readUsage(ctx, n.prometheus) // while it is unavailable, the table has no figures
+	}
 	all.Join()
+	for i := range out {
+		if used, ok := usage[out[i].Name]; ok {
+			out[i].Memory, out[i].CPU = used.memory, used.cpu
+		}
+	}
 	compare(out)
 	return out
 }
@@ -184,7 +193,7 @@ func Table(all []Status) string {
 		if s.Rewarded > 0 {
 			rewarded = fmt.Sprint("layer ", s.Rewarded)
 		}
-		used := "-\t-" // no process on this machine
+		used := "-\t-" // the node is stopped, or was not scraped yet
 		if s.Memory > 0 {
 			used = fmt.Sprintf("%d MB\t%.0f s", s.Memory>>20, s.CPU)
 		}
