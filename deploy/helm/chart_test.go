@@ -41,8 +41,11 @@ func checkSettings(t *testing.T, m manifests) {
 	cert, key := certtest.New(t).Issue(t)
 	require.NotEmpty(t, m.kind("ConfigMap"))
 	for _, c := range m.kind("ConfigMap") {
-		dir := t.TempDir()
-		for file := range secretFiles(m.pods()[c.at("metadata", "labels", component).(string)]) {
+		dir, name := t.TempDir(), c.at("metadata", "labels", component).(string)
+		if name == "certifier" { // its file has another format; TestChart_RunsACreatedNetwork starts it
+			continue
+		}
+		for file := range secretFiles(m.pods()[name]) {
 			target := cert
 			if file == "tls.key" {
 				target = key
@@ -112,7 +115,8 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 	require.NotEqual(t, secret.at("data", "state.nk"),
 		render(t, "smeshery", installations["split"])["Secret/n-credentials"].at("data", "state.nk"))
 	for _, a := range contract.Accounts() {
-		if a.Service == contract.SupervisorAccount {
+		// The chart's PoETs have their own servers.
+		if a.Service == contract.SupervisorAccount || a.Service == contract.PoetService {
 			continue
 		}
 		expected := []string{a.Service + ".nk"}
@@ -336,6 +340,17 @@ func TestChart_RefusesWrongValues(t *testing.T) {
 		"privateAPI.caSecret=a":                 "certificateSecret is missing",
 		"config.main.data-folder=/tmp":          "config.main.data-folder is set by the chart",
 		"config.api.grpc-private-listener=:123": "config.api.grpc-private-listener is set by the chart",
+
+		"networkServices.certifier.enabled=true":                  "keySecret is missing",
+		"networkServices.certifier.url=https://a":                 "require each other",
+		"networkServices.bootnodes.instances.a.storage=1Gi":       "advertise",
+		"networkServices.bootnodes.instances.a.advertise=/dns4/a": "keySecret is missing",
+		"networkServices.poets.instances.a.phase=1h":              "phase",
+		"networkServices.poets.instances.a.cycleGap=60":           "cycleGap",
+		"networkServices.poets.instances.A.cycleGap=1h":           "pattern",
+
+		"networkServices.keySecret=a,networkServices.certifier.enabled=true":                        "post_cfg",
+		"networkServices.keySecret=a,networkServices.bootnodes.instances.a.advertise=/dns4/a/p2p/b": "peer id",
 
 		"certificateSecret=a,privateAPI.caSecret=b,postServices.caSecret=b":          "must differ",
 		"mode=split,operator.enabled=true,certificateSecret=a,privateAPI.caSecret=b": "operator.certificateSecret",

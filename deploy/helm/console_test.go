@@ -22,6 +22,13 @@ func TestChart_Console(t *testing.T) {
 		}
 	}
 
+	published := render(t, "smeshery",
+		"--set console.service.type=NodePort,console.service.nodePort=30088,console.tokenSecret=tokens")
+	checkSettings(t, published)
+	require.Contains(t, published["ConfigMap/n-node"].at("data", "config.json"), `"console-auth":"session"`)
+	require.Equal(t, 30088, published["Service/n-console"].list("spec", "ports")[0]["nodePort"])
+	require.Empty(t, published.kind("Ingress"))
+
 	const proxy = "--set console.host=node.example,console.proxy.networks={10.0.0.0/8}"
 	m := render(t, "smeshery", proxy+",console.from[0].podSelector.matchLabels.app=ingress")
 	checkSettings(t, m)
@@ -29,6 +36,7 @@ func TestChart_Console(t *testing.T) {
 	require.Len(t, m["NetworkPolicy/n-console"].list("spec", "ingress")[0].list("from"), 1)
 	for flags, expected := range map[string]string{
 		proxy: "requires console.from", "--set console.host=node.example": "requires either",
+		"--set console.service.type=LoadBalancer": "requires console.tokenSecret",
 	} {
 		out, err := template("smeshery", flags).CombinedOutput()
 		require.Error(t, err)

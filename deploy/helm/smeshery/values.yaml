@@ -1,4 +1,5 @@
-# One release is one Spacemesh node. The guide is docs/operations/kubernetes.md.
+# One release is one Spacemesh node. It can also run the services of a network: see networkServices.
+# The guide is docs/operations/kubernetes.md.
 
 # single: one pod with all services, Postgres and NATS. split: pods for each service.
 # It cannot be changed later.
@@ -7,7 +8,7 @@ mode: single
 network: mainnet
 # Required: the address that receives the rewards of identities without their own.
 coinbase: ""
-# More settings, by section, as `smeshery config print` lists them. Those that the chart sets are refused.
+# More settings, by section, as `smeshery config print` lists them. Other values for those that the chart sets are refused.
 config: {}
 
 identities:
@@ -36,13 +37,13 @@ image:
   # Names of Secrets for the registry.
   pullSecrets: []
 
-# Stops all services, but not Postgres and NATS of mode split: for restores and imports.
+# Stops all services of the node, for restores and imports. Postgres and NATS of mode split, bootnodes, PoETs and the certifier continue.
 stopped: false
 # Starts a pod with a shell, the keys and the login of the database's owner, for `smeshery identity`.
 # Mode single has it only while it is stopped: its own pod has all of that.
 toolbox: false
 
-# For all pods. single, operator, each of services and workerPools, postgres.server and nats.server can override them.
+# For all pods. single, operator, each of services and workerPools, postgres.server, nats.server, and the bootnodes, PoETs and certifier of networkServices can override them.
 pods:
   # As in a pod's spec.
   nodeSelector: {}
@@ -79,8 +80,8 @@ services:
   # Each replica has a volume, and proves the data that it initialized there: never remove one that has data.
   # With openclProvider, an id of `smeshery post providers`, it initializes on that device.
   post-worker: {replicas: 1, storage: 512Gi, resources: {requests: {cpu: 20m, memory: 384Mi}}}
-  # Only with poet.enabled. One replica does a round's work, which takes a whole core.
-  poet: {replicas: 1, storage: 4Gi, resources: {requests: {cpu: 100m, memory: 64Mi}}}
+  # Only with networkServices.bootstrap.enabled. All replicas serve the same documents, which are in the database.
+  bootstrap: {replicas: 2, resources: {requests: {cpu: 10m, memory: 128Mi}}}
 
 # More post-workers of mode split, by name, with what differs from services.post-worker. A farm uses the operator instead.
 workerPools: {}
@@ -116,11 +117,54 @@ api:
   # RELEASE-api: the public API, gRPC on 9092 (nodePort) and JSON on 9070 (jsonNodePort).
   service: {type: ClusterIP, nodePort: 0, jsonNodePort: 0, annotations: {}}
 
-poet:
-  # Runs a PoET, for a network of your own. Identities register there unless config names others.
-  enabled: false
-  # RELEASE-poet-api, on 10010.
-  service: {type: ClusterIP, nodePort: 0, annotations: {}}
+# What a network needs beside its nodes. `smeshery network create` writes these values, and one release of the
+# network runs them. See docs/operations/network-services.md.
+networkServices:
+  # A Secret with the files of the directory keys: bootnode-NAME.key, poet-NAME.key and certifier.key. Each pod gets only its own key.
+  keySecret: ""
+  # Each bootnode is a whole node in one pod that does not smesh. New members connect to it first.
+  bootnodes:
+    # The bootnodes by name. Each has advertise, its public multiaddress without the peer id, and can override the values below.
+    instances: {}
+    # RELEASE-bootnode-NAME, on 7513.
+    service: {type: ClusterIP, nodePort: 0, annotations: {}}
+    # For its database, which grows as that of every node does.
+    storage: 128Gi
+    # For a small network. A bootnode of a large one needs what single.resources requests.
+    resources: {requests: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}}
+  # Each PoET is one pod with its own database, so it does not depend on the node or on other PoETs.
+  poets:
+    # The PoETs by name. Each can have its own phaseShift and cycleGap instead of those in config.poet, and can override the values below.
+    # Unless config names PoETs, the node's identities register at those that have no times of their own.
+    instances: {}
+    # RELEASE-poet-NAME, on 10010.
+    service: {type: ClusterIP, nodePort: 0, annotations: {}}
+    # For its registrations, its proofs and the files of the current round.
+    storage: 16Gi
+    # A round takes one whole core, and a slower core lowers the weight of all its members.
+    resources: {requests: {cpu: 1, memory: 384Mi}}
+  # It verifies the PoST proof of an identity once. The PoETs accept its certificate instead of a proof of work.
+  certifier:
+    # Runs it.
+    enabled: false
+    # Its public URL, which the PoETs send to the nodes. Empty is none: the PoETs then require a proof of work.
+    url: ""
+    # Its public key in base64, which the PoETs trust; required with url.
+    publicKey: ""
+    # The file of `smeshery certifier` without listen, metrics and signing_key. It requires post_cfg and init_cfg.
+    config: {limits: {max_pending_requests: 100}}
+    # It has no state.
+    replicas: 2
+    # RELEASE-certifier, on 8080.
+    service: {type: ClusterIP, nodePort: 0, annotations: {}}
+    # RandomX needs 256 MiB.
+    resources: {requests: {cpu: 50m, memory: 320Mi}}
+  # The bootstrap server publishes beacons and active sets. It is a service of the node, whose ATXs it reads.
+  bootstrap:
+    # Runs it: in mode single in the node's pod, and in mode split as services.bootstrap.
+    enabled: false
+    # RELEASE-bootstrap-api, on 8080.
+    service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
 # A Secret with the node's tls.crt and tls.key, such as cert-manager's, for postServices and privateAPI.
 certificateSecret: ""
@@ -136,8 +180,11 @@ postServices:
   service: {type: ClusterIP, nodePort: 0, annotations: {}}
 
 console:
-  # The host name of an Ingress for the web console; it requires tokenSecret or proxy. Empty: only kubectl port-forward reaches it.
+  # The host name of an Ingress for the web console; it requires tokenSecret or proxy. Empty creates no Ingress.
   host: ""
+  # RELEASE-console, on 10088. Another type than ClusterIP publishes the console without TLS, and requires tokenSecret.
+  # With ClusterIP and without a host, only kubectl port-forward reaches the console.
+  service: {type: ClusterIP, nodePort: 0, annotations: {}}
   # Of the Ingress; empty is the cluster's default.
   ingressClass: ""
   # A Secret with the host's certificate; empty is the ingress controller's.

@@ -5,7 +5,7 @@ stopped: true
 pods: {nodeSelector: {rack: "7"}, tolerations: [{operator: Exists}], annotations: {team: a}, storageClass: fast}
 priorityClassName: high
 p2p: {keySecret: peers, serveBandwidth: 12500000, service: {type: NodePort, nodePort: 31513}}
-poet: {enabled: true}
+networkServices: {bootstrap: {enabled: true}, poets: {instances: {main: {}}}}
 certificateSecret: node
 postServices: {caSecret: post-services, service: {type: LoadBalancer, annotations: {pool: inner}}}
 privateAPI: {caSecret: operators}

@@ -86,7 +86,8 @@ func newCluster(t testing.TB) *world {
 	})
 	w.run("helm", "install", release, chart, "--kubeconfig", w.kubeconfig, "--namespace", namespace,
 		"--values", chart+"/examples/standalone.yaml",
-		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z")
+		"--set", "mode=split,operator.enabled=true,config.genesis.genesis-time=2026-01-01T00:00:00Z",
+		"--set", "config.main.poet-servers[0].address=http://poet.invalid") // startNetwork runs the real one
 	return w
 }
 

@@ -2,5 +2,4 @@
 network: standalone
 coinbase: standalone1qqqqqqp3qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqvqtwcg # an account without a key
 identities: {units: 1}
-poet: {enabled: true}
 single: {storage: 4Gi, resources: {requests: {cpu: 100m, memory: 640Mi, ephemeral-storage: 16Mi}}}

@@ -12,12 +12,10 @@
 {{- $api := dict "grpc-public-listener" ":9092" "grpc-json-listener" ":9070" "grpc-private-listener" "" "grpc-post-listener" "" }}
 {{- $p2p := dict "listen" (list "/ip4/0.0.0.0/tcp/7513") "disable-natport" true }}
 {{- $data := dict "smeshing-opts-numunits" $v.identities.units }}
-{{- $poet := "http://127.0.0.1:10010" }}
 
 {{- if eq $v.mode "single" }}
   {{- $_ := set $own "log-file" "/dev/stderr" }}
 {{- else }}
-  {{- $poet = printf "http://%s-poet-api:10010" $release }}
   {{- $_ := set $own "targets" (list .w.service) }}
   {{- if ne .w.service "post-worker" }}{{ $_ := set $own "database" (include "smeshery.database" .root) }}{{ end }}
   {{- $_ := set $own "nats" ($v.nats.url | default (printf "nats://%s-nats:4222" $release)) }}
@@ -25,7 +23,7 @@
   {{- if $v.nats.caSecret }}{{ $_ := set $own "nats-tls-ca-cert" "/secrets/nats-ca.crt" }}{{ end }}
 {{- end }}
 {{- $_ := merge $own (include "smeshery.consoleSettings" . | fromJson) (include "smeshery.webhookSettings" . | fromJson) }}
-{{- if $ports.poet }}{{ $_ := set $own "poet-listener" ":10010" }}{{ end }}
+{{- if $ports.bootstrap }}{{ $_ := set $own "bootstrap-listener" ":8080" }}{{ end }}
 {{- if or $ports.post $ports.private }}
   {{- $_ := merge $api (dict "grpc-tls-cert" "/secrets/tls.crt" "grpc-tls-key" "/secrets/tls.key") }}
 {{- end }}
@@ -47,18 +45,18 @@
 {{- if ne $v.network "mainnet" }}{{ $_ := set $chart "preset" $v.network }}{{ end }}
 {{- include "smeshery.disjoint" (list "config" $v.config $chart) }}
 {{- $defaults := dict }}
-{{- if $v.poet.enabled }}{{ $_ := set $defaults "main" (dict "poet-servers" (list (dict "address" $poet))) }}{{ end }}
+{{- with include "smeshery.poetServers" .root | fromJsonArray }}{{ $_ := set $defaults "main" (dict "poet-servers" .) }}{{ end }}
 {{- if eq (.w.role | default "") "storage" }}{{ $_ := set $defaults "smeshery" (dict "remote-k2pow" "cluster") }}{{ end }}
 {{- mergeOverwrite $defaults (deepCopy $v.config) $chart | toRawJson }}
 {{- end }}
 
-{{/* Fails if the user's settings have one of the chart's. It takes their path, and both. */}}
+{{/* Fails if the user's settings contradict the chart's. It takes their path, and both. */}}
 {{- define "smeshery.disjoint" -}}
 {{- $path := index . 0 }}{{ $user := index . 1 }}
 {{- range $key, $value := index . 2 }}
   {{- if and (kindIs "map" $value) (kindIs "map" (get $user $key)) }}
     {{- include "smeshery.disjoint" (list (print $path "." $key) (get $user $key) $value) }}
-  {{- else if hasKey $user $key }}
+  {{- else if and (hasKey $user $key) (not (deepEqual $value (get $user $key))) }}
     {{- fail (printf "%s.%s is set by the chart; remove it, and see values.yaml" $path $key) }}
   {{- end }}
 {{- end }}

@@ -1,7 +1,12 @@
-{{/* The console's settings, as JSON. Without a host it stays on the loopback address of its pod. */}}
+{{/* Not empty if the console is published. Otherwise it stays on the loopback address of its pod. */}}
+{{- define "smeshery.consolePublished" -}}
+{{- if or .Values.console.host (ne .Values.console.service.type "ClusterIP") }}true{{ end }}
+{{- end }}
+
+{{/* The console's settings, as JSON. */}}
 {{- define "smeshery.consoleSettings" -}}
 {{- $c := .root.Values.console }}{{ $out := dict }}
-{{- if and $c.host .w.ports.grpc }}
+{{- if and (include "smeshery.consolePublished" .root) .w.ports.grpc }}
   {{- $out = dict "console-listener" ":10088" }}
   {{- if $c.proxy.networks }}
     {{- $_ := merge $out (dict "console-auth" "proxy" "console-proxies" $c.proxy.networks "console-operators" $c.proxy.operators) }}
@@ -16,7 +21,7 @@
 {{/* Its files in /secrets. */}}
 {{- define "smeshery.consoleSecrets" -}}
 {{- $c := .root.Values.console }}
-{{- if and $c.host .w.ports.grpc }}
+{{- if and (include "smeshery.consolePublished" .root) .w.ports.grpc }}
   {{- include "smeshery.secretFile" (list $c.tokenSecret "operator" "console-operator") }}
   {{- include "smeshery.secretFile" (list $c.tokenSecret "viewer" "console-viewer") }}
 {{- end }}

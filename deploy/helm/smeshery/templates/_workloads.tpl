@@ -6,7 +6,7 @@ The workloads that run services, as YAML by name. Each has its values, and:
 {{- define "smeshery.workloads" -}}
 {{- $v := .Values }}
 {{- $ports := dict "gossip" (dict "p2p" 7513) "api-gateway" (dict "grpc" 9092 "json" 9070) }}
-{{- if $v.poet.enabled }}{{ $_ := set $ports "poet" (dict "poet" 10010) }}{{ end }}
+{{- if $v.networkServices.bootstrap.enabled }}{{ $_ := set $ports "bootstrap" (dict "bootstrap" 8080) }}{{ end }}
 {{- if $v.postServices.caSecret }}{{ $_ := set $ports "activation" (dict "post" 9095) }}{{ end }}
 {{- if or $v.privateAPI.caSecret $v.operator.enabled }}{{ $_ := set (get $ports "api-gateway") "private" 9093 }}{{ end }}
 {{- $out := dict }}
@@ -15,7 +15,7 @@ The workloads that run services, as YAML by name. Each has its values, and:
   {{- range $ports }}{{ $all = merge $all . }}{{ end }}
   {{- $_ := set $out "node" (merge (dict "service" "all" "replicas" 1 "ports" $all) $v.single) }}
 {{- else }}
-  {{- range $name, $s := omit $v.services (ternary "" "poet" $v.poet.enabled) }}
+  {{- range $name, $s := omit $v.services (ternary "" "bootstrap" $v.networkServices.bootstrap.enabled) }}
     {{- $_ := set $out $name (merge (dict "service" $name "ports" (get $ports $name | default dict)) $s) }}
   {{- end }}
   {{- range $name, $pool := $v.workerPools }}
@@ -135,9 +135,18 @@ storageClassName: {{ . }}
 {{- end }}
 {{- end }}
 
+{{/* The spec of a Service for clients, up to its selector. It takes the values of that Service. */}}
+{{- define "smeshery.serviceType" -}}
+type: {{ .type }}
+{{- if ne .type "ClusterIP" }}
+{{- /* Limits apply to each client's address. */}}
+externalTrafficPolicy: Local
+{{- end }}
+{{- end }}
+
 {{/* What all StatefulSets have. Kubernetes never deletes their volumes. */}}
 {{- define "smeshery.stateful" -}}
-serviceName: {{ .root.Release.Name }}-{{ .name }}
+serviceName: {{ .root.Release.Name }}-{{ .name }}{{ .suffix }}
 podManagementPolicy: Parallel
 volumeClaimTemplates:
   - metadata: {name: data}

@@ -1,5 +1,8 @@
 {{- $c := .Values.console }}
-{{- if $c.host }}
+{{- if include "smeshery.consolePublished" . }}
+{{- if and (ne $c.service.type "ClusterIP") (or $c.proxy.networks (not $c.tokenSecret)) }}
+  {{- fail (printf "console.service.type: %s requires console.tokenSecret, and no console.proxy" $c.service.type) }}
+{{- end }}
 {{- if eq (empty $c.tokenSecret) (empty $c.proxy.networks) }}
   {{- fail "console.host requires either console.tokenSecret or console.proxy.networks" }}
 {{- end }}
@@ -10,12 +13,16 @@
 {{- $pods := include "smeshery.selector" (dict "root" . "name" (eq .Values.mode "single" | ternary "node" "api-gateway")) }}
 apiVersion: v1
 kind: Service
-metadata: {{- $metadata | nindent 2 }}
+metadata:
+  {{- $metadata | nindent 2 }}
+  annotations: {{ toJson $c.service.annotations }}
 spec:
+  {{- include "smeshery.serviceType" $c.service | nindent 2 }}
   {{- /* It is needed most while the node is not ready. */}}
   publishNotReadyAddresses: true
   selector: {{- $pods | nindent 4 }}
-  ports: [{name: console, port: 10088}]
+  ports: [{name: console, port: 10088{{ with $c.service.nodePort }}, nodePort: {{ . }}{{ end }}}]
+{{- if $c.host }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -32,6 +39,7 @@ spec:
       http:
         paths:
           - {path: /, pathType: Prefix, backend: {service: {name: {{ .Release.Name }}-console, port: {name: console}}}}
+{{- end }}
 {{- if .Values.networkPolicy.enabled }}
 ---
 apiVersion: networking.k8s.io/v1

@@ -5,6 +5,7 @@ wait for the migration. A Job cannot be changed, so its name changes with the va
 */}}
 {{- $suffix := print (toJson .Values) .Chart.Version .Chart.AppVersion .Release.Revision | sha256sum | trunc 8 | print "-" }}
 {{- $c := dict "root" . "name" "migrate" "suffix" $suffix "image" "smeshery" }}
+{{- $recovery := dig "recovery" "recovery-uri" "" .Values.config }}
 apiVersion: batch/v1
 kind: Job
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
@@ -43,14 +44,22 @@ spec:
       containers:
         - name: migrate
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [migrate, --database, {{ include "smeshery.database" . | quote }}, --passfile, /secrets/services.pgpass]
+          args:
+            - migrate
+            - {{ print "--database=" (include "smeshery.database" .) | quote }}
+            - --passfile=/secrets/services.pgpass
+            {{- /* No service has the login that may restore a checkpoint. */}}
+            {{- if $recovery }}
+            - --config=/config/config.json
+            {{- end }}
           env:
             - {name: PGUSER, value: {{ quote .Values.postgres.owner }}}
           volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
             - {name: secrets, mountPath: /secrets, readOnly: true}
       volumes:
-        {{- if .Values.snapshot.url }}
         - {name: config, configMap: {name: {{ .Release.Name }}-state}}
+        {{- if .Values.snapshot.url }}
         - name: work
           {{- with .Values.snapshot.storage }}
           ephemeral:

@@ -2,6 +2,7 @@
 {{- $release := include "smeshery.selector" (dict "root" .) | fromYaml | toJson }}
 {{- $workers := list "post-worker" "storage-workers" "k2pow-workers" }}
 {{- range $pool, $_ := .Values.workerPools }}{{ $workers = append $workers (print "post-worker-" $pool) }}{{ end }}
+{{- $others := include "smeshery.networkServices" . | fromYaml | keys | sortAlpha }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {{- include "smeshery.metadata" (dict "root" . "name" "internal") | nindent 2 }}
@@ -12,7 +13,7 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{ $release }}
-            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ concat $workers (list "gpu-workers" "operator") | toJson }}}]
+            matchExpressions: [{key: app.kubernetes.io/component, operator: NotIn, values: {{ concat $workers $others (list "gpu-workers" "operator") | toJson }}}]
       ports: [{port: 4222}, {port: 5432}, {port: 9090}]
     - from:
         - podSelector:
@@ -25,8 +26,8 @@ spec:
     {{- end }}
 {{- if eq .Values.mode "split" }}
 {{- /* The others dial addresses that the chart cannot know: peers, PoETs, bootstrap, API and snapshot servers. */}}
-{{- $internal := list "state" "api-gateway" "postgres" "nats" }}
-{{- if not .Values.snapshot.url }}{{ $internal = append $internal "migrate" }}{{ end }}
+{{- $internal := list "state" "api-gateway" "bootstrap" "postgres" "nats" }}
+{{- if not (or .Values.snapshot.url (dig "recovery" "recovery-uri" "" .Values.config)) }}{{ $internal = append $internal "migrate" }}{{ end }}
 {{- $closed := dict "egress" $internal "workers-egress" $workers }}
 {{- range $name, $components := $closed }}
 {{- $servers := dict "4222" $.Values.nats.url }}

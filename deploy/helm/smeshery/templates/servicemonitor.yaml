@@ -12,5 +12,11 @@ spec:
       interval: 15s
       honorLabels: true
       {{- /* Alerts and dashboards take all targets with the same value for one node. */}}
-      relabelings: [{action: replace, targetLabel: network, replacement: {{ .Release.Namespace }}/{{ .Release.Name }}}]
+      {{- $node := print .Release.Namespace "/" .Release.Name }}
+      relabelings:
+        - {action: replace, targetLabel: network, replacement: {{ $node }}}
+        {{- /* For the alert NetworkServiceMissing. */}}
+        - {action: replace, targetLabel: network_service, sourceLabels: [__meta_kubernetes_service_label_smeshery_io_network_service]}
+        {{- /* A bootnode is another node. */}}
+        - {action: replace, targetLabel: network, sourceLabels: [network_service], regex: (bootnode-.+), replacement: "{{ $node }}-$1"}
 {{- end }}

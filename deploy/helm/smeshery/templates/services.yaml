@@ -4,7 +4,11 @@
 ---
 apiVersion: v1
 kind: Service
-metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+metadata:
+  {{- include "smeshery.metadata" $c | nindent 2 }}
+    {{- if $w.ports.bootstrap }}
+    smeshery.io/network-service: bootstrap
+    {{- end }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -17,7 +21,7 @@ spec:
   {{- $s := $v.api.service }}
   {{- $_ := set $services "api" (dict "values" $s "ports" (dict "grpc" $s.nodePort "json" $s.jsonNodePort)) }}
 {{- end }}
-{{- range list (list "poet-api" "poet" $v.poet) (list "post-services" "post" $v.postServices) (list "private-api" "private" $v.privateAPI) }}
+{{- range list (list "bootstrap-api" "bootstrap" $v.networkServices.bootstrap) (list "post-services" "post" $v.postServices) (list "private-api" "private" $v.privateAPI) }}
   {{- $port := index . 1 }}{{ $s := (index . 2).service }}
   {{- if hasKey $w.ports $port }}{{ $_ := set $services (index . 0) (dict "values" $s "ports" (dict $port $s.nodePort)) }}{{ end }}
 {{- end }}
@@ -33,11 +37,7 @@ metadata:
   {{- include "smeshery.metadata" (dict "root" $ "name" $service) | nindent 2 }}
   annotations: {{ toJson $s.values.annotations }}
 spec:
-  type: {{ $s.values.type }}
-  {{- if ne $s.values.type "ClusterIP" }}
-  {{- /* Limits apply to each client's address. */}}
-  externalTrafficPolicy: Local
-  {{- end }}
+  {{- include "smeshery.serviceType" $s.values | nindent 2 }}
   {{- if or $s.pod (eq $v.mode "single") }}
   {{- /* No other pod could do better, and a node that syncs is not ready. */}}
   publishNotReadyAddresses: true

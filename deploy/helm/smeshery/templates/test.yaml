@@ -23,6 +23,12 @@ spec:
         - http://{{ .Release.Name }}-operator:9090/readyz
         {{- end }}
         - tcp://{{ .Release.Name }}-api:9092
-        {{- if .Values.poet.enabled }}
-        - http://{{ .Release.Name }}-poet-api:10010/v1/info
+        {{- if .Values.networkServices.bootstrap.enabled }}
+        - tcp://{{ .Release.Name }}-bootstrap-api:8080
+        {{- end }}
+        {{- range $name, $w := include "smeshery.networkServices" . | fromYaml }}
+        {{- if $w.replicas }}
+        - http://{{ $.Release.Name }}-{{ $name }}-metrics:9090/readyz
+        - tcp://{{ $.Release.Name }}-{{ $name }}:{{ $w.port }}
+        {{- end }}
         {{- end }}

@@ -8,7 +8,7 @@
 {{- if not (hasPrefix (print $hrp "1") $v.coinbase) }}
   {{- fail (printf "coinbase: %q, expected an address of %s, which begins with %s1; `smeshery wallet create` makes one" $v.coinbase $v.network $hrp) }}
 {{- end }}
-{{- if and (or (eq $v.network "fastnet") (and $split (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
+{{- if and (or (eq $v.network "fastnet") (and (or $split $v.networkServices.poets.instances) (eq $v.network "standalone"))) (not (dig "genesis" "genesis-time" "" $v.config)) }}
   {{- fail (printf "config.genesis.genesis-time is missing: the preset %s has none; for a new network add --set config.genesis.genesis-time=%s, and retain that value" $v.network (dateInZone "2006-01-02T15:04:05Z" now "UTC")) }}
 {{- end }}
 {{- with dig "genesis" "genesis-time" "" $v.config }}
@@ -54,6 +54,27 @@
 {{- end }}
 {{- if and $v.operator.enabled (ne (empty $v.privateAPI.caSecret) (empty $v.operator.certificateSecret)) }}
   {{- fail "privateAPI.caSecret and operator.certificateSecret require each other: the operator is a client of the private API" }}
+{{- end }}
+{{- $n := $v.networkServices }}
+{{- if and (or $n.bootnodes.instances $n.certifier.enabled) (not $n.keySecret) }}
+  {{- fail "networkServices.keySecret is missing: bootnodes and the certifier need the keys that `smeshery network create` has written" }}
+{{- end }}
+{{- if and $n.bootnodes.instances (eq $v.network "standalone") }}
+  {{- fail "networkServices.bootnodes: the network standalone has no peers" }}
+{{- end }}
+{{- range $name, $bootnode := $n.bootnodes.instances }}
+  {{- if contains "/p2p/" $bootnode.advertise }}
+    {{- fail (printf "networkServices.bootnodes.instances.%s.advertise: expected an address without /p2p/ and the peer id" $name) }}
+  {{- end }}
+{{- end }}
+{{- if ne (empty $n.certifier.url) (empty $n.certifier.publicKey) }}
+  {{- fail "networkServices.certifier.url and publicKey require each other" }}
+{{- end }}
+{{- if and $n.certifier.enabled (not (and $n.certifier.config.post_cfg $n.certifier.config.init_cfg)) }}
+  {{- fail "networkServices.certifier.config requires post_cfg and init_cfg; `smeshery network create --certifier` writes them" }}
+{{- end }}
+{{- if and $split (eq $v.network "standalone") (not $n.poets.instances) (not (dig "main" "poet-servers" "" $v.config)) }}
+  {{- fail "a standalone network of mode split needs a PoET: add one to networkServices.poets.instances, such as main: {}" }}
 {{- end }}
 {{- $peers := ternary (int $v.services.gossip.replicas) 1 $split }}
 {{- if and $v.p2p.advertise (ne (len $v.p2p.advertise) $peers) }}

@@ -86,7 +86,7 @@ spec:
             - {name: {{ $port }}, containerPort: {{ $number }}{{ with and (eq $port "p2p") $v.p2p.hostPort }}, hostPort: {{ . }}{{ end }}}
             {{- end }}
           {{- include "smeshery.probes" $c | nindent 10 }}
-          {{- if eq $name "api-gateway" }}
+          {{- if has $name (list "api-gateway" "bootstrap") }}
           {{- /* Until Services send no more connections. */}}
           lifecycle: {preStop: {sleep: {seconds: 3}}}
           {{- else if $graceful }}

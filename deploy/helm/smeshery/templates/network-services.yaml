@@ -1,0 +1,108 @@
+{{- $v := .Values }}{{ $release := .Release.Name }}{{ $keys := $v.networkServices.keySecret }}
+{{- $all := include "smeshery.networkServices" . | fromYaml }}
+{{- range $name, $w := $all }}
+{{- $stateful := ne $w.kind "certifier" }}
+{{- $c := dict "root" $ "name" $name "w" $w "image" ($stateful | ternary "smeshery-full" "smeshery") }}
+{{- $config := include (printf "smeshery.%sConfig" $w.kind) $c }}
+{{- $_ := set $c "checksum" (sha256sum $config) }}
+{{- $metrics := merge (dict "suffix" "-metrics") $c }}
+{{- $siblings := list }}
+{{- range $other, $o := $all }}{{ if eq $o.kind $w.kind }}{{ $siblings = append $siblings $other }}{{ end }}{{ end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+data: {config.json: {{ quote $config }}}
+---
+apiVersion: apps/v1
+kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  replicas: {{ int $w.replicas }}
+  selector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+  {{- if $stateful }}
+  {{- include "smeshery.stateful" $metrics | nindent 2 }}
+  {{- else }}
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  {{- end }}
+  template:
+    {{- include "smeshery.pod" $c | nindent 4 }}
+      affinity:
+        {{- /* The loss of a Kubernetes node should leave one of each kind. */}}
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels: {{- include "smeshery.selector" (dict "root" $) | nindent 20 }}
+                  matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: {{ toJson $siblings }}}]
+      containers:
+        - name: smeshery
+          {{- include "smeshery.container" $c | nindent 10 }}
+          args: [{{ $stateful | ternary "run" "certifier" }}, --config=/config/config.json]
+          {{- if not $stateful }}
+          env: [{name: CERTIFIER_SIGNING_KEY, valueFrom: {secretKeyRef: {name: {{ $keys }}, key: certifier.key}}}]
+          {{- /* Until its Service sends no more connections. */}}
+          lifecycle: {preStop: {sleep: {seconds: 3}}}
+          {{- end }}
+          ports: [{name: metrics, containerPort: 9090}, {name: {{ $w.kind }}, containerPort: {{ $w.port }}}]
+          {{- include "smeshery.probes" $c | nindent 10 }}
+          volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
+            {{- if $stateful }}
+            - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: shm, mountPath: /dev/shm}
+            {{- end }}
+      volumes:
+        - {name: config, configMap: {name: {{ $release }}-{{ $name }}}}
+        {{- if $stateful }}
+        - name: secrets
+          projected:
+            defaultMode: 0440
+            sources: {{ include "smeshery.secretFile" (list $keys (print $name ".key") "key") | fromYamlArray | toJson }}
+        - {name: tmp, emptyDir: {}}
+        - {name: shm, emptyDir: {medium: Memory}}
+        {{- end }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "smeshery.metadata" $c | nindent 2 }}
+  annotations: {{ toJson $w.service.annotations }}
+spec:
+  {{- include "smeshery.serviceType" $w.service | nindent 2 }}
+  {{- if eq $w.kind "bootnode" }}
+  {{- /* It is not ready before it has synced, and for that it needs peers. */}}
+  publishNotReadyAddresses: true
+  {{- end }}
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
+  ports: [{name: {{ $w.kind }}, port: {{ $w.port }}{{ with $w.service.nodePort }}, nodePort: {{ . }}{{ end }}}]
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "smeshery.metadata" $metrics | nindent 2 }}
+    smeshery.io/network-service: {{ $name }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "smeshery.selector" $c | nindent 4 }}
+  ports: [{name: metrics, port: 9090}]
+{{- if $v.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
+  {{- /* Only a bootnode opens connections. */}}
+  policyTypes: [Ingress{{ if ne $w.kind "bootnode" }}, Egress{{ end }}]
+  ingress: [{ports: [{port: {{ $w.port }}}]}]
+{{- end }}
+{{- end }}

@@ -1,3 +1,0 @@
-mode: split
-poet: {enabled: true, service: {type: NodePort}}
-nats: {restartOnUpgrade: false}
