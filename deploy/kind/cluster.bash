@@ -8,6 +8,8 @@ control_plane=$cluster-control-plane
 opencl_node=$cluster-worker
 state=$PWD/.build/kind
 network=$state/network
+# The release that also runs the services of the network.
+founder=node-1
 # The user's own clusters are never touched.
 export KUBECONFIG=$state/kubeconfig HELM_NAMESPACE=smeshery PATH=$PATH:$PWD/.build/tools
 
@@ -20,6 +22,13 @@ kubectl() { docker exec -i $control_plane kubectl --kubeconfig /etc/kubernetes/a
 testnet() { kubectl exec observer-0 -- smeshery testnet "$@" --data-dir /data </dev/null; }
 
 images=(smeshery{,-operator,-full,-opencl})
+
+# secret NAME FILE... creates or replaces a Secret with these files.
+secret() {
+	local file
+	for file in "${@:2}"; do jq -n --arg name "${file##*/}" --rawfile text "$file" '{($name): ($text | @base64)}'; done |
+		jq -s --arg name "$1" '{apiVersion: "v1", kind: "Secret", metadata: {name: $name}, data: add}' | kubectl apply -f - >/dev/null
+}
 
 # load KUBERNETES_NODE IMAGE... copies images from Docker.
 load() { kind load docker-image --quiet --name $cluster --nodes "$@"; }
@@ -55,10 +64,10 @@ prepare_cluster() {
 
 # install_node NODE TAG [FLAG...] installs or upgrades a release.
 install_node() {
-	local own=deploy/kind/values/$1.yaml
-	[[ -e $own ]] || own=/dev/null
-	helm upgrade --install "$1" deploy/helm/smeshery -f "$network/$1/values.json" -f deploy/kind/values/all.yaml -f $own \
-		--set-string "image.tag=$2" "${@:3}" >/dev/null
+	local file files=(-f "$network/values.yaml")
+	[[ $1 != "$founder" ]] || files+=(-f "$network/values-services.yaml")
+	for file in "$state/$1.json" deploy/kind/values/{all,"$1"}.yaml; do [[ ! -e $file ]] || files+=(-f "$file"); done
+	helm upgrade --install "$1" deploy/helm/smeshery "${files[@]}" --set-string "image.tag=$2" "${@:3}" >/dev/null
 }
 
 # eventually WHAT COMMAND... repeats a command until it succeeds, for at most ten minutes.

@@ -7,6 +7,7 @@ nodes:
     extraPortMappings:
       - {listenAddress: 127.0.0.1, hostPort: 30092, containerPort: 30092} # gRPC API of node-0
       - {listenAddress: 127.0.0.1, hostPort: 30070, containerPort: 30070} # JSON API of node-0
+      - {listenAddress: 127.0.0.1, hostPort: 30088, containerPort: 30088} # console of node-0
       - {listenAddress: 127.0.0.1, hostPort: 30010, containerPort: 30010} # PoET
       - {listenAddress: 127.0.0.1, hostPort: 30090, containerPort: 30090} # Prometheus
       - {listenAddress: 127.0.0.1, hostPort: 30030, containerPort: 30030} # Grafana

@@ -1,4 +1,4 @@
-# On node-0's second schedule, with the PoET of the chart network.
+# On the network's second schedule, whose PoET has a later phase.
 apiVersion: smeshery.io/v1alpha1
 kind: IdentitySet
 metadata: {name: late}

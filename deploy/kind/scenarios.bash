@@ -35,10 +35,19 @@ has_k2pow_worker() { [[ $(kubectl get workerpool pocl -o 'jsonpath={.status.k2po
 # query EXPRESSION succeeds if Prometheus has a result. Like a user, it connects to the published port.
 query() { curl -sf http://127.0.0.1:30090/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result != []' >/dev/null; }
 
+# The table has figures for each node.
+measured() { testnet status --json | jq -e 'all(.memory > 0 and .cpu > 0)' >/dev/null; }
+
 scenario_addresses() {
-	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info
+	local count
+	count=$(testnet status --json | jq length)
+	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info http://127.0.0.1:30088/login
 	eventually "the API answers" curl -sfo /dev/null -d '{}' http://127.0.0.1:30070/v1/node/status
-	eventually "Prometheus scrapes all pods of all nodes" query "count(min by (network) (up) == 1) == $(jq '.nodes | length' "$network/plan.json")"
+	eventually "Prometheus scrapes all pods of all nodes, and the bootnode" query "count(min by (network) (up) == 1) == $count + 1"
+	eventually "Prometheus scrapes the five services of the network" query 'count(count by (network_service) (up{network_service!=""})) == 5'
+	eventually "the certifier has signed certificates" query 'certifier_requests_total{status="200"} > 0'
+	eventually "the services of the network are ready" helm test $founder >/dev/null
+	eventually "the table has memory and CPU" measured
 }
 
 # Loads images with a new tag. That for the services of mode split has the program of `make kind-next`.

@@ -132,15 +132,16 @@ scenario_post-service() {
 	kubectl delete pod post-service
 }
 
-# Two new nodes sync. Their only peer is the bootnode, at a hostPort and at a NodePort of its Kubernetes node.
+# Two new nodes sync. Their only peer is node-1, at a hostPort and at a NodePort of its Kubernetes node.
 scenario_peers() {
 	local address peer port
 	address=$(kubectl get pod node-1-node-0 -o 'jsonpath={.status.hostIP}')
-	peer=$(jq -r '.nodes[1].peer_id' "$network/plan.json")
+	peer=$(kubectl logs node-1-node-0 -c smeshery | sed -n 's,^peers .*/p2p/,,p' | sort -u)
+	[[ -n $peer ]] || fail "expected the peer id of node-1 in its output"
 	kubectl label namespace $HELM_NAMESPACE --overwrite pod-security.kubernetes.io/enforce=privileged
 	install_node node-1 "$tag" --set p2p.hostPort=7513,p2p.service.type=NodePort,p2p.service.nodePort=30513
 	for port in 7513 30513; do
-		helm install via-$port deploy/helm/smeshery -f "$network/node-2/values.json" -f deploy/kind/values/all.yaml --set-string "image.tag=$tag" \
+		helm install via-$port deploy/helm/smeshery -f "$network/values.yaml" -f "$state/node-2.json" -f deploy/kind/values/all.yaml --set-string "image.tag=$tag" \
 			--set "identities.initialize={none},single.resources.requests.cpu=5m,config.p2p.disable-dht=true,config.p2p.bootnodes={/ip4/$address/tcp/$port/p2p/$peer}" >/dev/null
 	done
 	for port in 7513 30513; do eventually "a node syncs through port $port" logged via-$port-node-0 "to=synced"; done
@@ -167,6 +168,9 @@ scenario_isolation() {
 	for pod in node-0-post-worker-0 rack-storage; do
 		connects $pod node-0-nats:4222 || fail "$pod cannot reach NATS"
 		! connects $pod node-0-postgres:5432 || fail "$pod can reach Postgres"
-		! connects $pod observer:8080 || fail "$pod can connect to anything"
+		! connects $pod node-1-bootstrap-api:8080 || fail "$pod can connect to anything"
 	done
+	for address in node-1-{bootstrap-api:8080,poet-main:10010,certifier:8080,bootnode-0:7513}; do connects observer-0 "$address" || fail "$address is closed"; done
+	! connects node-1-poet-main-0 node-1-bootstrap-api:8080 || fail "a PoET can open connections"
+	! connects node-1-bootnode-0-0 node-1-node:9090 || fail "the bootnode can reach the inner ports of its release"
 }

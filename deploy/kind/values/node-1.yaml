@@ -1,4 +1,5 @@
-# The bootnode, with the PoET.
-p2p: {keySecret: bootnode}
-poet:
-  service: {type: NodePort, nodePort: 30010}
+# With the services of the network.
+networkServices:
+  poets:
+    instances:
+      main: {service: {type: NodePort, nodePort: 30010}}

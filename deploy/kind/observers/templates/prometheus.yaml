@@ -6,24 +6,17 @@ data:
   prometheus.yml: |
     global: {scrape_interval: 15s, evaluation_interval: 30s}
     rule_files: [rules.yml]
+    # DNS lists the pods of each headless Service, so that Prometheus needs no permissions.
     scrape_configs:
-      {{- range (fromJson .Values.plan).nodes }}
-      - job_name: {{ .name }}
-        dns_sd_configs: [{names: [_metrics._tcp.{{ .name }}-metrics.{{ $.Release.Namespace }}.svc.cluster.local.]}]
-        relabel_configs: [{target_label: network, replacement: {{ .name }}}]
+      {{- range .Values.scraped }}
+      - job_name: {{ .service }}
+        dns_sd_configs: [{names: [_metrics._tcp.{{ .service }}.{{ $.Release.Namespace }}.svc.cluster.local.], refresh_interval: 15s}]
+        relabel_configs:
+          - {target_label: network, replacement: {{ .network }}}
+          {{- with .networkService }}
+          - {target_label: network_service, replacement: {{ . }}}
+          {{- end }}
       {{- end }}
-{{- range (fromJson .Values.plan).nodes }}
----
-# DNS lists the pods with metrics, so that Prometheus needs no permissions.
-apiVersion: v1
-kind: Service
-metadata: {name: {{ .name }}-metrics}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/instance: {{ .name }}}
-  ports: [{name: metrics, port: 9090, targetPort: metrics}]
-{{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -41,7 +34,7 @@ spec:
   template:
     metadata:
       labels: {app: prometheus}
-      annotations: {checksum/rules: {{ sha256sum .Values.rules | quote }}}
+      annotations: {checksum/config: {{ list .Values.rules .Values.scraped | toJson | sha256sum | quote }}}
     spec:
       automountServiceAccountToken: false
       containers:
