@@ -42,7 +42,7 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup browser screenshots build libpost run testnet interop replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
-.PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
+.PHONY: images sbom chart-test kind kind-status last-release-programs kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -156,12 +156,17 @@ kind: build image-programs ## run a network of six nodes in Kubernetes; see depl
 kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
-# The release to which the tests upgrade.
-kind-next: image-programs
-	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=v99.0.0" next
+# Its own Makefile builds it. The two trees share Go's cache and RandomX.
+last-release-programs: image-programs
+	@tree=$$(scripts/last-release tree) && mkdir -p "$$tree/.build" && ln -sfn $(BUILD)/randomx "$$tree/.build/randomx" && \
+	$(MAKE) --no-print-directory -C "$$tree" image-programs \
+		LDFLAGS="-X $(VERSION).linkedCommit=$$(scripts/last-release commit) -X $(VERSION).linkedRelease=v$$(scripts/last-release version)"
 
-kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes, import a directory of go-spacemesh
-	@deploy/kind/test $(SCENARIOS)
+# The scenario upgrade needs nodes that were installed with the last release.
+UPGRADE = $(filter upgrade,$(or $(SCENARIOS),upgrade))
+kind-test: export FROM_RELEASE = $(UPGRADE)
+kind-test: setup $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory
+	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
 	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore post-service peers

@@ -10,6 +10,7 @@ state=$PWD/.build/kind
 network=$state/network
 # The release that also runs the services of the network.
 founder=node-1
+tree=.
 # The user's own clusters are never touched.
 export KUBECONFIG=$state/kubeconfig HELM_NAMESPACE=smeshery PATH=$PATH:$PWD/.build/tools
 
@@ -36,13 +37,29 @@ load() { kind load docker-image --quiet --name $cluster --nodes "$@"; }
 # retag KUBERNETES_NODE IMAGE TAG NEW gives a loaded image another tag.
 retag() { docker exec "$1" ctr --namespace k8s.io images tag --force "docker.io/library/$2:"{"$3","$4"} >/dev/null; }
 
-# prepare_cluster creates the cluster unless it exists, loads images of the programs in bin, and sets tag.
+# load_images TREE builds and loads the images of the programs in a source tree, and prints their tag.
+load_images() {
+	local tag
+	tag=$(cat "$1"/.build/images/*/*/usr/local/bin/* "$1"/deploy/images/{build,rootfs} | sha256sum | cut -c-12)
+	{
+		REGISTRY='' TAG=$tag OPENCL_DRIVERS='' "$1/deploy/images/build" "${images[@]}"
+		REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd "$1/deploy/images/build" smeshery-opencl
+		say "loading images"
+		load $control_plane "${images[@]/%/:$tag}"
+		# A real Kubernetes node's runtime adds its driver to the workers' image. Here one Kubernetes node has another image by that name.
+		load $opencl_node "smeshery:$tag" "smeshery-opencl:$tag-pocl"
+		retag $opencl_node smeshery-opencl "$tag-pocl" "$tag"
+	} >&2
+	echo "$tag"
+}
+
+# apply_crds TREE: Helm does not upgrade them.
+apply_crds() { cat "$1"/deploy/helm/smeshery/crds/* | kubectl apply -f - >/dev/null; }
+
+# prepare_cluster creates the cluster unless it exists, loads the images of the working tree, and sets tag.
 prepare_cluster() {
 	local m
 	docker info >/dev/null || fail "Docker is required, and this user must be allowed to use it"
-	tag=$(cat .build/images/*/*/usr/local/bin/* deploy/images/{build,rootfs} | sha256sum | cut -c-12)
-	REGISTRY='' TAG=$tag OPENCL_DRIVERS='' deploy/images/build "${images[@]}"
-	REGISTRY='' TAG=$tag-pocl OPENCL_DRIVERS=pocl-opencl-icd deploy/images/build smeshery-opencl
 	if ! exists; then
 		rm -rf "$state"
 		kind create cluster --name $cluster --config deploy/kind/cluster.yaml --wait 5m ${KIND_NODE_IMAGE:+--image "$KIND_NODE_IMAGE"}
@@ -50,24 +67,19 @@ prepare_cluster() {
 		for m in $control_plane $opencl_node; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
-	say "loading images"
-	load $control_plane "${images[@]/%/:$tag}"
-	# A real Kubernetes node's runtime adds its driver to the workers' image. Here one Kubernetes node has another image by that name.
-	load $opencl_node "smeshery:$tag" "smeshery-opencl:$tag-pocl"
-	retag $opencl_node smeshery-opencl "$tag-pocl" "$tag"
+	tag=$(load_images .)
 	kubectl apply -f - >/dev/null <<-END
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "$HELM_NAMESPACE", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
 	END
-	# Helm does not upgrade them.
-	cat deploy/helm/smeshery/crds/* | kubectl apply -f - >/dev/null
+	apply_crds .
 }
 
-# install_node NODE TAG [FLAG...] installs or upgrades a release.
+# install_node NODE TAG [FLAG...] installs or upgrades a release, with the chart and the values of $tree.
 install_node() {
 	local file files=(-f "$network/values.yaml")
 	[[ $1 != "$founder" ]] || files+=(-f "$network/values-services.yaml")
-	for file in "$state/$1.json" deploy/kind/values/{all,"$1"}.yaml; do [[ ! -e $file ]] || files+=(-f "$file"); done
-	helm upgrade --install "$1" deploy/helm/smeshery "${files[@]}" --set-string "image.tag=$2" "${@:3}" >/dev/null
+	for file in "$state/$1.json" "$tree"/deploy/kind/values/{all,"$1"}.yaml; do [[ ! -e $file ]] || files+=(-f "$file"); done
+	helm upgrade --install "$1" "$tree/deploy/helm/smeshery" "${files[@]}" --set-string "image.tag=$2" "${@:3}" >/dev/null
 }
 
 # eventually WHAT COMMAND... repeats a command until it succeeds, for at most ten minutes.

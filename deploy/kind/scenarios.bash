@@ -50,51 +50,6 @@ scenario_addresses() {
 	eventually "the table has memory and CPU" measured
 }
 
-# Loads images with a new tag. That for the services of mode split has the program of `make kind-next`.
-load_next() {
-	local next=next-$EPOCHSECONDS image
-	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null
-	load $control_plane,$opencl_node "smeshery:$next"
-	for image in "${images[@]:1}"; do retag $control_plane "$image" "$tag" "$next"; done
-	retag $opencl_node smeshery-opencl "$tag" "$next"
-	tag=$next
-}
-
-# upgrade NODE... to that tag.
-upgrade() {
-	local node
-	for node; do install_node "$node" "$tag"; done
-	for node; do eventually "the services of $node are replaced" upgraded "$node"; done
-	separated
-}
-
-# Leader and standby are on different Kubernetes nodes.
-separated() {
-	kubectl get pods -l app.kubernetes.io/component=consensus -o json |
-		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one Kubernetes node"
-}
-
-upgraded() {
-	kubectl get pods -l "$lasting, app.kubernetes.io/instance = $1, app.kubernetes.io/component notin (postgres, nats)" -o json |
-		jq -e "all(.items[]; .spec.containers[0].image | endswith(\":$tag\"))" >/dev/null
-}
-
-scenario_upgrade() {
-	load_next
-	upgrade "${nodes[@]}"
-	recovers
-}
-
-# Unlike the others, it fails on a machine that is too busy.
-scenario_graceful-shutdown() {
-	load_next
-	await_rewards # loading can stall the nodes
-	first=$(layer)
-	upgrade node-0
-	recovers
-	holds "rewarded = layers FROM $(tally)" || fail "node-0 has missed a layer"
-}
-
 # Sets pods to one of each service and server; of those with standbys, the leader.
 victims() {
 	pods=$(

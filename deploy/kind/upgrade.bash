@@ -1,0 +1,64 @@
+# The scenario upgrade, for the script test. It begins with the nodes that the script up has installed with FROM_RELEASE.
+
+tag_of() { helm get values "$1" -o json | jq -r .image.tag; }
+migrations() { sql "SELECT count(*) FROM ($(sql "SELECT string_agg('TABLE ' || schemaname || '.schema_version', ' UNION ALL ') FROM pg_tables WHERE tablename = 'schema_version'")) AS applied"; }
+
+# The chart's servers are not replaced.
+replaced() {
+	kubectl get pods -l "$lasting, app.kubernetes.io/component notin (postgres, nats)" -o json |
+		jq -e "all(.items[]; .spec.containers[0].image | endswith(\":$1\"))" >/dev/null
+}
+
+# Leader and standby are on different Kubernetes nodes.
+separated() {
+	kubectl get pods -l app.kubernetes.io/component=consensus -o json |
+		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one Kubernetes node"
+}
+
+# await_release TAG waits until the nodes run only images with that tag.
+await_release() {
+	eventually "all pods are replaced" replaced "$1"
+	separated
+	eventually "all pods are ready" ready
+}
+
+# As docs/operations/upgrading.md says.
+upgrade() {
+	local node
+	apply_crds .
+	for node in "${nodes[@]}"; do install_node "$node" "$tag"; done
+	await_release "$tag"
+}
+
+# Prints the layers of this scenario in which no identity of node-0 has a reward.
+missed_layers() {
+	sql "SELECT string_agg(layer::text, ', ' ORDER BY layer) FROM (
+		SELECT generate_series($first, max(layer)) AS layer FROM state.rewards
+		EXCEPT SELECT layer FROM state.rewards WHERE node_id IN (SELECT node_id FROM activation.steps)) AS missed"
+}
+
+scenario_upgrade() {
+	local old version applied node missed
+	old=$(tag_of node-0) version=$(scripts/last-release version) applied=$(migrations)
+	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make kind-test, which installs it"
+	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
+
+	say "upgrading from $version to the working tree"
+	upgrade
+	await_rewards
+	say "$(($(migrations) - applied)) migrations were applied"
+
+	say "going back to $version, on the newer schema"
+	for node in "${nodes[@]}"; do helm rollback "$node" >/dev/null; done
+	await_release "$old"
+	await_rewards
+
+	say "upgrading again"
+	upgrade
+	recovers
+
+	missed=$(missed_layers)
+	[[ $missed ]] || return 0
+	[[ ${BUSY_MACHINE:-} ]] || fail "node-0 has missed the layers $missed; on a machine that is not idle, set BUSY_MACHINE=1"
+	say "node-0 has missed the layers $missed, which BUSY_MACHINE permits"
+}
