@@ -13,9 +13,14 @@ var sharedPrefixes = []string{
 	"smeshing.smeshing-opts.smeshing-opts-numunits", "syncer.",
 }
 
+// MinSyncPeersPath is a setting of a network that only go-spacemesh reads.
+const MinSyncPeersPath = "syncer.malfeasance-sync.min-sync-peers"
+
 // public reports whether a setting may be in the file of a network. go-spacemesh refuses the section smeshery.
 func public(s Setting) bool {
 	switch {
+	case s.Path == MinSyncPeersPath:
+		return true
 	case s.Kind == Unused || s.Section() == "smeshery" || s.Path == standalonePath:
 		return false
 	case s.Kind == Local:

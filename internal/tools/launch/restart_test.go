@@ -34,6 +34,7 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis), "members retain their data directories")
 	require.Equal(t, "http://127.0.0.1:10020/checkpoint.json", member.Recovery.URI)
 	require.Equal(t, []string{"http://127.0.0.1:10010"}, member.PoetURLs())
+	require.Equal(t, 1, member.Syncer.MalfeasanceSync.MinSyncPeers, "go-spacemesh would wait for three peers")
 	require.Contains(t, strings.Join(n.Notes, "\n"), "2 malicious identities")
 
 	first, start := n.firstEpoch(), now.Add(DefaultDelay)

@@ -245,6 +245,11 @@ func (s *services) configure(c *config.Config) {
 	for i, key := range s.bootnodeKeys {
 		c.P2P.Bootnodes = append(c.P2P.Bootnodes, s.multiaddress(i)+"/p2p/"+key.ID().String())
 	}
+	// go-spacemesh publishes no ATX until so many peers have listed their malfeasance proofs (spec 08 §8.7), and a
+	// young network may have fewer nodes than the default.
+	if !c.IsSet(config.MinSyncPeersPath) {
+		c.Syncer.MalfeasanceSync.MinSyncPeers = 1
+	}
 	if s.Private = s.Private || c.P2P.PrivateNetwork; s.Private {
 		c.P2P.PrivateNetwork, c.P2P.DisableNATPort = true, true
 	}
