@@ -113,9 +113,11 @@ func (p *pass) reconcile(ctx context.Context) (again bool, err error) {
 	switch err := p.Get(ctx, p.Key(p.name), o); {
 	case client.IgnoreNotFound(err) != nil:
 		return false, err
-	case *release != p.Release: // or there is none
+	case err != nil: // it is deleted
 		left, err := own.cleanUp(ctx)
 		return left || len(p.unneeded) > 0, cmp.Or(err, p.apply(ctx))
+	case *release != p.Release: // the labels of Kubernetes nodes are those of its operator
+		return len(p.unneeded) > 0, p.apply(ctx)
 	case errors.Is(p.snapshot.Err, node.ErrStarting):
 		return true, nil
 	}

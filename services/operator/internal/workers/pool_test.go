@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	api "github.com/smeshery/smeshery/services/operator/api/v1alpha1"
 	"github.com/smeshery/smeshery/services/operator/internal/node"
@@ -57,6 +58,26 @@ func TestPool_GPUWorkersFollowTheWork(t *testing.T) {
 	expect("NodeUnavailable", 0, 1)
 	w.snapshot.Status = nil
 	expect(api.Ready, 0, 0)
+}
+
+func TestPool_OfAnotherReleaseRetainsItsLabels(t *testing.T) {
+	pool := &api.WorkerPool{
+		ObjectMeta: named("pool"), Spec: api.WorkerPoolSpec{Release: "other", GPU: new(api.GPUWorkers)},
+	}
+	m := &corev1.Node{ObjectMeta: metav1.ObjectMeta{
+		Name: "m", Labels: map[string]string{"pool.farm.opencl.smeshery.io/probed": "1"},
+	}}
+	w := newWorld(t, pools, pool, m)
+	labels := func() map[string]string {
+		_, err := (&pass{reconciler: w.reconciler, name: pool.Name, snapshot: &w.snapshot}).reconcile(t.Context())
+		require.NoError(t, err)
+		var now corev1.Node
+		require.NoError(t, w.Get(t.Context(), client.ObjectKeyFromObject(m), &now))
+		return now.Labels
+	}
+	require.Len(t, labels(), 1)
+	require.NoError(t, w.Delete(t.Context(), pool))
+	require.Empty(t, labels())
 }
 
 func TestPool_K2PowWorkersRunInTheGapOfEachSchedule(t *testing.T) {
