@@ -102,10 +102,16 @@ func runWhole(ctx context.Context, e *env, dir *datadir.Dir) (int, error) {
 		defer view.Close()
 		return n.WatchStatus(ctx, screen.Terminal >= 0, view.Show)
 	})
-	if err == nil {
-		fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")
+	return finished(e, err)
+}
+
+// finished returns the result of a command that has run until it was interrupted, or until it failed.
+func finished(e *env, err error) (int, error) {
+	if err != nil {
+		return exitError, err
 	}
-	return exitError * bit(err != nil), err
+	fmt.Fprintln(e.stdout, "stopped; run the same command again to resume")
+	return exitOK, nil
 }
 
 // waitingPrinter returns a function that prints the services of a slow start, whenever they change.

@@ -65,7 +65,7 @@ func testnetCommand(e *env) *cobra.Command {
 				return testnet.Table(n.Status(ctx))
 			})
 		})
-		return exitError * bit(err != nil), err
+		return finished(e, err)
 	})
 }
 

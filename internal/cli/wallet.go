@@ -47,7 +47,7 @@ func newWalletFlags(use, summary, text string) *walletFlags {
 	return &walletFlags{
 		command: c, set: fs, file: fs.String("file", "", "wallet `file`, in smcli's format"),
 		dir: fs.String("data-dir", "",
-			"data `directory` of a standalone network, to use its wallet; default ~/smeshery/standalone"),
+			"data `directory` of a node, to use its wallet; default ~/smeshery/standalone"),
 		password: fs.String("password-file", "",
 			"`file` with the password in its first line; default is to ask on the terminal"),
 	}
@@ -141,7 +141,7 @@ func firstLine(path string) (string, error) {
 func walletCreate(e *env) *cobra.Command {
 	f := newWalletFlags("create [N] [flags]", "create a wallet with N accounts",
 		`Creates a wallet file with N accounts (default 1), in smcli's format. Its mnemonic is new,
-	or that of --words-file. Write the mnemonic down: it restores the accounts.`)
+or that of --words-file. Write the mnemonic down: it restores the accounts.`)
 	words := f.set.String("words-file", "", "`file` with the mnemonic of a wallet to restore")
 	show := f.set.Bool("show-words", false, "print the mnemonic of the new wallet")
 	return e.withRun(f.command, func(_ context.Context, args []string) (int, error) {

@@ -24,7 +24,7 @@ import (
 const callTimeout = 30 * time.Second
 
 func (f *walletFlags) withAPI() *walletFlags {
-	f.api = f.set.String("api", "127.0.0.1:10092", "`address` of a node's public API")
+	f.api = f.set.String("api", "127.0.0.1:10092", "`address` of a node's public API; smeshery run uses port 9092")
 	return f
 }
 
@@ -101,7 +101,7 @@ func (f *walletFlags) addresses(e *env, hrp string) (out []wire.Address, err err
 func walletSpawn(e *env) *cobra.Command {
 	f := newWalletFlags("spawn [flags]", "spawn an account, so that it can send",
 		`Spawns an account: it publishes the public key, which is required before the account can
-	send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
+send coins. The account needs coins for the fee. Receiving needs no spawn.`).withTransaction()
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := errors.Join(f.parse(args), f.noArguments()); err != nil {
 			return exitError, err
