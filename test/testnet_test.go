@@ -135,21 +135,6 @@ func (c *control) agree(first uint32, nodes ...string) uint32 {
 	return agreed
 }
 
-// Three nodes find each other and have the same state. Two go on without the third.
-func TestTestnet_NodesAgree(t *testing.T) {
-	c := startTestnet(t, "3", quick)
-	layer := c.agree(quickFirst+quickPerEpoch+4, "node-1", "node-2", "node-3")
-	require.NoError(t, c.call(http.MethodPost, "kill?node=node-3", nil))
-	c.agree(layer+quickPerEpoch, "node-1", "node-2")
-	refusal, _ := smeshery(t, "testnet", "--data-dir", c.dir).CombinedOutput()
-	require.Contains(t, string(refusal), "already runs")
-	outputOf(t, smeshery(t, "testnet", "stop", "--data-dir", c.dir))
-	require.NoError(t, c.cmd.Wait())
-	for _, node := range []string{"node-1", "node-2"} {
-		requireNoServiceMissed(t, filepath.Join(c.dir, node))
-	}
-}
-
 // comparison is what `smeshery testnet compare` reports.
 type comparison struct {
 	Layers      uint32   `json:"layers"`
@@ -186,4 +171,9 @@ func TestTestnet_SixNodes(t *testing.T) {
 	require.NoError(t, c.call(http.MethodPost, "add", nil))
 	after := c.same(alone + perEpoch)
 	require.Greater(t, after.Blocks, before.Blocks)
+
+	refusal, _ := smeshery(t, "testnet", "--data-dir", c.dir).CombinedOutput()
+	require.Contains(t, string(refusal), "already runs")
+	outputOf(t, smeshery(t, "testnet", "stop", "--data-dir", c.dir))
+	require.NoError(t, c.cmd.Wait())
 }
