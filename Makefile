@@ -150,6 +150,7 @@ chart-test: setup build ## test the Helm charts without a cluster
 	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
 
 kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
+	@scripts/setup jq
 	@scripts/kubernetes-tools $(HELM) $(KIND)
 	@deploy/kind/up
 
@@ -165,13 +166,14 @@ last-release-programs: image-programs
 # The scenario upgrade needs nodes that were installed with the last release.
 UPGRADE = $(filter upgrade,$(or $(SCENARIOS),upgrade))
 kind-test: export FROM_RELEASE = $(UPGRADE)
-kind-test: setup $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory
+kind-test: setup $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory, follow a tutorial
 	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
 	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore post-service peers
 
 kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
+	@scripts/setup jq
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))
 	@deploy/kind/datacenter $(CLOUDNATIVE_PG)
 
@@ -196,13 +198,19 @@ test-system: browser ## run the system tests, those that need root, and those wi
 	$(GO) test -run _AsRoot $(call with-tests,_AsRoot)
 	$(GO) test -p 1 -run _Largest $(call with-tests,_Largest)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
+	@$(MAKE) --no-print-directory test-tutorials
+
+# Their PoETs need both cores, so no other test runs beside them.
+.PHONY: test-tutorials
+test-tutorials: setup build ## follow the tutorials that need no cluster; needs root
+	$(GO) test -C test -count=1 -timeout 30m ./tutorials
 
 # System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
 HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
 system-test-first:
-	$(GO) test -C test -timeout 40m -run '$(HALF)' ./...
+	$(GO) test -C test -timeout 40m -run '$(HALF)' .
 system-test-second:
-	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' ./...
+	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' .
 
 check: fmt lint compatibility test ## what a commit must pass
 
