@@ -3,7 +3,7 @@ version: "2"
 run:
   timeout: 15m
   tests: true
-  build-tags: [helm, kubernetes]
+  build-tags: [helm, history, kubernetes]
   allow-parallel-runners: true
   modules-download-mode: readonly
 
@@ -91,6 +91,10 @@ linters:
       # A test may drop what its assertions do not need.
       - path: _test\.go
         linters: [bodyclose, durationcheck, errcheck, noctx]
+      # Grafana's SDK prefers a model of dashboards that only the newest Grafana reads.
+      - path: deploy/monitoring/
+        linters: [staticcheck]
+        text: "SA1019.*dashboardv2"
       # What cgo makes of calls.
       - path: _cgo\.go
         linters: [gocritic]

@@ -22,6 +22,11 @@ CLOUDNATIVE_PG := github.com/cloudnative-pg/cloudnative-pg@v1.30.2
 ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
 CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
+GORELEASER := goreleaser:goreleaser=2.11
+ACTIONLINT := actionlint:actionlint=1.7.12
+
+# What tests and generators need beyond the packages of scripts/setup.
+TEST_PACKAGES := ocl-icd-libopencl1 pocl-opencl-icd prometheus protobuf-compiler libprotobuf-dev iproute2 nftables jq zstd
 
 # What the program says of itself; without git, internal/platform/version finds out more.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -37,18 +42,23 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 RUNFLAGS  ?=
 
 .PHONY: help setup browser screenshots build libpost run testnet interop replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
-.PHONY: images sbom chart-test kind kind-status kind-next kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
+.PHONY: images sbom chart-test kind kind-status last-release-programs kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-setup: ## install what is missing: Debian packages and Go modules
+.PHONY: run-setup
+run-setup: ## install what building and running need
 	@scripts/setup
 
-browser: ## the same, and Chromium for the console's tests
+setup: ## the same, and what the tests need
+	@scripts/setup $(TEST_PACKAGES)
+	@$(GO) mod download
+
+browser: setup ## the same, and Chromium for the console's tests
 	@scripts/setup chromium fonts-inter fonts-dejavu-core
 
-build: setup ## build bin/smeshery
+build: run-setup ## build bin/smeshery
 	@mkdir -p $(BIN)
 	@{ sleep 3 >/dev/null 2>&1; echo "build: compiling; the first time takes some minutes"; } & \
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery ./cmd/smeshery; code=$$?; kill $$! 2>/dev/null; exit $$code
@@ -58,7 +68,7 @@ cross: ## build for GOOS and GOARCH with the C compiler CC; see docs/operations/
 	CGO_ENABLED=$(if $(filter default,$(origin CC)),0,1) $(GO) build -ldflags "$(LDFLAGS)" \
 		-o $(BIN)/$$($(GO) env GOOS)-$$($(GO) env GOARCH)/ ./cmd/smeshery
 
-libpost: setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
+libpost: run-setup ## build bin/libpost.so and libpost.a, the PoST engine for programs in C
 	@scripts/libpost $(BIN)
 
 run: build ## run a whole network in one process; again to go on
@@ -72,7 +82,7 @@ interop: build ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH
 	@rm -rf $(BUILD)/interop
 	@$(BIN)/smeshery testnet interop --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
 
-operator: setup ## build bin/smeshery-operator
+operator: run-setup ## build bin/smeshery-operator
 	$(GO) build -C services/operator -o $(BIN)/smeshery-operator
 
 operator-generate: ## rewrite what is derived from the types of its resources
@@ -85,18 +95,18 @@ operator-verify: operator-generate ## fail if that was stale
 
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
-operator-test: build operator ## test it with a real API server, node and workers
+operator-test: setup build operator ## test it with a real API server, node and workers
 	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST)
 
-operator-scale: build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
+operator-scale: setup build operator ## measure it with 10,000 identities on 1,000 simulated Kubernetes nodes
 	@scripts/kubernetes-tools $(HELM) $(ETCD)
 	@scripts/conda-tools $(CONTROL_PLANE)
 	$(OPERATOR_TEST) -run '^$$' -bench Scale -benchtime 1x
 
 .PHONY: image-programs images-test
-image-programs: setup
+image-programs: run-setup
 	@deploy/images/compile "$(LDFLAGS)" static dynamic operator
 
 images: image-programs ## build the container images; see deploy/images
@@ -110,28 +120,60 @@ sbom: images ## list what they contain
 	@scripts/conda-tools $(SYFT)
 	@deploy/images/sbom
 
-chart-test: build ## test the Helm charts without a cluster
+# A snapshot is for this machine's architecture; IMAGES=false leaves out the images, which need Docker.
+.PHONY: release-tools snapshot snapshot-test release lint-workflows
+snapshot snapshot-test release: export PATH := $(PATH):$(BUILD)/tools
+snapshot snapshot-test release: export REGISTRY ?= ghcr.io/smeshery
+snapshot release: export PROGRAM_LDFLAGS = $(LDFLAGS)
+snapshot release: export NEXT = $(shell sed -n 's/^const next = "v\(.*\)"/\1/p' internal/platform/version/version.go)
+snapshot: export ARCHES ?= $(shell $(GO) env GOARCH)
+release: export ARCHES ?= amd64 arm64
+
+release-tools:
+	@scripts/setup $(foreach a,$(filter-out $(shell $(GO) env GOARCH),$(ARCHES)),crossbuild-essential-$(a))
+	@scripts/kubernetes-tools $(HELM)
+	@scripts/conda-tools $(GORELEASER)
+
+snapshot: release-tools ## build archives, packages, images and charts as a release would; see docs/releasing.md
+	goreleaser release --clean --snapshot
+
+snapshot-test: snapshot ## check them, and install the Debian package in a temporary system; needs root
+	@scripts/setup jq iproute2 mmdebstrap
+	@deploy/release/test
+
+release: release-tools ## build them from a tag, push the images, and draft a release on GitHub
+	@tag=$$($(GIT) describe --tags --exact-match) && deploy/release/notes "$${tag#v}" >$(BUILD)/notes.md
+	goreleaser release --clean --release-notes $(BUILD)/notes.md
+
+chart-test: setup build ## test the Helm charts without a cluster
 	@scripts/kubernetes-tools $(HELM)
 	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
 
 kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
+	@scripts/setup jq
 	@scripts/kubernetes-tools $(HELM) $(KIND)
 	@deploy/kind/up
 
 kind-status: ## show and compare its nodes
 	@deploy/kind/status
 
-# The release to which the tests upgrade.
-kind-next: image-programs
-	@deploy/images/compile "$(LDFLAGS) -X $(VERSION).linkedRelease=v99.0.0" next
+# Its own Makefile builds it. The two trees share Go's cache and RandomX.
+last-release-programs: image-programs
+	@tree=$$(scripts/last-release tree) && mkdir -p "$$tree/.build" && ln -sfn $(BUILD)/randomx "$$tree/.build/randomx" && \
+	$(MAKE) --no-print-directory -C "$$tree" image-programs \
+		LDFLAGS="-X $(VERSION).linkedCommit=$$(scripts/last-release commit) -X $(VERSION).linkedRelease=v$$(scripts/last-release version)"
 
-kind-test: kind-next kind ## kill its pods, upgrade and reinstall nodes, import a directory of go-spacemesh
-	@deploy/kind/test $(SCENARIOS)
+# The scenario upgrade needs nodes that were installed with the last release.
+UPGRADE = $(filter upgrade,$(or $(SCENARIOS),upgrade))
+kind-test: export FROM_RELEASE = $(UPGRADE)
+kind-test: setup $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory, follow a tutorial
+	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
 	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore post-service peers
 
 kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
+	@scripts/setup jq
 	@scripts/kubernetes-tools $(HELM) $(KIND) cloudnative-pg=$(subst @,/cmd/manager@,$(CLOUDNATIVE_PG))
 	@deploy/kind/datacenter $(CLOUDNATIVE_PG)
 
@@ -156,17 +198,28 @@ test-system: browser ## run the system tests, those that need root, and those wi
 	$(GO) test -run _AsRoot $(call with-tests,_AsRoot)
 	$(GO) test -p 1 -run _Largest $(call with-tests,_Largest)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
+	@$(MAKE) --no-print-directory test-tutorials
+
+# Their PoETs need both cores, so no other test runs beside them.
+.PHONY: test-tutorials
+test-tutorials: setup build ## follow the tutorials that need no cluster; needs root
+	$(GO) test -C test -count=1 -timeout 30m ./tutorials
 
 # System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
 HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
 system-test-first:
-	$(GO) test -C test -timeout 40m -run '$(HALF)' ./...
+	$(GO) test -C test -timeout 40m -run '$(HALF)' .
 system-test-second:
-	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' ./...
+	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' .
 
-check: fmt lint test ## what a commit must pass
+check: fmt lint compatibility test ## what a commit must pass
 
-vectors: setup ## run every vector file, a line each
+.PHONY: compatibility
+compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
+	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
+	$(GO) test -count=1 -tags history ./internal/testutil/compatibility
+
+vectors: run-setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report
 
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
@@ -178,9 +231,13 @@ fuzz: setup ## run every fuzz target for FUZZTIME
 lint: ## vet, the architecture's rules, buf, golangci-lint, dead code
 	$(GO) vet ./... ./test/...
 	$(GO) test ./internal/testutil/lint
-	@scripts/buf $(BUF_VERSION)
+	@scripts/buf $(BUF_VERSION) lint api
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
+
+lint-workflows: ## check the workflows of GitHub
+	@scripts/conda-tools $(ACTIONLINT)
+	PATH="$$PATH:$(BUILD)/tools" actionlint
 
 vuln: ## known vulnerabilities in what the program calls; skipped without a database
 	@scripts/vuln $(GOVULNCHECK_VERSION)
@@ -194,7 +251,7 @@ bench: setup ## run the benchmarks
 screenshots: browser ## rewrite the console's pictures in docs/images
 	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
 
-generate: ## rewrite generated files
+generate: setup ## rewrite generated files
 	$(GO) generate ./...
 
 verify: generate ## fail if generated files are stale

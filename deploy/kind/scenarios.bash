@@ -35,55 +35,19 @@ has_k2pow_worker() { [[ $(kubectl get workerpool pocl -o 'jsonpath={.status.k2po
 # query EXPRESSION succeeds if Prometheus has a result. Like a user, it connects to the published port.
 query() { curl -sf http://127.0.0.1:30090/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result != []' >/dev/null; }
 
+# The table has figures for each node.
+measured() { testnet status --json | jq -e 'all(.memory > 0 and .cpu > 0)' >/dev/null; }
+
 scenario_addresses() {
-	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info
+	local count
+	count=$(testnet status --json | jq length)
+	bin/smeshery wait --timeout 1m http://127.0.0.1:30010/v1/info http://127.0.0.1:30088/login
 	eventually "the API answers" curl -sfo /dev/null -d '{}' http://127.0.0.1:30070/v1/node/status
-	eventually "Prometheus scrapes all pods of all nodes" query "count(min by (network) (up) == 1) == $(jq '.nodes | length' "$network/plan.json")"
-}
-
-# Loads images with a new tag. That for the services of mode split has the program of `make kind-next`.
-load_next() {
-	local next=next-$EPOCHSECONDS image
-	printf 'FROM smeshery:%s\nCOPY smeshery /usr/local/bin/\n' "$tag" | docker build --quiet --tag "smeshery:$next" --file - .build/next >/dev/null
-	load $control_plane,$opencl_node "smeshery:$next"
-	for image in "${images[@]:1}"; do retag $control_plane "$image" "$tag" "$next"; done
-	retag $opencl_node smeshery-opencl "$tag" "$next"
-	tag=$next
-}
-
-# upgrade NODE... to that tag.
-upgrade() {
-	local node
-	for node; do install_node "$node" "$tag"; done
-	for node; do eventually "the services of $node are replaced" upgraded "$node"; done
-	separated
-}
-
-# Leader and standby are on different Kubernetes nodes.
-separated() {
-	kubectl get pods -l app.kubernetes.io/component=consensus -o json |
-		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one Kubernetes node"
-}
-
-upgraded() {
-	kubectl get pods -l "$lasting, app.kubernetes.io/instance = $1, app.kubernetes.io/component notin (postgres, nats)" -o json |
-		jq -e "all(.items[]; .spec.containers[0].image | endswith(\":$tag\"))" >/dev/null
-}
-
-scenario_upgrade() {
-	load_next
-	upgrade "${nodes[@]}"
-	recovers
-}
-
-# Unlike the others, it fails on a machine that is too busy.
-scenario_graceful-shutdown() {
-	load_next
-	await_rewards # loading can stall the nodes
-	first=$(layer)
-	upgrade node-0
-	recovers
-	holds "rewarded = layers FROM $(tally)" || fail "node-0 has missed a layer"
+	eventually "Prometheus scrapes all pods of all nodes, and the bootnode" query "count(min by (network) (up) == 1) == $count + 1"
+	eventually "Prometheus scrapes the five services of the network" query 'count(count by (network_service) (up{network_service!=""})) == 5'
+	eventually "the certifier has signed certificates" query 'certifier_requests_total{status="200"} > 0'
+	eventually "the services of the network are ready" helm test $founder >/dev/null
+	eventually "the table has memory and CPU" measured
 }
 
 # Sets pods to one of each service and server; of those with standbys, the leader.

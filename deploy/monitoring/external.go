@@ -10,6 +10,15 @@ import (
 // condition Ready. Only its leader has it.
 const OperatorResources = "smeshery_operator_resources"
 
+// External returns the problems that only Prometheus finds.
+func External() problems.Group {
+	g := problems.Group{Title: "What a node cannot see itself"}
+	for i := range external {
+		g.Problems = append(g.Problems, &external[i].Problem)
+	}
+	return g
+}
+
 // external are the problems that a node cannot see itself. Their summaries are templates of Prometheus.
 var external = []struct {
 	expr string
@@ -36,6 +45,20 @@ var external = []struct {
 			Diagnosis: "Targets in Prometheus; `/readyz` and logs of api-gateway, which does not start without " +
 				"Postgres and NATS.",
 			Resolution: "Start api-gateway, or restore the server that it waits for.",
+		},
+	},
+	{
+		`max by (network, network_service) (last_over_time(smeshery_build_info{network_service!=""}[14d]))` + "\n" +
+			"unless on (network, network_service) smeshery_build_info",
+		problems.Problem{
+			Name: "NetworkServiceMissing", For: 5 * time.Minute, Severity: problems.Critical,
+			Summary: "The network's service {{ $labels.network_service }} is not running",
+			Meaning: "A bootnode, a PoET, the certifier or the bootstrap server was scraped earlier, and is not " +
+				"scraped now, so it cannot report its own problems. The chart sets the label `network_service`. " +
+				"Identities that have no other PoET can lose an epoch, and new nodes need a bootnode.",
+			Diagnosis: "`kubectl describe` and `kubectl logs` of its pod; targets in Prometheus.",
+			Resolution: "Restore its pod. If you removed the service, silence the alert: it ends after 14 days, " +
+				"which is an epoch of mainnet.",
 		},
 	},
 	{

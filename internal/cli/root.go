@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,9 @@ const (
 	operation = "Operation:"
 )
 
+// Commands returns the tree of all commands, for the reference. They print to out.
+func Commands(out io.Writer) *cobra.Command { return rootCommand(&env{stdout: out, stderr: out}) }
+
 func rootCommand(e *env) *cobra.Command {
 	root := e.parent("smeshery", "", "Smeshery runs Spacemesh identities.")
 	root.SetOut(e.stdout)
@@ -26,7 +30,11 @@ func rootCommand(e *env) *cobra.Command {
 		title    string
 		commands []*cobra.Command
 	}{
-		{networks, []*cobra.Command{standaloneCommand(e), runCommand(e), testnetCommand(e), replayCommand(e)}},
+		{
+			networks, []*cobra.Command{
+				standaloneCommand(e), runCommand(e), networkCommand(e), testnetCommand(e), replayCommand(e),
+			},
+		},
 		{
 			accounts, []*cobra.Command{
 				walletCommand(e), identityCommand(e), postCommand(e), postcliCommand(e), postServiceCommand(e),
