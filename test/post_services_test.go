@@ -16,7 +16,7 @@ import (
 )
 
 // Two post-services smesh over mTLS, as in docs/operations/post-services.md. One is killed and
-// returns. The proofs of work of the node's own data are tasks of the queue.
+// returns. The node's own data is proven meanwhile, with the queue and its own cores racing for each proof of work.
 func TestPostServices_SmeshOverTLS(t *testing.T) {
 	files, address := t.TempDir(), port(t)
 	file := func(name string) string { return filepath.Join(files, name) }
@@ -51,7 +51,6 @@ func TestPostServices_SmeshOverTLS(t *testing.T) {
 	serve(killed)
 	s.awaitATXs(epoch+1, own, steady, killed)
 	require.Zero(t, s.malicious())
-	require.Positive(t, s.metric(`smeshery_post_worker_tasks_total\{kind="K2Pow",.*outcome="done".*\}`))
 }
 
 func outputOf(t *testing.T, cmd *exec.Cmd) string {
