@@ -153,8 +153,9 @@ func (b *BeaconParams) Duration() time.Duration {
 	if b.RoundsNumber == 0 {
 		return 0
 	}
-	later := time.Duration(min(b.RoundsNumber, 1<<20) - 1)
-	return b.ProposalDuration + b.FirstVotingRoundDuration + later*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
+	later := min(b.RoundsNumber, 1<<20) - 1
+	return b.ProposalDuration + b.FirstVotingRoundDuration +
+		time.Duration(later)*(b.VotingRoundDuration+b.WeakCoinRoundDuration)
 }
 
 // Fraction is an exact ratio.

@@ -87,7 +87,8 @@ func (s *Service) poll(ctx context.Context) error {
 
 // publish publishes a document if it is needed. It fails if the node cannot decide that.
 func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (err error) {
-	t, needed, planned := timetable{&s.cfg.Network}, false, false
+	t := timetable{&s.cfg.Network}
+	var needed, planned bool
 	if d.Kind == bootstrap.BeaconOnly {
 		d.Beacon, err = s.beacon(ctx, d.Epoch, now)
 		needed, planned = d.Beacon != wire.Beacon{}, !t.hasProtocol(d.Epoch)

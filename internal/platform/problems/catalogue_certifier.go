@@ -3,7 +3,9 @@ package problems
 import "time"
 
 // certified selects the certifier's requests whose status matches.
-func certified(status string) Query { return metric("certifier_requests_total").where("status", status) }
+func certified(status string) Query {
+	return metric("certifier_requests_total").where("status", status)
+}
 
 var certifierProblems = []*Problem{
 	{
