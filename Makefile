@@ -28,8 +28,9 @@ ACTIONLINT := actionlint:actionlint=1.7.12
 # What tests and generators need beyond the packages of scripts/setup.
 TEST_PACKAGES := ocl-icd-libopencl1 pocl-opencl-icd prometheus protobuf-compiler libprotobuf-dev iproute2 nftables jq zstd
 
-# What the program says of itself; without git, internal/platform/version finds out more.
+# It also reads a clone that belongs to another user.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
+# What the program says of itself; without git, internal/platform/version finds out more.
 VERSION := github.com/smeshery/smeshery/internal/platform/version
 LDFLAGS  = -X $(VERSION).linkedCommit=$(shell $(GIT) describe --always --abbrev=40 --exclude='*' --dirty=+modified 2>/dev/null) \
            -X $(VERSION).linkedRelease=$(shell $(GIT) describe --tags --exact-match 2>/dev/null)
@@ -91,7 +92,7 @@ operator-generate: ## rewrite what is derived from the types of its resources
 
 .PHONY: operator-verify
 operator-verify: operator-generate ## fail if that was stale
-	@git diff --exit-code -- services/operator/api deploy/helm/smeshery/crds
+	@$(GIT) diff --exit-code -- services/operator/api deploy/helm/smeshery/crds
 
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
@@ -192,7 +193,7 @@ test: setup ## run the unit and service tests, and one live network; needs neith
 	$(GO) test -C test -run '$(LIVE)' .
 
 # The packages that have a test with this in its name.
-with-tests = $$(git grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+with-tests = $$($(GIT) grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 test-system: browser ## run the system tests, those that need root, and those with the protocol's largest objects
 	$(GO) test -timeout 20m ./cmd/... ./internal/testutil/simulation
 	$(GO) test -run _AsRoot $(call with-tests,_AsRoot)
@@ -243,7 +244,7 @@ vuln: ## known vulnerabilities in what the program calls; skipped without a data
 	@scripts/vuln $(GOVULNCHECK_VERSION)
 
 fmt: ## format the sources
-	@gofmt -l -w $$(git ls-files -co --exclude-standard '*.go')
+	@gofmt -l -w $$($(GIT) ls-files -co --exclude-standard '*.go')
 
 bench: setup ## run the benchmarks
 	$(GO) test -run '^$$' -bench . -benchmem ./...
@@ -255,7 +256,7 @@ generate: setup ## rewrite generated files
 	$(GO) generate ./...
 
 verify: generate ## fail if generated files are stale
-	@git diff --exit-code -- . ':!*go.work.sum' # downloads extend those
+	@$(GIT) diff --exit-code -- . ':!*go.work.sum' # downloads extend those
 
 clean: ## remove what was built and run
 	rm -rf $(BIN) $(BUILD)
