@@ -13,12 +13,13 @@ before:
     - deploy/release/images build {{ .Version }}
 
 # The program loads RandomX and OpenCL while it runs. It needs cgo for that, but neither library when it is built.
+# The compiler's name is a key of Go's cache. With the name that make build uses, the program is only linked.
 builds:
   - &build
     id: amd64
     main: ./cmd/smeshery
     targets: [linux_amd64_v1]
-    env: [CGO_ENABLED=1, CC=x86_64-linux-gnu-gcc]
+    env: [CGO_ENABLED=1, 'CC={{ if ne .Runtime.Goarch "amd64" }}x86_64-linux-gnu-{{ end }}gcc']
     skip: '{{ not (contains .Env.ARCHES "amd64") }}'
     flags: [-trimpath]
     ldflags: ["-s {{ .Env.PROGRAM_LDFLAGS }}"]
@@ -26,7 +27,7 @@ builds:
   - <<: *build
     id: arm64
     targets: [linux_arm64_v8.0]
-    env: [CGO_ENABLED=1, CC=aarch64-linux-gnu-gcc]
+    env: [CGO_ENABLED=1, 'CC={{ if ne .Runtime.Goarch "arm64" }}aarch64-linux-gnu-{{ end }}gcc']
     skip: '{{ not (contains .Env.ARCHES "arm64") }}'
 
 archives:
