@@ -33,6 +33,7 @@ builds:
 archives:
   - formats: [tar.gz]
     wrap_in_directory: true
+    builds_info: {owner: root, group: root}
     files:
       - LICENSE
       - README.md
