@@ -67,6 +67,9 @@ prepare_cluster() {
 		for m in $control_plane $opencl_node; do docker exec "$m" iptables -t mangle -A POSTROUTING -d 10.96.0.0/16 -j DROP; done
 	fi
 	[[ -e $KUBECONFIG ]] || fail "the cluster $cluster exists, but not its files in $state; delete it with make kind-down"
+	# For the user and for the tutorial. That of a Kubernetes node is linked statically, so it runs here, too.
+	mkdir -p .build/tools
+	type -P kubectl >/dev/null || docker cp -L $control_plane:/usr/bin/kubectl .build/tools/kubectl
 	tag=$(load_images .)
 	kubectl apply -f - >/dev/null <<-END
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "$HELM_NAMESPACE", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}

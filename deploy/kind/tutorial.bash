@@ -2,7 +2,6 @@
 
 # Runs the commands of docs/tutorials/farm.md as they are printed. The page itself must select the cluster and the namespace.
 scenario_tutorial() {
-	type -P kubectl >/dev/null || fail "kubectl is missing; the tutorial needs it"
 	HELM_NAMESPACE=moved pause=2 eventually "the node of the scenario import has left its room" no_pods app.kubernetes.io/name=smeshery
 	env -u HELM_NAMESPACE KUBECONFIG=/dev/null go test -C test -count=1 -timeout 30m -v -run '^TestFollow$' ./tutorials -page farm
 }
