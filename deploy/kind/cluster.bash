@@ -126,8 +126,9 @@ shown() {
 }
 
 # await_rewards [shown] waits until every node earns a new reward, and all agree on every layer.
+# The proposals of these rewards are signed after the layer $since, by default after the current layer.
 await_rewards() {
-	local before layer=
+	local before layer=${since:-}
 	eventually "all nodes apply new layers" "$@" caught_up
 	eventually "all nodes earn rewards and agree" "$@" rewarded
 }
