@@ -24,6 +24,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
+
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // An attack is run by each of many clients until ctx ends. It returns no errors, since the
@@ -73,7 +75,7 @@ func attackTime(t *testing.T) time.Duration {
 //
 //	ATTACK_TIME=10m go test -timeout 2h -v -run Attacked ./test
 func TestAttacked(t *testing.T) {
-	post, poet := port(t), port(t)
+	post, poet := porttest.Reserve(t), porttest.Reserve(t)
 	s := newStandalone(t, "--identities", "3", "--grpc-post-listener", post, "--poet-rpc-listener", poet)
 	s.start()
 	s.reach(quickFirst)

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -28,7 +29,7 @@ type operated struct {
 
 // Each kind of action is done in the browser. Nothing here waits for consensus.
 func TestConsole_Actions(t *testing.T) {
-	listener, private := port(t), port(t)
+	listener, private := porttest.Reserve(t), porttest.Reserve(t)
 	s := startSplit(t, []string{"local.key", "b.key"}, "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
 		"--console-listener", listener, "--grpc-private-listener", private)
 	o := &operated{split: s, private: private}

@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -19,6 +17,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // quick are the parameters of a network with epochs of 24 seconds.
@@ -57,26 +57,13 @@ type standalone struct {
 	greeted int // new clients so far
 }
 
-// port returns a free port outside of the range of ephemeral ports.
-func port(t *testing.T) string {
-	t.Helper()
-	for range 100 {
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 20_000+rand.IntN(10_000)))
-		if err == nil {
-			defer l.Close()
-			return l.Addr().String()
-		}
-	}
-	t.Fatal("no port is free")
-	return ""
-}
-
 func newStandalone(t *testing.T, args ...string) *standalone {
 	t.Helper()
 	dir := dataDir(t)
 	s := &standalone{t: t, dir: filepath.Join(dir, "net")}
 	s.args = append([]string{
-		"standalone", "--data-dir", s.dir, "--config", configFile(t, quick), "--poet-listener", port(t),
+		"standalone", "--data-dir", s.dir, "--config", configFile(t, quick),
+		"--poet-listener", porttest.Reserve(t),
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--grpc-json-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",

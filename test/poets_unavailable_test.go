@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/poet"
 )
@@ -72,7 +73,8 @@ type outerPoET struct {
 func newOuterPoET(t *testing.T, params network.Params) *outerPoET {
 	t.Helper()
 	return &outerPoET{t: t, db: storetest.URL(t, poet.Schema()), cfg: poet.Config{
-		Network: params, Listen: port(t), Dir: t.TempDir(), PowDifficulty: 10, Nice: 19, ExclusiveID: "test",
+		Network: params, Listen: porttest.Reserve(t), Dir: t.TempDir(), PowDifficulty: 10, Nice: 19,
+		ExclusiveID: "test",
 	}}
 }
 

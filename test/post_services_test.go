@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 )
 
 // Two post-services smesh over mTLS, as in docs/operations/post-services.md. One is killed and
 // returns. The node's own data is proven meanwhile, with the queue and its own cores racing for each proof of work.
 func TestPostServices_SmeshOverTLS(t *testing.T) {
-	files, address := t.TempDir(), port(t)
+	files, address := t.TempDir(), porttest.Reserve(t)
 	file := func(name string) string { return filepath.Join(files, name) }
 	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "127.0.0.1"))
 	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "--client", "rack"))

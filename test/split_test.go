@@ -18,6 +18,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/internal/tools/process"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -46,7 +47,8 @@ type split struct {
 func startSplit(t *testing.T, identities []string, args ...string) *split {
 	t.Helper()
 	s := &split{
-		standalone: &standalone{t: t, dir: dataDir(t), api: port(t)}, programs: make(map[string]*process.Process),
+		standalone: &standalone{t: t, dir: dataDir(t), api: porttest.Reserve(t)},
+		programs:   make(map[string]*process.Process),
 	}
 	t.Cleanup(s.stopAll)
 	require.NoError(t, os.Chmod(s.dir, 0o711)) // Postgres may run as another user
@@ -64,7 +66,7 @@ func startSplit(t *testing.T, identities []string, args ...string) *split {
 		"--preset", "standalone", "--config", configFile(t, quick), "--data-dir", s.dir,
 		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
 		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
-		"--poet-listener", port(t), "--grpc-json-listener", s.api,
+		"--poet-listener", porttest.Reserve(t), "--grpc-json-listener", s.api,
 		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
 		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
 	}, args...)

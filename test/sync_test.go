@@ -15,6 +15,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -63,7 +64,8 @@ func (h *history) join(peers ...string) *newcomer { return h.joinWith(nil, peers
 func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 	t := h.t
 	s := &standalone{t: t, dir: filepath.Join(dataDir(t), "node")}
-	listen, api, metrics := "/ip4/"+strings.Replace(port(t), ":", "/tcp/", 1), port(t), port(t)
+	listen := "/ip4/" + strings.Replace(porttest.Reserve(t), ":", "/tcp/", 1)
+	api, metrics := porttest.Reserve(t), porttest.Reserve(t)
 	id, err := p2p.PeerID(filepath.Join(s.dir, "p2p"))
 	require.NoError(t, err)
 	type section = map[string]any
