@@ -82,7 +82,7 @@ type Options struct {
 	// Nodes is their number, Identities that of each.
 	Nodes, Identities int
 	// Config is a configuration file for all nodes. It also replaces the settings of an existing
-	// network; empty changes nothing.
+	// network; empty changes nothing. With Checkpoint, it only describes the network to restart.
 	Config string
 	// GoSpacemesh is the path of that program. It runs every second node; empty is none.
 	GoSpacemesh string
@@ -112,15 +112,25 @@ func LoadPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	if err := decodeExactly(raw, p); err != nil {
 		return nil, fmt.Errorf("%s: %w", filepath.Join(dir, planFile), err)
 	}
-	if o.Config != "" {
-		if p.Settings, err = readSections(o.Config); err != nil {
-			return nil, err
-		}
+	if o.Checkpoint != "" && !p.Restarted {
+		return nil, fmt.Errorf("--from-checkpoint: %s already has a network; name a new --data-dir", dir)
+	}
+	if err := p.configure(&o); err != nil {
+		return nil, err
 	}
 	if err := p.readParams(); err != nil {
 		return nil, err
 	}
 	return p, p.save()
+}
+
+// configure replaces the settings for all nodes. The configuration of a network to restart is that of a real node, with
+// its PoST data, ports and peers, so nodes get only what the public file has of it.
+func (p *Plan) configure(o *Options) (err error) {
+	if o.Config != "" && o.Checkpoint == "" {
+		p.Settings, err = readSections(o.Config)
+	}
+	return err
 }
 
 func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
@@ -129,10 +139,8 @@ func newPlan(ctx context.Context, dir string, o Options) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.Config != "" {
-		if p.Settings, err = readSections(o.Config); err != nil {
-			return nil, err
-		}
+	if err := p.configure(&o); err != nil {
+		return nil, err
 	}
 	if err := os.MkdirAll(dir, 0o711); err != nil {
 		return nil, err

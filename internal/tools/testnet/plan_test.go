@@ -54,9 +54,11 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	again, err := loadPlan(t, dir, Options{})
 	require.NoError(t, err)
 	require.Equal(t, p, again)
+	_, err = loadPlan(t, dir, Options{Checkpoint: "state.sql"})
+	require.ErrorContains(t, err, "already has a network")
 }
 
-// The old network's configuration names services that are gone.
+// The old network's configuration names services that are gone, and has settings of a single node.
 func TestPlan_FromACheckpoint(t *testing.T) {
 	const cases = "../../../testdata/go-spacemesh"
 	old := t.TempDir()
@@ -72,4 +74,5 @@ func TestPlan_FromACheckpoint(t *testing.T) {
 	require.Equal(t, "http://"+p.Bootstrap, second.Bootstrap.URL)
 	require.Equal(t, []string{"http://" + p.PoET}, second.PoetURLs())
 	require.Equal(t, "interop", second.Genesis.ExtraData)
+	require.Empty(t, p.Settings)
 }
