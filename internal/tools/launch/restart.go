@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"time"
@@ -31,6 +32,9 @@ type history struct {
 	// golden: an ATX commits to the golden ATX, which shows that the genesis is the right one.
 	golden bool
 }
+
+// maxAge keeps the times of a restarted network far from the overflow of a duration.
+const maxAge = 100 * 365 * 24 * time.Hour
 
 const describeNetwork = "name the configuration of its nodes with --config, or their --preset"
 
@@ -58,8 +62,15 @@ func (n *Network) prepareRestart(o *Options) error {
 			g.Accounts[a.Address] = a.Balance
 		}
 	}
-	if now := o.Now(); o.Start.from(now).Before(now.Truncate(time.Second)) {
-		return fmt.Errorf("--restart-time: %s is in the past", o.Start.from(now).Format(time.RFC3339))
+	now := o.Now()
+	start := o.Start.from(now)
+	if start.Before(now.Truncate(time.Second)) {
+		return fmt.Errorf("--restart-time: %s is in the past", start.Format(time.RFC3339))
+	}
+	age, layer := start.Sub(g.Time), n.cfg.Main.LayerDuration
+	if age > maxAge || layer > 0 && age/layer > math.MaxInt32 {
+		return fmt.Errorf("--restart-time: %s is too long after the genesis in %d to number its layers",
+			start.Format(time.RFC3339), g.Time.Year())
 	}
 	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = "", 0
 	n.cfg.Smeshing.Opts.NumUnits = n.cfg.Post.MinNumUnits
@@ -97,6 +108,12 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	publish := calendar.EpochAt(start) + 1
 	for calendar.WindowOpens(publish).Before(start) {
 		publish++
+	}
+	// A node ignores a checkpoint unless its layer is after the one that it has restored (spec 07 §11.5).
+	if last := wire.LayerID(o.Config.Recovery.Layer); n.Params.FirstLayer(publish+1) <= last {
+		publish = n.Params.Epoch(last)
+		n.notef("The network begins later than --restart-time allows, because it must begin after its last "+
+			"restart in layer %d.", last)
 	}
 	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = n.services.CheckpointURL, uint32(n.Params.FirstLayer(publish+1))
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
@@ -140,13 +157,17 @@ func (n *Network) convert(ctx context.Context, path string, to io.Writer) error 
 
 // read validates a checkpoint as nodes do, and counts its content. The ATXs of an identity follow each other.
 func (h *history) read(ctx context.Context, path string, golden wire.ATXID) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
+	read := func(visit func(*checkpoint.Batch) error) error {
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return checkpoint.Read(f, 1, func(b *checkpoint.Batch) error { return errors.Join(visit(b), ctx.Err()) })
 	}
-	defer f.Close()
 	var identity wire.NodeID
-	err = checkpoint.Read(f, 1, func(b *checkpoint.Batch) error {
+	repeated := newDuplicates()
+	err := read(func(b *checkpoint.Batch) error {
 		for i := range b.ATXs {
 			a := &b.ATXs[i]
 			h.epoch, h.golden = max(h.epoch, a.PublishEpoch), h.golden || a.Commitment == golden
@@ -160,12 +181,15 @@ func (h *history) read(ctx context.Context, path string, golden wire.ATXID) erro
 				h.vaults++
 			}
 		}
-		return ctx.Err()
+		return repeated.add(b)
 	})
-	if err == nil && h.accounts == 0 {
+	if err != nil {
+		return err
+	}
+	if h.accounts == 0 {
 		return checkpoint.ErrNoAccounts // nodes would fund the genesis accounts again
 	}
-	return err
+	return repeated.checkATXs(read)
 }
 
 // verify returns an error if the history does not belong to the configured network.
@@ -173,8 +197,9 @@ func (n *Network) verify(o *Options, now time.Time) error {
 	h, p := n.old, &n.Params
 	current, id := p.Clock().LayerAt(now), p.Genesis.ID()
 	foreign := fmt.Sprintf("no ATX refers to the genesis of %s (%x)", n.cfg.NetworkName(), id[:])
+	complete := h.layer > 0 && o.Config.Recovery.Layer == 0 // a database that began with the genesis
 	switch {
-	case !h.golden && (h.layer > 0 || !o.Config.IsSet("genesis.genesis-time")):
+	case !h.golden && (complete || !o.Config.IsSet("genesis.genesis-time")):
 		return errors.New(foreign)
 	case h.layer > current+1 || h.epoch > p.Epoch(current)+1:
 		return fmt.Errorf("its history reaches into the future: the configured network is now in layer %d of epoch %d",

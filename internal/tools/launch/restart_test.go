@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
+	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -73,10 +75,34 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	require.Equal(t, n.Params.Restored+60*4, second.Params.Restored)
 	require.Equal(t, n.read(t, CheckpointFile), second.read(t, CheckpointFile))
 
+	// Members have restored the first checkpoint, and would ignore one that is not for a later layer.
+	again.Start = When{Delay: time.Minute}
+	early, _ := create(t, again)
+	require.Equal(t, n.Params.Restored+4, early.Params.Restored)
+
 	cut := filepath.Join(t.TempDir(), "cut")
 	require.NoError(t, os.WriteFile(cut, bytes.TrimSuffix(n.read(t, CheckpointFile), []byte("}\n")), 0o600))
 	again.Checkpoint = cut
 	require.ErrorContains(t, refusal(t, again), "not a readable checkpoint")
+}
+
+func TestRestart_RefusesDuplicatesLikeANode(t *testing.T) {
+	o, _ := stopped(t, "--config", cases+"/config.json")
+	n, _ := create(t, o)
+	o.Checkpoint = filepath.Join(t.TempDir(), "twice")
+	for pattern, expected := range map[string]error{
+		`\{"address":.*?\},`: checkpoint.ErrStore, `\{"id":"[^"]*","epoch".*?\}\},`: checkpoint.ErrSchema,
+	} {
+		twice := regexp.MustCompile(pattern).ReplaceAll(n.read(t, CheckpointFile), []byte("$0$0"))
+		require.NoError(t, os.WriteFile(o.Checkpoint, twice, 0o600))
+		require.ErrorIs(t, refusal(t, o), expected)
+	}
+}
+
+func TestRestart_RefusesATimeWithoutALayer(t *testing.T) {
+	o, _ := stopped(t, "--config", cases+"/config.json")
+	o.Start = When{At: now.AddDate(7000, 0, 0)}
+	require.ErrorContains(t, refusal(t, o), "too long after the genesis")
 }
 
 func TestRestart_ReadsTheGenesisBesideTheDatabase(t *testing.T) {
