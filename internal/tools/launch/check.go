@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
@@ -24,6 +25,8 @@ const (
 	// The smallest member has one hard disk and memberCores, and proves with memberNonces.
 	memberCores  = 4
 	memberNonces = 128
+	// maxNoProof is the highest chance that none of all nonces has a proof.
+	maxNoProof = 0.01
 	// slowPoET is the leaves in a second of a slow core; the fastest make 78,000 (spec 03 §20).
 	slowPoET = 10_000
 )
@@ -55,6 +58,11 @@ func check(member *config.Config, p *network.Params) error {
 	if p.LayerDuration > 0 {
 		c.hare()
 	}
+	c.tortoise()
+	if valid && c.Poet.GracePeriod < minRound {
+		c.add("poet.grace-period", "%v, so that a PoET round begins before identities have registered for it; "+
+			"set it to several seconds or more", c.Poet.GracePeriod)
+	}
 	if valid && c.units() {
 		for _, s := range member.Schedules().All {
 			c.schedule(s)
@@ -73,6 +81,9 @@ func (c *checker) hare() {
 	for name, h := range map[string]*network.HareParams{"hare3": &c.Hare3, "hare4": &c.Hare4} {
 		switch {
 		case !h.Enable:
+		case h.IterationsLimit == 0 || h.Leaders == 0:
+			c.add(name+".leaders", "%d leaders and %d iterations, so that the network makes no blocks; "+
+				"expected at least 1 of each", h.Leaders, h.IterationsLimit)
 		case h.RoundDuration < minRound:
 			c.add("main.layer-duration", "%s has rounds of %v in layers of %v, but its messages need at least %v; "+
 				"make layers longer, or set %[1]s.round-duration in a --config file",
@@ -86,6 +97,17 @@ func (c *checker) hare() {
 	}
 }
 
+// tortoise checks what go-spacemesh requires at its start (spec 06).
+func (c *checker) tortoise() {
+	t := &c.Tortoise
+	if t.Hdist < t.Zdist {
+		c.add("tortoise.tortoise-hdist", "%d, expected at least tortoise-zdist, %d", t.Hdist, t.Zdist)
+	}
+	if t.WindowSize == 0 {
+		c.add("tortoise.tortoise-window-size", "0, expected 1 or more")
+	}
+}
+
 // units reports whether the smallest identity can exist.
 func (c *checker) units() bool {
 	high, labels := bits.Mul64(c.Post.LabelsPerUnit, uint64(c.Post.MinNumUnits))
@@ -96,6 +118,12 @@ func (c *checker) units() bool {
 	case labels < least:
 		c.add("post.post-labels-per-unit", "the smallest identity has %d labels of %d bytes, but proofs need %d; "+
 			"set --unit-size or --min-units higher", labels, post.LabelSize, least)
+	case uint64(c.Post.K2)*uint64(post.IndexBits(labels)) > 8*wire.MaxPostIndices:
+		c.add("post.post-k2", "a proof with %d labels does not fit the %d bytes that an ATX has for it; lower it",
+			c.Post.K2, wire.MaxPostIndices)
+	case c.Post.K2 > c.Post.K1 && forecast.New(c.Post).Proof(post.NumNonces).FurtherPass > maxNoProof:
+		c.add("post.post-k2", "a proof needs %d labels, but a nonce finds only about %d, so that identities often "+
+			"have no proof at all; lower it, or set --post-k1 higher", c.Post.K2, c.Post.K1)
 	default:
 		return true
 	}

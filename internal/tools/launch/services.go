@@ -71,7 +71,7 @@ type services struct {
 
 var (
 	poetName = regexp.MustCompile(`^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$`)
-	hostName = regexp.MustCompile(`^[a-zA-Z0-9]([a-zA-Z0-9.-]{0,251}[a-zA-Z0-9])?$`)
+	hostName = regexp.MustCompile(`^(?i:[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(\.|$))+$`)
 )
 
 func newServices(o *Options, cfg *config.Config) (*services, error) {
@@ -110,15 +110,25 @@ func seed() *[32]byte {
 
 func validHost(host string) bool {
 	if ip, err := netip.ParseAddr(host); err == nil {
-		return !ip.IsUnspecified() && ip.Zone() == ""
+		return !ip.IsUnspecified() && !ip.IsMulticast() && ip.Zone() == ""
 	}
-	return hostName.MatchString(host)
+	// Digits and dots alone are a mistyped IP address.
+	return len(host) <= 253 && hostName.MatchString(host) && strings.Trim(host, "0123456789.") != ""
+}
+
+func validPort(port string) bool {
+	n, err := strconv.ParseUint(port, 10, 16)
+	return err == nil && n > 0
 }
 
 func checkURL(flag, text string) error {
-	u, err := url.Parse(text)
-	if text != "" && (err != nil || !validHost(u.Hostname()) || u.Scheme != "http" && u.Scheme != "https") {
+	switch u, err := url.Parse(text); {
+	case text == "":
+	case err != nil, !validHost(u.Hostname()), u.Port() != "" && !validPort(u.Port()),
+		u.Scheme != "http" && u.Scheme != "https":
 		return fmt.Errorf("%s: %q, expected a URL such as https://example.org", flag, text)
+	case flag != "--checkpoint-url" && strings.ContainsAny(text, "?#"):
+		return fmt.Errorf("%s: %q, expected a URL without ? and #, because nodes append a path", flag, text)
 	}
 	return nil
 }
@@ -147,7 +157,7 @@ func (s *services) completeBootnodes() error {
 	for i := range s.Bootnodes {
 		text := cmp.Or(s.Bootnodes[i], s.address(bootnodeName(i), bootnodePort+i, bootnodePort))
 		host, port, _ := net.SplitHostPort(text) // both are empty after an error
-		if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 || !validHost(host) {
+		if !validPort(port) || !validHost(host) {
 			return fmt.Errorf("--bootnode: %q, expected HOST:PORT, such as boot.example:%d", text, bootnodePort)
 		}
 		if slices.Contains(s.Bootnodes[:i], text) {
