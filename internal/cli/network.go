@@ -123,5 +123,8 @@ func (f *launchFlags) resolve() (*config.Config, error) {
 	if cfg.Main.Standalone || cfg.Preset == network.StandaloneName {
 		return nil, usagef("a standalone network has no other members; use --preset fastnet")
 	}
+	if f.preset == network.MainnetName && cfg.Preset != "" {
+		return nil, usagef("--preset is %s, but %s names the preset %s", f.preset, f.config, cfg.Preset)
+	}
 	return cfg, nil
 }

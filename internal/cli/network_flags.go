@@ -103,6 +103,8 @@ func (f *launchFlags) validate() error {
 		return usagef("--name is required")
 	case f.bootnodes < 1 || f.bootnodes > maxNodes:
 		return usagef("--bootnodes: %d, expected a small number such as 3", f.bootnodes)
+	case !restart && f.set.Changed("from-checkpoint"):
+		return usagef("--from-checkpoint is empty, expected a checkpoint or a state.sql")
 	case !restart && f.set.Changed("restart-time"):
 		return usagef("--restart-time requires --from-checkpoint")
 	case restart && slices.ContainsFunc(f.pinned, f.set.Changed):

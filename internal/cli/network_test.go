@@ -42,6 +42,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 
 	for flags, expected := range map[string]string{
 		"":                                                 "--name is required",
+		"--name a --from-checkpoint=":                      "--from-checkpoint is empty",
 		"--name a --unit-size 100":                         "multiple of 16",
 		"--name a --genesis-time tomorrow":                 "expected a time",
 		"--name a --vault amount=1,end=2":                  "keys= is missing",
