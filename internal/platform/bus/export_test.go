@@ -31,3 +31,6 @@ func Raw(cfg Config) (*nats.Conn, error) {
 
 // Unacknowledged returns the number of published messages that the client still awaits.
 func (c *Conn) Unacknowledged() int { return c.js.PublishAsyncPending() }
+
+// Sent returns the number of messages that the connection has sent.
+func (c *Conn) Sent() uint64 { return c.nc.Stats().OutMsgs }

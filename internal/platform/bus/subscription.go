@@ -225,7 +225,7 @@ func (s *Subscription) reply(in *inbound, m *nats.Msg) {
 
 func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
 	s.conn.metrics.handled(s.subject, code, time.Since(in.arrived))
-	if m.Subject == "" {
+	if strings.HasSuffix(m.Subject, noReply) {
 		return
 	}
 	if err := s.conn.link.send(m); err != nil {

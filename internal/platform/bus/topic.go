@@ -14,6 +14,9 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 )
 
+// noReply ends the reply subject of a notification, which only shows who sent it.
+const noReply = ".hint"
+
 // Notify publishes a best-effort notification: only present subscribers receive it, and it may
 // be lost. Use the outbox for messages that must be delivered.
 func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
@@ -24,8 +27,7 @@ func Notify[M any](c *Conn, t contract.Topic[M], m M) error {
 	if err != nil {
 		return err
 	}
-	// The inbox shows the sender; there are no replies.
-	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + ".hint", Data: out.Body}
+	msg := &nats.Msg{Subject: out.Subject, Reply: contract.InboxOf(c.service) + noReply, Data: out.Body}
 	if err := c.link.send(msg); err != nil {
 		return fmt.Errorf("publish %s: %w", t.Subject(), err)
 	}
