@@ -28,7 +28,7 @@ func TestReplay_ResumesAfterKill(t *testing.T) {
 	r, code, text := replayToEnd(t, "--data-dir", dir, source)
 	require.Zero(t, code, text)
 	require.Zero(t, r.Differences)
-	require.GreaterOrEqual(t, r.ResumedAfter, r.FirstLayer, "it began anew")
+	require.GreaterOrEqual(t, r.ResumedAfter, r.FirstLayer, "it restarted from the first layer")
 	layer, root := lastRoot(t, source)
 	require.Equal(t, layer, r.AppliedLayer)
 	require.Equal(t, root, r.StateRoot)

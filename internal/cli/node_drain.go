@@ -19,14 +19,14 @@ func nodeDrain(e *env) *cobra.Command {
 "smeshery node disks", which also shows the progress.
 
 Data is copied and verified if the disk can be read and its machine has room. Otherwise it is
-initialized anew, and the command asks first. An identity proves from the old disk until its new
+initialized again, and the command asks first. An identity proves from the old disk until its new
 data is complete. Nothing is deleted there.`,
 	}
 	n, r := newNodeClient(e, c.Flags(), dataDirFlag(c.Flags())), &pb.DrainDiskRequest{DryRun: true}
 	c.Flags().BoolVar(&n.asJSON, "json", false, "print the reply as JSON")
 	c.Flags().BoolVar(&r.Cancel, "cancel", false, "end the drain, and use the disk again")
 	dryRun := c.Flags().Bool("dry-run", false, "only show what the drain would do")
-	yes := c.Flags().Bool("yes", false, "initialize data anew without a question")
+	yes := c.Flags().Bool("yes", false, "initialize data again without a question")
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		if len(args) != 1 || args[0] == "" {
 			return exitError, usagef("expected one disk")
@@ -57,7 +57,7 @@ data is complete. Nothing is deleted there.`,
 }
 
 func drainForecast(r *pb.DrainDiskResponse) string {
-	return fmt.Sprintf("%d identities are copied, %d are initialized anew, and %d wait for a disk with room.",
+	return fmt.Sprintf("%d identities are copied, %d are initialized again, and %d wait for a disk with room.",
 		r.Copied, r.Initialized, r.WithoutRoom)
 }
 

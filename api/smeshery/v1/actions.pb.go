@@ -1001,7 +1001,7 @@ type DrainDiskResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Not set for a dry run.
 	Action *Action `protobuf:"bytes,1,opt,name=action,proto3" json:"action,omitempty"`
-	// The identities that will be copied within the machine, initialized anew, or wait for a disk with room.
+	// The identities that will be copied within the machine, initialized again, or wait for a disk with room.
 	Copied        uint32 `protobuf:"varint,2,opt,name=copied,proto3" json:"copied,omitempty"`
 	Initialized   uint32 `protobuf:"varint,3,opt,name=initialized,proto3" json:"initialized,omitempty"`
 	WithoutRoom   uint32 `protobuf:"varint,4,opt,name=without_room,json=withoutRoom,proto3" json:"without_room,omitempty"`
