@@ -83,6 +83,28 @@ func TestAudit_OfChangesOverSpacemeshV1(t *testing.T) {
 	require.Nil(t, requested.Load(), "nothing is done without an entry in the audit")
 }
 
+func TestStatus_HasTheBalanceOfItsCoinbase(t *testing.T) {
+	g := startWithRequests(t)
+	g.activation(t, wire.NodeID{1})
+	ctx, funded := within(t), &v1.AccountId{Address: g.Seed.Smesher.Coinbase}
+	account, err := v1.NewGlobalStateServiceClient(g.conn).Account(ctx, &v1.AccountRequest{AccountId: funded})
+	require.NoError(t, err)
+	balance := account.AccountWrapper.StateCurrent.Balance.Value
+	require.NotZero(t, balance)
+	_, err = v1.NewSmesherServiceClient(g.conn).SetCoinbase(ctx, &v1.SetCoinbaseRequest{Id: funded})
+	require.NoError(t, err)
+	stream, err := pb.NewNodeServiceClient(g.conn).WatchStatus(ctx, new(pb.WatchStatusRequest))
+	require.NoError(t, err)
+	for {
+		s, err := stream.Recv()
+		require.NoError(t, err)
+		if s.Coinbase == funded.Address {
+			require.Equal(t, balance, s.Balance)
+			return
+		}
+	}
+}
+
 func TestWatchStatus_IsAllOfThePublicPart(t *testing.T) {
 	t.Parallel()
 	socket := filepath.Join(t.TempDir(), "api", "socket")

@@ -24,14 +24,13 @@ const recentLayers = 8
 
 // tip is the end of the mesh, and the state after it.
 type tip struct {
-	layers  []*pb.Layer
-	root    string
-	balance uint64
+	layers []*pb.Layer
+	root   string
 	// empty is the number of problems.RecentLayers that had proposals and were applied without a block.
 	empty int
 }
 
-func (v *vitals) readTip(ctx context.Context, q store.Querier, at node.Status) (t tip, err error) {
+func readTip(ctx context.Context, q store.Querier, at node.Status) (t tip, err error) {
 	layers, err := readLayers(ctx, q, at.Current-min(at.Current, problems.RecentLayers), at.Current)
 	if err != nil {
 		return t, err
@@ -48,14 +47,24 @@ func (v *vitals) readTip(ctx context.Context, q store.Querier, at node.Status) (
 	if len(last) == 1 {
 		t.root = hex.EncodeToString(last[0].Root[:])
 	}
-	if err != nil || v.settings == nil {
-		return t, err
-	}
-	accounts, err := state.AccountsAt(ctx, q, []wire.Address{v.settings.Coinbase}, state.Latest)
-	if len(accounts) == 1 {
-		t.balance = accounts[0].Balance
-	}
 	return t, err
+}
+
+// readBalance must follow the request for the settings, so that the balance is that of their coinbase.
+func (v *vitals) readBalance(ctx context.Context, q store.Querier) error {
+	if v.settings == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, vitalsTimeout)
+	defer cancel()
+	accounts, err := state.AccountsAt(ctx, q, []wire.Address{v.settings.Coinbase}, state.Latest)
+	if err != nil {
+		return err
+	}
+	if v.balance = 0; len(accounts) == 1 {
+		v.balance = accounts[0].Balance
+	}
+	return nil
 }
 
 // readLayers returns the layers that have an output of hare or are applied.

@@ -185,7 +185,8 @@ func (m *Monitor) refresh(ctx context.Context, factor int) *Snapshot {
 	m.vitals.starting = m.starting() // first: a service that is not among them has its rows
 	m.vitals.read(ctx, m.node)
 	if m.vitals.database == nil {
-		m.vitals.database = errors.Join(m.vitals.readATXs(ctx, m.node), m.readParts(ctx, factor))
+		m.vitals.database = errors.Join(m.vitals.readBalance(ctx, m.node.DB), m.vitals.readATXs(ctx, m.node),
+			m.readParts(ctx, factor))
 	}
 	s := &Snapshot{Inventory: m.inventory, replaced: make(chan struct{}), starting: len(m.vitals.starting)}
 	s.Status, s.Alerts = m.status(m.node.Now())

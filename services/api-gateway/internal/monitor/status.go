@@ -46,6 +46,7 @@ type vitals struct {
 	peers     contract.GossipReply
 	atxs      storedATXs
 	settings  *contract.SmeshingReply
+	balance   uint64
 	// starting has the services of this process that were not ready yet, with the reasons.
 	starting map[string]string
 
@@ -92,7 +93,7 @@ func (v *vitals) readRows(ctx context.Context, n *node.Node) error {
 	layers, e1 := n.Progress(ctx)
 	lastBlock, e2 := state.LastAppliedBlock(ctx, n.DB)
 	replicas, e3 := activation.Replicas(ctx, n.DB)
-	tip, e4 := v.readTip(ctx, n.DB, layers)
+	tip, e4 := readTip(ctx, n.DB, layers)
 	if err := cmp.Or(e1, e2, e3, e4); err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func (m *Monitor) status(now time.Time) (*pb.Status, []Alert) {
 		Synced: v.peers.Synced, Peers: v.peers.Peers,
 		NextDeadline: m.inventory.nextDeadline(now), Schedules: m.inventory.schedules(now), Services: m.services(now),
 		Totals: m.inventory.totals, Rewards: m.earnings.perEpoch(),
-		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.tip.balance,
+		Clock: clockOf(&m.node.Network), StateRoot: v.tip.root, Layers: v.tip.layers, Balance: v.balance,
 		Identities: m.inventory.steps, Income: m.earnings.income.total, Poets: m.earnings.income.poets,
 	}
 	s.Sync = m.pace.estimate(v.syncStep(m.calendar.EpochAt(now)), now, m.node.Network.LayerDuration)
