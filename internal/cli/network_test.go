@@ -34,7 +34,7 @@ func TestNetworkCreate_TakesFlags(t *testing.T) {
 		"--min-units 1 --genesis-time 2100-01-02T03:04:05Z --host net.example --bootnodes 2 --certifier " +
 		"--poet name=late,phase-shift=10m --account " + account + "=1.5SMH --vault keys=" + key + ",amount=7,end=9")
 	require.Zero(t, code, out)
-	require.Contains(t, out, "1.500000007 SMH in 1 accounts and 1 vaults")
+	require.Contains(t, out, "1.500000007 SMH in 1 account and 1 vault")
 	cfg := createdConfig(t, dir)
 	require.EqualValues(t, 1<<16, cfg.Post.LabelsPerUnit)
 	require.Contains(t, cfg.P2P.Bootnodes[1], "/dns4/net.example/tcp/7514/p2p/")

@@ -157,7 +157,8 @@ func (n *nodeClient) dialSocket(ctx context.Context) (context.Context, *grpc.Cli
 	case errors.Is(err, fs.ErrPermission):
 		return nil, nil, fmt.Errorf("%w; run the command as the node's user", err)
 	case err != nil:
-		return nil, nil, fmt.Errorf("%w in %s; start it, or name another with --data-dir or --api", errNoNode, *n.dir)
+		return nil, nil, fmt.Errorf("%w in %s; start it, wait until it has started, or name another with --data-dir "+
+			"or --api", errNoNode, *n.dir)
 	default:
 		_ = probe.Close()
 	}

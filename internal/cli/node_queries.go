@@ -164,7 +164,7 @@ func showCoinbases(w io.Writer, r *pb.ListCoinbasesResponse) {
 	for _, c := range r.Coinbases {
 		printRow(w, c.Address, rewards.Coins(c.Balance), rewards.Coins(c.EpochRewards), rewards.Coins(c.RecentRewards))
 	}
-	fmt.Fprintf(w, "%d of %d\n", len(r.Coinbases), r.Total)
+	fmt.Fprintf(w, "coinbases: %d of %d\n", len(r.Coinbases), r.Total)
 }
 
 func showActions(w io.Writer, r *pb.ListActionsResponse) {

@@ -134,8 +134,8 @@ func printNetwork(e *env, dir *datadir.Dir, nc *node.Config, log string) {
 	p := &nc.Network
 	id := p.Genesis.ID()
 	status := "resumed"
-	if dir.New && p.Genesis.Time.After(nc.Now()) {
-		status = "new network"
+	if dir.New {
+		status = "first start"
 	}
 	fmt.Fprintf(e.stdout, "network    %s %x, layers of %v, %d per epoch; %s, genesis %s\n",
 		p.Name, id[:], p.LayerDuration, p.LayersPerEpoch, status, p.Genesis.Time.Local().Format(time.DateTime))

@@ -88,7 +88,7 @@ func TestStandalone_StartsAndResumes(t *testing.T) {
 	out, stop := start(t, append([]string{"standalone", "--identities", "2"}, ports...)...)
 	api := await(t, out, `API +public (127\.0\.0\.1:\d+), private`)[1]
 	await(t, out, `identity b [0-9a-f]{8}: `)
-	require.Contains(t, out.String(), "new network, genesis")
+	require.Contains(t, out.String(), "first start, genesis")
 
 	reply := new(output)
 	code := run(t.Context(), &env{stdout: reply, stderr: reply}, []string{

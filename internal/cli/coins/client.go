@@ -41,6 +41,9 @@ func Dial(ctx context.Context, target string) (*Client, error) {
 	}
 	if err != nil {
 		_ = conn.Close()
+		if status.Code(err) == codes.Unavailable {
+			return nil, fmt.Errorf("no node is running at --api %s, or it is not ready: %w", target, unwrapStatus(err))
+		}
 		return nil, fmt.Errorf("the node at --api %s: %w", target, unwrapStatus(err))
 	}
 	return &Client{

@@ -182,7 +182,7 @@ func TestDial_NodeUnavailable(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	_, err := coins.Dial(ctx, "127.0.0.1:1")
-	require.ErrorContains(t, err, "the node at --api 127.0.0.1:1")
+	require.ErrorContains(t, err, "no node is running at --api 127.0.0.1:1")
 }
 
 func TestWait_EndsWithTransactionsThatAreNeverExecuted(t *testing.T) {

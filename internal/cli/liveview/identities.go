@@ -11,7 +11,7 @@ import (
 
 // stateTexts describe the states of identities whose names do not.
 var stateTexts = map[string]string{
-	"stopped":            "stopped by its operator",
+	"stopped":            "not smeshing",
 	"waiting_for_data":   "waiting for its PoST data",
 	"initial_proof":      "creating the initial PoST",
 	"waiting_for_sync":   "waiting for sync",

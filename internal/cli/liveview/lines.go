@@ -73,14 +73,14 @@ func settledLayers(before, now *pb.Status) (out []string) {
 		if !settled(now, l) || slices.ContainsFunc(before.GetLayers(), reported) {
 			continue
 		}
-		line := fmt.Sprintf("layer %d: %d proposals, hare %s", l.Number, l.Proposals, hareText(l))
+		line := fmt.Sprintf("layer %d: %s, hare %s", l.Number, proposalsText(l), hareText(l))
 		if l.Certified {
 			line += ", certified"
 		}
 		out = append(out, fmt.Sprintf("%s, %s, state %.10s", line, appliedText(l), l.StateRoot))
 	}
 	if len(out) > 0 && now.Coinbase != "" { // it is not known while activation starts
-		out[len(out)-1] += ", coinbase " + rewards.Coins(now.Balance)
+		out[len(out)-1] += ", balance " + rewards.Coins(now.Balance)
 	}
 	return out
 }

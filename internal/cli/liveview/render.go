@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dustin/go-humanize/english"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	pb "github.com/smeshery/smeshery/api/smeshery/v1"
@@ -90,10 +91,12 @@ func layerLines(layers []*pb.Layer) []string {
 		block, root = appliedText(l), l.StateRoot
 	}
 	return []string{
-		fmt.Sprintf("last layer %d: %d proposals", l.Number, l.Proposals),
+		fmt.Sprintf("last layer %d: %s", l.Number, proposalsText(l)),
 		"hare       " + hareText(l), "cert.      " + certificate, "block      " + block, "state root " + root,
 	}
 }
+
+func proposalsText(l *pb.Layer) string { return english.Plural(int(l.Proposals), "proposal", "") }
 
 func hareText(l *pb.Layer) string {
 	switch {

@@ -111,7 +111,7 @@ func TestLines_ReportChanges(t *testing.T) {
 		{Number: 20, Decided: true, Proposals: 2, StateRoot: "00"}, {Number: 21},
 	}, 5
 	require.Equal(t, []string{
-		"layer 20: 2 proposals, hare empty output, applied empty, state 00, coinbase 0.000000005 SMH",
+		"layer 20: 2 proposals, hare empty output, applied empty, state 00, balance 0.000000005 SMH",
 	}, Lines(now, later))
 	require.Empty(t, Lines(later, later))
 }

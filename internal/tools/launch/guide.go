@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/rewards"
@@ -37,9 +38,9 @@ func (n *Network) Summary() string {
 		humanize.IBytes(unit), p.Post.MinNumUnits, memberCores,
 		humanize.IBytes(uint64(math.Floor(provable(&p.Post, p.Poet.CycleGap)))*unit))
 	fmt.Fprintf(w, "%s\n", n.funds())
-	fmt.Fprintf(w, "register by\t%s: until then the services and at least two nodes with PoST data must run\n",
+	fmt.Fprintf(w, "register by\t%s: by then the services, two nodes, and an identity with its data must be ready\n",
 		at(calendar.RoundStart(first-1)))
-	fmt.Fprintf(w, "first rewards\t%s, in layer %d of epoch %d\n", at(calendar.EpochStart(first)),
+	fmt.Fprintf(w, "first rewards\t%s, in layer %d, the first of epoch %d\n", at(calendar.EpochStart(first)),
 		p.FirstLayer(first), first)
 	_ = w.Flush() // a builder never fails
 	return b.String()
@@ -57,8 +58,8 @@ func (n *Network) funds() string {
 			accounts, coins = accounts+1, coins+a.Balance
 		}
 	}
-	return fmt.Sprintf("funds\t%s in %d accounts and %d vaults", rewards.Coins(coins), accounts-len(n.vaults),
-		len(n.vaults))
+	return fmt.Sprintf("funds\t%s in %s and %s", rewards.Coins(coins),
+		english.Plural(accounts-len(n.vaults), "account", ""), english.Plural(len(n.vaults), "vault", ""))
 }
 
 // listener returns :PORT for a server with a URL. One without a port is behind a proxy.
@@ -121,7 +122,8 @@ func (n *Network) Guide(dir string) string {
 			`--poet-schedules "$(cat `+schedulesFile+`)" --poet-schedule `+n.services.schedules()[0].Name)
 	}
 	if n.old != nil {
-		g.WriteString("A member of the old network names its existing data directory instead.\n")
+		g.WriteString("A member of the old network names its existing data directory instead. A directory of " +
+			"go-spacemesh is for go-spacemesh only;\nsmeshery identity import moves its identities to Smeshery.\n")
 	}
 	return strings.TrimSpace(g.String()) + "\n"
 }

@@ -19,8 +19,8 @@ const hadData = `SELECT coalesce(s.trouble, ''),
 	EXISTS (SELECT FROM initial_posts WHERE node_id = $1) OR EXISTS (SELECT FROM atxs_of($1))
 FROM (SELECT) AS one LEFT JOIN post_data AS s ON s.node_id = $1`
 
-const noDataHere = "it had PoST data, but no disk of this node has it: bring the data here, " +
-	"connect its post-service, " +
+const noDataHere = "it had PoST data, but no disk of this node has it so far; after a start, the disks report " +
+	"within a minute. If this lasts, bring the data here, connect its post-service, " +
 	`or run "smeshery identity initialize"`
 
 // neverHadData reports whether data may be initialized for the identity: it never had any, or an
