@@ -114,15 +114,16 @@ agree() {
 	comparison=$(testnet compare 2>&1) || { say "the nodes do not agree yet: $comparison" && false; }
 }
 
-# shown COMMAND runs it after printing the table, if that has changed.
+# shown COMMAND runs it, and then prints the table if that has changed, so that the last table shows what was awaited.
 shown() {
-	local table
+	local table code=0
+	"$@" || code=$?
 	if table=$(testnet status 2>/dev/null) && [[ $table != "${last_table:-}" ]]; then
 		[[ ! -t 1 || -z ${last_table:-} ]] || printf '\e[%dA\e[J' "$(wc -l <<<"$last_table")"
 		echo "$table"
 		last_table=$table
 	fi
-	"$@"
+	return $code
 }
 
 # await_rewards [shown] waits until every node earns a new reward, and all agree on every layer.
