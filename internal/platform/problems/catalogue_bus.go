@@ -40,7 +40,7 @@ var busProblems = []*Problem{
 		Summary:    "Calls of {service} to {subject} fail",
 		Meaning:    "There are no responders for the subject, or its owner fails.",
 		Diagnosis:  "`/readyz` and logs of the subject's owner; NATS.",
-		Resolution: "Restart the owner, or fix the reason in its log.",
+		Resolution: "Restart the service with whose name the subject begins, or fix the reason in its log.",
 	},
 	{
 		Name: "HandlerPanicked", Severity: Critical,

@@ -30,7 +30,7 @@ var dutiesProblems = []*Problem{
 		Meaning: "A duty of a layer failed: `proposals` and `hare` cost rewards, `beacon` may cost an epoch, " +
 			"`lease` is a layer that was skipped because the lease was outside its trust window.",
 		Diagnosis:  "Logs of consensus for `layer duty failed` with the reason.",
-		Resolution: "Fix the reason. The duty is retried in the next layer.",
+		Resolution: "Fix the reason that the log of consensus gives. The duty is retried in the next layer.",
 	},
 	EligibilitiesLost,
 	{
@@ -69,7 +69,8 @@ var dutiesProblems = []*Problem{
 			"it.",
 		Diagnosis: "Logs `making a block of hare's output failed` with the reason: missing proposals, transactions, " +
 			"state.",
-		Resolution: "Fix the reason. The node receives the block and its certificate from the network.",
+		Resolution: "Fix the reason that the log of consensus gives. The node receives the block and its " +
+			"certificate from the network.",
 	},
 	BeaconMissing,
 	{
