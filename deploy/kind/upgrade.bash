@@ -15,9 +15,25 @@ separated() {
 		jq -e '[.items[] | select(.metadata.deletionTimestamp == null).spec.nodeName] | unique | length > 1' >/dev/null || fail "all replicas of consensus are on one Kubernetes node"
 }
 
+# proved_after TIME: the history has a later proof of the identity $id.
+proved_after() { holds "EXISTS (SELECT FROM activation.proof_costs WHERE node_id = '\\x$id' AND NOT rehearsal AND ended_at > '$1')"; }
+
+# proved_by VERSION... expects these releases in the newest proofs of that identity. A version passes through a bus
+# message, a column and smeshery.v1.
+proved_by() {
+	local versions
+	versions=$(kubectl exec deploy/node-0-api-gateway -c smeshery -- smeshery identity info "$id" --json --data-dir /data/node |
+		jq -r '.proofs[].version | select(. != "") // "none"' | uniq | xargs)
+	[[ "$versions " == "$* "* ]] || { say "the newest proofs are by $versions; waiting for $*" && false; }
+}
+
+# await_proof waits for a proof by the pods of the last await_release.
+await_proof() { eventually "node-0 records a proof" proved_after "$replaced_at"; }
+
 # await_release TAG waits until the nodes run only images with that tag.
 await_release() {
 	eventually "all pods are replaced" replaced "$1"
+	replaced_at=$(sql 'SELECT now()')
 	separated
 	eventually "all pods are ready" ready
 }
@@ -38,24 +54,30 @@ missed_layers() {
 }
 
 scenario_upgrade() {
-	local old version applied node missed
+	local old version applied node missed id new reported replaced_at
 	old=$(tag_of node-0) version=$(scripts/last-release version) applied=$(migrations)
+	id=$(kubectl get identity farm-0 -o 'jsonpath={.status.id}') new=$(bin/smeshery version | awk 'NR == 1 { print $2 }')
+	reported=v$version
+	[[ $version != 0.1.0 ]] || reported=none # its workers report no version
 	[[ $old != "$tag" ]] || fail "node-0 does not run the last release; use make kind-test, which installs it"
 	[[ $version != 0.0.0 ]] || say "nothing is released yet, so HEAD stands in for the last release"
 
 	say "upgrading from $version to the working tree"
 	upgrade
 	await_rewards
+	await_proof
 	say "$(($(migrations) - applied)) migrations were applied"
 
 	say "going back to $version, on the newer schema"
 	for node in "${nodes[@]}"; do helm rollback "$node" >/dev/null; done
 	await_release "$old"
 	await_rewards
+	await_proof
 
 	say "upgrading again"
 	upgrade
 	recovers
+	eventually "the history of proofs shows both releases twice" proved_by "$new" "$reported" "$new" "$reported"
 
 	missed=$(missed_layers)
 	[[ $missed ]] || return 0

@@ -52,9 +52,9 @@ func showProofs(w io.Writer, all []*pb.Proof) {
 	for i, p := range all {
 		if i == 0 {
 			fmt.Fprintln(w)
-			printRow(w, "proof ended", "disk", "read", "passes", "nonces", "k2pow", "reading")
+			printRow(w, "proof ended", "disk", "read", "passes", "nonces", "k2pow", "reading", "version")
 		}
 		printRow(w, localTime(p.Ended), p.Disk, humanize.IBytes(p.Bytes), p.Passes, p.Nonces,
-			p.K2Pow.AsDuration(), p.Reading.AsDuration())
+			p.K2Pow.AsDuration(), p.Reading.AsDuration(), p.Version)
 	}
 }

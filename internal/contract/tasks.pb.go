@@ -418,7 +418,7 @@ func (m *PostProveResult) Fields(c *protobuf.Coder) {
 }
 
 // ProofCost is what a proof has used in its last attempt, as the worker reports it. A rehearsal has only the
-// rates of its machine, its cores, and as Nonces the number that its settings fix.
+// rates of its machine, its cores, its version, and as Nonces the number that its settings fix.
 type ProofCost struct {
 	// Device names the physical devices that were read, within the worker's machine.
 	Device string `json:"device,omitzero"`
@@ -437,6 +437,8 @@ type ProofCost struct {
 	ScanRate       uint64 `json:"scan_rate,omitzero"`
 	RemoteHashRate uint64 `json:"remote_hash_rate,omitzero"`
 	Cores          uint32 `json:"cores,omitzero"`
+	// Version is the worker's release, such as v1.2.3. Workers of 0.1.0 report none.
+	Version string `json:"version,omitzero"`
 }
 
 // MaxProofDevice limits ProofCost.Device.
@@ -455,6 +457,7 @@ func (m *ProofCost) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 9, Name: "scan_rate"}, &m.ScanRate, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 10, Name: "remote_hash_rate"}, &m.RemoteHashRate, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 11, Name: "cores"}, &m.Cores, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 12, Name: "version", MaxLen: 64}, &m.Version, protobuf.String)
 }
 
 // PostCheckInput has the share of the labels to compare.

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/powserver"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -62,7 +63,7 @@ func costOf(c *postdata.Cost) contract.ProofCost {
 		Bytes:  c.Bytes, Nonces: c.Nonces, Passes: c.Passes,
 		Solving: uint64(c.K2Pow.Milliseconds()), Reading: uint64(c.Reading.Milliseconds()),
 		ReadRate: uint64(c.Rates.Read), HashRate: uint64(cores.HashRate), ScanRate: uint64(cores.ScanRate),
-		RemoteHashRate: uint64(cores.RemoteHashRate), Cores: uint32(cores.Cores),
+		RemoteHashRate: uint64(cores.RemoteHashRate), Cores: uint32(cores.Cores), Version: version.Get().Version,
 	}
 }
 

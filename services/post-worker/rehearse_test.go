@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/contract/protobuf"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/version"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -39,6 +40,7 @@ func TestRehearsal_MeasuresAndNeverFails(t *testing.T) {
 	require.True(t, cost.IsRehearsal())
 	require.Positive(t, cost.ReadRate)
 	require.Zero(t, cost.HashRate)
+	require.Equal(t, version.Get().Version, cost.Version)
 	require.Equal(t, []uint32{1, 32}, []uint32{cost.Cores, cost.Nonces})
 	require.Equal(t, before, snapshot(t, dir))
 

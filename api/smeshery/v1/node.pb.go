@@ -2816,8 +2816,10 @@ type Proof struct {
 	// Of the last pass.
 	Nonces uint32 `protobuf:"varint,5,opt,name=nonces,proto3" json:"nonces,omitempty"`
 	// Neither includes the time in which it waited for its turn.
-	K2Pow         *durationpb.Duration `protobuf:"bytes,6,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
-	Reading       *durationpb.Duration `protobuf:"bytes,7,opt,name=reading,proto3" json:"reading,omitempty"`
+	K2Pow   *durationpb.Duration `protobuf:"bytes,6,opt,name=k2pow,proto3" json:"k2pow,omitempty"`
+	Reading *durationpb.Duration `protobuf:"bytes,7,opt,name=reading,proto3" json:"reading,omitempty"`
+	// The release of its storage worker, such as v1.2.3; empty if that is unknown.
+	Version       string `protobuf:"bytes,8,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2899,6 +2901,13 @@ func (x *Proof) GetReading() *durationpb.Duration {
 		return x.Reading
 	}
 	return nil
+}
+
+func (x *Proof) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
 }
 
 // IdentityEpoch is an epoch in which an identity participates, with the steps that led to its ATX.
@@ -4325,7 +4334,7 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"signatures\x18\b \x03(\v2\x16.smeshery.v1.SignatureR\n" +
 	"signatures\x12-\n" +
 	"\arewards\x18\t \x03(\v2\x13.smeshery.v1.RewardR\arewards\x12*\n" +
-	"\x06proofs\x18\x1e \x03(\v2\x12.smeshery.v1.ProofR\x06proofs\"\xf9\x01\n" +
+	"\x06proofs\x18\x1e \x03(\v2\x12.smeshery.v1.ProofR\x06proofs\"\x93\x02\n" +
 	"\x05Proof\x120\n" +
 	"\x05ended\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x05ended\x12\x12\n" +
 	"\x04disk\x18\x02 \x01(\tR\x04disk\x12\x14\n" +
@@ -4333,7 +4342,8 @@ const file_api_smeshery_v1_node_proto_rawDesc = "" +
 	"\x06passes\x18\x04 \x01(\rR\x06passes\x12\x16\n" +
 	"\x06nonces\x18\x05 \x01(\rR\x06nonces\x12/\n" +
 	"\x05k2pow\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x05k2pow\x123\n" +
-	"\areading\x18\a \x01(\v2\x19.google.protobuf.DurationR\areading\"\xd4\x01\n" +
+	"\areading\x18\a \x01(\v2\x19.google.protobuf.DurationR\areading\x12\x18\n" +
+	"\aversion\x18\b \x01(\tR\aversion\"\xd4\x01\n" +
 	"\rIdentityEpoch\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x12'\n" +
 	"\x05steps\x18\x02 \x03(\v2\x11.smeshery.v1.StepR\x05steps\x12\x10\n" +

@@ -117,7 +117,7 @@ func (v *Inventory) proof(c *activation.Cost) *pb.Proof {
 	milliseconds := func(n uint64) *durationpb.Duration { return durationpb.New(time.Duration(n) * time.Millisecond) }
 	out := &pb.Proof{
 		Ended: timestamppb.New(c.Ended), Bytes: c.Bytes, Passes: c.Passes, Nonces: c.Nonces,
-		K2Pow: milliseconds(c.Solving), Reading: milliseconds(c.Reading),
+		K2Pow: milliseconds(c.Solving), Reading: milliseconds(c.Reading), Version: c.Version,
 	}
 	if d := v.disks[c.Disk]; d != nil {
 		out.Disk = d.Place

@@ -23,7 +23,7 @@ type Cost struct {
 func (c *Cost) columns() []any {
 	return []any{
 		&c.Disk, &c.Ended, &c.Bytes, &c.Nonces, &c.Passes, &c.Solving, &c.Reading, &c.ReadRate, &c.HashRate,
-		&c.ScanRate, &c.RemoteHashRate, &c.Cores,
+		&c.ScanRate, &c.RemoteHashRate, &c.Cores, &c.Version,
 	}
 }
 

@@ -3,6 +3,7 @@ package tasks
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -29,6 +30,9 @@ const (
 	maxHashRate = 1e5
 	maxCores    = 4096
 )
+
+// release matches a version that Postgres can store and a terminal can print.
+var release = regexp.MustCompile(`^v[0-9A-Za-z.-]+$`)
 
 // submitRehearsals submits one for each disk of a worker, and reports whether they were due. Like samples, they are
 // submitted only for a worker that asks for them, which it does not during a gap.
@@ -59,7 +63,7 @@ func (q *Queue) recordCost(ctx context.Context, tx pgx.Tx, t *task, e *ending) e
 	}
 	c := q.bounded(r.Cost, t)
 	_, err := tx.Exec(ctx, statement("record_cost"), t.node[:], t.disk, retainedCosts-1, c.Bytes, c.Nonces, c.Passes,
-		c.Solving, c.Reading, c.ReadRate, c.HashRate, c.ScanRate, c.RemoteHashRate, c.Cores)
+		c.Solving, c.Reading, c.ReadRate, c.HashRate, c.ScanRate, c.RemoteHashRate, c.Cores, c.Version)
 	if err != nil {
 		return fmt.Errorf("store cost of proof: %w", err)
 	}
@@ -71,7 +75,7 @@ func (q *Queue) bounded(c contract.ProofCost, t *task) contract.ProofCost {
 	out := contract.ProofCost{
 		Nonces: min(c.Nonces, post.NumNonces), Cores: min(max(c.Cores, 1), maxCores),
 		ReadRate: min(c.ReadRate, maxReadRate), ScanRate: min(max(c.ScanRate, 1), maxScanRate),
-		HashRate: min(c.HashRate, maxHashRate),
+		HashRate: min(c.HashRate, maxHashRate), Version: release.FindString(c.Version),
 	}
 	if t.kind == contract.PostProve {
 		epoch := uint64(q.cfg.Epoch.Milliseconds())

@@ -32,6 +32,7 @@ func TestCosts_OutliveTheirTasksForAYearOfMainnet(t *testing.T) {
 	q.mount(t, "w:a", contract.DiskStatus{}, data(1))
 	cost := contract.ProofCost{
 		Bytes: unit, Nonces: 288, Passes: 1, Reading: 7, ReadRate: 2e8, HashRate: 500, ScanRate: 4e9, Cores: 32,
+		Version: "v1.2.3-rc.1",
 	}
 	for epoch := range byte(retainedCosts + 2) {
 		cost.Solving = uint64(epoch)
@@ -60,7 +61,7 @@ func TestCosts_AreBounded(t *testing.T) {
 	const big, small = math.MaxUint64, math.MaxUint32
 	q.proveWith(t, 1, contract.ProofCost{
 		Device: "\x00", Bytes: big, Nonces: small, Passes: small, Solving: big, Reading: big, ReadRate: big,
-		HashRate: big, ScanRate: big, RemoteHashRate: big, Cores: small,
+		HashRate: big, ScanRate: big, RemoteHashRate: big, Cores: small, Version: "v1\x00\x1b[2J",
 	})
 	q.proveWith(t, 2, contract.ProofCost{})
 	q.proveWith(t, 3, contract.ProofCost{ReadRate: 1}) // a proof cannot pose as a rehearsal

@@ -13,5 +13,5 @@ WITH chosen AS (
 WITH chosen AS (SELECT * FROM activation.proof_costs WHERE node_id = $1 AND NOT rehearsal)
 
 -- name: costs
-SELECT disk, ended_at, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores
+SELECT disk, ended_at, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores, version
 FROM chosen ORDER BY ended_at DESC

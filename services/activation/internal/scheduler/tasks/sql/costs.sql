@@ -24,5 +24,5 @@ WITH old AS (
 		SELECT ctid FROM proof_costs WHERE node_id = $1 AND rehearsal = ($6::integer = 0) ORDER BY ended_at DESC OFFSET $3))
 )
 INSERT INTO proof_costs (
-	node_id, disk, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores)
-VALUES ($1, $2, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)
+	node_id, disk, bytes, nonces, passes, solving, reading, read_rate, hash_rate, scan_rate, remote_hash_rate, cores, version)
+VALUES ($1, $2, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)
