@@ -69,7 +69,7 @@ SELECT id, {layer} - k * 960 - n * 37 % 960, coinbase, units::bigint * (21000000
 FROM active, generate_series(0, {rewards} - 1) AS k ORDER BY 2;
 INSERT INTO state.rewards (node_id, layer, coinbase, total_reward, layer_reward)
 SELECT id, 30 * 4032 + at, coinbase, 21000000, 12000000 FROM slots JOIN active USING (id) WHERE 30 * 4032 + at <= {layer}
-	AND (id, 30 * 4032 + at) NOT IN (SELECT node_id, layer FROM state.rewards);
+	AND NOT EXISTS (SELECT FROM state.rewards WHERE node_id = id AND layer = 30 * 4032 + at);
 INSERT INTO state.accounts SELECT coinbase, {layer}, sum(total_reward), 0, NULL, '' FROM state.rewards WHERE layer > 1000 GROUP BY coinbase;
 
 -- The only transaction of an account of the seed is pending again.
