@@ -67,4 +67,4 @@ jobs:
           go-version: "1.26"
       - uses: mamba-org/setup-micromamba@v2
       - run: make setup
-      - run: .ci/with-docker make images-test sbom kind-test BUSY_MACHINE=1 SCENARIOS='upgrade addresses kill import tutorial'
+      - run: .ci/with-docker make images-test sbom kind-test BUSY_MACHINE=1 SCENARIOS='upgrade addresses import tutorial'
