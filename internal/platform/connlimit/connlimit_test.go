@@ -569,3 +569,26 @@ func TestListener_FastClients(t *testing.T) {
 	defer l.mu.Unlock()
 	require.Equal(t, []*conn{first}, l.served.all, "the connection was replaced")
 }
+
+// HTTP clients open spare connections and use them much later. A spare connection that the kernel had still deferred
+// when the client probed it accepted no request any more, which cost an identity its registration with the PoET.
+func TestListener_ServesConnectionThatWasIdleFromTheStart(t *testing.T) {
+	t.Parallel()
+	const keepalive = 2 * time.Second
+	l := listen(t, small())
+	server := l.HTTP(&http.Server{Handler: http.NotFoundHandler(), ReadHeaderTimeout: time.Minute})
+	go func() { _ = server.Serve(l) }()
+	t.Cleanup(func() { _ = server.Close() })
+	d := net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: keepalive}}
+	c, err := d.DialContext(t.Context(), "tcp", l.Addr().String())
+	require.NoError(t, err)
+	defer c.Close()
+
+	<-time.After(keepalive + keepalive/4)
+	require.NoError(t, c.SetDeadline(time.Now().Add(10*time.Second)))
+	_, err = io.WriteString(c, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+	require.NoError(t, err)
+	response, err := http.ReadResponse(bufio.NewReader(c), nil)
+	require.NoError(t, err)
+	require.NoError(t, response.Body.Close())
+}

@@ -56,7 +56,7 @@ func Listen(ctx context.Context, address, name string, limits Limits, metrics *M
 		return nil, err
 	}
 	// Servers have their own keepalives. This saves four system calls for each connection.
-	config := net.ListenConfig{KeepAlive: -1, Control: deferAccept(limits.FirstRequest)}
+	config := net.ListenConfig{KeepAlive: -1, Control: deferAccept}
 	raw, err := config.Listen(ctx, "tcp", address)
 	if err != nil {
 		return nil, err

@@ -2,12 +2,9 @@
 
 package connlimit
 
-import (
-	"syscall"
-	"time"
-)
+import "syscall"
 
-func deferAccept(time.Duration) func(network, address string, c syscall.RawConn) error { return nil }
+func deferAccept(_, _ string, _ syscall.RawConn) error { return nil }
 
 // files returns the maximum number of file descriptors of the process: a safe assumption.
 func files() int { return 1 << 13 }
