@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -59,7 +60,8 @@ func Follow[M any](
 		if errors.As(err, &stop) {
 			return stop.err
 		}
-		c.log.Warn("follower failed; resuming", telemetry.KeySubject, t.Subject(), "from", from, telemetry.KeyErr, err)
+		c.log.Log(ctx, lossLevel(err), "follower failed; resuming",
+			telemetry.KeySubject, t.Subject(), "from", from, telemetry.KeyErr, err)
 		_ = actor.Sleep(ctx, followRetry)
 	}
 }
@@ -69,6 +71,15 @@ const (
 	heartbeat   = jetstream.PullHeartbeat(2 * time.Second)
 	followRetry = 250 * time.Millisecond
 )
+
+// lossLevel is the level at which the loss of a consumer is logged. Heartbeats are also missed while this process gets
+// no processor time, and the connection itself warns of a server that is gone.
+func lossLevel(err error) slog.Level {
+	if errors.Is(err, jetstream.ErrNoHeartbeat) {
+		return slog.LevelInfo
+	}
+	return slog.LevelWarn
+}
 
 // handlerError marks errors of the handler, which end Follow.
 type handlerError struct{ err error }

@@ -130,7 +130,7 @@ func Consume[M any](
 	for ctx.Err() == nil {
 		if err == nil {
 			if err = c.pull(ctx, consumer, o, deliver(c, t, h)); err != nil {
-				c.log.Warn("consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
+				c.log.Log(ctx, lossLevel(err), "consumer lost", telemetry.KeySubject, o.Subject, telemetry.KeyErr, err)
 			}
 		}
 		_ = actor.Sleep(ctx, followRetry)
