@@ -37,6 +37,8 @@ LDFLAGS  = -X $(VERSION).linkedCommit=$(shell $(GIT) describe --always --abbrev=
 
 # How long each fuzz target runs under `make fuzz`.
 FUZZTIME ?= 60s
+# How many packages `make test` tests at once. Many tests wait for servers, so that is more than the cores.
+TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 # What `make replay` replays.
 RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run`, such as RUNFLAGS='--identities 100'.
@@ -185,10 +187,10 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
 # Tests whose names end in _AsRoot mount disks or create network namespaces. Those in cmd run whole programs.
-# With -short, the simulation runs 10 networks instead of all, and tests with _Largest in their names are skipped.
+# With -short, the simulation runs 5 networks instead of all, and tests with _Largest in their names are skipped.
 LIVE := ^TestStandalone_FourEpochs$$
 test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
-	$(GO) test -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
+	$(GO) test -p $(TEST_JOBS) -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
 	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
 	$(GO) test -C test -run '$(LIVE)' .
 

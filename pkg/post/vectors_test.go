@@ -99,7 +99,11 @@ func TestVRFSearch_Vectors(t *testing.T) {
 		Label32    vectors.Hex
 	}
 	vectors.Run(t, "post/vrf_search", func(t *testing.T, c search) {
-		for _, l := range labelers(t, c.N) {
+		all := labelers(t, c.N)
+		if c.End-c.Start > 1<<16 {
+			all = all[:1] // the slower kernels need many seconds, and the shorter ranges test them
+		}
+		for _, l := range all {
 			var s *NonceSearch
 			if c.Difficulty != nil {
 				s = &NonceSearch{Limit: c.Difficulty.Array32()}

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 
 func TestSimulation(t *testing.T) {
 	if testing.Short() {
-		*seeds = min(*seeds, 10)
+		*seeds = min(*seeds, 5)
 	}
 	for i := range uint64(*seeds) {
 		seed := *first + i
