@@ -188,11 +188,12 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 
 # Tests whose names end in _AsRoot mount disks or create network namespaces. Those in cmd run whole programs.
 # With -short, the simulation runs 5 networks instead of all, and tests with _Largest in their names are skipped.
+# make lint vets all modules.
 LIVE := ^TestStandalone_FourEpochs$$
 test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
-	$(GO) test -p $(TEST_JOBS) -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
-	$(GO) test -C services/operator -vet=off ./... # golangci-lint vets it
-	$(GO) test -C test -run '$(LIVE)' .
+	$(GO) test -p $(TEST_JOBS) -vet=off -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
+	$(GO) test -C services/operator -vet=off ./...
+	$(GO) test -C test -vet=off -run '$(LIVE)' .
 
 # The packages that have a test with this in its name.
 with-tests = $$($(GIT) grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
