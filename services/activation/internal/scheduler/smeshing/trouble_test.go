@@ -26,12 +26,22 @@ import (
 func TestPoets_AllUnavailableForAnEpoch(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	w := p.start(t, newDB(t), nil, nil)
-	w.drive(t, func() bool { return w.published(t) == 1 })
-	p.poets[0].Tamper(func(_ *http.Request, r *rest.Response) { r.Status = 500 })
-	until := w.calendar.RoundStart(3)
-	w.drive(t, func() bool { return p.clock.Now().After(until) })
-	p.poets[0].Tamper(nil)
-	w.drive(t, func() bool { return w.published(t) >= 2 })
+	from, until := w.calendar.WindowOpens(2), w.calendar.RoundStart(3)
+	var refused atomic.Bool
+	p.poets[0].Tamper(func(request *http.Request, r *rest.Response) {
+		firstProof := request.URL.Path == "/v1/proofs/0" // a slow machine may request it late
+		if now := p.clock.Now(); !firstProof && !now.Before(from) && !now.After(until) {
+			r.Status = 500
+			refused.Store(true)
+		}
+	})
+	w.drive(t, func() bool {
+		// A registration is repeated until its try times out, and the step does not show that it waits for the clock.
+		if refused.Swap(false) {
+			p.clock.Set(p.clock.Now().Add(100 * time.Millisecond))
+		}
+		return w.published(t) >= 2
+	})
 	list := w.atxs(t)
 	require.EqualValues(t, 1, list[0].Publish)
 	require.Greater(t, list[1].Publish, wire.EpochID(2))
