@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
 	"github.com/smeshery/smeshery/pkg/post"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -51,6 +52,25 @@ func TestDisk_NotMountedAtAStart(t *testing.T) {
 		require.Equal(t, contract.TaskDone, (<-w.queue.finished).Outcome)
 		w.stop()
 		require.NoError(t, os.Rename(dir, disk))
+	}
+}
+
+// A scan must not report the data of one disk with the secret of another, or without one.
+func TestDisk_MountedOrUnmountedDuringAScan(t *testing.T) {
+	root := t.TempDir()
+	full, empty, dir := filepath.Join(root, "full"), t.TempDir(), filepath.Join(root, "post")
+	initializeData(t, filepath.Join(full, node(1).String()), node(1), wire.ATXID{1}, 2)
+	require.NoError(t, os.WriteFile(filepath.Join(full, secretFile), []byte(knownDisk+"\n"), 0o600))
+	require.NoError(t, os.Symlink(empty, dir))
+	params := paramsOf(new(network.Fastnet()))
+	d := newDisk(&Config{Disks: []Disk{{Path: dir}}, DiskTimeout: time.Minute}, 0, &params)
+	for i := range 400 {
+		require.NoError(t, os.Symlink([]string{full, empty}[i%2], dir+".new"))
+		mounted := make(chan error)
+		time.AfterFunc(time.Duration(i)*time.Microsecond, func() { mounted <- os.Rename(dir+".new", dir) })
+		s := d.scan(t.Context())
+		require.NoError(t, <-mounted)
+		require.Equal(t, s.secret == knownDisk, len(s.found) == 1, "scan %d: %+v", i, s)
 	}
 }
 

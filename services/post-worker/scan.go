@@ -38,8 +38,12 @@ func (d *disk) scan(ctx context.Context) *scan {
 	clear(d.outdated)
 	last, err := d.scanned, d.failure
 	d.mu.Unlock()
-	s := &scan{status: contract.DiskStatus{Path: limited(d.Path, contract.MaxDataDir)}}
+	s := new(scan)
 	if err == nil {
+		err = d.read(ctx, s, last)
+	}
+	if errors.Is(err, errDiskChanged) {
+		d.forget()
 		err = d.read(ctx, s, last)
 	}
 	if err != nil {
@@ -62,8 +66,9 @@ func (s *scan) failed(path string, err error) *scan {
 	return out
 }
 
-// read completes a scan.
+// read fills in a scan. The error is errDiskChanged if a disk was mounted or unmounted meanwhile.
 func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
+	*s = scan{status: contract.DiskStatus{Path: limited(d.Path, contract.MaxDataDir)}}
 	s.own, err = d.ownSecret(ctx)
 	foreign := errors.Is(err, fs.ErrPermission) || errors.Is(err, postdata.ErrRefused)
 	if err != nil && !foreign {
@@ -84,6 +89,9 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	s.status = root.status
 	if err := d.search(ctx, s); err != nil {
 		return err
+	}
+	if now, _ := d.ownSecret(ctx); now != s.own { // after an error, the next read reports it
+		return errDiskChanged
 	}
 	for _, f := range s.found {
 		s.status.Room -= min(s.status.Room, f.missing)

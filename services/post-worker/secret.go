@@ -23,7 +23,7 @@ const secretFile = "disk"
 const minSecret, maxSecret = 16, 64
 
 var (
-	// errDiskChanged: the disk was unmounted or replaced since the task was accepted.
+	// errDiskChanged: the disk was unmounted or replaced since a task was accepted, or a scan began.
 	errDiskChanged = errors.New("the disk was unmounted or replaced")
 	// errReadOnly: the disk has no secret of its own, so nothing is written to it.
 	errReadOnly = errors.New("the disk is read-only or full, or has PoST data of another user")
