@@ -191,9 +191,16 @@ replay: build ## replay a recorded network through the node, with its own Postgr
 # make lint vets all modules.
 LIVE := ^TestStandalone_FourEpochs$$
 test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
-	$(GO) test -p $(TEST_JOBS) -vet=off -timeout 20m -short -skip _AsRoot ./pkg/... ./internal/... ./services/... ./deploy/...
-	$(GO) test -C services/operator -vet=off ./...
+	$(GO) test -p $(TEST_JOBS) -vet=off -timeout 20m -short -skip _AsRoot ./internal/... ./services/... ./deploy/...
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
+
+# The live network mostly waits for layers. Tests that need no server and have no deadline use the time that it leaves.
+.PHONY: test-live test-pure
+test-live:
 	$(GO) test -C test -vet=off -run '$(LIVE)' .
+test-pure:
+	nice -n 19 $(GO) test -vet=off -timeout 20m -short ./pkg/...
+	nice -n 19 $(GO) test -C services/operator -vet=off ./...
 
 # The packages that have a test with this in its name.
 with-tests = $$($(GIT) grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
