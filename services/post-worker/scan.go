@@ -1,6 +1,7 @@
 package postworker
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,8 +91,8 @@ func (d *disk) read(ctx context.Context, s, last *scan) (err error) {
 	if err := d.search(ctx, s); err != nil {
 		return err
 	}
-	if now, _ := d.ownSecret(ctx); now != s.own { // after an error, the next read reports it
-		return errDiskChanged
+	if now, err := d.ownSecret(ctx); now != s.own {
+		return cmp.Or(err, errDiskChanged)
 	}
 	for _, f := range s.found {
 		s.status.Room -= min(s.status.Room, f.missing)
