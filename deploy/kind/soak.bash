@@ -156,9 +156,9 @@ scenario_peers() {
 # connects POD ADDRESS
 connects() { kubectl exec "$1" -- smeshery wait --timeout 3s "tcp://$2" &>/dev/null; }
 
-# It needs a network plugin that enforces policies, as that of kind's own image does.
 scenario_isolation() {
 	local address pod
+	enforce_policies
 	for address in node-0-api:9092 node-0-p2p-0:7513; do connects observer-0 $address || fail "$address is closed"; done
 	for address in node-0-postgres:5432 node-0-nats:4222 node-0-consensus:9090; do
 		connects node-0-gossip-0 $address || fail "$address is closed to its own node"
