@@ -19,14 +19,16 @@ HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
 KIND := sigs.k8s.io/kind@v0.33.0
 CLOUDNATIVE_PG := github.com/cloudnative-pg/cloudnative-pg@v1.30.2
+export KUBE_ROUTER := github.com/cloudnativelabs/kube-router/v2/cmd/kube-router@v2.1.0
 ETCD := etcd=go.etcd.io/etcd/server/v3@v3.6.17
 CONTROL_PLANE := kube-apiserver:kubernetes-server=1.34 kube-scheduler:kubernetes-server=1.34 kube-controller-manager:kubernetes-server=1.34
 SYFT := syft:syft=1.44
 GORELEASER := goreleaser:goreleaser=2.11
 ACTIONLINT := actionlint:actionlint=1.7.12
 
-# What tests and generators need beyond the packages of scripts/setup.
-TEST_PACKAGES := ocl-icd-libopencl1 pocl-opencl-icd prometheus protobuf-compiler libprotobuf-dev iproute2 nftables jq zstd
+# What the generators and the slices need beyond the packages of scripts/setup.
+PROTOC_PACKAGES := protobuf-compiler libprotobuf-dev
+TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus iproute2 nftables jq zstd
 
 # It also reads a clone that belongs to another user.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -44,17 +46,17 @@ RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run`, such as RUNFLAGS='--identities 100'.
 RUNFLAGS  ?=
 
-.PHONY: help setup browser screenshots build libpost run testnet interop replay test test-system system-test-first system-test-second check vectors fuzz lint vuln fmt bench conformance generate verify clean
+.PHONY: help setup browser screenshots build libpost run testnet interop replay test check vectors fuzz lint vuln fmt bench conformance generate verify clean
 .PHONY: images sbom chart-test kind kind-status last-release-programs kind-test kind-soak kind-datacenter kind-down operator operator-generate operator-test operator-scale
 
 help: ## show the targets
-	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-17s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  %-22s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: run-setup
 run-setup: ## install what building and running need
 	@scripts/setup
 
-setup: ## the same, and what the tests need
+setup: ## the same, and what the slow checks need
 	@scripts/setup $(TEST_PACKAGES)
 	@$(GO) mod download
 
@@ -91,10 +93,6 @@ operator: run-setup ## build bin/smeshery-operator
 operator-generate: ## rewrite what is derived from the types of its resources
 	@scripts/kubernetes-tools $(CONTROLLER_GEN)
 	cd services/operator && PATH="$(BUILD)/tools:$$PATH" controller-gen object crd paths=./api/... output:crd:dir=../../deploy/helm/smeshery/crds
-
-.PHONY: operator-verify
-operator-verify: operator-generate ## fail if that was stale
-	@$(GIT) diff --exit-code -- services/operator/api deploy/helm/smeshery/crds
 
 OPERATOR_TEST = PATH="$$PATH:$(BUILD)/tools" $(GO) test -C services/operator -count=1 -timeout 60m -vet=off -v -tags kubernetes ./test
 
@@ -148,9 +146,9 @@ release: release-tools ## build them from a tag, push the images, and draft a re
 	@tag=$$($(GIT) describe --tags --exact-match) && deploy/release/notes "$${tag#v}" >$(BUILD)/notes.md
 	goreleaser release --clean --release-notes $(BUILD)/notes.md
 
-chart-test: setup build ## test the Helm charts without a cluster
+chart-test: build ## test the Helm charts without a cluster
 	@scripts/kubernetes-tools $(HELM)
-	PATH="$$PATH:$(BUILD)/tools" $(GO) test -count=1 -tags helm ./deploy/helm
+	PATH="$$PATH:$(BUILD)/tools" $(GO) test -vet=off -count=1 -tags helm ./deploy/helm
 
 kind: build image-programs ## run a network of six nodes in Kubernetes; see deploy/kind
 	@scripts/setup jq
@@ -169,7 +167,7 @@ last-release-programs: image-programs
 # The scenario upgrade needs nodes that were installed with the last release.
 UPGRADE = $(filter upgrade,$(or $(SCENARIOS),upgrade))
 kind-test: export FROM_RELEASE = $(UPGRADE)
-kind-test: setup $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory, follow a tutorial
+kind-test: $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the last release and back, kill and reinstall them, import a directory, follow a tutorial
 	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
@@ -186,62 +184,106 @@ kind-down: ## delete its cluster
 replay: build ## replay a recorded network through the node, with its own Postgres
 	$(BIN)/smeshery replay --data-dir $(BUILD)/replay $(RECORDING)
 
-# Tests whose names end in _AsRoot mount disks or create network namespaces. Those in cmd run whole programs.
-# With -short, the simulation runs 5 networks instead of all, and tests with _Largest in their names are skipped.
 # make lint vets all modules.
+TEST := $(GO) test -vet=off -timeout 40m
+# Tests whose names end in _AsRoot mount disks or create network namespaces, and those with _WithTools need one of
+# TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
+QUICK := -short -skip '_AsRoot|_WithTools'
+WITH_IO := ./services/... ./internal/... ./deploy/...
 LIVE := ^TestStandalone_FourEpochs$$
-test: setup ## run the unit and service tests, and one live network; needs neither root nor Chromium
-	$(GO) test -p $(TEST_JOBS) -vet=off -timeout 20m -short -skip _AsRoot ./internal/... ./services/... ./deploy/...
+
+# OpenCL's drivers are hidden, so that the result is the same on a machine that has them.
+test: export OCL_ICD_VENDORS := /nonexistent
+test: run-setup ## run the unit and service tests, and one live network; needs only what make run needs
+	$(TEST) -p $(TEST_JOBS) $(QUICK) $(WITH_IO)
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
 
 # The live network mostly waits for layers. Tests that need no server and have no deadline use the time that it leaves.
 .PHONY: test-live test-pure
 test-live:
-	$(GO) test -C test -vet=off -run '$(LIVE)' .
+	$(TEST) -run '$(LIVE)' ./test
 test-pure:
-	nice -n 19 $(GO) test -vet=off -timeout 20m -short ./pkg/...
-	nice -n 19 $(GO) test -C services/operator -vet=off ./...
+	nice -n 19 $(TEST) $(QUICK) ./pkg/...
+	cd services/operator && nice -n 19 $(TEST) ./...
+
+# The slow checks. Each slice installs what it needs, and should end within 25 minutes on two cores.
+.PHONY: test-all $(shell scripts/checks list) system-test-first system-test-second
+test-all: ## run all slices, or those in SLICES, and print a table; again to resume; needs root and Docker
+	@scripts/checks all $(SLICES)
 
 # The packages that have a test with this in its name.
-with-tests = $$($(GIT) grep -l '^func Test.*$(1)' -- '*_test.go' ':!services/operator' ':!test' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
-test-system: browser ## run the system tests, those that need root, and those with the protocol's largest objects
-	$(GO) test -timeout 20m ./cmd/... ./internal/testutil/simulation
-	$(GO) test -run _AsRoot $(call with-tests,_AsRoot)
-	$(GO) test -p 1 -run _Largest $(call with-tests,_Largest)
-	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
-	@$(MAKE) --no-print-directory test-tutorials
+with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
+	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation
+	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
+	$(TEST) -count=1 -p 1 -run _Largest $(call with-tests,_Largest)
 
-# Their PoETs need both cores, so no other test runs beside them.
-.PHONY: test-tutorials
-test-tutorials: setup build ## follow the tutorials that need no cluster; needs root
-	$(GO) test -C test -count=1 -timeout 30m ./tutorials
+slice-system: browser ## the system tests, which inject faults into live networks
+	@$(MAKE) --no-print-directory --jobs 2 --keep-going system-test-first system-test-second
 
 # System tests mostly wait for layers, so two halves run side by side. Those that need most of the CPU are in the first.
 HALF := ^Test(Testnet|Sync|Replay|Attacked|Console|Split|Post|SlowDisk)
 system-test-first:
-	$(GO) test -C test -timeout 40m -run '$(HALF)' .
+	$(TEST) -count=1 -run '$(HALF)' ./test
 system-test-second:
-	$(GO) test -C test -timeout 40m -skip '$(HALF)|$(LIVE)' .
+	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)' ./test
+
+slice-tutorials: setup build ## follow the tutorials that need no cluster
+	$(TEST) -count=1 ./test/tutorials
+
+RACE := $(TEST) -race -count=1 -p $(TEST_JOBS) -short -skip _AsRoot
+slice-race-services: setup ## the services under the race detector
+	$(RACE) ./services/...
+	cd services/operator && $(RACE) ./...
+
+slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
+	$(RACE) $(filter-out ./services/...,$(WITH_IO))
+	$(RACE) -run '$(LIVE)' ./test
+
+slice-fuzz: FUZZTIME = 5s
+slice-fuzz: fuzz ## fuzz each target briefly
+
+slice-operator: operator-test ## the operator with a real API server
+
+# .ci/with-docker deletes the cluster of make kind before and after its command.
+WITH_DOCKER := .ci/with-docker $(MAKE) --no-print-directory
+slice-packages: setup lint-workflows vuln ## the archives, the Debian package, the images, and known vulnerabilities
+	@$(WITH_DOCKER) snapshot-test images-test sbom
+
+slice-kind-upgrade: ## in kind: upgrade from the last release, import a directory, and follow the farm's tutorial
+	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade addresses import tutorial'
+
+slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
+	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers reinstall'
+
+slice-kind-servers: ## in kind: lose a Kubernetes node and the servers, and restore backups
+	@$(WITH_DOCKER) kind-test SCENARIOS='kubernetes-node restore-database servers restore'
+
+slice-kind-datacenter: ## in kind: a node on replicated Postgres and NATS
+	@$(WITH_DOCKER) kind-datacenter
+
+.PHONY: cover
+cover: run-setup ## show the statements that no unit or service test runs; PACKAGES selects the tests
+	@scripts/cover -p $(TEST_JOBS) $(QUICK) $(or $(PACKAGES),$(WITH_IO) ./pkg/...)
 
 check: fmt lint compatibility test ## what a commit must pass
 
 .PHONY: compatibility
 compatibility: run-setup ## compare messages, schemas, settings and resources with the last release
 	@tree=$$(scripts/last-release tree) && scripts/buf $(BUF_VERSION) breaking api --against "$$tree/api"
-	$(GO) test -count=1 -tags history ./internal/testutil/compatibility
+	$(GO) test -vet=off -count=1 -tags history ./internal/testutil/compatibility
 
-vectors: run-setup ## run every vector file, a line each
+vectors: setup ## run every vector file, a line each
 	@$(GO) run ./internal/testutil/vectors/report
 
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
 	@scripts/conformance $(BIN)
 
-fuzz: setup ## run every fuzz target for FUZZTIME
+fuzz: run-setup ## run every fuzz target for FUZZTIME
 	@scripts/fuzz $(FUZZTIME)
 
-lint: ## vet, the architecture's rules, buf, golangci-lint, dead code
-	$(GO) vet ./... ./test/...
-	$(GO) test ./internal/testutil/lint
+lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead code
+	$(GO) test -vet=off ./internal/testutil/lint
 	@scripts/buf $(BUF_VERSION) lint api
 	@scripts/golangci $(GOLANGCI_VERSION)
 	@scripts/deadcode $(DEADCODE_VERSION)
@@ -262,7 +304,8 @@ bench: setup ## run the benchmarks
 screenshots: browser ## rewrite the console's pictures in docs/images
 	$(GO) test -count=1 ./test -run TestConsole_ -console-screenshots $(CURDIR)/docs/images
 
-generate: setup ## rewrite generated files
+generate: operator-generate ## rewrite generated files
+	@scripts/setup $(PROTOC_PACKAGES)
 	$(GO) generate ./...
 
 verify: generate ## fail if generated files are stale

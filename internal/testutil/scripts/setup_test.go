@@ -100,10 +100,12 @@ func TestSetup_AcceptsAnotherDistribution(t *testing.T) {
 	require.Contains(t, stderr, "yourself: jq")
 }
 
-func TestMakeRun_InstallsNoPackageForTests(t *testing.T) {
+func TestMake_RunAndTestInstallNoTools(t *testing.T) {
 	r := &repository{T: t, dir: filepath.Join("..", "..", ".."), env: []string{"PATH=" + os.Getenv("PATH")}}
 	_, err := os.ReadFile(filepath.Join(r.dir, "Makefile")) // so that a change of it repeats the test
 	require.NoError(t, err)
-	calls := regexp.MustCompile(`scripts/setup.*`).FindAllString(r.succeeds("make", "--dry-run", "run"), -1)
-	require.Equal(t, []string{"scripts/setup"}, calls)
+	for _, target := range []string{"run", "test"} {
+		calls := regexp.MustCompile(`scripts/setup.*`).FindAllString(r.succeeds("make", "--dry-run", target), -1)
+		require.Equal(t, []string{"scripts/setup"}, calls, target)
+	}
 }

@@ -9,22 +9,28 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var makeCommand = regexp.MustCompile(`(?m)^[^#\n]*?\b(make .*)$`)
-
-func makeCommands(t *testing.T, file string) (commands []string) {
+// wordsOf returns the words of the first group of each match in the files of the project that match a pattern.
+func wordsOf(t *testing.T, pattern, expression string) (words []string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "..", "..", file))
+	files, err := filepath.Glob(filepath.Join("..", "..", "..", pattern))
 	require.NoError(t, err)
-	for _, m := range makeCommand.FindAllSubmatch(text, -1) {
-		commands = append(commands, string(m[1]))
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		for _, m := range regexp.MustCompile(expression).FindAllStringSubmatch(string(text), -1) {
+			words = append(words, regexp.MustCompile(`[\w-]+`).FindAllString(m[1], -1)...)
+		}
 	}
-	require.NotEmpty(t, commands, file)
-	return commands
+	require.NotEmpty(t, words, pattern)
+	return words
 }
 
-// Jobs may repeat a command, such as make setup.
 func TestWorkflow_RunsTheTargetsOfCI(t *testing.T) {
-	script, workflow := makeCommands(t, ".ci/run"), makeCommands(t, ".github/workflows/ci.yml")
-	require.Subset(t, workflow, script)
-	require.Subset(t, script, workflow)
+	require.Equal(t, wordsOf(t, ".ci/run", `scripts/checks run (.*) "\$slice"`),
+		wordsOf(t, ".github/workflows/ci.yml", `targets: '\[(.*)"\$\{\{ needs.select.outputs.slice`))
+}
+
+func TestSlices_RunEachScenarioOfKindOnce(t *testing.T) {
+	require.ElementsMatch(t, wordsOf(t, "deploy/kind/*.bash", `(?m)^scenario_([\w-]+)\(`),
+		wordsOf(t, "Makefile", `WITH_DOCKER\) kind-test SCENARIOS='(.*)'`))
 }

@@ -1,0 +1,63 @@
+package scripts
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// threeSlices returns a repository whose slice-b fails until the file "mended" exists.
+func threeSlices(t *testing.T) *repository {
+	r := newRepository(t, "checks")
+	r.write("Makefile", "slice-a: ## first\n\techo a >>ran\n"+
+		"slice-b: ## second\n\techo b >>ran; test -e mended\n"+
+		"slice-c: X = 1\nslice-c: ## third\n\techo c >>ran\n")
+	return r
+}
+
+// ran returns the slices that have started since the last call.
+func (r *repository) ran() string {
+	text, err := os.ReadFile(filepath.Join(r.dir, "ran"))
+	require.NoError(r, err)
+	r.write("ran", "")
+	return strings.ReplaceAll(string(text), "\n", "")
+}
+
+func TestChecks_RunStopsAtAFailure(t *testing.T) {
+	r := threeSlices(t)
+	for range 2 {
+		out, _, err := r.run("scripts/checks", "run", "slice-a", "slice-b", "slice-c")
+		require.Error(t, err)
+		require.Equal(t, "ab", r.ran())
+		require.Regexp(t, `(?s)slice-a +passed +\d+:\d\d.*slice-b +FAILED.*slice-c +not run.*run: make slice-b\n`+
+			`checks: 1 passed, 1 failed, 1 skipped$`, out)
+	}
+}
+
+func TestChecks_AllResumesUntilAllHavePassed(t *testing.T) {
+	r := threeSlices(t)
+	r.fails("scripts/checks", "all")
+	require.Equal(t, "abc", r.ran())
+	r.write("mended", "")
+	require.Contains(t, r.succeeds("scripts/checks", "all"), "3 passed, 0 failed, 0 skipped")
+	require.Equal(t, "b", r.ran())
+
+	require.Contains(t, r.succeeds("scripts/checks", "all", "slice-c"), "1 passed, 0 failed, 2 skipped")
+	r.succeeds("scripts/checks", "all")
+	require.Equal(t, "cab", r.ran())
+	require.Contains(t, r.fails("scripts/checks", "all", "slice-d"), "unknown slice slice-d")
+}
+
+func TestChecks_HashSelectsEachSlice(t *testing.T) {
+	r := threeSlices(t)
+	r.env = append(r.env, "PATH="+filepath.Join(r.dir, "bin")+":"+os.Getenv("PATH"))
+	for hash, slice := range map[string]string{"ffffffff": "slice-a", "0000000a": "slice-b", "00000008": "slice-c"} {
+		r.write("bin/git", "#!/bin/sh\necho "+hash+strings.Repeat("e", 32)+"\n")
+		require.Equal(t, slice, r.succeeds("scripts/checks", "select"))
+	}
+	r.write("bin/git", "#!/bin/sh\nexit 128\n")
+	r.fails("scripts/checks", "select")
+}
