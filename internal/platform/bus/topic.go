@@ -223,6 +223,7 @@ func (c *Conn) pull(
 	workers, ctx := actor.NewGroup(ctx)
 	defer workers.Join()
 	defer box.Close()
+	defer iter.Stop()
 	defer context.AfterFunc(ctx, iter.Stop)()
 	for range o.Workers {
 		workers.Spawn(func() {
