@@ -102,11 +102,15 @@ func (h *Host) listen() error {
 	for _, p := range h.direct {
 		h.gate.direct[p.ID] = true
 	}
-	options, err := h.cfg.options(h.log)
+	addresses, err := multiaddrs(h.cfg.Listen)
+	if err != nil {
+		return fmt.Errorf("listen address: %w", err)
+	}
+	relays, err := h.relayOptions()
 	if err != nil {
 		return err
 	}
-	relays, err := h.relayOptions()
+	options, err := h.cfg.options(h.log)
 	if err != nil {
 		return err
 	}
@@ -115,7 +119,7 @@ func (h *Host) listen() error {
 	}
 	options = append(options, relays, libp2p.Identity(key), libp2p.ConnectionGater(h.gate),
 		libp2p.BandwidthReporter(h.activity), libp2p.SwarmOpts(swarm.WithMetricsTracer(dials{h.metrics})))
-	if h.libp2p, err = newHost(h.cfg.AcceptQueue, options...); err != nil {
+	if h.libp2p, err = newHost(h.cfg.AcceptQueue, addresses, options...); err != nil {
 		return err
 	}
 	connected := h.libp2p.Network()
@@ -130,32 +134,42 @@ func (h *Host) listen() error {
 var acceptQueue sync.Mutex
 
 // newHost returns a host that accepts no further connections while so many wait to be handled.
-func newHost(queue int, options ...libp2p.Option) (host.Host, error) {
+func newHost(queue int, addresses []multiaddr.Multiaddr, options ...libp2p.Option) (host.Host, error) {
 	acceptQueue.Lock()
 	defer acceptQueue.Unlock()
 	upgrader.AcceptQueueLength = queue
-	return libp2p.New(options...)
+	// If libp2p.New itself cannot listen, it leaves its goroutines running.
+	h, err := libp2p.New(append(options, libp2p.NoListenAddrs)...)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Network().Listen(addresses...); err != nil {
+		return nil, errors.Join(err, h.Close())
+	}
+	return h, nil
 }
 
 // options returns those that depend on settings alone. All that the library has defaults
 // for is set, because they differ from the protocol's (spec 08 §16.3).
 func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
+	advertised, err := multiaddrs(c.Advertise)
+	if err != nil {
+		return nil, fmt.Errorf("advertised address: %w", err)
+	}
 	manager, err := c.connectionManager()
 	if err != nil {
 		return nil, err
 	}
 	resources, err := c.resourceManager()
 	if err != nil {
-		return nil, err
+		return nil, errors.Join(err, manager.Close())
 	}
 	options := []libp2p.Option{
 		libp2p.UserAgent(peer.AgentVersion),
 		libp2p.ProtocolVersion(peer.ProtocolVersion),
-		libp2p.ListenAddrStrings(c.Listen...),
 		libp2p.ConnectionManager(manager),
 		libp2p.ResourceManager(resources),
 		libp2p.DisableMetrics(),
-		libp2p.EnableNATService(),
 		libp2p.AutoNATServiceRateLimit(c.AutoNAT.GlobalMax, c.AutoNAT.PeerMax, c.AutoNAT.ResetPeriod),
 	}
 	if c.TCP {
@@ -167,17 +181,17 @@ func (c *Config) options(log *slog.Logger) ([]libp2p.Option, error) {
 	if !c.DisableNATPort {
 		options = append(options, libp2p.NATPortMap())
 	}
+	// A private host does not offer the service, and libp2p would never close the dialer that it creates for it.
+	if c.Reachability != peer.ReachabilityPrivate {
+		options = append(options, libp2p.EnableNATService())
+	}
 	switch c.Reachability {
 	case peer.ReachabilityPublic:
 		options = append(options, libp2p.ForceReachabilityPublic())
 	case peer.ReachabilityPrivate:
 		options = append(options, libp2p.ForceReachabilityPrivate())
 	}
-	if len(c.Advertise) > 0 {
-		advertised, err := multiaddrs(c.Advertise)
-		if err != nil {
-			return nil, fmt.Errorf("advertised address: %w", err)
-		}
+	if len(advertised) > 0 {
 		options = append(options,
 			libp2p.AddrsFactory(func([]multiaddr.Multiaddr) []multiaddr.Multiaddr { return advertised }))
 	}
