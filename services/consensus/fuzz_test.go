@@ -44,6 +44,7 @@ func newFuzzed(f *testing.F) *fuzzed {
 	}
 	z.at(z.genesis)
 	z.start()
+	f.Cleanup(z.stopService)
 	r.feedBase(z.world)
 	fed := 0
 	for _, l := range r.layers {

@@ -79,3 +79,18 @@ func isSleep(n ast.Node) bool {
 	}
 	return false
 }
+
+func TestGoroutines_TestsLookForLeaks(t *testing.T) {
+	checked := make(map[string]bool)
+	for _, f := range sources(t) {
+		if f.isTest() && under(f.dir(), []string{"services", "internal/platform", "internal/node"}) &&
+			!under(f.dir(), []string{"services/operator"}) {
+			checked[f.dir()] = checked[f.dir()] || strings.Contains(f.text, "leaktest.Main(m)")
+		}
+	}
+	for dir, ok := range checked {
+		if !ok {
+			t.Errorf("%s has no TestMain that calls leaktest.Main", dir)
+		}
+	}
+}

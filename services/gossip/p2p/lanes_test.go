@@ -60,7 +60,10 @@ func TestLanes_WaitingMessage(t *testing.T) {
 				if c.duplicate {
 					l.duplicate("b", "m")
 					l.duplicate("b", "m")
-					require.Len(t, l.peers["b"].queue, 1)
+					l.mu.Lock()
+					queued := len(l.peers["b"].queue)
+					l.mu.Unlock()
+					require.Equal(t, 1, queued)
 				}
 				all.Wait()
 				require.Equal(t, c.sender, sender)

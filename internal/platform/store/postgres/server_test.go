@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/testutil/leaktest"
 )
 
 // fast has settings without durability.
@@ -35,7 +36,7 @@ func TestMain(m *testing.M) {
 		fmt.Println("ready", s.URL(s.Database()))
 		select {} // until killed
 	}
-	os.Exit(m.Run())
+	leaktest.Main(m)
 }
 
 func start(t *testing.T, dir string) *postgres.Server {
