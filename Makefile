@@ -279,7 +279,7 @@ vectors: setup ## run every vector file, a line each
 conformance: libpost ## run the tests of Spacemesh's Go module post with bin/libpost.so
 	@scripts/conformance $(BIN)
 
-fuzz: run-setup ## run every fuzz target for FUZZTIME
+fuzz: setup ## run every fuzz target for FUZZTIME
 	@scripts/fuzz $(FUZZTIME)
 
 lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead code

@@ -221,13 +221,13 @@ func TestNarrow(t *testing.T) {
 	}
 }
 
-func TestRules_PassPromtool(t *testing.T) {
+func TestRules_PassPromtool_WithTools(t *testing.T) {
 	out, err := check.Promtool(t.Context(), "check", "rules", "rules/smeshery.rules.yml")
 	require.NoError(t, err, out)
 	require.Contains(t, out, "SUCCESS")
 }
 
-func TestRules_PassTheirTests(t *testing.T) {
+func TestRules_PassTheirTests_WithTools(t *testing.T) {
 	cases, err := filepath.Glob("rules/*.test.yml")
 	require.NoError(t, err)
 	require.NotEmpty(t, cases)

@@ -136,7 +136,7 @@ func TestPost_ReportsUsageErrors(t *testing.T) {
 	require.Contains(t, stdout, "--challenge")
 }
 
-func TestPostInit_OnDevice(t *testing.T) {
+func TestPostInit_OnDevice_WithTools(t *testing.T) {
 	id, commitment := strings.Repeat("11", 32), strings.Repeat("ab", 32)
 	var labels [][]byte
 	for _, provider := range []string{"0", "4294967295"} {
@@ -157,7 +157,7 @@ func TestPostInit_OnDevice(t *testing.T) {
 	require.Contains(t, stderr, "unknown PoST provider 99")
 }
 
-func TestPostProviders_ListAndBench(t *testing.T) {
+func TestPostProviders_ListAndBench_WithTools(t *testing.T) {
 	code, stdout, stderr := postRun(t, "providers")
 	require.Equal(t, exitOK, code, stderr)
 	require.Contains(t, stdout, "4294967295  [CPU] smeshery")

@@ -126,7 +126,7 @@ func eachMessage(t *testing.T, test func(t *testing.T, name string, ours protobu
 	}
 }
 
-func TestMessages_MatchTheSchema(t *testing.T) {
+func TestMessages_MatchTheSchema_WithTools(t *testing.T) {
 	eachMessage(t, func(t *testing.T, name string, ours protobuf.Message, theirs proto.Message) {
 		walk(theirs.ProtoReflect(), func(m protoreflect.Message) {
 			require.Empty(t, m.GetUnknown())

@@ -8,9 +8,9 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 )
 
-// TestPostData_OnDevice initializes data on the OpenCL device that make setup installs. Without the
+// TestPostData_OnDevice_WithTools initializes data on the OpenCL device that make setup installs. Without the
 // selected device the cores do it.
-func TestPostData_OnDevice(t *testing.T) {
+func TestPostData_OnDevice_WithTools(t *testing.T) {
 	for _, c := range []struct {
 		provider uint32
 		log      string

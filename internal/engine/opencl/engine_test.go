@@ -28,7 +28,7 @@ func engine(t testing.TB, opts Options) *Engine {
 	return e
 }
 
-func TestLabels_Vectors(t *testing.T) {
+func TestLabels_Vectors_WithTools(t *testing.T) {
 	e := engine(t, Options{})
 	type label struct {
 		Commitment vectors.Hex
@@ -44,7 +44,7 @@ func TestLabels_Vectors(t *testing.T) {
 	})
 }
 
-func TestLabelRanges_Vectors(t *testing.T) {
+func TestLabelRanges_Vectors_WithTools(t *testing.T) {
 	e := engine(t, Options{Variant: Variant{Gap: 2, Teams: true}})
 	type labels struct {
 		Commitment   vectors.Hex
@@ -60,7 +60,7 @@ func TestLabelRanges_Vectors(t *testing.T) {
 	})
 }
 
-func TestVRFSearch_Vectors(t *testing.T) {
+func TestVRFSearch_Vectors_WithTools(t *testing.T) {
 	e := engine(t, Options{})
 	type search struct {
 		Commitment vectors.Hex
@@ -90,9 +90,9 @@ func TestVRFSearch_Vectors(t *testing.T) {
 
 // TestEngine_MatchesCPU compares labels and nonces with those of the cores, for variants of
 // the kernel and for ranges of one or many launches.
-func TestEngine_MatchesCPU(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
+func TestEngine_MatchesCPU_WithTools(t *testing.T) { rapid.Check(t, matchesCPU(t)) }
 
-func FuzzEngine_MatchesCPU(f *testing.F) {
+func FuzzEngine_MatchesCPU_WithTools(f *testing.F) {
 	f.Add(bytes.Repeat([]byte("long enough for all draws"), 16))
 	f.Fuzz(rapid.MakeFuzz(matchesCPU(f)))
 }
@@ -124,7 +124,7 @@ func matchesCPU(t testing.TB) func(*rapid.T) {
 	}
 }
 
-func TestEngine_RejectsInvalidCost(t *testing.T) {
+func TestEngine_RejectsInvalidCost_WithTools(t *testing.T) {
 	_, err := engine(t, Options{}).Labels(post.LabelJob{N: 3}, make([]byte, 16))
 	require.ErrorIs(t, err, post.ErrScryptParams)
 }

@@ -32,7 +32,7 @@ func requireLabels(t *testing.T, e *Engine, n uint64) {
 	require.Equal(t, expected, got)
 }
 
-func TestEngine_ReopensAfterFault(t *testing.T) {
+func TestEngine_ReopensAfterFault_WithTools(t *testing.T) {
 	e := faulty(t)
 	requireLabels(t, e, 4)
 	sound := *e.lib
@@ -73,7 +73,7 @@ func TestEngine_ReopensAfterFault(t *testing.T) {
 	}
 }
 
-func TestEngine_Hangs(t *testing.T) {
+func TestEngine_Hangs_WithTools(t *testing.T) {
 	e := faulty(t)
 	requireLabels(t, e, 4)
 	sound, timeout := *e.lib, e.opts.Timeout
@@ -94,7 +94,7 @@ func TestEngine_Hangs(t *testing.T) {
 	require.Equal(t, make([]byte, len(out)), out, "the output belongs to the caller again")
 }
 
-func TestEngine_UsesFreeMemory(t *testing.T) {
+func TestEngine_UsesFreeMemory_WithTools(t *testing.T) {
 	e := faulty(t)
 	const free = 64 * 8 * 128
 	create := e.lib.createBuffer
@@ -110,7 +110,7 @@ func TestEngine_UsesFreeMemory(t *testing.T) {
 	require.Greater(t, e.driver.size.share*8*128, uint64(free/2))
 }
 
-func TestVariant_MeasuredOnce(t *testing.T) {
+func TestVariant_MeasuredOnce_WithTools(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "smeshery", "opencl.json")
 	first := engine(t, Options{Cache: path})
 	requireLabels(t, first, minCost)
@@ -131,7 +131,7 @@ func TestVariant_MeasuredOnce(t *testing.T) {
 }
 
 // A variant that a driver compiles wrongly may well be the fastest.
-func TestVariant_WrongOneIsNotChosen(t *testing.T) {
+func TestVariant_WrongOneIsNotChosen_WithTools(t *testing.T) {
 	e := engine(t, Options{Cache: filepath.Join(t.TempDir(), "opencl.json")})
 	e.lib = new(*e.lib)
 	e.reset()

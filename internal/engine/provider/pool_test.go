@@ -114,7 +114,7 @@ func TestPool_RejectsInvalidCost(t *testing.T) {
 	require.Zero(t, u.calls.Load())
 }
 
-func TestOpen_SelectsProviders(t *testing.T) {
+func TestOpen_SelectsProviders_WithTools(t *testing.T) {
 	all, err := List()
 	require.NoError(t, err)
 	require.Equal(t, CPU, all[len(all)-1].ID)
