@@ -14,6 +14,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/clock/clocktest"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -44,6 +45,7 @@ func start(t testing.TB, params network.Params, change func(*setup)) *world {
 	t.Helper()
 	w := &world{clock: clocktest.At(params.Genesis.Time), registry: prometheus.NewRegistry()}
 	set := setup{config: Config{Network: params, Seed: []byte("seed")}, prepare: func(*Service) {}}
+	set.deps.Pow = powtest.Shared
 	if change != nil {
 		change(&set)
 	}

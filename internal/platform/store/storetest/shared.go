@@ -30,7 +30,7 @@ var once = sync.OnceValues(join)
 var disposable = map[string]string{
 	"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off",
 	"shared_buffers": "128MB", "max_connections": "400", "autovacuum": "off",
-	"max_wal_size": "1GB", "log_min_messages": "fatal",
+	"max_wal_size": "1GB", "wal_compression": "off", "log_min_messages": "fatal",
 }
 
 // join starts the shared server if it is not running, and locks it until this process exits.
