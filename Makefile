@@ -80,10 +80,17 @@ run: build ## run a whole network in one process; again to go on
 testnet: build ## run a network of six nodes
 	@$(BIN)/smeshery testnet --data-dir $(BUILD)/testnet $(RUNFLAGS)
 
-interop: build ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
+.PHONY: lab bench-network
+lab: build ## build bin/smeshery-lab, which measures and checks bin/smeshery
+	@$(GO) build -C test -ldflags "$(LDFLAGS)" -o $(BIN)/smeshery-lab ./cmd/smeshery-lab
+
+bench-network: lab ## measure a node in a network of mainnet's size; see docs/benchmarks.md
+	@$(BIN)/smeshery-lab bench-network --smeshery $(BIN)/smeshery $(RUNFLAGS)
+
+interop: lab ## check a network with nodes of go-spacemesh; needs GO_SPACEMESH=PATH
 	@test -n "$(GO_SPACEMESH)" || { echo "usage: make interop GO_SPACEMESH=PATH" >&2; exit 1; }
 	@rm -rf $(BUILD)/interop
-	@$(BIN)/smeshery testnet interop --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
+	@$(BIN)/smeshery-lab interop --smeshery $(BIN)/smeshery --go-spacemesh "$(GO_SPACEMESH)" --data-dir $(BUILD)/interop $(RUNFLAGS)
 
 operator: run-setup ## build bin/smeshery-operator
 	$(GO) build -C services/operator -o $(BIN)/smeshery-operator

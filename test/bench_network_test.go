@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/tools/bench"
+	"github.com/smeshery/smeshery/test/bench"
 )
 
 // The benchmark measures all its rows in a tiny network. The figures depend on the machine, so none is checked.

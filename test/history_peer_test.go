@@ -12,8 +12,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
-	"github.com/smeshery/smeshery/services/gossip/peerhost"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
+	"github.com/smeshery/smeshery/test/peerhost"
 )
 
 // serve serves the history through a peer until stop is called, and returns the peer's address.

@@ -44,7 +44,7 @@ func rootCommand(e *env) *cobra.Command {
 		{
 			operation, []*cobra.Command{
 				nodeCommand(e), planCommand(e), configCommand(e), snapshotCommand(e), migrateCommand(e),
-				natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), benchCommand(e), versionCommand(e),
+				natsAccountsCommand(e), natsServerCommand(e), waitCommand(e), versionCommand(e),
 			},
 		},
 	} {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/smeshery/smeshery/internal/cli/liveview"
 	"github.com/smeshery/smeshery/internal/config"
-	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/tools/testnet"
 )
 
@@ -45,7 +44,7 @@ func testnetCommand(e *env) *cobra.Command {
 		testnetControl(e, dir, "partition NODE...", "separate nodes from all others"),
 		testnetControl(e, dir, "heal", "end a partition"),
 		testnetControl(e, dir, "add", "add a node, which syncs from genesis"),
-		testnetInterop(e, dir), testnetAttach(e, dir),
+		testnetAttach(e, dir),
 	)
 	return e.withRun(c, func(ctx context.Context, args []string) (int, error) {
 		switch err := noArguments(args); {
@@ -59,13 +58,7 @@ func testnetCommand(e *env) *cobra.Command {
 		o := testnet.Options{
 			Preset: *preset, Nodes: *nodes, Identities: *identities, Config: *file, Checkpoint: *checkpoint,
 		}
-		err := runTestnet(ctx, e, *dir, o, func(ctx context.Context, n *testnet.Network) error {
-			screen := e.screen()
-			return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
-				return testnet.Table(n.Status(ctx))
-			})
-		})
-		return finished(e, err)
+		return finished(e, runTestnet(ctx, e, *dir, o))
 	})
 }
 
@@ -77,10 +70,8 @@ func defaultTestnet() string {
 	return filepath.Join(home, "smeshery", "testnet")
 }
 
-// runTestnet runs a network until watch returns.
-func runTestnet(
-	ctx context.Context, e *env, dir string, o testnet.Options, watch func(context.Context, *testnet.Network) error,
-) error {
+// runTestnet runs a network and shows its nodes, until it is stopped.
+func runTestnet(ctx context.Context, e *env, dir string, o testnet.Options) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
@@ -116,20 +107,12 @@ func runTestnet(
 		dir, len(plan.Accounts), funds)
 	fmt.Fprintf(e.stdout, "config     %s, with which other nodes join\n", plan.PublicFile())
 	fmt.Fprintf(e.stdout, "API        %s\n\n", plan.Nodes[0].Public)
-	var server actor.Group
-	ctx, end := context.WithCancel(ctx)
-	defer end()
-	server.Go(func() error {
-		defer end()
-		return n.Serve(ctx)
+	return n.Run(ctx, func(ctx context.Context) error {
+		screen := e.screen()
+		return liveview.Repaint(ctx, screen, testnetInterval(screen), func(ctx context.Context) string {
+			return testnet.Table(n.Status(ctx))
+		})
 	})
-	err = watch(ctx, n)
-	n.Stop()
-	end()
-	if serving := server.Wait(); serving != nil {
-		return serving
-	}
-	return err
 }
 
 // testnetInterval is the time between two tables: longer where they are appended to a file.

@@ -8,10 +8,11 @@ import (
 	"testing"
 )
 
-// shellFiles returns the program's files outside of pkg, and of the package that implements these rules.
+// shellFiles returns the programs' files outside of pkg, and of the package that implements these rules.
 func shellFiles(t *testing.T) (files []goFile) {
 	for _, f := range sources(t) {
-		if f.isProgram() && !isPure(f.dir()) && f.dir() != "internal/platform/actor" {
+		inLab := !f.isTest() && under(f.dir(), []string{"test/bench", "test/cmd", "test/interop", "test/peerhost"})
+		if (f.isProgram() || inLab) && !isPure(f.dir()) && f.dir() != "internal/platform/actor" {
 			files = append(files, f)
 		}
 	}

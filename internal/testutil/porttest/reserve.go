@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/smeshery/smeshery/internal/platform/ports"
+	"github.com/smeshery/smeshery/internal/testutil/ports"
 )
 
 // Reserve returns an address of ports.Reserve, which is released when the test ends.

@@ -27,8 +27,8 @@ func Attach(dir, file, prometheus string, nodes []string) (*Network, error) {
 			return nil, fmt.Errorf("--node: %q, expected NAME=HOST:PORT", text)
 		}
 		// It counts as running, without a process here.
-		n.nodes = append(n.nodes, &member{
-			Node: Node{Name: name, Public: address}, process: new(process.Process), cancel: func() {},
+		n.nodes = append(n.nodes, &Member{
+			Node: Node{Name: name, Public: address}, Process: new(process.Process), cancel: func() {},
 		})
 	}
 	return n, nil

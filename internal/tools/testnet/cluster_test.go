@@ -17,8 +17,8 @@ func TestAttach_OnlyObserves(t *testing.T) {
 	require.ErrorContains(t, err, "NAME=HOST:PORT")
 	n, err := Attach(t.TempDir(), file, "", []string{"a=127.0.0.1:1", "b=127.0.0.1:2"})
 	require.NoError(t, err)
-	require.Len(t, n.members(), 2)
-	require.Equal(t, &p.params, n.params())
+	require.Len(t, n.Members(), 2)
+	require.Equal(t, &p.params, n.Params())
 
 	reply := httptest.NewRecorder()
 	n.handler(t.Context(), nil).ServeHTTP(reply, httptest.NewRequest(http.MethodPost, "/kill?node=a", http.NoBody))

@@ -52,12 +52,12 @@ type history struct {
 // Compare compares the whole history of all running nodes: the blocks, aggregated hashes and
 // state roots of all layers, and the ATXs of all epochs.
 func (n *Network) Compare(ctx context.Context) (*Comparison, error) {
-	found, params := make(map[string]*history), n.params()
+	found, params := make(map[string]*history), n.Params()
 	firstEpoch := uint32(max(params.Epoch(params.Restored), 1) - 1)
 	var all actor.Group
 	var lock sync.Mutex
 	var failures []error
-	for _, m := range n.members() {
+	for _, m := range n.Members() {
 		if !m.running() {
 			continue
 		}
@@ -127,8 +127,8 @@ func (c *Comparison) same(what string, found map[string]*history, fact func(*his
 	return len(values) <= 1
 }
 
-func (m *member) history(ctx context.Context, firstEpoch, layersPerEpoch uint32) (*history, error) {
-	conn, err := m.dial()
+func (m *Member) history(ctx context.Context, firstEpoch, layersPerEpoch uint32) (*history, error) {
+	conn, err := m.Dial()
 	if err != nil {
 		return nil, err
 	}

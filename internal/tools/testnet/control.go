@@ -15,9 +15,29 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
 )
 
 const socketFile = "control.sock"
+
+// Run accepts commands until watch returns, and then stops all nodes. The command shutdown ends the context of watch.
+func (n *Network) Run(ctx context.Context, watch func(context.Context) error) error {
+	var server actor.Group
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	server.Go(func() error {
+		defer end()
+		return n.Serve(ctx)
+	})
+	err := watch(ctx)
+	n.Stop()
+	end()
+	if serving := server.Wait(); serving != nil {
+		return serving
+	}
+	return err
+}
 
 // Serve accepts the commands of Control until ctx ends, or the command shutdown has stopped all nodes.
 func (n *Network) Serve(ctx context.Context) error {
@@ -64,9 +84,9 @@ func (n *Network) handler(ctx context.Context, end func()) http.Handler {
 		_ = http.NewResponseController(w).Flush() // before the server closes
 	})
 	for command, run := range map[string]func(names []string) (string, error){
-		"start":     n.each(func(m *member) { m.start(ctx) }),
-		"stop":      n.each(func(m *member) { m.stop(syscall.SIGTERM) }),
-		"kill":      n.each(func(m *member) { m.stop(syscall.SIGKILL) }),
+		"start":     n.each(func(m *Member) { m.start(ctx) }),
+		"stop":      n.each(func(m *Member) { m.stop(syscall.SIGTERM) }),
+		"kill":      n.each(func(m *Member) { m.stop(syscall.SIGKILL) }),
 		"partition": func(names []string) (string, error) { return "", n.Partition(names) },
 		"heal":      func([]string) (string, error) { return "", n.Heal() },
 		"add":       func([]string) (string, error) { return n.Add(ctx) },
@@ -80,9 +100,9 @@ func (n *Network) handler(ctx context.Context, end func()) http.Handler {
 }
 
 // each returns a command for the named nodes.
-func (n *Network) each(run func(*member)) func(names []string) (string, error) {
+func (n *Network) each(run func(*Member)) func(names []string) (string, error) {
 	return func(names []string) (string, error) {
-		nodes := make([]*member, len(names))
+		nodes := make([]*Member, len(names))
 		for i, name := range names {
 			var err error
 			if nodes[i], err = n.member(name); err != nil {

@@ -6,7 +6,7 @@
 // the ports, node-N the data and the log of a node, and control.sock accepts commands while the
 // network runs.
 //
-// Some nodes can be run by a go-spacemesh program. Interop checks such a network.
+// Some nodes can be run by a go-spacemesh program. Package test/interop checks such a network.
 //
 // Attach observes nodes that run elsewhere, such as in Kubernetes.
 package testnet

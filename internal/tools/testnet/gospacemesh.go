@@ -9,14 +9,6 @@ import (
 	"google.golang.org/grpc"
 )
 
-// kind names the program that runs the node.
-func (n *Node) kind() string {
-	if n.GoSpacemesh {
-		return "go-spacemesh"
-	}
-	return "Smeshery"
-}
-
 // forGoSpacemesh changes the settings of a node to those of go-spacemesh, which refuses unknown keys.
 func (n *Node) forGoSpacemesh(all map[string]section) {
 	delete(all, "smeshery")

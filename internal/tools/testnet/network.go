@@ -32,19 +32,19 @@ type Network struct {
 	prometheus string
 
 	mu    sync.Mutex // for Plan, too
-	nodes []*member
+	nodes []*Member
 }
 
-// member is a node, which runs unless it was stopped.
-type member struct {
+// Member is a node, which runs unless it was stopped.
+type Member struct {
 	Node
-	process *process.Process
+	Process *process.Process
 	notify  func(format string, args ...any)
 	polled  polled
 	// separated is set while the node does not connect to some others.
 	separated atomic.Bool
-	// exits counts how often the node exited without being stopped.
-	exits atomic.Int64
+	// Exits counts how often the node exited without being stopped.
+	Exits atomic.Int64
 
 	mu         sync.Mutex
 	cancel     context.CancelFunc // nil while stopped
@@ -63,12 +63,28 @@ func Start(
 	return n, nil
 }
 
+// Restart stops all nodes, and restarts the network from a checkpoint or a state.sql. The first count nodes start
+// again in their data directories.
+func (n *Network) Restart(ctx context.Context, checkpoint string, count int) error {
+	n.Stop()
+	n.mu.Lock()
+	err := n.Plan.launch(ctx, "restart", Options{Config: n.Plan.PublicFile(), Checkpoint: checkpoint})
+	if err == nil {
+		err = n.Plan.save()
+	}
+	n.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	return n.startNodes(ctx, count)
+}
+
 // checkpointTimeout is the time for the first node to restore a checkpoint.
 const checkpointTimeout = 30 * time.Minute
 
 // startNodes starts the first nodes of the plan. None may be running.
 func (n *Network) startNodes(ctx context.Context, count int) error {
-	nodes := make([]*member, count)
+	nodes := make([]*Member, count)
 	for i := range nodes {
 		var err error
 		if nodes[i], err = n.prepare(i); err != nil {
@@ -84,14 +100,25 @@ func (n *Network) startNodes(ctx context.Context, count int) error {
 	if nodes[0].start(ctx); n.Plan.Restarted { // without the checkpoint, others would continue the old network
 		ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 		defer cancel()
-		if err := await(ctx, func() error { return listens(ctx, n.Plan.Bootstrap) }); err != nil {
-			return fmt.Errorf("bootstrap server: %w; see %s", err, nodes[0].process.Log)
+		if err := Await(ctx, func() error { return listens(ctx, n.Plan.Bootstrap) }); err != nil {
+			return fmt.Errorf("bootstrap server: %w; see %s", err, nodes[0].Process.Log)
 		}
 	}
 	for _, m := range nodes {
 		m.start(ctx)
 	}
 	return nil
+}
+
+// Await polls until check returns nil. When ctx ends, it returns the last error that was not caused by that.
+func Await(ctx context.Context, check func() error) error {
+	last := check()
+	for last != nil && actor.Sleep(ctx, time.Second) == nil {
+		if err := check(); err == nil || ctx.Err() == nil {
+			last = err
+		}
+	}
+	return last
 }
 
 func listens(ctx context.Context, address string) error {
@@ -102,15 +129,15 @@ func listens(ctx context.Context, address string) error {
 	return conn.Close()
 }
 
-// params returns the parameters of the network, which must not be changed.
-func (n *Network) params() *network.Params {
+// Params returns the parameters of the network, which must not be changed.
+func (n *Network) Params() *network.Params {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return new(n.Plan.params)
 }
 
 // prepare writes the configuration of a node.
-func (n *Network) prepare(i int) (*member, error) {
+func (n *Network) prepare(i int) (*Member, error) {
 	node := n.Plan.Nodes[i]
 	home := filepath.Join(n.dir, node.Name)
 	settings, err := n.Plan.settings(i)
@@ -131,19 +158,20 @@ func (n *Network) prepare(i int) (*member, error) {
 	if node.GoSpacemesh {
 		p.Path, p.Args = n.Plan.GoSpacemesh, node.goSpacemeshArgs(file, home)
 	}
-	return &member{Node: node, notify: n.notify, process: p}, nil
+	return &Member{Node: node, notify: n.notify, Process: p}, nil
 }
 
 // Add adds a node, which has to sync from genesis, and returns its name.
 func (n *Network) Add(ctx context.Context) (string, error) {
-	m, err := n.add(ctx, Node{Identities: n.members()[0].Identities})
+	m, err := n.Join(ctx, Node{Identities: n.Members()[0].Identities})
 	if err != nil {
 		return "", err
 	}
 	return m.Name, nil
 }
 
-func (n *Network) add(ctx context.Context, node Node) (*member, error) {
+// Join gives a node its name and its addresses, and starts it.
+func (n *Network) Join(ctx context.Context, node Node) (*Member, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if err := n.Plan.add(ctx, node); err != nil {
@@ -163,7 +191,7 @@ func (n *Network) add(ctx context.Context, node Node) (*member, error) {
 
 // Partition separates nodes from all others: they do not connect until Heal.
 func (n *Network) Partition(names []string) error {
-	group := make(map[*member]bool)
+	group := make(map[*Member]bool)
 	for _, name := range names {
 		m, err := n.member(name)
 		if err != nil {
@@ -171,9 +199,9 @@ func (n *Network) Partition(names []string) error {
 		}
 		group[m] = true
 	}
-	for _, m := range n.members() {
+	for _, m := range n.Members() {
 		var others []string
-		for _, other := range n.members() {
+		for _, other := range n.Members() {
 			if group[m] != group[other] {
 				others = append(others, other.PeerID)
 			}
@@ -189,7 +217,7 @@ func (n *Network) Partition(names []string) error {
 func (n *Network) Heal() error { return n.Partition(nil) }
 
 // block makes the node disconnect from some peers, and from no others.
-func (m *member) block(dir string, peers []string) error {
+func (m *Member) block(dir string, peers []string) error {
 	m.separated.Store(len(peers) > 0)
 	path := filepath.Join(m.p2p(dir), p2p.BlockFile)
 	return atomicfile.Replace(path, []byte(strings.Join(peers, "\n")), 0o600)
@@ -198,20 +226,21 @@ func (m *member) block(dir string, peers []string) error {
 // Stop stops all nodes and waits for them.
 func (n *Network) Stop() {
 	var all actor.Group
-	for _, m := range n.members() {
+	for _, m := range n.Members() {
 		all.Spawn(func() { m.stop(syscall.SIGTERM) })
 	}
 	all.Join()
 }
 
-func (n *Network) members() []*member {
+// Members returns all nodes, including the stopped ones.
+func (n *Network) Members() []*Member {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.nodes)
 }
 
-func (n *Network) member(name string) (*member, error) {
-	nodes := n.members()
+func (n *Network) member(name string) (*Member, error) {
+	nodes := n.Members()
 	for _, m := range nodes {
 		if m.Name == name || m.Name == "node-"+name {
 			return m, nil
@@ -221,7 +250,7 @@ func (n *Network) member(name string) (*member, error) {
 }
 
 // start runs the node until stop is called. A repeat does nothing.
-func (m *member) start(ctx context.Context) {
+func (m *Member) start(ctx context.Context) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cancel != nil {
@@ -229,21 +258,21 @@ func (m *member) start(ctx context.Context) {
 	}
 	ctx, m.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	m.supervisor.Spawn(func() {
-		m.process.Supervise(ctx, func(format string, args ...any) {
-			m.exits.Add(1)
+		m.Process.Supervise(ctx, func(format string, args ...any) {
+			m.Exits.Add(1)
 			m.notify(format, args...)
 		})
 	})
 }
 
 // stop sends a signal and waits until the node has exited. It is not restarted.
-func (m *member) stop(signal syscall.Signal) {
+func (m *Member) stop(signal syscall.Signal) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cancel == nil {
 		return
 	}
-	if pid := m.process.PID(); pid != 0 && signal != syscall.SIGTERM {
+	if pid := m.Process.PID(); pid != 0 && signal != syscall.SIGTERM {
 		_ = hostos.Kill(pid, signal)
 	}
 	m.cancel()
@@ -251,7 +280,7 @@ func (m *member) stop(signal syscall.Signal) {
 	m.cancel = nil
 }
 
-func (m *member) running() bool {
+func (m *Member) running() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.cancel != nil

@@ -72,8 +72,8 @@ type Node struct {
 	OnlyPeers []string `json:"only_peers,omitempty"`
 }
 
-// address is the multiaddress at which other nodes dial the node.
-func (n *Node) address() string { return n.Listen + "/p2p/" + n.PeerID }
+// Address is the multiaddress at which other nodes dial the node.
+func (n *Node) Address() string { return n.Listen + "/p2p/" + n.PeerID }
 
 // Options describe a new network.
 type Options struct {
@@ -289,5 +289,5 @@ func (p *Plan) freePorts(ctx context.Context, n int) (out []string, err error) {
 	return out, nil
 }
 
-// coinbase is the account for the rewards of a node.
-func (p *Plan) coinbase(i int) string { return p.Accounts[i%len(p.Accounts)] }
+// Coinbase is the account for the rewards of a node.
+func (p *Plan) Coinbase(i int) string { return p.Accounts[i%len(p.Accounts)] }

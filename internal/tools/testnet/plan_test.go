@@ -1,6 +1,7 @@
 package testnet
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"testing"
@@ -47,7 +48,7 @@ func TestPlan_FirstNodeRunsTheServices(t *testing.T) {
 	first, second := nodeConfig(t, p, 0), nodeConfig(t, p, 1)
 	require.Equal(t, "http://"+first.Smeshery.BootstrapListener, second.Bootstrap.URL)
 	require.Equal(t, []string{"http://" + first.Smeshery.PoetListener}, second.PoetURLs())
-	require.EqualValues(t, []string{p.Nodes[0].address()}, second.P2P.Bootnodes)
+	require.EqualValues(t, []string{p.Nodes[0].Address()}, second.P2P.Bootnodes)
 	require.FileExists(t, first.Smeshery.P2PKeyFile)
 	require.Equal(t, "debug", second.Smeshery.LogLevel)
 
@@ -75,4 +76,26 @@ func TestPlan_FromACheckpoint(t *testing.T) {
 	require.Equal(t, []string{"http://" + p.PoET}, second.PoetURLs())
 	require.Equal(t, "interop", second.Genesis.ExtraData)
 	require.Empty(t, p.Settings)
+}
+
+// go-spacemesh refuses Smeshery's own settings, and Smeshery a node without keys.
+func TestPlan_WithGoSpacemesh(t *testing.T) {
+	dir := t.TempDir()
+	p, err := LoadPlan(t.Context(), dir,
+		Options{Preset: "fastnet", Nodes: 2, Identities: 1, GoSpacemesh: "/bin/go-spacemesh"})
+	require.NoError(t, err)
+	require.NoError(t, p.add(t.Context(), Node{OnlyPeers: []string{p.Nodes[1].Address()}}))
+	var all [3]struct{ Smeshery, P2P, API, Smeshing section }
+	for i := range all {
+		raw, err := p.settings(i)
+		require.NoError(t, err)
+		require.NoError(t, json.Unmarshal(raw, &all[i]))
+	}
+	require.Contains(t, all[0].Smeshery, "poet-listener")
+	require.Nil(t, all[1].Smeshery)
+	require.NotContains(t, all[1].API, "publicservices")
+	require.EqualValues(t, 1, all[2].Smeshery["identities"])
+	require.Equal(t, false, all[2].Smeshing["smeshing-start"])
+	require.Equal(t, []any{p.Nodes[1].Address()}, all[2].P2P["bootnodes"])
+	require.Equal(t, true, all[2].P2P["disable-dht"])
 }

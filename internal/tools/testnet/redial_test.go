@@ -16,11 +16,11 @@ func TestStatus_DropsConnectionToAnotherServer(t *testing.T) {
 	other := grpc.NewServer()
 	defer other.Stop()
 	go func() { _ = other.Serve(l) }()
-	m := &member{Node: Node{Public: l.Addr().String()}, process: new(process.Process), cancel: func() {}}
-	first, err := m.dial()
+	m := &Member{Node: Node{Public: l.Addr().String()}, Process: new(process.Process), cancel: func() {}}
+	first, err := m.Dial()
 	require.NoError(t, err)
 	require.Equal(t, "starting", m.status(t.Context()).State)
-	second, err := m.dial()
+	second, err := m.Dial()
 	require.NoError(t, err)
 	defer second.Close()
 	require.NotSame(t, first, second)

@@ -108,7 +108,7 @@ func (p *Plan) local(i int) map[string]section {
 			// With the node's status, the table needs no credentials.
 			"publicservices": slices.Concat(apigateway.DefaultConfig().PublicServices, []string{apigateway.StatusAPI}),
 		},
-		"smeshing": {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.coinbase(i)},
+		"smeshing": {"smeshing-start": n.Identities > 0, "smeshing-coinbase": p.Coinbase(i)},
 	}
 	if n.GoSpacemesh {
 		n.forGoSpacemesh(all)

@@ -57,8 +57,8 @@ type polled struct {
 	conn *grpc.ClientConn
 }
 
-// dial returns the connection to the node's public API.
-func (m *member) dial() (_ *grpc.ClientConn, err error) {
+// Dial returns the connection to the node's public API.
+func (m *Member) Dial() (_ *grpc.ClientConn, err error) {
 	m.polled.mu.Lock()
 	defer m.polled.mu.Unlock()
 	if m.polled.conn == nil {
@@ -86,11 +86,11 @@ const pollTimeout = 2 * time.Second
 
 // Status asks all nodes at once.
 func (n *Network) Status(ctx context.Context) []Status {
-	nodes := n.members()
+	nodes := n.Members()
 	out := make([]Status, len(nodes))
 	var all actor.Group
 	for i, m := range nodes {
-		all.Spawn(func() { out[i] = m.status(ctx) })
+		all.Spawn(func() { out[i] = m.Status(ctx) })
 	}
 	var usage map[string]stat
 	if n.prometheus != "" {
@@ -106,15 +106,16 @@ func (n *Network) Status(ctx context.Context) []Status {
 	return out
 }
 
-func (m *member) status(ctx context.Context) Status {
+// Status asks the node.
+func (m *Member) Status(ctx context.Context) Status {
 	s := Status{Name: m.Name, State: "stopped", Identities: m.Identities, Separated: m.separated.Load()}
 	if !m.running() {
 		return s
 	}
 	s.State = "starting"
-	used := readStat(m.process.PID())
+	used := readStat(m.Process.PID())
 	s.Memory, s.CPU = used.memory, used.cpu
-	conn, err := m.dial()
+	conn, err := m.Dial()
 	if err != nil {
 		return s
 	}

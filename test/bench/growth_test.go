@@ -14,8 +14,8 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/internal/tools/snapshot"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // smallest returns a size with the shortest epochs. No layer begins during a test.

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/peer/bootstrap"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // documents is the bootstrap server. A document has an epoch's beacon and all its ATXs.

@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/peer/fetch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
-	"github.com/smeshery/smeshery/services/gossip/peerhost"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
+	"github.com/smeshery/smeshery/test/bench/history"
+	"github.com/smeshery/smeshery/test/peerhost"
 )
 
 // peer is the node's only peer. It lists all ATXs, and serves the active sets and what was signed in its session. It

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // poetServer is a PoET with one round, which has noise for all members that did not register. It implements

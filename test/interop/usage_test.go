@@ -1,4 +1,4 @@
-package testnet
+package interop
 
 import (
 	"testing"

@@ -13,8 +13,8 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // player plays the network's part in each layer. Its votes follow the blocks that the node has made, because those

@@ -1,9 +1,10 @@
-package cli
+package main
 
 import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/smeshery/smeshery/internal/tools/bench"
+	"github.com/smeshery/smeshery/test/bench"
 )
 
 const benchText = `Generates a history with mainnet's parameters, runs a node on it beside a peer on loopback, and
@@ -24,12 +25,11 @@ and as many older epochs as fit into 35 GB. The other flags for sizes change the
 The history is removed afterwards. With --retain it stays, and a later run with the same
 --data-dir uses it again.`
 
-func benchCommand(e *env) *cobra.Command {
-	return e.parent("bench", "measure a node", "Measures Smeshery on this machine.", benchNetwork(e))
-}
-
-func benchNetwork(e *env) *cobra.Command {
-	c := &cobra.Command{Use: "network", Short: "measure a node in a network of mainnet's size", Long: benchText}
+func benchCommand(program *string) *cobra.Command {
+	c := &cobra.Command{
+		Use: "bench-network", Short: "measure a node in a network of mainnet's size", Long: benchText,
+		Args: cobra.NoArgs,
+	}
 	fs := c.Flags()
 	var o bench.Options
 	size := sizeFlags(fs)
@@ -37,20 +37,16 @@ func benchNetwork(e *env) *cobra.Command {
 	fs.BoolVar(&o.Retain, "retain", false, "leave a new history and the logs in the directory")
 	fs.StringSliceVar(&o.Rows, "rows", nil, "measure only these `names`: "+strings.Join(bench.RowNames(), ", "))
 	state := fs.String("state-sql", "", "measure nothing; write the history to this `file` in go-spacemesh's format")
-	return e.withRun(c, func(ctx context.Context, args []string) (_ int, err error) {
-		if err := noArguments(args); err != nil {
-			return exitError, err
-		}
+	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		if o.Size, err = size(); err != nil {
-			return exitError, err
+			return err
 		}
-		code, err := runBench(ctx, e, o, *state)
-		if ctx.Err() != nil {
-			fmt.Fprintf(e.stderr, "%s: interrupted\n", c.CommandPath())
-			code, err = exitInterrupted, nil // the error is only that of the interruption
+		if o.Program, err = executable("--smeshery", *program); err != nil {
+			return err
 		}
-		return code, err
-	})
+		return runBench(c.Context(), o, *state)
+	}
+	return c
 }
 
 // sizeFlags adds the flags for sizes. Without any of them the size is zero.
@@ -71,7 +67,7 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 		}
 		s, ok := bench.Sizes()[*name]
 		if !ok {
-			return s, usagef("--size: %q, expected small or full", *name)
+			return s, fmt.Errorf("--size: %q, expected small or full", *name)
 		}
 		if *disk != 0 || *epochs != 0 {
 			s.Disk, s.Epochs = int64(*disk*1e9), *epochs
@@ -82,24 +78,27 @@ func sizeFlags(to *pflag.FlagSet) func() (bench.Size, error) {
 	}
 }
 
-func runBench(ctx context.Context, e *env, o bench.Options, state string) (_ int, err error) {
+func runBench(ctx context.Context, o bench.Options, state string) (err error) {
 	began := time.Now()
 	o.Progress = func(format string, args ...any) {
-		fmt.Fprintf(e.stderr, "%7.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
+		fmt.Fprintf(os.Stderr, "%7.1fs  %s\n", time.Since(began).Seconds(), fmt.Sprintf(format, args...))
 	}
-	if o.Program, err = os.Executable(); err == nil && o.Dir != "" {
+	if o.Dir != "" {
 		o.Dir, err = filepath.Abs(o.Dir)
 	}
 	if err != nil {
-		return exitError, err
+		return err
 	}
 	if state != "" {
-		return exitOK, bench.WriteState(ctx, o, state)
+		return bench.WriteState(ctx, o, state)
 	}
 	report, err := bench.Run(ctx, o)
 	if report == nil {
-		return exitError, err
+		return err
 	}
-	fmt.Fprint(e.stdout, report.Markdown())
-	return exitDifferent * bit(report.Failed()), err
+	fmt.Print(report.Markdown())
+	if err == nil && report.Failed() {
+		return errFailed
+	}
+	return err
 }

@@ -16,7 +16,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
-	"github.com/smeshery/smeshery/internal/platform/ports"
+	"github.com/smeshery/smeshery/internal/testutil/ports"
 	"github.com/smeshery/smeshery/internal/tools/process"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/hostos"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/postgres"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // Options describe a run.

@@ -1,4 +1,4 @@
-package testnet
+package interop
 
 import (
 	"context"
@@ -8,24 +8,26 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/smeshery/smeshery/internal/tools/testnet"
 )
 
 // validations are the messages that a node has validated.
 type validations struct{ accepted, rejected int }
 
 // validated fails if a node rejected a message or an object that it fetched.
-func (n *Network) validated(ctx context.Context) (string, error) {
+func (n *checker) validated(ctx context.Context) (string, error) {
 	accepted := make(map[bool]int)
 	var failures []error
 	for _, m := range n.members() {
 		page, err := m.metrics(ctx)
-		v := m.validations(page)
+		v := validationsOf(m.Node, page)
 		// Without accepted messages, a renamed metric would pass.
 		if err == nil && (v.rejected > 0 || v.accepted == 0) {
-			err = fmt.Errorf("%d messages rejected, %d accepted; see %s", v.rejected, v.accepted, m.process.Log)
+			err = fmt.Errorf("%d messages rejected, %d accepted; see %s", v.rejected, v.accepted, m.Process.Log)
 		}
 		if err != nil {
-			failures = append(failures, fmt.Errorf("%s (%s): %w", m.Name, m.kind(), err))
+			failures = append(failures, fmt.Errorf("%s (%s): %w", m.Name, kind(m.Node), err))
 		}
 		accepted[m.GoSpacemesh] += v.accepted
 	}
@@ -33,8 +35,8 @@ func (n *Network) validated(ctx context.Context) (string, error) {
 		errors.Join(failures...)
 }
 
-// validations reads them from the node's metrics; those of go-spacemesh are in spec 08 §13.
-func (n *Node) validations(page string) validations {
+// validationsOf reads them from a node's metrics; those of go-spacemesh are in spec 08 §13.
+func validationsOf(n testnet.Node, page string) validations {
 	if n.GoSpacemesh {
 		const gossip = "spacemesh_p2p_processed_messages_duration_count"
 		dropped := sum(page, "spacemesh_p2p_dropped_connections_validation_reject", "") // also for fetched objects
@@ -58,7 +60,7 @@ func sum(page, metric, label string) (total int) {
 	return total
 }
 
-func (m *member) metrics(ctx context.Context) (string, error) {
+func (m member) metrics(ctx context.Context) (string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+m.Metric+"/metrics", http.NoBody)
 	if err != nil {
 		return "", err

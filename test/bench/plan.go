@@ -11,8 +11,8 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/hostos"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 const planFile = "bench.json"

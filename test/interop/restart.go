@@ -1,4 +1,4 @@
-package testnet
+package interop
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/tools/launch"
+	"github.com/smeshery/smeshery/internal/tools/testnet"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -22,52 +23,34 @@ import (
 const restartEpochs = 3
 
 // checkRestart stops the network, restarts its founders from the state.sql of a go-spacemesh node, and checks it again.
-func (n *Network) checkRestart(ctx context.Context, r *Report, founders []*member) {
+func (n *checker) checkRestart(ctx context.Context, r *Report, founders []member) {
 	r.check(ctx, "restart", time.Now().Add(10*time.Minute), func(ctx context.Context) (string, error) {
-		stopped := n.params().Clock().LayerAt(time.Now())
-		if err := n.restart(ctx, founders); err != nil {
+		stopped := n.Params().Clock().LayerAt(time.Now())
+		from := founders[slices.IndexFunc(founders, func(m member) bool { return m.GoSpacemesh })]
+		if err := n.Restart(ctx, filepath.Join(n.dir, from.Name, "state.sql"), len(founders)); err != nil {
 			return "", err
 		}
 		accounts, err := n.restored(ctx)
 		return fmt.Sprintf("a state.sql of layer %d continues in layer %d; all nodes have its %d accounts",
-			stopped, n.params().Restored, accounts), err
+			stopped, n.Params().Restored, accounts), err
 	})
 	if !r.Passed() {
 		return
 	}
-	params, founders := n.params(), n.members()
+	params, founders := n.Params(), n.members()
 	end := params.Epoch(params.Restored) + restartEpochs
 	_ = actor.Sleep(ctx, time.Until(n.start(end-2))) // if ctx ends, the checks fail
 	n.checkEnd(ctx, r, founders, end)
 }
 
-// restart starts nodes again in their data directories, with the files of a restarted network.
-func (n *Network) restart(ctx context.Context, founders []*member) error {
-	n.Stop()
-	from := founders[slices.IndexFunc(founders, func(m *member) bool { return m.GoSpacemesh })]
-	n.mu.Lock()
-	err := n.Plan.launch(ctx, "restart", Options{
-		Config:     n.Plan.PublicFile(),
-		Checkpoint: filepath.Join(n.dir, from.Name, "state.sql"),
-	})
-	if err == nil {
-		err = n.Plan.save()
-	}
-	n.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	return n.startNodes(ctx, len(founders))
-}
-
 // restored waits until all nodes have the accounts of the checkpoint, and returns their number.
-func (n *Network) restored(ctx context.Context) (int, error) {
-	f, err := os.Open(filepath.Join(n.Plan.launched(), launch.CheckpointFile))
+func (n *checker) restored(ctx context.Context) (int, error) {
+	f, err := os.Open(filepath.Join(n.dir, n.Plan.Launch, launch.CheckpointFile))
 	if err != nil {
 		return 0, err
 	}
 	defer f.Close()
-	params := n.params()
+	params := n.Params()
 	var accounts []wire.Account
 	if err := checkpoint.Read(f, params.Restored, func(b *checkpoint.Batch) error {
 		accounts = append(accounts, b.Accounts...)
@@ -79,8 +62,8 @@ func (n *Network) restored(ctx context.Context) (int, error) {
 	defer cancel()
 	for _, m := range n.members() {
 		for _, a := range accounts {
-			if err := await(ctx, func() error { return m.has(ctx, params.HRP, a) }); err != nil {
-				return 0, fmt.Errorf("%s (%s): %w", m.Name, m.kind(), err)
+			if err := testnet.Await(ctx, func() error { return m.has(ctx, params.HRP, a) }); err != nil {
+				return 0, fmt.Errorf("%s (%s): %w", m.Name, kind(m.Node), err)
 			}
 		}
 	}
@@ -88,8 +71,8 @@ func (n *Network) restored(ctx context.Context) (int, error) {
 }
 
 // has returns nil if the node has a version of an account.
-func (m *member) has(ctx context.Context, hrp string, a wire.Account) error {
-	conn, err := m.dial()
+func (m member) has(ctx context.Context, hrp string, a wire.Account) error {
+	conn, err := m.Dial()
 	if err != nil {
 		return err
 	}

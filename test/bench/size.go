@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // Size describes the network of a run.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/config"
-	"github.com/smeshery/smeshery/internal/tools/bench/history"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/test/bench/history"
 )
 
 // settings has values by their paths in a configuration file.

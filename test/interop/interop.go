@@ -1,4 +1,4 @@
-package testnet
+package interop
 
 import (
 	"context"
@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/tools/testnet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// MinInteropEpochs leaves time for the transactions before new nodes join.
-const MinInteropEpochs = 4
+// MinEpochs leaves time for the transactions before new nodes join.
+const MinEpochs = 4
 
-// Check is a line of the report of Interop.
+// Check is a line of the report of Run.
 type Check struct {
 	Name string
 	// Found describes the result, unless there is an Err.
@@ -22,7 +23,7 @@ type Check struct {
 	Err   error
 }
 
-// Report has the checks of Interop.
+// Report has the checks of Run.
 type Report []Check
 
 // Passed reports whether no check failed.
@@ -57,15 +58,16 @@ func (r *Report) check(ctx context.Context, name string, until time.Time, run fu
 }
 
 // start returns the start of an epoch.
-func (n *Network) start(e wire.EpochID) time.Time {
-	params := n.params()
+func (n *checker) start(e wire.EpochID) time.Time {
+	params := n.Params()
 	return params.Clock().Start(params.FirstLayer(e))
 }
 
-// Interop checks a new network of Smeshery and go-spacemesh over some epochs with ballots, and then restarts it from a
-// state.sql. The caller runs Serve meanwhile.
-func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
-	first := n.params().Epoch(n.params().EffectiveGenesis() + 1)
+// Run checks a new network of Smeshery and go-spacemesh over some epochs with ballots, and then restarts it from a
+// state.sql. dir is the directory of the network.
+func Run(ctx context.Context, network *testnet.Network, dir string, epochs int) (r Report) {
+	n := &checker{network, dir}
+	first := n.Params().Epoch(n.Params().EffectiveGenesis() + 1)
 	end, founders := first+wire.EpochID(epochs), n.members()
 
 	_ = actor.Sleep(ctx, time.Until(n.start(first))) // if ctx ends, the checks fail
@@ -82,8 +84,8 @@ func (n *Network) Interop(ctx context.Context, epochs int) (r Report) {
 }
 
 // checkEnd checks the last two epochs before end, at whose start a new node of each kind joins.
-func (n *Network) checkEnd(ctx context.Context, r *Report, founders []*member, end wire.EpochID) {
-	params := n.params()
+func (n *checker) checkEnd(ctx context.Context, r *Report, founders []member, end wire.EpochID) {
+	params := n.Params()
 	r.check(ctx, "sync", n.start(end+2), func(ctx context.Context) (string, error) {
 		return n.syncNewNodes(ctx, founders)
 	})
@@ -98,36 +100,25 @@ func (n *Network) checkEnd(ctx context.Context, r *Report, founders []*member, e
 	r.check(ctx, "processes", soon, func(context.Context) (string, error) { return n.uninterrupted() })
 }
 
-// await polls until check returns nil. When ctx ends, it returns the last error that was not caused by that.
-func await(ctx context.Context, check func() error) error {
-	last := check()
-	for last != nil && actor.Sleep(ctx, time.Second) == nil {
-		if err := check(); err == nil || ctx.Err() == nil {
-			last = err
-		}
-	}
-	return last
-}
-
 // syncNewNodes adds a node of each kind whose only peers are of the other kind, and waits until both are synced.
-func (n *Network) syncNewNodes(ctx context.Context, founders []*member) (string, error) {
+func (n *checker) syncNewNodes(ctx context.Context, founders []member) (string, error) {
 	var syncs actor.Group
 	found, failures := make([]string, 2), make([]error, 2)
 	for i, goSpacemesh := range []bool{false, true} {
-		node, other := Node{GoSpacemesh: goSpacemesh}, Node{GoSpacemesh: !goSpacemesh}
+		node, other := testnet.Node{GoSpacemesh: goSpacemesh}, testnet.Node{GoSpacemesh: !goSpacemesh}
 		for _, m := range founders {
 			if m.GoSpacemesh == other.GoSpacemesh {
-				node.OnlyPeers = append(node.OnlyPeers, m.address())
+				node.OnlyPeers = append(node.OnlyPeers, m.Address())
 			}
 		}
-		m, err := n.add(ctx, node)
+		m, err := n.Join(ctx, node)
 		if failures[i] = err; err != nil {
 			continue
 		}
-		since, layer := time.Now(), n.params().Clock().LayerAt(time.Now())
+		since, layer := time.Now(), n.Params().Clock().LayerAt(time.Now())
 		syncs.Spawn(func() {
-			failures[i] = await(ctx, func() error { return m.reached(ctx, layer) })
-			found[i] = fmt.Sprintf("%s from %s in %s", node.kind(), other.kind(), time.Since(since).Round(time.Second))
+			failures[i] = testnet.Await(ctx, func() error { return member{m}.reached(ctx, layer) })
+			found[i] = fmt.Sprintf("%s from %s in %s", kind(node), kind(other), time.Since(since).Round(time.Second))
 		})
 	}
 	syncs.Join()
@@ -135,19 +126,19 @@ func (n *Network) syncNewNodes(ctx context.Context, founders []*member) (string,
 }
 
 // reached returns nil if the node is synced and has applied a layer.
-func (m *member) reached(ctx context.Context, layer wire.LayerID) error {
-	if s := m.status(ctx); !s.Synced || wire.LayerID(s.Applied) < layer {
+func (m member) reached(ctx context.Context, layer wire.LayerID) error {
+	if s := m.Status(ctx); !s.Synced || wire.LayerID(s.Applied) < layer {
 		return fmt.Errorf("%s (%s) is %s with %d peers, synced: %t, and has applied layer %d; expected layer %d",
-			m.Name, m.kind(), s.State, s.Peers, s.Synced, s.Applied, layer)
+			m.Name, kind(m.Node), s.State, s.Peers, s.Synced, s.Applied, layer)
 	}
 	return nil
 }
 
 // agree waits until all nodes have applied the last layer, and compares them. Agreement on empty layers
 // would prove little, so that most layers must have a block.
-func (n *Network) agree(ctx context.Context, first, last wire.LayerID) (string, error) {
+func (n *checker) agree(ctx context.Context, first, last wire.LayerID) (string, error) {
 	for _, m := range n.members() {
-		if err := await(ctx, func() error { return m.reached(ctx, last) }); err != nil {
+		if err := testnet.Await(ctx, func() error { return m.reached(ctx, last) }); err != nil {
 			return "", err
 		}
 	}
@@ -163,12 +154,12 @@ func (n *Network) agree(ctx context.Context, first, last wire.LayerID) (string, 
 }
 
 // uninterrupted fails if a node exited. Its counters of rejected messages would have been lost, too.
-func (n *Network) uninterrupted() (string, error) {
+func (n *checker) uninterrupted() (string, error) {
 	var failures []error
 	for _, m := range n.members() {
-		if exits := m.exits.Load(); exits > 0 {
-			failures = append(failures, fmt.Errorf("%s (%s) exited %d times; see %s", m.Name, m.kind(), exits,
-				m.process.Log))
+		if exits := m.Exits.Load(); exits > 0 {
+			failures = append(failures, fmt.Errorf("%s (%s) exited %d times; see %s", m.Name, kind(m.Node), exits,
+				m.Process.Log))
 		}
 	}
 	return "no node exited", errors.Join(failures...)

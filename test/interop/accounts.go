@@ -1,4 +1,4 @@
-package testnet
+package interop
 
 import (
 	"context"
@@ -9,14 +9,18 @@ import (
 	v2 "github.com/spacemeshos/api/release/go/spacemesh/v2alpha1"
 
 	"github.com/smeshery/smeshery/internal/node/datadir"
+	"github.com/smeshery/smeshery/internal/tools/testnet"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
+// coin is one SMH in smidge.
+const coin = 1_000_000_000
+
 // transact has each node's account spawned and a coin sent from it, through the API of that node. All nodes
 // must execute all of these transactions.
-func (n *Network) transact(ctx context.Context, nodes []*member) (string, error) {
+func (n *checker) transact(ctx context.Context, nodes []member) (string, error) {
 	secrets, err := datadir.OpenWallet(filepath.Join(n.dir, datadir.WalletFile), "")
 	if err != nil {
 		return "", err
@@ -29,13 +33,14 @@ func (n *Network) transact(ctx context.Context, nodes []*member) (string, error)
 				return "", err
 			}
 			raw := n.transaction(key, nonce)
-			if err := await(ctx, func() error { return m.submit(ctx, raw) }); err != nil {
-				return "", fmt.Errorf("submit to %s (%s): %w", m.Name, m.kind(), err)
+			if err := testnet.Await(ctx, func() error { return m.submit(ctx, raw) }); err != nil {
+				return "", fmt.Errorf("submit to %s (%s): %w", m.Name, kind(m.Node), err)
 			}
 		}
 		for _, m := range nodes {
-			if err := await(ctx, func() error { return m.executed(ctx, n.Plan.Accounts, nonce+1) }); err != nil {
-				return "", fmt.Errorf("%s (%s): %w", m.Name, m.kind(), err)
+			err := testnet.Await(ctx, func() error { return m.executed(ctx, n.Plan.Accounts, nonce+1) })
+			if err != nil {
+				return "", fmt.Errorf("%s (%s): %w", m.Name, kind(m.Node), err)
 			}
 		}
 	}
@@ -43,19 +48,19 @@ func (n *Network) transact(ctx context.Context, nodes []*member) (string, error)
 }
 
 // transaction returns the signed transaction of an account with a nonce.
-func (n *Network) transaction(key signing.WalletKey, nonce uint64) []byte {
+func (n *checker) transaction(key signing.WalletKey, nonce uint64) []byte {
 	args, payload := vm.WalletArgs{PublicKey: key.PublicKey()}, vm.Payload{Nonce: nonce, GasPrice: 1}
 	raw := vm.SelfSpawn(vm.Wallet, &args, payload)
 	if nonce > 0 {
 		raw = vm.Spend(vm.Principal(vm.Wallet, &args), vm.SpendArgs{To: wire.Address{23: 1}, Amount: coin}, payload)
 	}
-	genesis := n.params().Genesis.ID()
+	genesis := n.Params().Genesis.ID()
 	signature := key.SignTransaction(genesis[:], raw)
 	return append(raw, signature[:]...)
 }
 
-func (m *member) submit(ctx context.Context, raw []byte) error {
-	conn, err := m.dial()
+func (m member) submit(ctx context.Context, raw []byte) error {
+	conn, err := m.Dial()
 	if err != nil {
 		return err
 	}
@@ -64,8 +69,8 @@ func (m *member) submit(ctx context.Context, raw []byte) error {
 }
 
 // executed returns nil if the node has executed so many transactions of each account.
-func (m *member) executed(ctx context.Context, accounts []string, count uint64) error {
-	conn, err := m.dial()
+func (m member) executed(ctx context.Context, accounts []string, count uint64) error {
+	conn, err := m.Dial()
 	if err != nil {
 		return err
 	}
@@ -82,18 +87,18 @@ func (m *member) executed(ctx context.Context, accounts []string, count uint64) 
 }
 
 // rewarded fails unless each node has a reward from a layer on: its ATXs and proposals still count.
-func (n *Network) rewarded(ctx context.Context, nodes []*member, from wire.LayerID) (string, error) {
-	conn, err := nodes[0].dial()
+func (n *checker) rewarded(ctx context.Context, nodes []member, from wire.LayerID) (string, error) {
+	conn, err := nodes[0].Dial()
 	if err != nil {
 		return "", err
 	}
 	var failures []error
 	for i, m := range nodes {
 		list, err := v2.NewRewardServiceClient(conn).List(ctx, &v2.RewardRequest{
-			StartLayer: uint32(from), FilterBy: &v2.RewardRequest_Coinbase{Coinbase: n.Plan.coinbase(i)}, Limit: 1,
+			StartLayer: uint32(from), FilterBy: &v2.RewardRequest_Coinbase{Coinbase: n.Plan.Coinbase(i)}, Limit: 1,
 		})
 		if err == nil && len(list.Rewards) == 0 {
-			err = fmt.Errorf("%s (%s) has no reward from layer %d on", m.Name, m.kind(), from)
+			err = fmt.Errorf("%s (%s) has no reward from layer %d on", m.Name, kind(m.Node), from)
 		}
 		failures = append(failures, err)
 	}

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/tools/testnet"
+	"github.com/smeshery/smeshery/test/interop"
+)
+
+const interopText = `Runs a new fastnet of two Smeshery nodes and two of go-spacemesh, which needs its
+post-service beside it. Checks that they agree, that transactions enter through both kinds, that a
+new node of each kind syncs from the other kind, and that no node rejects a message. Then it restarts
+the network from the state.sql of go-spacemesh, and checks it again. Exits with 1 if a check fails.`
+
+func interopCommand(program *string) *cobra.Command {
+	c := &cobra.Command{
+		Use: "interop --go-spacemesh FILE --data-dir DIRECTORY", Short: "check a network with nodes of go-spacemesh",
+		Long: interopText, Args: cobra.NoArgs,
+	}
+	binary := c.Flags().String("go-spacemesh", "", "`file` of the go-spacemesh program")
+	dir := c.Flags().String("data-dir", "", "new `directory` of the network")
+	epochs := c.Flags().Int("epochs", 10, "`number` of epochs with ballots")
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		files, _ := os.ReadDir(*dir) // it need not exist
+		switch {
+		case *binary == "" || *dir == "":
+			return errors.New("--go-spacemesh and --data-dir are required")
+		case *epochs < interop.MinEpochs:
+			return fmt.Errorf("--epochs: %d, expected at least %d", *epochs, interop.MinEpochs)
+		case len(files) > 0:
+			return fmt.Errorf("--data-dir: %s has files, expected a new directory", *dir)
+		}
+		smeshery, err := executable("--smeshery", *program)
+		if err != nil {
+			return err
+		}
+		goSpacemesh, err := executable("--go-spacemesh", *binary)
+		if err != nil {
+			return err
+		}
+		return runInterop(c.Context(), *dir, smeshery, goSpacemesh, *epochs)
+	}
+	return c
+}
+
+func runInterop(ctx context.Context, dir, smeshery, goSpacemesh string, epochs int) error {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	o := testnet.Options{Preset: "fastnet", Nodes: 4, Identities: 1, GoSpacemesh: goSpacemesh}
+	plan, err := testnet.LoadPlan(ctx, dir, o)
+	if err != nil {
+		return err
+	}
+	n, err := testnet.Start(ctx, dir, smeshery, plan, func(format string, args ...any) {
+		fmt.Fprintf(os.Stderr, "smeshery-lab interop: "+format+"\n", args...)
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Printf("The checks take about %d minutes. This command shows the nodes:\n", epochs+9)
+	fmt.Printf("  %s testnet status --data-dir %s\n\n", smeshery, dir)
+	return n.Run(ctx, func(ctx context.Context) error {
+		report := interop.Run(ctx, n, dir, epochs)
+		if ctx.Err() != nil {
+			return fmt.Errorf("checks aborted: %w", ctx.Err())
+		}
+		fmt.Print(report.Text())
+		if !report.Passed() {
+			return errFailed
+		}
+		return nil
+	})
+}

@@ -1,0 +1,60 @@
+// Command smeshery-lab measures and checks the program smeshery. It is for developers, and is not released.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/smeshery/smeshery/internal/platform/heap"
+)
+
+// errFailed ends a command whose report shows a failure.
+var errFailed = errors.New("the report has a failure")
+
+func main() { os.Exit(run()) }
+
+// run returns the exit code, which has the same meanings as that of smeshery.
+func run() int {
+	heap.Tune()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	context.AfterFunc(ctx, stop) // a second signal kills the process
+	root := &cobra.Command{
+		Use: "smeshery-lab", Long: "Measures and checks the program smeshery.", SilenceErrors: true, SilenceUsage: true,
+	}
+	root.CompletionOptions.DisableDefaultCmd = true
+	program := root.PersistentFlags().String("smeshery", "bin/smeshery", "`file` of the smeshery program")
+	root.AddCommand(benchCommand(program), interopCommand(program))
+	c, err := root.ExecuteContextC(ctx)
+	switch {
+	case ctx.Err() != nil:
+		fmt.Fprintf(os.Stderr, "%s: interrupted\n", c.CommandPath())
+		return 130
+	case errors.Is(err, errFailed):
+		return 1
+	case err != nil:
+		fmt.Fprintf(os.Stderr, "%s: %v\n", c.CommandPath(), err)
+		return 2
+	}
+	return 0
+}
+
+// executable returns the absolute path of the program that a flag names.
+func executable(flag, file string) (string, error) {
+	path, err := filepath.Abs(file)
+	if err == nil {
+		_, err = exec.LookPath(path)
+	}
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", flag, err)
+	}
+	return path, nil
+}

@@ -1,0 +1,77 @@
+package interop
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/prometheus/procfs"
+)
+
+// stat has figures of a process.
+type stat struct {
+	parent int
+	// cpu is the processor time of the process in seconds, and ended that of its children that have ended.
+	cpu, ended float64
+}
+
+// processes has the processes of this machine by id.
+type processes map[int]stat
+
+func readProcesses() processes {
+	const ticks = 100 // in a second, on all Linux systems
+	all := make(processes)
+	found, _ := procfs.AllProcs() // nodes only run on Linux
+	for _, p := range found {
+		if s, err := p.Stat(); err == nil {
+			all[s.PID] = stat{parent: s.PPID, cpu: s.CPUTime(), ended: float64(s.CUTime+s.CSTime) / ticks}
+		}
+	}
+	return all
+}
+
+// children returns the processor time of all that a process has started, such as Postgres or a post-service.
+func (all processes) children(pid int) float64 {
+	sum := all[pid].ended
+	for child, s := range all {
+		if s.parent == pid && pid != 0 {
+			sum += s.cpu + all.children(child)
+		}
+	}
+	return sum
+}
+
+// times has the mean processor time in seconds that the nodes of each kind had used at a moment.
+type times struct {
+	at                    time.Time
+	smeshery, goSpacemesh cost
+}
+
+// cost is the processor time of a node's own process, and of its children.
+type cost struct{ own, children float64 }
+
+// sampleTimes leaves out the first node, which runs the PoET.
+func sampleTimes(nodes []member) times {
+	all, sums, counts := readProcesses(), make(map[bool]cost), make(map[bool]float64)
+	for _, m := range nodes[1:] {
+		pid, sum := m.Process.PID(), sums[m.GoSpacemesh]
+		sums[m.GoSpacemesh] = cost{sum.own + all[pid].cpu, sum.children + all.children(pid)}
+		counts[m.GoSpacemesh]++
+	}
+	mean := func(goSpacemesh bool) cost {
+		n := max(counts[goSpacemesh], 1)
+		return cost{sums[goSpacemesh].own / n, sums[goSpacemesh].children / n}
+	}
+	return times{time.Now(), mean(false), mean(true)}
+}
+
+// since describes what the nodes have used since an earlier sample.
+func (t times) since(before times) string {
+	used := func(now, before cost) (all, children float64) {
+		return now.own - before.own + now.children - before.children, now.children - before.children
+	}
+	smeshery, postgres := used(t.smeshery, before.smeshery)
+	other, service := used(t.goSpacemesh, before.goSpacemesh)
+	return fmt.Sprintf("in %s a Smeshery node used %.1f s (Postgres %.1f), go-spacemesh %.1f s (post-service %.1f): "+
+		"%.2f times as much", t.at.Sub(before.at).Round(time.Second),
+		smeshery, postgres, other, service, smeshery/other)
+}
