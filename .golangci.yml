@@ -91,6 +91,9 @@ linters:
       # A test may drop what its assertions do not need.
       - path: _test\.go
         linters: [bodyclose, durationcheck, errcheck, noctx]
+      # The harness runs only in tests, whose time limit ends its calls.
+      - path: test/harness/
+        linters: [noctx]
       # Grafana's SDK prefers a model of dashboards that only the newest Grafana reads.
       - path: deploy/monitoring/
         linters: [staticcheck]

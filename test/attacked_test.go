@@ -26,6 +26,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // An attack is run by each of many clients until ctx ends. It returns no errors, since the
@@ -63,7 +64,7 @@ func attackTime(t *testing.T) time.Duration {
 	t.Helper()
 	text := os.Getenv("ATTACK_TIME")
 	if text == "" {
-		return 3 * quickLayer / 2
+		return 3 * harness.QuickLayer / 2
 	}
 	d, err := time.ParseDuration(text)
 	require.NoError(t, err)
@@ -76,51 +77,55 @@ func attackTime(t *testing.T) time.Duration {
 //	ATTACK_TIME=10m go test -timeout 2h -v -run Attacked ./test
 func TestAttacked(t *testing.T) {
 	post, poet := porttest.Reserve(t), porttest.Reserve(t)
-	s := newStandalone(t, "--identities", "3", "--grpc-post-listener", post, "--poet-rpc-listener", poet)
-	s.start()
-	s.reach(quickFirst)
+	s := &attackedNode{
+		Node: harness.NewStandalone(t, "--identities", "3", "--grpc-post-listener", post, "--poet-rpc-listener", poet),
+	}
+	s.Start()
+	s.Reach(harness.QuickFirst)
 	for _, a := range attacks {
 		t.Run(a.name, func(t *testing.T) { s.attacked(t, a, post, poet) })
 	}
 }
 
+// attackedNode is the node under attack.
+type attackedNode struct {
+	*harness.Node
+	greeted int // new clients so far
+}
+
 // attackLimit is how much longer than attackTime an attack may last while no layer is applied.
-const attackLimit = 6 * quickLayer
+const attackLimit = 6 * harness.QuickLayer
 
 // attacked runs an attack for attackTime, and until a layer was applied during it.
-func (s *standalone) attacked(t *testing.T, a attack, post, poet string) {
+func (s *attackedNode) attacked(t *testing.T, a attack, post, poet string) {
 	length := attackTime(t)
-	before, failed, first := s.memory(t), s.failedLayers(t), s.status()
+	before, failed, first := s.memory(t), s.failedLayers(t), s.Status()
 	// Attackers would be on other machines, so they have the lowest priority here.
 	clients := exec.CommandContext(t.Context(), "nice", "-n", "19", os.Args[0]) //nolint:gosec // itself
 	clients.Env = append(os.Environ(), "ATTACK="+strings.Join([]string{
-		a.name, (length + attackLimit).String(), publicAPI(s), s.api, s.poet(), post, poet,
+		a.name, (length + attackLimit).String(), s.Public, s.JSON, s.poet(), post, poet,
 	}, ","))
 	clients.Stderr = os.Stderr
-	require.NoError(t, clients.Start())
-	ended := make(chan error, 1)
-	go func() { ended <- clients.Wait() }()
+	attacking := harness.Start(t, clients)
 	var waits []time.Duration // of new clients
 	most := before
-	defer func() { _ = clients.Process.Kill() }()
-	for began := time.Now(); time.Since(began) < length || s.status().Applied <= first.Applied; {
+	for began := time.Now(); time.Since(began) < length || s.Status().Applied <= first.Applied; {
 		s.greeted++
 		took, err := s.greet(t, net.IPv4(127, 0, 2+byte(s.greeted>>8), byte(s.greeted)))
 		require.NoError(t, err, "a new client")
 		waits, most = append(waits, took), max(most, s.memory(t))
 		select {
-		case err := <-ended:
-			require.FailNow(t, "no layer was applied during the attack", "the attackers ended: %v", err)
+		case <-attacking.Done():
+			require.FailNow(t, "no layer was applied during the attack", "the attackers ended: %v", attacking.Wait())
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
-	require.NoError(t, clients.Process.Kill())
-	<-ended
+	require.NoError(t, attacking.Kill())
 	slices.Sort(waits)
 	nearlyAll, slowest := waits[len(waits)*9/10], waits[len(waits)-1]
 	failed = s.failedLayers(t) - failed
 	t.Logf("%v, layers %d to %d: %d failed, memory %+d MB from %d MB, %d new clients wait %v, nine in ten %v",
-		length, first.Current, s.status().Current, failed, (most-before)>>20, before>>20, len(waits),
+		length, first.Current, s.Status().Current, failed, (most-before)>>20, before>>20, len(waits),
 		slowest.Round(time.Millisecond), nearlyAll.Round(time.Millisecond))
 	require.Zero(t, failed, "layers in which hare failed")
 	require.Less(t, (most-before)>>20, int64(200), "MB")
@@ -176,23 +181,23 @@ func (x *target) connect() *grpc.ClientConn {
 }
 
 // poet is the address of the network's PoET.
-func (s *standalone) poet() string { return s.args[slices.Index(s.args, "--poet-listener")+1] }
+func (s *attackedNode) poet() string { return s.Args[slices.Index(s.Args, "--poet-listener")+1] }
 
 // greet makes the first call of a new client, and returns its duration.
-func (s *standalone) greet(t *testing.T, from net.IP) (time.Duration, error) {
+func (s *attackedNode) greet(t *testing.T, from net.IP) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	began := time.Now()
-	conn := newTarget(publicAPI(s), s.api, s.poet(), from).connect()
+	conn := newTarget(s.Public, s.JSON, s.poet(), from).connect()
 	defer func() { _ = conn.Close() }()
 	_, err := v1.NewNodeServiceClient(conn).Status(ctx, &v1.StatusRequest{})
 	return time.Since(began), err
 }
 
 // memory returns the anonymous memory of the process in bytes.
-func (s *standalone) memory(t *testing.T) int64 {
+func (s *attackedNode) memory(t *testing.T) int64 {
 	t.Helper()
-	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.cmd.Process.Pid))
+	raw, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", s.PID()))
 	require.NoError(t, err)
 	m := regexp.MustCompile(`RssAnon:\s+(\d+) kB`).FindSubmatch(raw)
 	require.NotNil(t, m)
@@ -204,14 +209,9 @@ func (s *standalone) memory(t *testing.T) int64 {
 var hareFailed = regexp.MustCompile(`(?m)^smeshery_consensus_hare_layers_total\{.*outcome="failed".*\} (\d+)`)
 
 // failedLayers returns the number of layers in which hare failed.
-func (s *standalone) failedLayers(t *testing.T) (n int) {
+func (s *attackedNode) failedLayers(t *testing.T) (n int) {
 	t.Helper()
-	r, err := http.Get("http://" + s.metrics + "/metrics")
-	require.NoError(t, err)
-	defer func() { _ = r.Body.Close() }()
-	raw, err := io.ReadAll(r.Body)
-	require.NoError(t, err)
-	for _, m := range hareFailed.FindAllSubmatch(raw, -1) {
+	for _, m := range hareFailed.FindAllSubmatch(s.MetricsPage(), -1) {
 		count, err := strconv.Atoi(string(m[1]))
 		require.NoError(t, err)
 		n += count

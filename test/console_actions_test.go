@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -18,11 +17,13 @@ import (
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // operated is a node with a process for each service, so that each has only its own permissions.
 type operated struct {
-	*split
+	*harness.Split
+	t       *testing.T
 	b       *browser
 	private string
 }
@@ -30,9 +31,10 @@ type operated struct {
 // Each kind of action is done in the browser. Nothing here waits for consensus.
 func TestConsole_Actions(t *testing.T) {
 	listener, private := porttest.Reserve(t), porttest.Reserve(t)
-	s := startSplit(t, []string{"local.key", "b.key"}, "--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
+	s := harness.StartSplit(t, []string{"local.key", "b.key"},
+		"--lease-ttl", "10s", "--post-init-keys", "local.key,b.key",
 		"--console-listener", listener, "--grpc-private-listener", private)
-	o := &operated{split: s, private: private}
+	o := &operated{Split: s, t: t, private: private}
 	o.prints("100%", "identity", "list", "b.key")
 	o.b = newBrowser(t, "http://"+listener)
 	o.signIn()
@@ -42,7 +44,7 @@ func TestConsole_Actions(t *testing.T) {
 	o.setLogLevel()
 	o.stopAndStart()
 	o.suspendService()
-	s.stopAll()
+	s.Stop()
 	o.b.until(`!offline.hidden`)
 }
 
@@ -50,7 +52,7 @@ func (o *operated) node(args ...string) (string, error) {
 	if args[0] != "identity" {
 		args = slices.Insert(args, 0, "node")
 	}
-	out, err := smeshery(o.t, append(args, "--api", o.private, "--data-dir", o.dir)...).CombinedOutput()
+	out, err := harness.Command(o.t, append(args, "--api", o.private, "--data-dir", o.Dir)...).CombinedOutput()
 	return string(out), err
 }
 
@@ -81,11 +83,11 @@ func (o *operated) submit(action string, fields ...string) {
 }
 
 func (o *operated) signIn() {
-	token, err := os.ReadFile(filepath.Join(o.dir, "private-api.token"))
+	token, err := os.ReadFile(filepath.Join(o.Dir, "private-api.token"))
 	require.NoError(o.t, err)
 	o.b.open("/actions/add-identities")
 	o.b.follow("#elevate")
-	o.b.shows("#help", o.dir)
+	o.b.shows("#help", o.Dir)
 	o.b.eval(`help.lastChild.textContent = "cat DATA_DIR/private-api.token"`) // for the picture
 	o.b.inspect("login")
 	o.b.eval(fmt.Sprintf(`token.value = %q`, token))
@@ -100,7 +102,7 @@ func (o *operated) addIdentities() {
 	o.b.until(`document.getElementById("prefix").value === "rack"`)
 	o.submit("add-identities", "count", "1", "prefix", "rack")
 	o.b.shows("#done", "rack-0001.key")
-	require.FileExists(o.t, filepath.Join(o.dir, "identities", "rack-0001.key"))
+	require.FileExists(o.t, filepath.Join(o.Dir, "identities", "rack-0001.key"))
 	o.prints("100%", "identity", "list", "rack-0001")
 
 	o.prints("done: Add identities rack-0002.key", "identity", "create", "--prefix", "rack")
@@ -156,9 +158,9 @@ func (o *operated) repairData() {
 func (o *operated) setLogLevel() {
 	o.submit("log-level", "module", "hare", "level", "error")
 	o.b.shows("#done", "Set the log level of hare to error")
-	for _, name := range processes {
+	for _, name := range harness.Replicas {
 		require.Eventually(o.t, func() bool {
-			return strings.Contains(o.logOf(name), "log level changed")
+			return strings.Contains(o.LogOf(name), "log level changed")
 		}, patience, 50*time.Millisecond, name)
 	}
 }
@@ -180,12 +182,10 @@ func (o *operated) stopAndStart() {
 
 func (o *operated) suspendService() {
 	o.b.open("/")
-	pid := o.process("gossip")
-	require.NoError(o.t, syscall.Kill(pid, syscall.SIGSTOP))
-	defer syscall.Kill(pid, syscall.SIGCONT)
+	resume := o.Freeze("gossip")
 	o.b.shows("#outages", "gossip is unavailable since")
 	o.b.until(fmt.Sprintf(`layer.innerText !== %q`, o.b.eval(`layer.innerText`)))
 	o.b.inspect("outage")
-	require.NoError(o.t, syscall.Kill(pid, syscall.SIGCONT))
+	resume()
 	o.b.until(`!outages.innerText.includes("gossip")`)
 }

@@ -2,9 +2,6 @@ package test
 
 import (
 	"context"
-	"encoding/json"
-	"os"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -12,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/tools/testnet"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -19,24 +17,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
+	"github.com/smeshery/smeshery/test/harness"
 )
-
-// plan has what plan.json of a testnet says about its nodes.
-type plan struct {
-	Genesis time.Time
-	Nodes   []struct {
-		Name, Listen, Private, JSON string
-		PeerID                      string `json:"peer_id"`
-	}
-}
-
-func (c *control) plan() (p plan) {
-	c.t.Helper()
-	raw, err := os.ReadFile(filepath.Join(c.dir, "plan.json"))
-	require.NoError(c.t, err)
-	require.NoError(c.t, json.Unmarshal(raw, &p))
-	return p
-}
 
 // equivocator is a peer with copied keys: when it receives a message of an identity, it
 // publishes another one for the same slot.
@@ -52,16 +34,16 @@ type equivocator struct {
 	conflicts map[contract.GossipTopic]func(body []byte) (other []byte)
 }
 
-func newEquivocator(t *testing.T, p plan) *equivocator {
+func newEquivocator(t *testing.T, p *testnet.Plan) *equivocator {
 	t.Helper()
 	params := network.Fastnet()
 	params.Genesis.Time = p.Genesis
-	params.LayersPerEpoch = quickPerEpoch
+	params.LayersPerEpoch = harness.QuickPerEpoch
 	cfg := p2p.DefaultConfig(params)
 	cfg.Dir, cfg.Listen = t.TempDir(), []string{"/ip4/127.0.0.1/tcp/0"}
 	cfg.PrivateNetwork, cfg.DisableNATPort, cfg.DisableDHT = true, true, true
 	for _, n := range p.Nodes {
-		cfg.Bootnodes = append(cfg.Bootnodes, n.Listen+"/p2p/"+n.PeerID)
+		cfg.Bootnodes = append(cfg.Bootnodes, n.Address())
 	}
 	e := &equivocator{
 		t: t, prefix: params.Genesis.ID(), first: make(map[wire.NodeID]*wire.EpochData),

@@ -28,6 +28,7 @@ import (
 	"github.com/smeshery/smeshery/services/consensus"
 	"github.com/smeshery/smeshery/services/gossip"
 	"github.com/smeshery/smeshery/services/state"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // BenchmarkHareRounds runs layers of a standalone network with hare rounds of 100 ms, including
@@ -115,24 +116,24 @@ func (r *rounds) serve(b *testing.B, identities int, first wire.LayerID) *promet
 	conn := connect(contract.GossipService)
 	g, err := gossip.New(gossip.Config{Standalone: true}, gossip.Deps{Bus: conn, Log: log, Network: r})
 	require.NoError(b, err)
-	running(b, g)
+	harness.RunService(b, g)
 	act, err := activation.New(activation.Config{Network: r.params, Seed: []byte("seed"), Identities: dir},
 		activation.Deps{
 			DB: storetest.Open(b, url, "activation"), Bus: connect(contract.ActivationService), Log: log, Now: time.Now,
 		})
 	require.NoError(b, err)
-	running(b, act)
+	harness.RunService(b, act)
 	st, err := state.New(state.Config{Network: r.params}, state.Deps{
 		DB: storetest.Open(b, url, "state"), Bus: connect(contract.StateService), Log: log,
 	})
 	require.NoError(b, err)
-	running(b, st)
+	harness.RunService(b, st)
 	c, err := consensus.New(consensus.Config{Network: r.params, Live: true, Standalone: true}, consensus.Deps{
 		DB: storetest.Open(b, url, "consensus"), Bus: connect(contract.ConsensusService), Log: log,
 		Registry: registry, Now: time.Now,
 	})
 	require.NoError(b, err)
-	running(b, c)
+	harness.RunService(b, c)
 	return registry
 }
 

@@ -9,17 +9,19 @@ import (
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/types/known/emptypb"
+
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // An attacker deletes data over the API, and has it initialized in another directory, through a
 // link or an option of the API, to overwrite a file of the node's user.
 func TestPostData_StaysInItsDirectories(t *testing.T) {
-	s := newStandalone(t)
-	s.start()
-	smesher := v1.NewSmesherServiceClient(s.operator())
+	s := harness.NewStandalone(t)
+	s.Start()
+	smesher := v1.NewSmesherServiceClient(s.Operator())
 	var dir string
 	require.Eventually(t, func() bool {
-		found, _ := filepath.Glob(filepath.Join(s.dir, "post", "*", "postdata_0.bin"))
+		found, _ := filepath.Glob(filepath.Join(s.Dir, "post", "*", "postdata_0.bin"))
 		if len(found) == 1 {
 			dir = filepath.Dir(found[0])
 		}
@@ -44,11 +46,11 @@ func TestPostData_StaysInItsDirectories(t *testing.T) {
 	}}
 	_, err = smesher.StartSmeshing(t.Context(), request)
 	require.ErrorContains(t, err, "--disk")
-	since := len(s.logged())
+	since := len(s.Logged())
 	request.Opts = nil
 	_, err = smesher.StartSmeshing(t.Context(), request)
 	require.NoError(t, err)
-	s.awaitLog(since, dir+" is a link")
+	s.AwaitLog(since, dir+" is a link")
 
 	raw, err := os.ReadFile(secret)
 	require.NoError(t, err)

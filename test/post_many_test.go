@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // BenchmarkProofsOfAHundred initializes the PoST data of a hundred identities of the standalone
@@ -38,13 +39,13 @@ func BenchmarkProofsOfAHundred(b *testing.B) {
 		DB: db, Bus: conn, Log: log, Now: time.Now,
 	})
 	require.NoError(b, err)
-	running(b, act)
+	harness.RunService(b, act)
 	disks := []postworker.Disk{{Path: b.TempDir()}}
 	w, err := postworker.New(postworker.Config{Network: params, Disks: disks}, postworker.Deps{
 		Bus: connect(contract.PostWorkerService), Log: log,
 	})
 	require.NoError(b, err)
-	running(b, w)
+	harness.RunService(b, w)
 
 	all := func(kind contract.TaskKind, input protobuf.Message) time.Duration {
 		began := time.Now()

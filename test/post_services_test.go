@@ -1,20 +1,18 @@
 package test
 
 import (
-	"encoding/hex"
 	"encoding/json"
 	"net/http"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // Two post-services smesh over mTLS, as in docs/operations/post-services.md. One is killed and
@@ -22,74 +20,51 @@ import (
 func TestPostServices_SmeshOverTLS(t *testing.T) {
 	files, address := t.TempDir(), porttest.Reserve(t)
 	file := func(name string) string { return filepath.Join(files, name) }
-	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "127.0.0.1"))
-	outputOf(t, exec.Command("../deploy/post-services/certificates", files, "--client", "rack"))
-	s := newStandalone(t, "--identities", "3", "--post-init-keys", "own.key", "--remote-k2pow", "cluster",
+	harness.OutputOf(t, exec.Command("../deploy/post-services/certificates", files, "127.0.0.1"))
+	harness.OutputOf(t, exec.Command("../deploy/post-services/certificates", files, "--client", "rack"))
+	s := harness.NewStandalone(t, "--identities", "3", "--post-init-keys", "own.key", "--remote-k2pow", "cluster",
 		"--grpc-tls-listener", address,
 		"--gprc-tls-ca-cert", file("ca.crt"), "--grpc-tls-cert", file("node.crt"), "--grpc-tls-key", file("node.key"))
-	own, steady, killed := s.createKey("own.key"), s.createKey("steady.key"), s.createKey("killed.key")
-	s.start()
+	own, steady, killed := createKey(t, s, "own.key"), createKey(t, s, "steady.key"), createKey(t, s, "killed.key")
+	s.Start()
 
-	flags := strings.Fields(outputOf(t, smeshery(t, "post", "flags", "--data-dir", s.dir)))
-	serve := func(id string) *exec.Cmd {
-		cmd := smeshery(t, append([]string{
+	flags := strings.Fields(harness.OutputOf(t, harness.Command(t, "post", "flags", "--data-dir", s.Dir)))
+	serve := func(id string) *harness.Process {
+		cmd := harness.Command(t, append([]string{
 			"post-service", "--dir", file(id), "--address", "https://" + address, "--nonces", "16",
 			"--ca-cert", file("ca.crt"), "--cert", file("rack.crt"), "--key", file("rack.key"),
 		}, flags...)...)
 		cmd.Stderr = t.Output()
-		require.NoError(t, cmd.Start())
-		t.Cleanup(func() { _ = cmd.Wait() }) // killed with the test's context
-		return cmd
+		return harness.Start(t, cmd)
 	}
 	for _, id := range []string{steady, killed} {
-		outputOf(t, smeshery(t, "post", "init", "--preset", "standalone", "--dir", file(id), "--id", id,
-			"--commitment", s.highestATX(), "--num-units", "1"))
+		harness.OutputOf(t, harness.Command(t, "post", "init", "--preset", "standalone", "--dir", file(id), "--id", id,
+			"--commitment", highestATX(t, s), "--num-units", "1"))
 	}
 	serve(steady)
 	victim := serve(killed)
-	epoch := s.awaitATXs(1, own, steady, killed)
-	require.NoError(t, victim.Process.Kill())
-	epoch = s.awaitATXs(epoch+1, steady)
+	epoch := s.AwaitATXs(1, own, steady, killed)
+	require.NoError(t, victim.Kill())
+	epoch = s.AwaitATXs(epoch+1, steady)
 	serve(killed)
-	s.awaitATXs(epoch+1, own, steady, killed)
-	require.Zero(t, s.malicious())
-}
-
-func outputOf(t *testing.T, cmd *exec.Cmd) string {
-	t.Helper()
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-	return string(out)
+	s.AwaitATXs(epoch+1, own, steady, killed)
+	s.RequireNoneMalicious()
 }
 
 // createKey returns the new identity in hex.
-func (s *standalone) createKey(name string) string {
+func createKey(t *testing.T, s *harness.Node, name string) string {
 	return regexp.MustCompile(`[0-9a-f]{64}`).
-		FindString(outputOf(s.t, smeshery(s.t, "identity", "create", name, "--data-dir", s.dir)))
+		FindString(harness.OutputOf(t, harness.Command(t, "identity", "create", name, "--data-dir", s.Dir)))
 }
 
 // highestATX returns its id in base64.
-func (s *standalone) highestATX() string {
-	reply, err := http.Post("http://"+s.api+"/spacemesh.v1.ActivationService/Highest", "application/json", nil)
-	require.NoError(s.t, err)
+func highestATX(t *testing.T, s *harness.Node) string {
+	reply, err := http.Post("http://"+s.JSON+"/spacemesh.v1.ActivationService/Highest", "application/json", nil)
+	require.NoError(t, err)
 	defer reply.Body.Close()
 	var highest struct {
 		ATX struct{ ID struct{ ID string } }
 	}
-	require.NoError(s.t, json.NewDecoder(reply.Body).Decode(&highest))
+	require.NoError(t, json.NewDecoder(reply.Body).Decode(&highest))
 	return highest.ATX.ID.ID
-}
-
-// awaitATXs returns an epoch from first on in which all of some identities, in hex, have published.
-func (s *standalone) awaitATXs(first uint32, ids ...string) (epoch uint32) {
-	s.t.Helper()
-	require.Eventually(s.t, func() bool {
-		epoch = max(first, s.status().Current/quickPerEpoch)
-		published := s.smeshersIn(epoch)
-		return !slices.ContainsFunc(ids, func(id string) bool {
-			raw, _ := hex.DecodeString(id)
-			return published[string(raw)] == 0
-		})
-	}, 8*quickPerEpoch*quickLayer, 200*time.Millisecond)
-	return epoch
 }

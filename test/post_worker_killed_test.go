@@ -1,7 +1,6 @@
 package test
 
 import (
-	"context"
 	"log/slog"
 	"os"
 	"os/exec"
@@ -23,6 +22,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation"
 	postworker "github.com/smeshery/smeshery/services/post-worker"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // Environment variables of a worker process, which a test kills.
@@ -38,28 +38,6 @@ func smallPost() network.Params {
 	p := network.Fastnet()
 	p.Post.LabelsPerUnit, p.Post.ScryptN = 1024, 2
 	return p
-}
-
-// running runs a service until the test ends.
-func running(t testing.TB, s interface {
-	Run(context.Context) error
-	Ready() error
-},
-) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- s.Run(ctx) }()
-	stopped := false
-	stop = func() {
-		if !stopped {
-			stopped = true
-			cancel()
-			require.NoError(t, <-ended)
-		}
-	}
-	t.Cleanup(stop)
-	require.Eventually(t, func() bool { return s.Ready() == nil }, 30*time.Second, time.Millisecond)
-	return stop
 }
 
 // slow computes labels slowly, so that a worker can be killed during initialization.
@@ -90,8 +68,8 @@ func TestBeAWorker(t *testing.T) {
 	if url == "" {
 		return
 	}
-	nats := outerNATS{t: t, client: bus.Config{URL: url, Credentials: os.Getenv(workerKeys)}}
-	w, err := worker(nats.as(contract.PostWorkerService), os.Getenv(workerDir), 20*time.Millisecond)
+	nats := bus.Config{URL: url, Credentials: os.Getenv(workerKeys), Service: contract.PostWorkerService}
+	w, err := worker(harness.Connect(t, nats), os.Getenv(workerDir), 20*time.Millisecond)
 	require.NoError(t, err)
 	require.NoError(t, w.Run(t.Context()))
 }
@@ -100,27 +78,26 @@ func TestBeAWorker(t *testing.T) {
 // files, and returns a valid proof.
 func TestPostWorkerKilled(t *testing.T) {
 	params := smallPost()
-	nats := newOuterNATS(t, nil)
-	conn := nats.as(contract.ActivationService)
+	nats := harness.StartNATS(t, nil)
+	conn := nats.As(contract.ActivationService)
 	db := storetest.Open(t, storetest.URL(t, activation.Schema()), "activation")
 	act, err := activation.New(activation.Config{
 		Network: params, Seed: []byte("seed"), WorkerTimeout: 500 * time.Millisecond,
 	}, activation.Deps{DB: db, Bus: conn, Log: slog.New(slog.DiscardHandler), Now: time.Now})
 	require.NoError(t, err)
-	running(t, act)
+	harness.RunService(t, act)
 
 	dir := t.TempDir()
-	victim := exec.Command(os.Args[0], "-test.run=^TestBeAWorker$")
-	victim.Env = append(os.Environ(), workerURL+"="+nats.URL, workerKeys+"="+nats.Credentials, workerDir+"="+dir)
-	require.NoError(t, victim.Start())
+	cmd := exec.Command(os.Args[0], "-test.run=^TestBeAWorker$")
+	cmd.Env = append(os.Environ(), workerURL+"="+nats.URL, workerKeys+"="+nats.Credentials, workerDir+"="+dir)
+	victim := harness.Start(t, cmd)
 
 	id, units := wire.NodeID{1, 2, 3}, params.Post.MaxNumUnits
 	initialization := addTask(t, db, contract.PostInit, id,
 		&contract.PostInitInput{Commitment: wire.ATXID{9}, Units: units})
 	first := filepath.Join(dir, id.String(), postdata.FileName(1))
 	require.Eventually(t, func() bool { _, err := os.Stat(first); return err == nil }, 60*time.Second, time.Millisecond)
-	require.NoError(t, victim.Process.Kill())
-	_ = victim.Wait()
+	require.NoError(t, victim.Kill())
 	done := func(kind contract.TaskKind, input protobuf.Message) []byte {
 		return resultOf(t, db, addTask(t, db, kind, id, input))
 	}
@@ -128,9 +105,9 @@ func TestPostWorkerKilled(t *testing.T) {
 	require.NoError(t, db.QueryRow(t.Context(), "SELECT state FROM tasks WHERE id = $1", initialization).Scan(&state))
 	require.EqualValues(t, contract.TaskRunning, state)
 
-	w, err := worker(nats.as(contract.PostWorkerService), dir, 0)
+	w, err := worker(nats.As(contract.PostWorkerService), dir, 0)
 	require.NoError(t, err)
-	running(t, w)
+	harness.RunService(t, w)
 	var data contract.PostData
 	require.NoError(t, protobuf.Unmarshal(resultOf(t, db, initialization), &data))
 	require.Equal(t, units, data.Units)

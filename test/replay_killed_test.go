@@ -6,12 +6,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // A replay that is killed between layers resumes, with the same result as an uninterrupted one.
 func TestReplay_ResumesAfterKill(t *testing.T) {
-	dir, source := dataDir(t), recording("fastnet-hare4-atx2")
-	first := smeshery(t, "replay", "--data-dir", dir, source)
+	dir, source := harness.DataDir(t), recording("fastnet-hare4-atx2")
+	first := harness.Command(t, "replay", "--data-dir", dir, source)
 	messages, err := first.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, first.Start())

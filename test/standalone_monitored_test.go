@@ -1,14 +1,9 @@
 package test
 
 import (
-	"bufio"
 	"context"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -16,6 +11,7 @@ import (
 
 	"github.com/smeshery/smeshery/deploy/monitoring/check"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // quickNetwork has epochs of 16 seconds.
@@ -41,18 +37,18 @@ var never = map[string]bool{
 // With a Prometheus that scrapes a whole network, every panel of every dashboard has data, every
 // rule evaluates, and no alerts fire except for those of a slow machine.
 func TestStandaloneMonitored(t *testing.T) {
-	dir := dataDir(t)
+	dir := harness.DataDir(t)
 	require.NoError(t, os.Chmod(dir, 0o711)) //nolint:gosec // Postgres runs as another user where the test is root
 	config := filepath.Join(dir, "quick.json")
 	require.NoError(t, os.WriteFile(config, []byte(quickNetwork), 0o600))
-	cmd := smeshery(t, "standalone", "-c", config, "--data-dir", filepath.Join(dir, "net"), "--identities", "2",
+	s := harness.NewNode(t, filepath.Join(dir, "net"), "standalone", "-c", config, "--identities", "2",
 		"--poet-listener", porttest.Reserve(t),
 		"--metrics-listener", "127.0.0.1:0", "--grpc-public-listener", "127.0.0.1:0",
 		"--grpc-private-listener", "127.0.0.1:0", "--grpc-json-listener", "127.0.0.1:0")
-	metrics := launch(t, cmd, regexp.MustCompile(`^metrics +http://([0-9.:]+)/metrics$`))
+	s.Start()
 
 	prometheus := t.TempDir()
-	server, err := check.Start(t.Context(), prometheus, "../deploy/monitoring/rules/smeshery.rules.yml", metrics)
+	server, err := check.Start(t.Context(), prometheus, "../deploy/monitoring/rules/smeshery.rules.yml", s.Metrics)
 	require.NoError(t, err)
 	t.Cleanup(server.Stop)
 	monitored(t, server.URL)
@@ -110,49 +106,4 @@ func waitForSeries(t *testing.T, prometheus, expr string) {
 		case <-poll.C:
 		}
 	}
-}
-
-// launch starts a program in a new process group, and returns the submatch of a line of its output.
-// It interrupts the program at the end of the test.
-func launch(t *testing.T, cmd *exec.Cmd, line *regexp.Regexp) string {
-	t.Helper()
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	var errs strings.Builder
-	cmd.Stderr = &errs
-	out, err := cmd.StdoutPipe()
-	require.NoError(t, err)
-	require.NoError(t, cmd.Start())
-	found := make(chan string, 1)
-	ended := make(chan error, 1)
-	go func() {
-		lines := bufio.NewScanner(out)
-		for lines.Scan() {
-			if m := line.FindStringSubmatch(lines.Text()); m != nil {
-				select {
-				case found <- m[1]:
-				default:
-				}
-			}
-		}
-		ended <- cmd.Wait()
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Process.Signal(os.Interrupt)
-		select {
-		case <-ended:
-		case <-time.After(20 * time.Second):
-			_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
-			<-ended
-		}
-	})
-	select {
-	case text := <-found:
-		return text
-	case err := <-ended:
-		ended <- err
-		require.Fail(t, "it ended before it was ready", "%v\n%s", err, errs.String())
-	case <-time.After(time.Minute):
-		require.Fail(t, "it is not ready after a minute", errs.String())
-	}
-	return ""
 }

@@ -2,15 +2,11 @@ package test
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,43 +15,40 @@ import (
 
 	v1 "github.com/spacemeshos/api/release/go/spacemesh/v1"
 	"github.com/stretchr/testify/require"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // TestRestored stops a network with AdminService.Recover, and restores a checkpoint that it created
 // before. The checkpoint lacks the newest ATX of one identity, which must be preserved.
 func TestRestored(t *testing.T) {
 	const identities = 3
-	s := newStandalone(t, "--identities", strconv.Itoa(identities))
-	s.start()
+	s := harness.NewStandalone(t, "--identities", strconv.Itoa(identities))
+	s.Start()
 	w := newWallets(t)
-	w.data, w.api = s.dir, publicAPI(s)
-	admin := v1.NewAdminServiceClient(s.operator())
+	w.data, w.api = s.Dir, s.Public
+	admin := v1.NewAdminServiceClient(s.Operator())
 
-	s.reach(quickFirst + 1)
-	payer := strings.TrimSpace(s.cli("wallet", "address", "--data-dir", s.dir))
+	s.Reach(harness.QuickFirst + 1)
+	payer := strings.TrimSpace(harness.Stdout(t, "wallet", "address", "--data-dir", s.Dir))
 	w.transact("spawn")
-	require.Eventually(t, func() bool { return len(s.smeshersIn(2)) == identities }, time.Minute, 100*time.Millisecond)
-	layer := s.status().Applied
+	require.Eventually(t, func() bool { return len(s.SmeshersIn(2)) == identities }, time.Minute, 100*time.Millisecond)
+	layer := s.Status().Applied
 	file, err := snapshot(t, admin, layer)
 	require.NoError(t, err)
 	_, err = snapshot(t, admin, layer)
 	require.ErrorContains(t, err, "already")
 	file = withoutOne(t, file, 2)
 
-	restore := s.status().Current + 1
+	restore := s.Status().Current + 1
 	before := accountOf(t, file, wire.LayerID(restore), payer)
 	require.Equal(t, uint64(1), before.NextNonce)
 	_, err = admin.Recover(t.Context(), &v1.RecoverRequest{})
 	require.NoError(t, err)
-	<-s.drained
-	require.NoError(t, s.cmd.Wait(), "it ends with status 0")
-	s.cmd = nil
+	require.NoError(t, s.Wait(), "it ends with status 0")
 
 	asked := 0
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
@@ -63,85 +56,50 @@ func TestRestored(t *testing.T) {
 		_, _ = out.Write(file)
 	}))
 	defer server.Close()
-	s.args = append(s.args, "--recovery-uri", server.URL+"/snapshot", "--recovery-layer", strconv.Itoa(int(restore)))
-	s.start()
-	s.checkRestored(restore, payer, before)
+	s.Args = append(s.Args, "--recovery-uri", server.URL+"/snapshot", "--recovery-layer", strconv.Itoa(int(restore)))
+	s.Start()
+	checkRestored(t, s, restore, payer, before)
 
 	// All identities continue, including the one whose ATX was not in the checkpoint.
-	began := 3 * uint32(quickPerEpoch)
-	s.reach(began + 1)
-	require.Eventually(t, func() bool { return len(s.smeshersIn(3)) == identities }, time.Minute, 100*time.Millisecond)
+	began := 3 * uint32(harness.QuickPerEpoch)
+	s.Reach(began + 1)
+	require.Eventually(t, func() bool { return len(s.SmeshersIn(3)) == identities }, time.Minute, 100*time.Millisecond)
 	for _, epoch := range []uint32{2, 3} {
-		smeshers := s.smeshersIn(epoch)
-		require.Len(t, smeshers, identities, "epoch %d", epoch)
-		for _, n := range smeshers {
-			require.Equal(t, 1, n)
-		}
+		s.RequireOneATXEach(epoch, identities)
 	}
 	blocks := 0
-	for _, l := range s.layers(restore, began+1) {
-		if l.hasBlock() {
+	for _, l := range s.Layers(restore, began+1) {
+		if l.HasBlock() {
 			blocks++
 		}
 	}
 	require.Positive(t, blocks)
-	require.Zero(t, s.malicious())
+	s.RequireNoneMalicious()
 
 	// A repeat changes nothing, and does not download the file.
-	require.Less(t, s.interrupt(), 5*time.Second)
-	s.start()
-	s.checkRestored(restore, payer, before)
+	require.Less(t, s.Interrupt(), 5*time.Second)
+	s.Start()
+	checkRestored(t, s, restore, payer, before)
 	require.Equal(t, 1, asked)
 }
 
 // checkRestored requires the account's balance of the checkpoint plus later rewards.
-func (s *standalone) checkRestored(restore uint32, address string, before wire.Account) {
-	s.t.Helper()
+func checkRestored(t *testing.T, s *harness.Node, restore uint32, address string, before wire.Account) {
+	t.Helper()
 	var info struct {
 		Genesis uint32 `json:"effectiveGenesisLayer"`
 	}
-	s.ask("NetworkService/Info", struct{}{}, &info)
-	require.Equal(s.t, restore-1, info.Genesis)
-	a := s.account(address)
-	earned := number(0)
-	for _, r := range s.rewards(0, a.Current.Layer) {
-		require.GreaterOrEqual(s.t, r.Layer, restore)
+	s.Ask("NetworkService/Info", struct{}{}, &info)
+	require.Equal(t, restore-1, info.Genesis)
+	a := s.Account(address)
+	earned := harness.Number(0)
+	for _, r := range s.Rewards(0, a.Current.Layer) {
+		require.GreaterOrEqual(t, r.Layer, restore)
 		earned += r.Total
 	}
-	require.Equal(s.t, number(before.Balance)+earned, a.Current.Balance)
-	require.Equal(s.t, number(before.NextNonce), a.Current.Counter)
+	require.Equal(t, harness.Number(before.Balance)+earned, a.Current.Balance)
+	require.Equal(t, harness.Number(before.NextNonce), a.Current.Counter)
 }
-
-var privateAddress = regexp.MustCompile(`private (127\.0\.0\.1:\d+)`)
-
-// operator connects to the private API with its token.
-func (s *standalone) operator() *grpc.ClientConn {
-	s.t.Helper()
-	m := privateAddress.FindStringSubmatch(s.out.String())
-	require.NotNil(s.t, m)
-	return operatorAt(s.t, m[1], s.dir)
-}
-
-// operatorAt connects to the private API of a data directory's node.
-func operatorAt(t *testing.T, address, dir string) *grpc.ClientConn {
-	t.Helper()
-	token, err := os.ReadFile(filepath.Join(dir, "private-api.token"))
-	require.NoError(t, err)
-	conn, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()),
-		grpc.WithPerRPCCredentials(bearer(token)))
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = conn.Close() })
-	return conn
-}
-
-// bearer sends the token of the private API.
-type bearer []byte
-
-func (b bearer) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
-	return map[string]string{"authorization": "Bearer " + string(bytes.TrimSpace(b))}, nil
-}
-
-func (bearer) RequireTransportSecurity() bool { return false }
 
 // snapshot requests a checkpoint.
 func snapshot(t *testing.T, admin v1.AdminServiceClient, layer uint32) (file []byte, err error) {

@@ -8,25 +8,26 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 // TestStateReverted reverts the state of a live network with the NATS key of consensus: the last
 // layers, to the first layer with ballots, and to the one before it. The layers are applied again,
 // with the same state roots, and the network continues.
 func TestStateReverted(t *testing.T) {
-	s, nats, _ := newOuterServers(t)
-	s.start()
-	s.reach(quickFirst + 5)
-	thief := nats.as(contract.ConsensusService)
-	for _, to := range []wire.LayerID{quickFirst + 4, quickFirst, quickFirst - 1} {
-		before := s.states()
+	s, nats, _ := harness.NewWithServers(t)
+	s.Start()
+	s.Reach(harness.QuickFirst + 5)
+	thief := nats.As(contract.ConsensusService)
+	for _, to := range []wire.LayerID{harness.QuickFirst + 4, harness.QuickFirst, harness.QuickFirst - 1} {
+		before := s.States()
 		before = before[:len(before)-2] // the votes for the last ones are still to come
-		applied := s.status().Applied
+		applied := s.Status().Applied
 		_, err := bus.Request(t.Context(), thief, contract.Revert(), contract.RevertRequest{To: to})
 		require.NoError(t, err)
-		s.reach(applied + 2)
-		require.Equal(t, before, s.states()[:len(before)])
+		s.Reach(applied + 2)
+		require.Equal(t, before, s.States()[:len(before)])
 	}
-	s.heal()
-	require.Zero(t, s.malicious())
+	s.AwaitRecovery()
+	s.RequireNoneMalicious()
 }

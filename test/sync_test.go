@@ -1,14 +1,8 @@
 package test
 
 import (
-	"encoding/json"
 	"flag"
-	"io"
-	"net/http"
-	"os"
 	"path/filepath"
-	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -21,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/gossip/p2p"
 	"github.com/smeshery/smeshery/services/gossip/peertest"
+	"github.com/smeshery/smeshery/test/harness"
 )
 
 var (
@@ -34,8 +29,7 @@ var (
 // A node syncs a history from genesis, and a second node syncs from the first. Both compute all its
 // state roots. With -v it prints their speeds and their memory.
 func TestSync_FromOnePeer(t *testing.T) {
-	_, err := program() // the history ages while it is built
-	require.NoError(t, err)
+	harness.Program(t) // the history ages while it is built
 	h := newHistory(t, *syncEpochs, *syncIdentities)
 	reference := new(peertest.Peer)
 	origin, stop := h.serve(reference)
@@ -47,12 +41,12 @@ func TestSync_FromOnePeer(t *testing.T) {
 	second := h.join(first.address)
 	second.sync("from a node")
 	<-time.After(*syncIdle)
-	t.Logf("%.0f MB resident after %s", second.metric(`process_resident_memory_bytes`)/1e6, *syncIdle)
+	t.Logf("%.0f MB resident after %s", second.Metric(`process_resident_memory_bytes`)/1e6, *syncIdle)
 }
 
 // newcomer is a node without identities in the network of a history.
 type newcomer struct {
-	*standalone
+	*harness.Node
 	history *history
 	address string // for peers
 }
@@ -63,13 +57,13 @@ func (h *history) join(peers ...string) *newcomer { return h.joinWith(nil, peers
 // joinWith is join with further flags.
 func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 	t := h.t
-	s := &standalone{t: t, dir: filepath.Join(dataDir(t), "node")}
+	dir := filepath.Join(harness.DataDir(t), "node")
 	listen := "/ip4/" + strings.Replace(porttest.Reserve(t), ":", "/tcp/", 1)
 	api, metrics := porttest.Reserve(t), porttest.Reserve(t)
-	id, err := p2p.PeerID(filepath.Join(s.dir, "p2p"))
+	id, err := p2p.PeerID(filepath.Join(dir, "p2p"))
 	require.NoError(t, err)
 	type section = map[string]any
-	s.args = []string{"run", "--data-dir", s.dir, "--config", configFile(t, section{
+	s := harness.NewNode(t, dir, "run", "--config", harness.ConfigFile(t, section{
 		"preset": "fastnet",
 		"genesis": section{
 			"genesis-time": h.params.Genesis.Time.Format(time.RFC3339), "accounts": section{
@@ -91,32 +85,31 @@ func (h *history) joinWith(flags []string, peers ...string) *newcomer {
 			"grpc-private-listener": "127.0.0.1:0", "grpc-post-listener": "127.0.0.1:0",
 			"grpc-json-listener": api, "grpc-tls-listener": "",
 		},
-	})}
-	s.args = append(s.args, flags...)
-	t.Cleanup(s.end)
-	s.start()
+	}))
+	s.Args = append(s.Args, flags...)
+	s.Start()
 	return &newcomer{s, h, listen + "/p2p/" + id}
 }
 
 // sync waits until the node has the history, except for the last layers, which too few ballots vote on. It returns
 // the time for that.
 func (n *newcomer) sync(source string) time.Duration {
-	t, h := n.t, n.history
+	t, h := n.history.t, n.history
 	genesis, last := uint32(h.params.EffectiveGenesis()), uint32(h.last)-2*h.params.LayersPerEpoch
 	started := time.Now()
 	require.Eventually(t, func() bool {
-		return len(n.smeshersIn(uint32(h.params.Epoch(h.last))-1)) == len(h.smeshers)
+		return len(n.SmeshersIn(uint32(h.params.Epoch(h.last))-1)) == len(h.smeshers)
 	}, 10*time.Minute, 50*time.Millisecond)
 	atxs := time.Since(started)
-	n.reach(last)
+	n.Reach(last)
 	layers := time.Since(started) - atxs
 	t.Logf("%s: %d ATXs in %.1f s (%.0f/s), %d layers in %.2f s (%.0f/s), %.1f MB received", source,
 		len(h.owners), atxs.Seconds(), float64(len(h.owners))/atxs.Seconds(), last-genesis, layers.Seconds(),
 		float64(last-genesis)/layers.Seconds(),
-		n.metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6)
+		n.Metric(`smeshery_gossip_traffic_bytes_total\{.*direction="received".*\}`)/1e6)
 
 	for next := genesis + 1; next <= last; {
-		page := n.layers(next, last)
+		page := n.Layers(next, last)
 		require.NotEmpty(t, page)
 		for _, l := range page {
 			require.Equal(t, h.roots[wire.LayerID(next)], wire.Hash32(l.StateHash), "layer %d", next)
@@ -124,32 +117,4 @@ func (n *newcomer) sync(source string) time.Duration {
 		}
 	}
 	return atxs + layers
-}
-
-// metric returns the sum of the series that match a pattern.
-func (s *standalone) metric(pattern string) (sum float64) {
-	s.t.Helper()
-	reply, err := http.Get("http://" + s.metrics + "/metrics")
-	require.NoError(s.t, err)
-	defer reply.Body.Close()
-	text, err := io.ReadAll(reply.Body)
-	require.NoError(s.t, err)
-	series := regexp.MustCompile(`(?m)^`+pattern+` (.+)$`).FindAllSubmatch(text, -1)
-	require.NotEmpty(s.t, series, pattern)
-	for _, m := range series {
-		value, err := strconv.ParseFloat(string(m[1]), 64)
-		require.NoError(s.t, err)
-		sum += value
-	}
-	return sum
-}
-
-// configFile returns the path of a new configuration file.
-func configFile(t *testing.T, settings map[string]any) string {
-	t.Helper()
-	raw, err := json.Marshal(settings)
-	require.NoError(t, err)
-	path := filepath.Join(t.TempDir(), "config.json")
-	require.NoError(t, os.WriteFile(path, raw, 0o600))
-	return path
 }

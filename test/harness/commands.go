@@ -1,0 +1,58 @@
+package harness
+
+import (
+	"bytes"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Command returns a command that runs smeshery. Pass it to Start unless it ends by itself.
+func Command(t testing.TB, args ...string) *exec.Cmd {
+	t.Helper()
+	return command(t, Program(t), args)
+}
+
+// Lab returns a command that runs smeshery-lab with the smeshery of the tests.
+func Lab(t testing.TB, args ...string) *exec.Cmd {
+	t.Helper()
+	path, err := lab()
+	require.NoError(t, err)
+	return command(t, path, slices.Concat(args, []string{"--smeshery", Program(t)}))
+}
+
+func command(t testing.TB, path string, args []string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), path, args...)
+	cmd.Env = append(cmd.Environ(), watchRaces(t))
+	return cmd
+}
+
+// OutputOf runs a command that must succeed, and returns all that it printed.
+func OutputOf(t *testing.T, cmd *exec.Cmd) string {
+	t.Helper()
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return string(out)
+}
+
+// Stdout runs smeshery, which must succeed, and returns its standard output.
+func Stdout(t *testing.T, args ...string) string {
+	t.Helper()
+	cmd := Command(t, args...)
+	var out, errs bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &errs
+	require.NoError(t, cmd.Run(), "%v:\n%s%s", args, out.String(), errs.String())
+	return out.String()
+}
+
+// RequireRefusal runs smeshery, which must fail with a reason.
+func RequireRefusal(t *testing.T, args []string, why string) {
+	t.Helper()
+	cmd := Command(t, args...)
+	out, err := cmd.CombinedOutput()
+	require.Error(t, err)
+	require.Equal(t, 2, cmd.ProcessState.ExitCode(), "%s", out)
+	require.Contains(t, string(out), why)
+}

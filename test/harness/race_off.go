@@ -1,0 +1,6 @@
+//go:build !race
+
+package harness
+
+// race is whether the tests were built with the race detector.
+const race = false
