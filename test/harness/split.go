@@ -1,0 +1,137 @@
+package harness
+
+import (
+	"context"
+	"crypto/rand"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store/postgres"
+	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/natstest"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/internal/tools/process"
+	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation"
+)
+
+// Replicas are the replicas of a split network. A name is that of the service, and a number if
+// the service has two.
+var Replicas = []string{
+	"consensus-1", "activation-1", "state-1", "gossip", "consensus-2", "post-worker", "state-2", "activation-2",
+	"poet", "api-gateway",
+}
+
+// Split is a standalone network as a cluster runs it: a process for each replica, which has only
+// the logins of its service, and a process for each server. A process that exits is restarted.
+type Split struct {
+	*API
+	// Dir is the data directory of all replicas.
+	Dir string
+
+	programs map[string]*process.Process
+	// stops end the processes, in the order of their starts.
+	stops []func()
+}
+
+// StartSplit starts a network with new identities of these names. args are flags of smeshery run.
+// It returns when the public API replies.
+func StartSplit(t *testing.T, identities []string, args ...string) *Split {
+	t.Helper()
+	s := &Split{
+		API:      &API{t: t, JSON: porttest.Reserve(t)},
+		Dir:      DataDir(t),
+		programs: make(map[string]*process.Process),
+	}
+	t.Cleanup(s.Stop)
+	require.NoError(t, os.Chmod(s.Dir, 0o711)) // Postgres may run as another user
+	for _, name := range identities {
+		var seed [32]byte
+		_, _ = rand.Read(seed[:]) // it never fails
+		identity := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+		require.NoError(t, activation.RecordGenerated(t.Context(), filepath.Join(s.Dir, keyfile.Dir), identity))
+		require.NoError(t, keyfile.Store(filepath.Join(s.Dir, keyfile.Dir), identity))
+	}
+	database, nats := s.startPostgres(), natstest.New(t, t.TempDir())
+	s.run("nats-server", "nats-server", nats.File)
+	args = append([]string{
+		"--nats", nats.URL, "--nats-credentials", nats.Credentials,
+		"--preset", "standalone", "--config", ConfigFile(t, Quick), "--data-dir", s.Dir,
+		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
+		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
+		"--poet-listener", porttest.Reserve(t), "--grpc-json-listener", s.JSON,
+		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
+		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
+	}, args...)
+	for _, name := range Replicas {
+		service := strings.TrimRight(name, "-12")
+		own := []string{"run", "--target", service, "--name", name}
+		if service != "post-worker" {
+			own = append(own, "--database", database)
+		}
+		s.run(name, append(own, args...)...)
+	}
+	s.AwaitAnswer()
+	return s
+}
+
+// startPostgres starts a migrated database, and returns its URL for services.
+func (s *Split) startPostgres() string {
+	s.t.Helper()
+	server, err := postgres.StartSupervised(s.t.Context(), postgres.Config{
+		Dir: filepath.Join(s.Dir, "postgres"), Settings: map[string]string{"max_connections": "400"},
+	})
+	require.NoError(s.t, err)
+	s.background(func(ctx context.Context) {
+		server.Supervise(ctx, func(err error) { s.t.Error(err) })
+		server.Stop(ctx)
+	})
+	OutputOf(s.t, Command(s.t, "migrate", "--database", server.URL()))
+	return storetest.Services(s.t, server.URL())
+}
+
+// run supervises a process of the program.
+func (s *Split) run(name string, args ...string) {
+	s.t.Helper()
+	args = append([]string{watchRaces(s.t), Program(s.t)}, args...)
+	p := &process.Process{Name: name, Path: "env", Args: args, Log: s.logFile(name)}
+	s.programs[name] = p
+	s.background(func(ctx context.Context) { p.Supervise(ctx, s.t.Logf) })
+}
+
+func (s *Split) background(run func(context.Context)) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { run(ctx) })
+	s.stops = append(s.stops, func() { cancel(); running.Wait() })
+}
+
+// Stop stops the services, then the servers. It prints the ends of the logs if the test has failed.
+func (s *Split) Stop() {
+	for _, stop := range slices.Backward(s.stops) {
+		stop()
+	}
+	if s.t.Failed() {
+		for _, name := range Replicas {
+			logEnd(s.t, s.logFile(name), 3_000)
+		}
+	}
+}
+
+func (s *Split) logFile(name string) string { return filepath.Join(s.Dir, "logs", name+".log") }
+
+// LogOf returns the output of a replica.
+func (s *Split) LogOf(name string) string {
+	log, _ := os.ReadFile(s.logFile(name))
+	return string(log)
+}
