@@ -110,14 +110,12 @@ func TestPostVerifier_HandlesAllSizes(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, valid)
 	}
-	found, err := s.Post(PostCheck{Post: &wire.PostV1{}})
-	require.NoError(t, err)
-	require.Equal(t, PostFinding{}, found)
-	found, err = s.Post(PostCheck{
-		Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true,
-	})
-	require.NoError(t, err)
-	require.Equal(t, PostFinding{}, found)
+	found, errs := s.Posts([]PostCheck{
+		{Post: &wire.PostV1{}},
+		{Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true},
+	}, verifier.VerifyBatch)
+	require.Equal(t, []error{nil, nil}, errs)
+	require.Equal(t, []PostFinding{{}, {}}, found)
 }
 
 // Spec 04 §22.7: absent parts are not dereferenced.

@@ -33,24 +33,33 @@ type Proofs interface {
 	Nonce(post.NonceClaim) (bool, error)
 }
 
-// PostVerifier implements Proofs on the calling goroutine.
+// PostVerifier decides what is verified of PoST proofs and VRF nonces, and what the results mean for an ATX. Its
+// errors are internal.
 type PostVerifier struct {
 	Verifier *post.Verifier
 	// Seed selects the indices that this node checks: its peer ID.
 	Seed []byte
 }
 
-// Post implements Proofs.
-func (s PostVerifier) Post(c PostCheck) (PostFinding, error) {
-	task := post.Task{
-		Proof:     post.Proof{Nonce: c.Post.Nonce, Indices: c.Post.Indices, Pow: c.Post.Pow},
-		Statement: c.Statement,
-		Select:    post.All(),
+// Posts returns a finding and an error for each check. verify is Verifier.VerifyBatch, or divides that work among
+// several cores.
+func (s PostVerifier) Posts(checks []PostCheck, verify func([]post.Task) []error) ([]PostFinding, []error) {
+	tasks := make([]post.Task, len(checks))
+	for i, c := range checks {
+		tasks[i] = post.Task{
+			Proof:     post.Proof{Nonce: c.Post.Nonce, Indices: c.Post.Indices, Pow: c.Post.Pow},
+			Statement: c.Statement,
+			Select:    post.All(),
+		}
+		if !c.All {
+			tasks[i].Select = post.Subset(s.Verifier.Params().K3, s.Seed)
+		}
 	}
-	if !c.All {
-		task.Select = post.Subset(s.Verifier.Params().K3, s.Seed)
+	found, errs := make([]PostFinding, len(checks)), make([]error, len(checks))
+	for i, err := range verify(tasks) {
+		found[i], errs[i] = postFinding(err)
 	}
-	return postFinding(s.Verifier.Verify(&task))
+	return found, errs
 }
 
 func postFinding(err error) (PostFinding, error) {
@@ -66,7 +75,7 @@ func postFinding(err error) (PostFinding, error) {
 	return PostFinding{}, err
 }
 
-// Nonce implements Proofs.
+// Nonce reports whether a VRF nonce is valid.
 func (s PostVerifier) Nonce(c post.NonceClaim) (bool, error) {
 	err := s.Verifier.VerifyNonce(&c)
 	if _, ok := errors.AsType[*post.RuleError](err); ok {

@@ -29,6 +29,8 @@ type chain struct {
 	epoch  wire.EpochID
 	best   wire.ATXID
 	twists uint8
+	// proof, if set, is every PoST proof.
+	proof *wire.PostV1
 }
 
 // anything finds every proof valid.
@@ -116,6 +118,9 @@ func (c *chain) next(t testing.TB) (db.PoetProof, []Item) {
 
 // post is as long as those of mainnet.
 func (c *chain) post(i int) *wire.PostV1 {
+	if c.proof != nil {
+		return c.proof
+	}
 	indices := make([]byte, 172)
 	binary.LittleEndian.PutUint64(indices, uint64(i)+uint64(c.epoch)<<32)
 	return &wire.PostV1{Nonce: 1, Indices: indices, Pow: 7}

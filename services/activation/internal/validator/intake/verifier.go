@@ -2,7 +2,6 @@ package intake
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -20,7 +19,7 @@ type PostVerifier interface {
 	Nonce(claim *post.NonceClaim) (bool, error)
 }
 
-// CPU is the PostVerifier for production.
+// CPU is the PostVerifier for production. It runs atx.PostVerifier with a pool.
 type CPU struct {
 	Verifier *post.Verifier
 	Pool     *verifying.Pool
@@ -32,46 +31,13 @@ type CPU struct {
 func (c CPU) Posts(
 	ctx context.Context, priority verifying.Priority, checks []atx.PostCheck,
 ) ([]atx.PostFinding, []error) {
-	tasks := make([]post.Task, len(checks))
-	for i := range checks {
-		p := checks[i].Post
-		tasks[i] = post.Task{
-			Proof:     post.Proof{Nonce: p.Nonce, Indices: p.Indices, Pow: p.Pow},
-			Statement: checks[i].Statement,
-			Select:    post.All(),
-		}
-		if !checks[i].All {
-			tasks[i].Select = post.Subset(c.Verifier.Params().K3, c.Seed)
-		}
-	}
-	found, errs := make([]atx.PostFinding, len(checks)), make([]error, len(checks))
-	for i, err := range c.Pool.Verify(ctx, priority, tasks) {
-		found[i], errs[i] = findingOf(err)
-	}
-	return found, errs
-}
-
-func findingOf(err error) (atx.PostFinding, error) {
-	if err == nil {
-		return atx.PostFinding{Valid: true}, nil
-	}
-	if ordinal, ok := post.InvalidIndex(err); ok {
-		return atx.PostFinding{BadIndex: true, Index: uint32(ordinal)}, nil
-	}
-	if post.RuleOf(err) != "" {
-		return atx.PostFinding{}, nil
-	}
-	return atx.PostFinding{}, err
+	return c.rules().Posts(checks, func(tasks []post.Task) []error { return c.Pool.Verify(ctx, priority, tasks) })
 }
 
 // Nonce verifies a VRF nonce.
-func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) {
-	err := c.Verifier.VerifyNonce(claim)
-	if _, ok := errors.AsType[*post.RuleError](err); ok {
-		return false, nil
-	}
-	return err == nil, err
-}
+func (c CPU) Nonce(claim *post.NonceClaim) (bool, error) { return c.rules().Nonce(*claim) }
+
+func (c CPU) rules() atx.PostVerifier { return atx.PostVerifier{Verifier: c.Verifier, Seed: c.Seed} }
 
 // priorityOf returns that of the most urgent entry.
 func priorityOf(entries []*entry) verifying.Priority {
