@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -59,9 +60,10 @@ func TestDifficulty_Vectors(t *testing.T) {
 		Representable bool           `json:"representable"`
 	}
 	vectors.Run(t, "activation/vrf_difficulty", func(t *testing.T, c difficultyCase) {
-		threshold, ok := NonceThreshold(c.Units, uint64(c.PerUnit))
-		require.Equal(t, c.Representable, ok)
-		if ok {
+		claim := post.NonceClaim{NumUnits: c.Units, LabelsPerUnit: uint64(c.PerUnit)}
+		threshold, err := claim.Difficulty()
+		require.Equal(t, c.Representable, err == nil)
+		if err == nil {
 			require.Equal(t, []byte(c.Difficulty), threshold[:])
 		}
 	})

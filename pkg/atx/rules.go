@@ -14,35 +14,10 @@ type Rules struct {
 	Verifier signing.Verifier
 }
 
-// minNonceLabels is the smallest number of labels for which a 32-byte threshold exists.
-const minNonceLabels = 9
-
-// nonceLabels returns the number of labels for the threshold of a VRF nonce: a 64-bit
-// product that wraps, is read as a signed number, and loses its sign (spec 04 §12.3).
-// ok is false if no threshold exists.
-func nonceLabels(units uint32, labelsPerUnit uint64) (uint64, bool) {
-	n := uint64(units) * labelsPerUnit
-	if n>>63 == 1 {
-		n = -n
-	}
-	return n, n >= minNonceLabels
-}
-
-// NonceThreshold returns the exclusive limit for the label of a VRF nonce, big-endian;
-// ok is false if there is none (spec 04 §12.3).
-func NonceThreshold(units uint32, labelsPerUnit uint64) (threshold [32]byte, ok bool) {
-	n, ok := nonceLabels(units, labelsPerUnit)
-	if !ok {
-		return [32]byte{}, false
-	}
-	threshold, err := post.VRFDifficulty(n)
-	return threshold, err == nil
-}
-
 // checkNonce verifies a VRF nonce, or fails if there is no threshold for its size (spec
 // 04 §22.6).
 func checkNonce(proofs Proofs, claim post.NonceClaim) error {
-	if _, ok := nonceLabels(claim.NumUnits, claim.LabelsPerUnit); !ok {
+	if _, err := claim.Difficulty(); err != nil {
 		return broken(RuleVRFNonce, "%d units of %d labels", claim.NumUnits, claim.LabelsPerUnit)
 	}
 	valid, err := proofs.Nonce(claim)

@@ -1,5 +1,7 @@
 package post
 
+import "slices"
+
 // Verifier verifies proofs and VRF nonces of one network. It is safe for concurrent
 // use. It has a fixed number of Labelers, to limit its memory, and callers wait while
 // all are in use.
@@ -29,30 +31,7 @@ func (v *Verifier) Params() Params { return v.params }
 
 // Verify verifies one proof. The error is a *RuleError or an *IndexError if the proof
 // is invalid; any other error is internal (spec 02 §9).
-func (v *Verifier) Verify(t *Task) error {
-	c, err := v.params.prepare(t, v.pow)
-	if err != nil || len(c.places) == 0 {
-		return err
-	}
-	labeler := <-v.labelers
-	defer func() { v.labelers <- labeler }()
-	return labeler.run(c)
-}
-
-// run computes labels lane by lane and stops at the first bad one.
-func (l *Labeler) run(c *check) error {
-	var labels [maxLanes]FullLabel
-	for done := 0; done < len(c.places); done += maxLanes {
-		places := c.places[done:min(done+maxLanes, len(c.places))]
-		l.Fill(places, labels[:])
-		for i := range places {
-			if err := c.verifyLabel(done+i, &labels[i]); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
+func (v *Verifier) Verify(t *Task) error { return v.VerifyBatch([]Task{*t})[0] }
 
 // VerifyBatch verifies many proofs and returns the result of Verify for each. Labels of
 // different proofs share the lanes of the vector kernel, which makes proofs with few
@@ -63,6 +42,9 @@ func (v *Verifier) VerifyBatch(tasks []Task) []error {
 	checks := make([]*check, len(tasks))
 	for i := range tasks { // with their pows, before a labeler is acquired
 		checks[i], errs[i] = v.params.prepare(&tasks[i], v.pow)
+	}
+	if !slices.ContainsFunc(checks, func(c *check) bool { return c != nil && len(c.places) > 0 }) {
+		return errs
 	}
 	labeler := <-v.labelers
 	defer func() { v.labelers <- labeler }()
@@ -129,15 +111,5 @@ func (v *Verifier) VerifySolution(task *PowTask, pow uint64) error {
 	if err == nil && (!valid || pow > MaxPow) {
 		return broken(RulePow, "%d in group %d", pow, task.Group)
 	}
-	return err
-}
-
-// VerifyPow runs only the checks before those of the indices, including RandomX.
-// Afterwards the proof may be verified with PowVerified. The errors are those of
-// Verify.
-func (v *Verifier) VerifyPow(t *Task) error {
-	only := *t
-	only.Select, only.PowVerified = One(-1), false
-	_, err := v.params.prepare(&only, v.pow)
 	return err
 }

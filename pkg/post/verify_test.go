@@ -74,7 +74,6 @@ func TestVerify_AcceptsProofInEveryMode(t *testing.T) {
 			task.Select = sel
 			require.NoError(t, v.Verify(&task))
 		}
-		require.NoError(t, v.VerifyPow(&task))
 		task.Proof.Pow++ // changes keys and pow
 		require.Error(t, v.Verify(&task))
 	})

@@ -71,16 +71,15 @@ type NonceClaim struct {
 	Nonce         uint64 // may lie past the data
 }
 
-// difficulty computes the number of labels with a 64-bit product that wraps, as in the
-// network (spec 04 §12.3).
-func (c *NonceClaim) difficulty() ([32]byte, error) {
+// Difficulty returns VRFDifficulty for the claimed size, a 64-bit product that wraps (spec 04 §12.3).
+func (c *NonceClaim) Difficulty() ([32]byte, error) {
 	return VRFDifficulty(uint64(c.NumUnits) * c.LabelsPerUnit)
 }
 
 // CheckNonce verifies that the label of a VRF nonce is below the difficulty (spec 02
 // §9.5). The error is a *RuleError. It computes one label.
 func (l *Labeler) CheckNonce(c *NonceClaim) error {
-	limit, err := c.difficulty()
+	limit, err := c.Difficulty()
 	if err != nil {
 		return err
 	}
