@@ -269,7 +269,7 @@ func (c *positioningCase) search(lower uint64) (selected wire.ATXID, verified []
 	for _, a := range c.ATXs {
 		newest = max(newest, a.Publish)
 	}
-	in := CandidateEpoch(newest, c.Publish)
+	in := min(newest, c.Publish-1) // in a node, the query "candidates" selects the epoch
 	valid := map[wire.ATXID]bool{}
 	var candidates []Candidate
 	var previous *Row

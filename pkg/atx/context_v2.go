@@ -149,7 +149,6 @@ func challengeV2(a *wire.ActivationTxV2, p *wire.SubPostV2, known map[wire.ATXID
 
 // checkProofsV2 verifies every post and the signer's nonce (spec 04 §10.19–20).
 func (r *Rules) checkProofsV2(a *wire.ActivationTxV2, s Reader, proofs Proofs, out *merged) error {
-	var declared uint32 // wraps
 	included := false
 	next := 0
 	for nipost, p := range subPosts(a) {
@@ -172,7 +171,6 @@ func (r *Rules) checkProofsV2(a *wire.ActivationTxV2, s Reader, proofs Proofs, o
 		if !found.Valid {
 			return broken(RulePost, "of %v", owner)
 		}
-		declared += p.NumUnits
 		included = included || owner == a.SmesherID
 	}
 	if a.Initial != nil {
@@ -187,7 +185,7 @@ func (r *Rules) checkProofsV2(a *wire.ActivationTxV2, s Reader, proofs Proofs, o
 	}
 	return checkNonce(proofs, post.NonceClaim{
 		NodeID: a.SmesherID, CommitmentATX: commitment,
-		NumUnits: declared, LabelsPerUnit: r.Params.LabelsPerUnit, Nonce: a.VRFNonce,
+		NumUnits: a.TotalNumUnits(), LabelsPerUnit: r.Params.LabelsPerUnit, Nonce: a.VRFNonce,
 	})
 }
 

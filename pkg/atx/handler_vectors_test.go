@@ -141,7 +141,8 @@ func (w *world) validate(c *handlerCase) (*Message, Outcome) {
 	}
 	out := w.Process(m, src, c.Current, w.state, w.proofs)
 	if !out.Missing.Empty() {
-		out = Unavailable(out.Missing, false)
+		reply, _ := validation.Of(out.Action, out.Err, out.Missing.Objects()...) // after an error it is Unknown
+		out.Action = reply.Action
 	}
 	return m, out
 }

@@ -252,8 +252,6 @@ func TestProcess_RepeatsNoCheck(t *testing.T) {
 	require.Len(t, w.proofs.posts, 2, "only the nipost's proof is new")
 	require.Len(t, w.proofs.nonces, 1)
 	require.Equal(t, uint64(300), out.Effects.Row.Weight)
-
-	require.Equal(t, validation.Reject, Unavailable(Dependencies{}, true).Action)
 }
 
 // The result of a batch replaces the verification of the signature.

@@ -15,10 +15,6 @@ type Candidate struct {
 	Malicious bool
 }
 
-// CandidateEpoch returns the publish epoch of candidates: the newest with ATXs, but
-// before publish, the epoch of the new ATX. publish must not be 0.
-func CandidateEpoch(newest, publish wire.EpochID) wire.EpochID { return min(newest, publish-1) }
-
 // RankCandidates returns the honest candidates, the greatest height first. Equal
 // heights are sorted by ID, which is a local choice (spec 04 §23.2). It reorders the
 // argument.

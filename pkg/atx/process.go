@@ -2,7 +2,6 @@ package atx
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -12,7 +11,7 @@ import (
 // caller must not process two messages with the same ID concurrently.
 //
 // If Missing is set in the outcome, the caller fetches these objects and calls Process
-// again, or uses Unavailable if they cannot be fetched.
+// again. The ATX is ignored if they cannot be fetched.
 func (r *Rules) Process(m *Message, src Source, current wire.EpochID, s State, proofs Proofs) Outcome {
 	if src.Sync && wire.Hash32(m.ID) != src.Expected {
 		return refused(broken(RuleWrongHash, "%v, not %v", m.ID, src.Expected))
@@ -84,7 +83,7 @@ func (r *Rules) finishV1(m *Message, src Source, s State, proofs Proofs) Outcome
 		return refused(err)
 	}
 	out := Outcome{Action: validation.Accept, Effects: &Effects{
-		Row: &row, Blob: m.Blob, Version: Version1,
+		Row: &row, Blob: m.Blob, Version: m.Version(),
 		Posts: []Post{{NodeID: row.NodeID, Previous: m.V1.PrevATXID, Units: m.V1.NumUnits}},
 	}}
 	if proof != nil {
@@ -123,7 +122,7 @@ func (r *Rules) finishV2(m *Message, s State, proofs Proofs) Outcome {
 	if err != nil {
 		return refused(err)
 	}
-	effects := &Effects{Row: &result.row, Blob: m.Blob, Version: Version2, Posts: result.posts}
+	effects := &Effects{Row: &result.row, Blob: m.Blob, Version: m.Version(), Posts: result.posts}
 	if len(result.spouses) > 0 {
 		if effects.Marriage, err = Marry(s, m, result.spouses); err != nil {
 			return refused(err)
@@ -162,13 +161,3 @@ func refused(err error) Outcome {
 
 // DecodeFailed returns the outcome for an error of Decode.
 func DecodeFailed(err error) Outcome { return refused(err) }
-
-// Unavailable returns the outcome for an ATX whose dependencies could not be
-// fetched. It is rejected if one of them was rejected (spec 04 §8.2).
-func Unavailable(missing Dependencies, rejected bool) Outcome {
-	if rejected {
-		return refused(broken(RuleDependency, "%d atxs, %d poet proofs", len(missing.ATXs), len(missing.Poets)))
-	}
-	return Outcome{Action: validation.Ignore, Missing: missing, Err: fmt.Errorf(
-		"%w: %d atxs, %d poet proofs", ErrMissing, len(missing.ATXs), len(missing.Poets))}
-}

@@ -25,8 +25,7 @@ const (
 	RulePost              Rule = "invalid_post"
 	RuleMembership        Rule = "invalid_membership"
 	RuleWeight            Rule = "weight_overflow"
-	RuleNoCommitment      Rule = "no_commitment"          // identity has no commitment
-	RuleDependency        Rule = "dependency_is_rejected" // spec 04 §8.2
+	RuleNoCommitment      Rule = "no_commitment" // identity has no commitment
 	RulePreviousGolden    Rule = "previous_golden"
 )
 

@@ -217,7 +217,9 @@ func (w *world) validate(t testing.TB, c *handlerCase) atx.Outcome {
 	out, err := w.Handle(t.Context(), []Item{{Blob: c.Input, Source: src, Received: w.at}}, c.Current)
 	require.NoError(t, err)
 	if !out[0].Missing.Empty() {
-		return atx.Unavailable(out[0].Missing, false)
+		reply, err := validation.Of(out[0].Action, out[0].Err, out[0].Missing.Objects()...)
+		require.NoError(t, err)
+		out[0].Action = reply.Action
 	}
 	return out[0]
 }
