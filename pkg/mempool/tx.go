@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 
+	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -28,7 +29,7 @@ type Tx struct {
 }
 
 // Spending returns the maximum cost of the transaction in smidge, modulo 2^64.
-func (t *Tx) Spending() uint64 { return t.Header.Fee() + t.Header.MaxSpend }
+func (t *Tx) Spending() uint64 { return vm.Spending(&t.Header) }
 
 // Better reports whether a is preferred to b, which must have the same principal and
 // nonce. With a seed, the result is the same in every node; without one, the earlier

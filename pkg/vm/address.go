@@ -1,6 +1,7 @@
 package vm
 
 import (
+	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -49,8 +50,7 @@ func Principal(t Template, args codec.Serializer) wire.Address {
 	return principalOf(codec.MustEncode(args), template)
 }
 
-func principalOf(encodedArgs []byte, template wire.Address) (a wire.Address) {
+func principalOf(encodedArgs []byte, template wire.Address) wire.Address {
 	h := wire.Sum(template[:], encodedArgs)
-	copy(a[4:], h[12:])
-	return a
+	return address.Generate(h[:])
 }

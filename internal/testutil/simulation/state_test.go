@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vm"
+	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -70,6 +71,7 @@ func (p *process) execute(r contract.ExecuteRequest) (reply contract.ExecuteRepl
 	}
 	effects, err := p.net.executor.Execute(l.last, r.Layer, body, statements{p.node})
 	if err == nil {
+		effects.SetBlock(r.Block)
 		p.state.apply(&effects, r.Block)
 	}
 	return reply, err
@@ -83,11 +85,13 @@ func (p *process) executeOptimistic(r contract.OptimisticRequest) (reply contrac
 	if err := p.write(); err != nil {
 		return reply, err
 	}
-	body, effects, err := p.net.executor.ExecuteOptimistic(p.state.ledger.last, r.Block, statements{p.node})
+	proposed := &wire.Block{InnerBlock: r.Block}
+	effects, err := p.net.executor.Execute(p.state.ledger.last, r.Block.LayerIndex, proposed, statements{p.node})
 	p.net.check(err == nil, p.node, "executing layer %v: %v", r.Block.LayerIndex, err)
 	if err != nil {
 		return reply, err
 	}
+	body := executor.BlockOf(r.Block, &effects)
 	p.state.apply(&effects, body.ID())
 	p.storeBlock(&body)
 	return contract.OptimisticReply{ID: body.ID()}, nil

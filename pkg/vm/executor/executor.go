@@ -147,8 +147,8 @@ func (x *Executor) prepareRewards(in *vm.Input, missing *Missing, shares []wire.
 	return nil
 }
 
-// Execute applies a block, or an empty layer if block is nil (spec 07 §9.2). The errors are those
-// of Order, Prepare and Machine.Apply.
+// Execute applies a block, or an empty layer if block is nil (spec 07 §9.2). The caller has the block's id, and sets
+// it with Effects.SetBlock. The errors are those of Order, Prepare and Machine.Apply.
 func (x *Executor) Execute(last, layer wire.LayerID, block *wire.Block, reader Reader) (vm.Effects, error) {
 	if err := Order(last, layer); err != nil {
 		return vm.Effects{}, err
@@ -160,35 +160,11 @@ func (x *Executor) Execute(last, layer wire.LayerID, block *wire.Block, reader R
 	if err != nil {
 		return vm.Effects{}, err
 	}
-	effects, err := x.machine.Apply(in, reader)
-	if err != nil {
-		return vm.Effects{}, err
-	}
-	effects.SetBlock(block.ID())
-	return effects, nil
+	return x.machine.Apply(in, reader)
 }
 
-// ExecuteOptimistic applies transactions and returns a block with the executed ones,
-// including failed ones (spec 07 §9.3).
-func (x *Executor) ExecuteOptimistic(
-	last wire.LayerID, proposed wire.InnerBlock, reader Reader,
-) (wire.Block, vm.Effects, error) {
-	if err := Order(last, proposed.LayerIndex); err != nil {
-		return wire.Block{}, vm.Effects{}, err
-	}
-	in, err := x.Prepare(proposed.LayerIndex, proposed.Rewards, proposed.TxIDs, reader)
-	if err != nil {
-		return wire.Block{}, vm.Effects{}, err
-	}
-	effects, err := x.machine.Apply(in, reader)
-	if err != nil {
-		return wire.Block{}, vm.Effects{}, err
-	}
-	return BlockOf(proposed, &effects), effects, nil
-}
-
-// BlockOf returns the proposed block with only the executed transactions. It sets the
-// block's id in the results.
+// BlockOf returns the proposed block with only the executed transactions, including failed ones (spec 07 §9.3).
+// It sets the block's id in the results.
 func BlockOf(proposed wire.InnerBlock, effects *vm.Effects) wire.Block {
 	proposed.TxIDs = effects.IDs()
 	block := wire.Block{InnerBlock: proposed}

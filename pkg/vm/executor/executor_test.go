@@ -185,10 +185,12 @@ func (s *executorStep) inner(d *database) wire.InnerBlock {
 func (s *executorStep) run(t *testing.T, x *executor.Executor, d *database) error {
 	switch s.Op {
 	case "execute_optimistic":
-		block, effects, err := x.ExecuteOptimistic(d.last, s.inner(d), d)
+		proposed := s.inner(d)
+		effects, err := x.Execute(d.last, s.Layer, &wire.Block{InnerBlock: proposed}, d)
 		if err != nil {
 			return err
 		}
+		block := executor.BlockOf(proposed, &effects)
 		require.Equal(t, wire.BlockID(s.Expect.BlockID), block.ID())
 		require.Equal(t, s.Expect.Encoded.String(), hex.EncodeToString(codec.MustEncode(&block)))
 		executed := []wire.TransactionID{}

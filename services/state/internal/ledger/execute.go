@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -12,8 +13,8 @@ import (
 	"github.com/smeshery/smeshery/internal/contract/events"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	"github.com/smeshery/smeshery/pkg/vm"
+	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
-
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
@@ -24,11 +25,12 @@ func (l *Ledger) Execute(
 	ctx context.Context, layer wire.LayerID, block wire.BlockID, next ...wire.BlockID,
 ) (db.Layer, error) {
 	return l.change(ctx, func(tip db.Layer) (db.Layer, error) {
-		if layer <= tip.ID {
+		order := executor.Order(tip.ID, layer)
+		if errors.Is(order, executor.ErrApplied) {
 			return l.repeated(ctx, layer, block)
 		}
-		if layer != tip.ID+1 {
-			return db.Layer{}, fmt.Errorf("%w: layer %v, expected the one after %v", ErrGap, layer, tip.ID)
+		if order != nil {
+			return db.Layer{}, order
 		}
 		r, err := l.compute(ctx, layer, append([]wire.BlockID{block}, next...))
 		if err != nil {

@@ -30,7 +30,7 @@ var (
 	// ErrOtherBlock: the layer is applied with another block.
 	ErrOtherBlock = errors.New("layer is applied with another block")
 	// ErrGap: an earlier layer is not applied yet.
-	ErrGap = errors.New("layer is not the next one")
+	ErrGap = executor.ErrOrder
 	// ErrGenesis: layers up to the effective genesis cannot be reverted.
 	ErrGenesis = errors.New("layer is not after the effective genesis")
 )

@@ -2,13 +2,13 @@ package ledger
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/smeshery/smeshery/pkg/vm/executor"
 	"github.com/smeshery/smeshery/pkg/wire"
-
 	"github.com/smeshery/smeshery/services/state/internal/db"
 )
 
@@ -20,7 +20,8 @@ func (l *Ledger) ExecuteOptimistic(
 ) (done db.Layer, block *wire.Block, err error) {
 	done, err = l.change(ctx, func(tip db.Layer) (db.Layer, error) {
 		layer := proposed.LayerIndex
-		if layer <= tip.ID {
+		order := executor.Order(tip.ID, layer)
+		if errors.Is(order, executor.ErrApplied) {
 			have, found, err := db.LayerAt(ctx, l.db, layer)
 			if err != nil {
 				return db.Layer{}, err
@@ -31,8 +32,8 @@ func (l *Ledger) ExecuteOptimistic(
 			block, err = l.appliedBlock(ctx, have.Block, &proposed)
 			return have, err
 		}
-		if layer != tip.ID+1 {
-			return db.Layer{}, fmt.Errorf("%w: layer %v, expected the one after %v", ErrGap, layer, tip.ID)
+		if order != nil {
+			return db.Layer{}, order
 		}
 		effects, txs, err := l.apply(ctx, &wire.Block{InnerBlock: proposed})
 		if err != nil {

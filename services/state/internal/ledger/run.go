@@ -45,7 +45,7 @@ func (r *run) add(block wire.BlockID, e *vm.Effects) {
 func (l *Ledger) compute(ctx context.Context, first wire.LayerID, ids []wire.BlockID) (*run, error) {
 	r := new(run)
 	if wire.IsZero(ids[0]) {
-		effects, err := l.machine.Apply(vm.Input{Layer: first}, nil)
+		effects, err := l.executor.Execute(first-1, first, nil, nil)
 		r.add(ids[0], &effects)
 		return r, err
 	}
@@ -97,11 +97,7 @@ func (l *Ledger) apply(ctx context.Context, blocks ...*wire.Block) ([]vm.Effects
 		if i > 0 {
 			in.advance(blocks[i-1], &effects[i-1])
 		}
-		prepared, err := l.executor.Prepare(b.LayerIndex, b.Rewards, b.TxIDs, in)
-		if err != nil {
-			return nil, nil, err
-		}
-		if effects[i], err = l.machine.Apply(prepared, in); err != nil {
+		if effects[i], err = l.executor.Execute(b.LayerIndex-1, b.LayerIndex, b, in); err != nil {
 			return nil, nil, err
 		}
 	}
