@@ -60,18 +60,6 @@ func TestGenerate_MajorityIsNinetyPercent(t *testing.T) {
 	}
 }
 
-func TestQueue_ReturnsLayersInOrder(t *testing.T) {
-	var q block.Queue
-	for _, layer := range []wire.LayerID{7, 5, 4, 2} {
-		q.Add(&block.Plan{Layer: layer})
-	}
-	require.Equal(t, wire.LayerID(4), q.Next(3).Layer)
-	require.Equal(t, 2, q.Len(), "a plan for an applied layer is dropped")
-	require.Equal(t, wire.LayerID(5), q.Next(4).Layer)
-	require.Nil(t, q.Next(5), "a gap stops the queue")
-	require.Equal(t, wire.LayerID(7), q.Next(6).Layer)
-}
-
 func message(node byte, layer wire.LayerID, id wire.BlockID, count uint16) []byte {
 	m := wire.CertifyMessage{
 		CertifyContent: wire.CertifyContent{LayerID: layer, BlockID: id, EligibilityCnt: count},
@@ -214,12 +202,10 @@ func TestCertifier_BoundsBlocksPerSmesher(t *testing.T) {
 	require.Nil(t, save)
 }
 
-func TestAdopts_OnlyEmptyLayer(t *testing.T) {
-	require.True(t, block.Adopts(25, 30, 7, 10, nil))
-	require.False(t, block.Adopts(20, 30, 7, 10, nil))
-	require.True(t, block.Adopts(8, 9, 7, 10, nil))
-	require.False(t, block.Adopts(7, 9, 7, 10, nil))
-	require.False(t, block.Adopts(25, 30, 7, 10, []block.Row{{}}))
+func TestAdoptsAfter_HdistOrGenesis(t *testing.T) {
+	require.Equal(t, wire.LayerID(20), block.AdoptsAfter(30, 7, 10))
+	require.Equal(t, wire.LayerID(7), block.AdoptsAfter(12, 7, 10))
+	require.Equal(t, wire.LayerID(7), block.AdoptsAfter(9, 7, 10))
 }
 
 func FuzzRead(f *testing.F) {

@@ -1,7 +1,7 @@
 // Package block generates a layer's block from hare's output, validates blocks of
 // peers, and collects certificates of hare's output (spec 06 §10, §11, §12.4).
 //
-//	hare output ─▶ Generate ─▶ Plan ──▶ Block, or Queue until the state is there
+//	hare output ─▶ Generate ─▶ Plan ──▶ Block, once the state is there
 //	                                     │
 //	certify messages ─▶ Certifier ◀──────┘ Register
 //	                       └──▶ Save: rows of the layer, output for the tortoise

@@ -178,30 +178,3 @@ func collect(candidates []Candidate, lookup Txs) ([]mempool.BlockTx, error) {
 	}
 	return txs, nil
 }
-
-// Queue holds optimistic plans until the previous layer is applied (spec 06 §10.1).
-type Queue struct{ plans map[wire.LayerID]*Plan }
-
-// Add adds a plan and replaces an earlier one for the layer.
-func (q *Queue) Add(p *Plan) {
-	if q.plans == nil {
-		q.plans = make(map[wire.LayerID]*Plan)
-	}
-	q.plans[p.Layer] = p
-}
-
-// Next removes and returns the plan for the layer after the last applied one, or nil.
-// Plans of applied layers are dropped, because they cannot be executed any more.
-func (q *Queue) Next(applied wire.LayerID) *Plan {
-	for layer := range q.plans {
-		if layer <= applied {
-			delete(q.plans, layer)
-		}
-	}
-	plan := q.plans[applied+1]
-	delete(q.plans, applied+1)
-	return plan
-}
-
-// Len returns the number of waiting plans.
-func (q *Queue) Len() int { return len(q.plans) }

@@ -81,12 +81,8 @@ func byCertificate(rows []Row) []Row {
 	return out
 }
 
-// Adopts reports whether a peer's certificate for the layer is needed: only if the
-// layer has no rows, and only within hdist layers (spec 06 §11.7).
-func Adopts(layer, current, genesis wire.LayerID, hdist uint32, rows []Row) bool {
-	oldest := genesis
-	if uint64(current) > uint64(hdist) {
-		oldest = max(genesis, current-wire.LayerID(hdist))
-	}
-	return len(rows) == 0 && layer > oldest
+// AdoptsAfter returns the last layer that is too old for a peer's certificate. A later layer needs one only if it has
+// no rows (spec 06 §11.7).
+func AdoptsAfter(current, genesis wire.LayerID, hdist uint32) wire.LayerID {
+	return max(genesis, current-min(current, wire.LayerID(hdist)))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/peer/catchup"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -30,8 +31,8 @@ func (s *Syncer) process(ctx context.Context, p *catchup.Progress) error {
 		return err
 	}
 	params := &s.cfg.Network
-	recent := p.Current - min(p.Current, wire.LayerID(params.Tortoise.Hdist))
-	open := span{max(min(p.Processed, applied), params.EffectiveGenesis(), recent), p.LastSynced}
+	recent := block.AdoptsAfter(p.Current, params.EffectiveGenesis(), params.Tortoise.Hdist)
+	open := span{max(min(p.Processed, applied), recent), p.LastSynced}
 	if err := s.certify(ctx, open); err != nil {
 		return err
 	}
