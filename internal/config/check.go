@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/hare"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -127,7 +128,8 @@ func (c *checker) epochs() {
 	if layers == 0 || layers >= 1<<24 {
 		c.add("main.layers-per-epoch", "%d layers, expected 1 to 16777215", layers)
 	}
-	if c.HareEligibility.ConfidenceParam >= max(layers, 1) {
+	seats := eligibility.Params{LayersPerEpoch: max(layers, 1), Confidence: c.HareEligibility.ConfidenceParam}
+	if seats.Validate() != nil {
 		c.add("hare-eligibility.eligibility-confidence-param",
 			"confidence param should be smaller than layers per epoch: %d, and an epoch has %d layers; "+
 				"set --eligibility-confidence-param lower, or --layers-per-epoch higher",

@@ -6,6 +6,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -180,7 +181,7 @@ func (j *Validator) proofs(w World, v *Valid, epoch wire.EpochID) error {
 		if !w.VerifyVRF(b.SmesherID, SlotMessage(v.Beacon, epoch, v.ATX.Nonce, p.J), &p.Sig) {
 			return served(RuleVRF, "slot %d", p.J)
 		}
-		if layer := EligibleLayer(&p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
+		if layer := vrf.EligibleLayer(p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
 			return broke(RuleWrongLayer, validation.Reject, "slot %d is in layer %d", p.J, layer)
 		}
 	}

@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"cmp"
-	"encoding/binary"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -37,12 +36,6 @@ func MinWeight(list []EpochWeight, epoch wire.EpochID) (weight uint64) {
 	return weight
 }
 
-// EligibleLayer returns the layer of a proof's slot (spec 06 §4.2).
-func EligibleLayer(proof *wire.VrfSignature, epoch wire.EpochID, layersPerEpoch uint32) wire.LayerID {
-	draw := binary.LittleEndian.Uint64(proof[:8])
-	return epoch.FirstLayer(layersPerEpoch) + wire.LayerID(draw%uint64(layersPerEpoch))
-}
-
 // SlotMessage returns the VRF input of slot j.
 func SlotMessage(beacon wire.Beacon, epoch wire.EpochID, nonce uint64, j uint32) []byte {
 	m := vrf.VotingMessage{Beacon: beacon, Epoch: epoch, Nonce: nonce, Counter: j}
@@ -56,7 +49,7 @@ func Schedule(
 ) map[wire.LayerID][]wire.VotingEligibility {
 	schedule := make(map[wire.LayerID][]wire.VotingEligibility)
 	for j := range proofs {
-		layer := EligibleLayer(&proofs[j], epoch, layersPerEpoch)
+		layer := vrf.EligibleLayer(proofs[j], epoch, layersPerEpoch)
 		schedule[layer] = append(schedule[layer], wire.VotingEligibility{J: uint32(j), Sig: proofs[j]})
 	}
 	for _, slots := range schedule {

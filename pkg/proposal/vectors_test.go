@@ -68,7 +68,7 @@ func TestSlotVRF_Vectors(t *testing.T) {
 		proof := vrf.Prove([32]byte(c.PrivateKey[:32]), msg)
 		require.Equal(t, wire.VrfSignature(c.Proof), proof)
 		require.True(t, vrf.Verify(wire.NodeID(c.NodeID), msg, proof))
-		require.Equal(t, c.Layer, EligibleLayer(&proof, c.Epoch, c.PerEpoch))
+		require.Equal(t, c.Layer, vrf.EligibleLayer(proof, c.Epoch, c.PerEpoch))
 	})
 }
 

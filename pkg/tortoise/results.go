@@ -1,6 +1,9 @@
 package tortoise
 
-import "github.com/smeshery/smeshery/pkg/wire"
+import (
+	"github.com/smeshery/smeshery/pkg/mesh"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // BlockResult is the result for a block.
 type BlockResult struct {
@@ -23,32 +26,6 @@ type LayerResult struct {
 	Opinion wire.Hash32
 	// Blocks are in ascending (height, id) order.
 	Blocks []BlockResult
-}
-
-// FirstValid returns the block to apply in the layer; zero is the empty block.
-func (r *LayerResult) FirstValid() wire.BlockID {
-	for _, b := range r.Blocks {
-		if b.Valid {
-			return b.Header.ID
-		}
-	}
-	for _, b := range r.Blocks {
-		if b.Hare && !b.Invalid {
-			return b.Header.ID
-		}
-	}
-	return wire.BlockID{}
-}
-
-// Missing returns the blocks that may be applied and are not stored (spec 06 §12.2).
-func (r *LayerResult) Missing() []wire.BlockID {
-	var ids []wire.BlockID
-	for _, b := range r.Blocks {
-		if (b.Valid || b.Hare || b.Local) && !b.Data {
-			ids = append(ids, b.Header.ID)
-		}
-	}
-	return ids
 }
 
 // Unknown returns at most limit blocks whose bodies are not stored, in layers that only votes can
@@ -108,4 +85,20 @@ func (t *Tortoise) OnApplied(id wire.LayerID, opinion wire.Hash32) (bool, Effect
 		t.evict()
 	}
 	return true, t.effects()
+}
+
+// Flags returns the result in the form from which package mesh selects the block to apply.
+func (b *BlockResult) Flags() (f mesh.Flags) {
+	for _, flag := range [...]struct {
+		set  bool
+		flag mesh.Flags
+	}{
+		{b.Valid, mesh.Valid}, {b.Invalid, mesh.Invalid}, {b.Hare, mesh.Hare},
+		{b.Data, mesh.Data}, {b.Local, mesh.Local},
+	} {
+		if flag.set {
+			f |= flag.flag
+		}
+	}
+	return f
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
+	"github.com/smeshery/smeshery/pkg/mesh"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -297,7 +298,7 @@ func (w *world) results() []object {
 		}
 		out = append(out, object{
 			"layer": r.Layer, "verified": r.Verified, "opinion": r.Opinion.String(),
-			"first_valid": r.FirstValid().String(), "blocks": blocks,
+			"first_valid": firstValid(r.Blocks).String(), "blocks": blocks,
 		})
 	}
 	return out
@@ -321,4 +322,12 @@ func (w *world) layers() []object {
 		})
 	}
 	return out
+}
+
+func firstValid(blocks []BlockResult) wire.BlockID {
+	var u mesh.Update
+	for _, b := range blocks {
+		u.Blocks = append(u.Blocks, mesh.Block{ID: b.Header.ID, Flags: b.Flags()})
+	}
+	return u.FirstValid()
 }

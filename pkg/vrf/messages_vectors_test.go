@@ -45,7 +45,6 @@ func (c *provenCase) proven(t *testing.T) ([]byte, wire.VrfSignature) {
 	case "beacon.ProposalMessage":
 		var m wire.BeaconProposalMessage
 		require.NoError(t, codec.Decode(c.Encoded, &m))
-		require.Equal(t, [4]byte(c.Proposal), Head(m.VRFSignature))
 		require.Equal(t, wire.BeaconProposal(c.Proposal), m.Proposal())
 		return (&BeaconMessage{Nonce: uint64(c.Nonce), Epoch: m.EpochID}).Bytes(), m.VRFSignature
 	case "weakcoin.Message":

@@ -15,9 +15,6 @@ func LSB(p wire.VrfSignature) uint8 { return p[0] & 1 }
 // ballot slot.
 func Prefix64(p wire.VrfSignature) uint64 { return binary.LittleEndian.Uint64(p[:]) }
 
-// Head returns bytes 0–3: a beacon proposal, or a compact proposal ID.
-func Head(p wire.VrfSignature) [4]byte { return [4]byte(p[:]) }
-
 // EligibleLayer returns the layer of epoch in which the slot of proof p may be used.
 func EligibleLayer(p wire.VrfSignature, epoch wire.EpochID, layersPerEpoch uint32) wire.LayerID {
 	return epoch.FirstLayer(layersPerEpoch) + wire.LayerID(Prefix64(p)%uint64(layersPerEpoch))

@@ -40,7 +40,7 @@ func (n *liveNet) crowd(local *wire.Proposal, count int, txs []wire.TransactionI
 		id := wire.NodeID(key.Public().(ed25519.PublicKey))
 		atx := activation.ATX{ID: wire.ATXID(wire.Sum(id[:])), PublishEpoch: epoch - 1, Node: id, Weight: 1, Ticks: 1}
 		var proof wire.VrfSignature
-		for atx.VRFNonce == 0 || proposal.EligibleLayer(&proof, epoch, n.params.LayersPerEpoch) != local.Layer {
+		for atx.VRFNonce == 0 || vrf.EligibleLayer(proof, epoch, n.params.LayersPerEpoch) != local.Layer {
 			atx.VRFNonce++
 			proof = vrf.Prove(seed, proposal.SlotMessage(local.EpochData.Beacon, epoch, atx.VRFNonce, 0))
 		}

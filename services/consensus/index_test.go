@@ -78,7 +78,7 @@ func (n *namer) ballot(layer wire.LayerID, set wire.Hash32) *wire.Ballot {
 	epoch := n.params.Epoch(layer)
 	for j := uint32(0); b.EligibilityProofs == nil; j++ {
 		proof := vrf.Prove([32]byte(n.key.Seed()), proposal.SlotMessage(b.EpochData.Beacon, epoch, 0, j))
-		if proposal.EligibleLayer(&proof, epoch, n.params.LayersPerEpoch) == layer {
+		if vrf.EligibleLayer(proof, epoch, n.params.LayersPerEpoch) == layer {
 			b.EligibilityProofs = []wire.VotingEligibility{{J: j, Sig: proof}}
 		}
 	}

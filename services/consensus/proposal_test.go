@@ -37,7 +37,7 @@ func remoteProposal(n *liveNet, local *wire.Proposal) (*wire.Proposal, wire.Epoc
 	}
 	for j := range slots {
 		proof := vrf.Prove(seed, proposal.SlotMessage(draft.Epoch.Beacon, epoch, 3, j))
-		if proposal.EligibleLayer(&proof, epoch, n.params.LayersPerEpoch) == local.Layer {
+		if vrf.EligibleLayer(proof, epoch, n.params.LayersPerEpoch) == local.Layer {
 			draft.Slots = append(draft.Slots, wire.VotingEligibility{J: j, Sig: proof})
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/pkg/address"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/network"
 )
 
@@ -150,7 +151,8 @@ func validate(p *network.Params) error {
 	if p.TickSize == 0 {
 		problems = append(problems, errors.New("main.tick-size must be more than zero"))
 	}
-	if p.LayersPerEpoch > 0 && p.EligibilityConfidence >= p.LayersPerEpoch {
+	seats := eligibility.Params{LayersPerEpoch: p.LayersPerEpoch, Confidence: p.EligibilityConfidence}
+	if p.LayersPerEpoch > 0 && seats.Validate() != nil {
 		problems = append(problems,
 			errors.New("hare-eligibility.eligibility-confidence-param must be smaller than main.layers-per-epoch"))
 	}

@@ -167,7 +167,7 @@ func requireEligible(t *testing.T, p *network.Params, b *wire.Ballot, nonce uint
 	require.True(t, signing.NewVerifier(prefix[:]).Verify(signing.Ballot, b.SmesherID, b.SignedBytes(), b.Signature))
 	message := proposal.SlotMessage(history.Beacon(epoch), epoch, nonce, slot.J)
 	require.True(t, vrf.Verify(b.SmesherID, message, slot.Sig))
-	require.Equal(t, b.Layer, proposal.EligibleLayer(&slot.Sig, epoch, p.LayersPerEpoch))
+	require.Equal(t, b.Layer, vrf.EligibleLayer(slot.Sig, epoch, p.LayersPerEpoch))
 }
 
 func TestIntake_ValidProofs(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/problems"
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/proposal"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/api-gateway/internal/node"
 )
@@ -69,7 +69,7 @@ func (f *epochFates) count(s *consensus.Schedule) (out *pb.Eligibilities, last l
 	out = new(pb.Eligibilities)
 	for proof := range slices.Chunk(s.Proofs, len(wire.VrfSignature{})) {
 		out.Total++
-		layer := proposal.EligibleLayer((*wire.VrfSignature)(proof), f.epoch, f.network.LayersPerEpoch)
+		layer := vrf.EligibleLayer(wire.VrfSignature(proof), f.epoch, f.network.LayersPerEpoch)
 		switch is := f.of(s, layer); is {
 		case rewarded:
 			out.Rewarded++

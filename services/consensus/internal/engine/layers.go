@@ -253,23 +253,8 @@ func meshUpdates(results []tortoise.LayerResult) []mesh.Update {
 		r := &results[i]
 		updates[i] = mesh.Update{Layer: r.Layer, Verified: r.Verified, Opinion: r.Opinion}
 		for _, b := range r.Blocks {
-			updates[i].Blocks = append(updates[i].Blocks, mesh.Block{ID: b.Header.ID, Flags: meshFlags(&b)})
+			updates[i].Blocks = append(updates[i].Blocks, mesh.Block{ID: b.Header.ID, Flags: b.Flags()})
 		}
 	}
 	return updates
-}
-
-func meshFlags(b *tortoise.BlockResult) (f mesh.Flags) {
-	for _, flag := range [...]struct {
-		set  bool
-		flag mesh.Flags
-	}{
-		{b.Valid, mesh.Valid}, {b.Invalid, mesh.Invalid}, {b.Hare, mesh.Hare},
-		{b.Data, mesh.Data}, {b.Local, mesh.Local},
-	} {
-		if flag.set {
-			f |= flag.flag
-		}
-	}
-	return f
 }

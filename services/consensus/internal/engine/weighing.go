@@ -8,6 +8,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
 	"github.com/smeshery/smeshery/pkg/proposal"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -56,7 +57,7 @@ func (c *ballotCase) eligible(b *wire.Ballot) bool {
 		return false
 	}
 	p := &b.EligibilityProofs[0]
-	return proposal.EligibleLayer(&p.Sig, epoch, c.engine.params.LayersPerEpoch) == b.Layer &&
+	return vrf.EligibleLayer(p.Sig, epoch, c.engine.params.LayersPerEpoch) == b.Layer &&
 		c.VerifyVRF(b.SmesherID, proposal.SlotMessage(b.EpochData.Beacon, epoch, atx.Nonce, p.J), &p.Sig)
 }
 

@@ -48,7 +48,7 @@ func TestBuilder_WholeEpoch(t *testing.T) {
 			for _, proof := range p.EligibilityProofs {
 				message := proposal.SlotMessage(*w.beacon, 2, 3, proof.J)
 				require.True(t, vrf.Verify(p.SmesherID, message, proof.Sig))
-				require.Equal(t, layer, proposal.EligibleLayer(&proof.Sig, 2, w.params.LayersPerEpoch))
+				require.Equal(t, layer, vrf.EligibleLayer(proof.Sig, 2, w.params.LayersPerEpoch))
 				used[p.SmesherID]++
 			}
 		}
