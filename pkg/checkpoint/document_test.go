@@ -84,13 +84,13 @@ func TestDocument_Vectors(t *testing.T) {
 			check.Equal(t, c.JSON, string(again))
 			return
 		}
-		form, parse := wire.Base64, wire.ParseBase64
-		if strings.HasPrefix(c.Name, "text/hash") {
-			form, parse = wire.Hex, wire.ParseHex
+		if strings.HasPrefix(c.Name, "text/hash") { // no document has this form
+			check.Equal(t, c.Text, "0x"+c.Bytes.String())
+			return
 		}
-		check.Equal(t, c.Text, form(c.Bytes))
-		got := make([]byte, len(c.Bytes))
-		check.NoError(t, parse(c.Text, got))
-		check.Equal(t, []byte(c.Bytes), got)
+		check.Equal(t, c.Text, string(appendBytes(nil, "", c.Bytes)))
+		var got atxJSON
+		check.NoError(t, json.Unmarshal([]byte(`{"id":"`+c.Text+`"}`), &got))
+		check.Equal(t, []byte(c.Bytes), got.Name)
 	})
 }

@@ -24,7 +24,7 @@ func FuzzProcess(f *testing.F) {
 			last++
 			w.applied[last], w.known[last] = wire.BlockID{byte(last), applied}, true
 		}
-		m := Restore(genesis, last, last)
+		m := Restore(genesis, last)
 		var updates []Update
 		layer := genesis + 1
 		for _, op := range program {

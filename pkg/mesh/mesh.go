@@ -21,15 +21,15 @@ type Applied interface {
 
 // Mesh holds the markers of spec 06 §12.1.
 type Mesh struct {
-	processed, inState, latest wire.LayerID
+	processed, inState wire.LayerID
 	// waiting has the processed layers above the first that is not processed.
 	waiting map[wire.LayerID]bool
 }
 
 // Restore returns a mesh with stored markers. In a new node all are the effective genesis.
-func Restore(processed, inState, latest wire.LayerID) *Mesh {
+func Restore(processed, inState wire.LayerID) *Mesh {
 	return &Mesh{
-		processed: processed, inState: inState, latest: max(latest, processed), waiting: make(map[wire.LayerID]bool),
+		processed: processed, inState: inState, waiting: make(map[wire.LayerID]bool),
 	}
 }
 
@@ -39,15 +39,8 @@ func (m *Mesh) Processed() wire.LayerID { return m.processed }
 // InState returns the last layer applied to the state.
 func (m *Mesh) InState() wire.LayerID { return m.inState }
 
-// Latest returns the highest layer of any known object.
-func (m *Mesh) Latest() wire.LayerID { return m.latest }
-
-// Seen raises the latest layer.
-func (m *Mesh) Seen(layer wire.LayerID) { m.latest = max(m.latest, layer) }
-
 // Advance marks a layer as processed.
 func (m *Mesh) Advance(layer wire.LayerID) {
-	m.Seen(layer)
 	if layer <= m.processed {
 		return
 	}

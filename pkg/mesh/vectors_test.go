@@ -113,7 +113,7 @@ func TestProcessLayer_Vectors(t *testing.T) {
 			hashes:  map[wire.LayerID]wire.Hash32{c.Genesis: wire.HashATXList(nil)},
 			known:   map[wire.LayerID]bool{c.Genesis: true}, validity: make(map[wire.BlockID]bool),
 		}
-		m := Restore(c.Genesis, c.Genesis, c.Genesis)
+		m := Restore(c.Genesis, c.Genesis)
 		for i, s := range c.Steps {
 			w.calls = []call{{Call: "tally", Layer: s.Layer}}
 			m.Advance(s.Layer)

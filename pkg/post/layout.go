@@ -29,8 +29,3 @@ func (l Layout) InFile(k uint64) uint64 {
 
 // FirstOf returns the index of the first label of file k.
 func (l Layout) FirstOf(k uint64) uint64 { return k * l.LabelsPerFile }
-
-// Locate returns the file of a label and the byte offset in it.
-func (l Layout) Locate(index uint64) (file, offset uint64) {
-	return index / l.LabelsPerFile, index % l.LabelsPerFile * LabelSize
-}

@@ -47,12 +47,6 @@ const (
 	RuleNoBase Rule = "no_base_ballot"
 )
 
-// Missing reports whether an object is missing that can be fetched, so that the ballot
-// is not necessarily invalid.
-func (r Rule) Missing() bool {
-	return r == RuleBaseMissing || r == RuleATXMissing || r == RuleCannotDecode
-}
-
 // RuleError is an error with one of the rules above.
 type RuleError = validation.Error[Rule]
 

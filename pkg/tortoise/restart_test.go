@@ -69,7 +69,7 @@ func (n *node) start() {
 	if n.t, err = Restore(n.params, n.index, n.disk); err != nil {
 		panic(err)
 	}
-	n.mesh = mesh.Restore(n.disk.counted, n.Last(), n.disk.LastCounted())
+	n.mesh = mesh.Restore(n.disk.counted, n.Last())
 }
 
 func (n *node) Block(l wire.LayerID) (wire.BlockID, bool) {

@@ -33,9 +33,6 @@ func New(params Params, verifier signing.Verifier) *Machine {
 	return &Machine{params: params, verifier: verifier, schedule: rewards.NewSchedule()}
 }
 
-// Params returns the machine's parameters.
-func (m *Machine) Params() Params { return m.params }
-
 // AccountReader returns the latest version of accounts. For an unknown address, it
 // returns an account with only the address set (spec 07 §3.1). The caller must not
 // change the data of Template and State.

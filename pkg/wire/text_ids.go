@@ -2,11 +2,15 @@ package wire
 
 import (
 	"encoding/hex"
+	"errors"
 	"fmt"
 )
 
 // Identifiers are lower-case hex in the JSON of this project: events, exported records,
-// reports. JSON documents of the protocol use text.go.
+// reports. JSON documents of the protocol have the forms of spec 01 §3.6.
+
+// ErrText means that a text is not a valid form of the expected value.
+var ErrText = errors.New("not the text form")
 
 func unhex(dst, text []byte) error {
 	if len(text) != hex.EncodedLen(len(dst)) {

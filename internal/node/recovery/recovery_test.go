@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"bytes"
+	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -375,7 +376,7 @@ func TestRecover_Duplicates(t *testing.T) {
 		w.checkOld()
 	}
 
-	married := `"marriageAtx":"` + wire.Base64(bytes.Repeat([]byte{1}, 32)) + `"`
+	married := `"marriageAtx":"` + base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{1}, 32)) + `"`
 	w.file = twice(strings.Replace(atx, `"marriageAtx":null`, married, 1), afterATXs)
 	_, err := Recover(t.Context(), w.cfg, w.deps)
 	require.NoError(t, err)

@@ -39,7 +39,7 @@ type Source interface {
 	VerifyVRF(id wire.NodeID, message []byte, proof wire.VrfSignature) bool
 }
 
-// Coin holds the weak coins of one epoch. It is not safe for concurrent use.
+// Coin computes the weak coins of one epoch. It is not safe for concurrent use.
 type Coin struct {
 	params Params
 	source Source
@@ -50,21 +50,19 @@ type Coin struct {
 	roundOpen bool
 	smallest  *wire.VrfSignature
 	buffer    []wire.WeakCoinMessage
-	coins     map[uint32]bool
 }
 
 // New returns a coin without an open epoch.
 func New(params Params, source Source) *Coin {
-	return &Coin{params: params, source: source, coins: map[uint32]bool{}}
+	return &Coin{params: params, source: source}
 }
 
 // StartEpoch opens the epoch. The round number does not change.
 func (c *Coin) StartEpoch(epoch wire.EpochID) { c.epoch, c.epochOpen = epoch, true }
 
-// FinishEpoch closes the epoch and drops its coins.
+// FinishEpoch closes the epoch.
 func (c *Coin) FinishEpoch() {
 	c.epochOpen, c.round = false, 0
-	clear(c.coins)
 }
 
 // StartRound opens a round and processes the buffered messages.
@@ -87,18 +85,8 @@ func (c *Coin) FinishRound() (coin, ok bool) {
 		return false, false
 	}
 	coin = vrf.LSB(*c.smallest) == 1
-	c.coins[c.round] = coin
 	c.smallest = nil
 	return coin, true
-}
-
-// Toss returns the coin of a finished round of the open epoch; ok is false if there is none.
-func (c *Coin) Toss(epoch wire.EpochID, round uint32) (coin, ok bool) {
-	if !c.epochOpen || epoch != c.epoch {
-		return false, false
-	}
-	coin, ok = c.coins[round]
-	return coin, ok
 }
 
 // Select returns the message to publish for the proofs of an identity's units, in unit

@@ -95,11 +95,8 @@ func TestWeakCoin_Vectors(t *testing.T) {
 			case "finish_round":
 				value, ok := coin.FinishRound()
 				require.Equal(t, step.Coin != nil, ok, "step %d", i)
-				toss, known := coin.Toss(epoch, round)
-				require.Equal(t, ok, known, "step %d", i)
 				if ok {
 					require.Equal(t, *step.Coin, value, "step %d", i)
-					require.Equal(t, value, toss, "step %d", i)
 				}
 			case "message":
 				class := coin.Handle(step.Message)

@@ -28,9 +28,6 @@ func Best() Engine { return Engine{native: supported()} }
 // Portable returns the engine that runs on every processor.
 func Portable() Engine { return Engine{} }
 
-// Native reports whether the engine uses the processor's SHA instructions.
-func (e Engine) Native() bool { return e.native }
-
 // Chain replaces digest by its n-fold SHA-256.
 func (e Engine) Chain(digest *Digest, n int) {
 	if e.native {

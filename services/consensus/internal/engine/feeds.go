@@ -28,7 +28,6 @@ func (e *Engine) followBlocks(ctx context.Context) error {
 		e.mu.Lock()
 		for i := range rows {
 			e.blocksRead = rows[i].Seq
-			e.mesh.Seen(rows[i].Layer)
 			e.tortoise.OnBlock(rows[i].Vote())
 			e.adoptAwaited(rows[i].Layer)
 		}

@@ -58,7 +58,7 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 		return nil, fmt.Errorf("tortoise: %w", err)
 	}
 	e.attachIndex()
-	e.mesh = mesh.Restore(r.processed, r.applied, r.lastBallot)
+	e.mesh = mesh.Restore(r.processed, r.applied)
 	e.processed.Store(uint32(r.processed))
 	e.seen, e.lastBlock = r.lastBallot, r.lastBlock
 	return r, nil

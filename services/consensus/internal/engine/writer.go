@@ -266,7 +266,6 @@ func (e *Engine) count(ctx context.Context, en *entry) (err error) {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mesh.Seen(en.row.Decoded.Layer)
 	e.seen = max(e.seen, en.row.Decoded.Layer)
 	if en.decoded == nil {
 		en.decoded, err = e.tortoise.Decode(new(tortoise.BallotOf(en.valid.Ballot)))

@@ -109,18 +109,18 @@ func benchmarkExecute(b *testing.B, accounts []wire.Account, raws [][]byte, veri
 }
 
 func newLedger(d *store.DB, observe func(string, time.Duration)) *ledger.Ledger {
-	machine := vm.New(vm.Params{BlockGasLimit: 1<<64 - 1, HRP: "sm", FirstEffectiveGenesis: 9, EffectiveGenesis: 9},
-		signing.NewVerifier(genesisID[:]))
-	return newLedgerWith(d, machine, observe, func(int) error { return nil })
+	params := vm.Params{BlockGasLimit: 1<<64 - 1, HRP: "sm", FirstEffectiveGenesis: 9, EffectiveGenesis: 9}
+	return newLedgerWith(d, params, observe, func(int) error { return nil })
 }
 
 // newLedgerWith calls fail twice in each writing transaction: with 1 at its start, with 2
 // when all rows but the event are written.
 func newLedgerWith(
-	d *store.DB, machine *vm.Machine, observe func(string, time.Duration), fail func(int) error,
+	d *store.DB, params vm.Params, observe func(string, time.Duration), fail func(int) error,
 ) *ledger.Ledger {
+	machine := vm.New(params, signing.NewVerifier(genesisID[:]))
 	return ledger.New(ledger.Config{Machine: machine, LayersPerEpoch: 5, Accounts: 400_000}, ledger.Deps{
-		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, machine.Params().BlockGasLimit),
+		DB: d, Log: slog.New(slog.DiscardHandler), Hooks: pool.New(d, params.BlockGasLimit),
 		Written: func(*vm.Effects) {}, Observe: observe,
 		Fence: func(context.Context, pgx.Tx) error { return fail(1) },
 		Events: func(id string, body events.Body) (contract.Outgoing, error) {

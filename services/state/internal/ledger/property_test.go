@@ -114,10 +114,12 @@ func coinbaseOf(id wire.ATXID) (a wire.Address) {
 	return a
 }
 
+var testParams = vm.Params{
+	BlockGasLimit: 1_000_000, HRP: "sm", FirstEffectiveGenesis: genesisLayer, EffectiveGenesis: genesisLayer,
+}
+
 func testMachine() *vm.Machine {
-	return vm.New(vm.Params{
-		BlockGasLimit: 1_000_000, HRP: "sm", FirstEffectiveGenesis: genesisLayer, EffectiveGenesis: genesisLayer,
-	}, signing.NewVerifier(genesisID[:]))
+	return vm.New(testParams, signing.NewVerifier(genesisID[:]))
 }
 
 // fixture has a database with wallets, half of them spawned, and ATXs.
@@ -384,7 +386,7 @@ func (f *fixture) executeMany(t *rapid.T, l *ledger.Ledger, crash *int) {
 // crashingLedger fails one writing transaction: at 1 when it starts, at 2 when all rows
 // are written.
 func crashingLedger(d *store.DB, crash *int) *ledger.Ledger {
-	return newLedgerWith(d, testMachine(), func(string, time.Duration) {}, func(at int) error {
+	return newLedgerWith(d, testParams, func(string, time.Duration) {}, func(at int) error {
 		if *crash != at {
 			return nil
 		}
