@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -138,9 +140,9 @@ func (w *bootstrapWorld) get(name string) *document.Update {
 	if raw == "" {
 		return nil
 	}
-	u, err := document.Parse([]byte(raw), document.Version)
+	d, err := document.Read(strings.NewReader(raw), document.Version, func(*document.Document) {})
 	require.NoError(w.t, err)
-	return u
+	return &document.Update{Epoch: d.Epoch, Beacon: d.Beacon, ActiveSet: slices.Concat(slices.Collect(d.Set)...)}
 }
 
 // overdue reports whether a document is overdue.

@@ -1,6 +1,6 @@
 // Package peer implements the rules between two nodes that need no connection: framing
 // of requests, gossip message ids, the handshake's prologue and cookie, the files of
-// the host, the protocols that identify announces, which peers to dial, the time check,
+// the host, the values that identify announces, which peers to dial, the time check,
 // and the ranking of peers (spec 08). Sub-packages: fetch (requests for objects),
 // catchup (sync state, fork finder) and bootstrap (fallback documents).
 //

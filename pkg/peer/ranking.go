@@ -36,9 +36,6 @@ func (r *Ranking) Connect(id ID) {
 // Disconnect removes a peer after its last connection was closed.
 func (r *Ranking) Disconnect(id ID) { delete(r.peers, id) }
 
-// Len returns the number of peers.
-func (r *Ranking) Len() int { return len(r.peers) }
-
 // Requested records a request with its duration, the size of the response in bytes, and
 // whether it succeeded.
 func (r *Ranking) Requested(id ID, took time.Duration, size int, ok bool) {
@@ -81,12 +78,6 @@ func (r *Ranking) sorted(ids []ID) []ID {
 		return cmp.Or(cmp.Compare(r.cost(r.peers[a]), r.cost(r.peers[b])), cmp.Compare(a, b))
 	})
 	return ids
-}
-
-// Best returns at most n peers, the best first.
-func (r *Ranking) Best(n int) []ID {
-	order := r.Order()
-	return order[:min(n, len(order))]
 }
 
 // BestOf returns the best connected peer of ids; ok is false if none is connected.

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
@@ -114,39 +115,6 @@ func TestGater_Vectors(t *testing.T) {
 	})
 }
 
-func TestIdentify_Vectors(t *testing.T) {
-	options := map[string]HostOptions{
-		"default tcp":                        {},
-		"relay enabled":                      {Relay: true},
-		"relay server":                       {Relay: true, RelayServer: true},
-		"reachability private, holepunching": {Relay: true, HolePunching: true, Reachability: ReachabilityPrivate},
-		"force dht server":                   {ForceDHTServer: true},
-		"bootnode":                           {Bootnode: true},
-		"dht disabled":                       {DisableDHT: true},
-	}
-	vectors.Run(t, "p2p/identify", func(t *testing.T, c struct {
-		Name      string   `json:"name"`
-		Agent     string   `json:"agent_version"`
-		Version   string   `json:"protocol_version"`
-		Protocols []string `json:"protocols_sorted"`
-		Security  string   `json:"security"`
-		Muxer     string   `json:"muxer"`
-		Early     bool     `json:"early_muxer_negotiation"`
-		Record    bool     `json:"has_signed_peer_record"`
-	},
-	) {
-		o, ok := options[c.Name]
-		require.True(t, ok, c.Name)
-		require.Equal(t, c.Protocols, o.Protocols())
-		require.Equal(t, c.Record, o.HasPeerRecord())
-		require.Equal(t, c.Agent, AgentVersion)
-		require.Equal(t, c.Version, ProtocolVersion)
-		require.Equal(t, c.Security, Security)
-		require.Equal(t, c.Muxer, Muxer)
-		require.False(t, c.Early)
-	})
-}
-
 func TestQUICCookie_Vectors(t *testing.T) {
 	vectors.Run(t, "p2p/quic_cookie", func(t *testing.T, c struct {
 		Op        string      `json:"op"`
@@ -184,8 +152,14 @@ func TestGossipMessageID_Vectors(t *testing.T) {
 	) {
 		require.Equal(t, wire.Hash32(c.ID), MessageID(c.Topic, c.Data))
 		if c.Message != nil {
-			require.Equal(t, []byte(c.Message), AppendMessage(nil, c.Topic, c.Data))
-			require.Equal(t, []byte(c.RPC), AppendRPC(nil, c.Topic, c.Data))
+			message := &pb.Message{Topic: &c.Topic, Data: append([]byte{}, c.Data...)}
+			encoded, err := message.Marshal()
+			require.NoError(t, err)
+			require.Equal(t, []byte(c.Message), encoded)
+			rpc := &pb.RPC{Publish: []*pb.Message{message}}
+			encoded, err = rpc.Marshal()
+			require.NoError(t, err)
+			require.Equal(t, []byte(c.RPC), encoded)
 		}
 	})
 }
@@ -393,22 +367,6 @@ func FuzzParseID(f *testing.F) {
 			require.Equal(t, text, id.String())
 		}
 	})
-}
-
-func TestLimiter_QueuesAndDelays(t *testing.T) {
-	now := time.Unix(1_700_000_000, 0)
-	l := NewLimiter(ServerRate("ax/1"))
-	for i := range 10 {
-		wait, ok := l.Admit(now)
-		require.True(t, ok)
-		require.Equal(t, time.Duration(i)*time.Second, wait)
-	}
-	_, ok := l.Admit(now)
-	require.False(t, ok)
-	l.Finish()
-	wait, ok := l.Admit(now.Add(10 * time.Second))
-	require.True(t, ok)
-	require.Zero(t, wait)
 }
 
 func TestDeadline_IsRenewedByTraffic(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 // Version is the schema of documents that this package reads.
 const Version = "https://spacemesh.io/bootstrap.schema.json.1.0"
 
-// Errors of Parse and Read.
+// Errors of Read.
 var (
 	ErrNotJSON       = errors.New("document is not json")
 	ErrSchema        = errors.New("document breaks its schema")
@@ -45,15 +45,6 @@ type document struct {
 			ActiveSet []string `json:"activeSet"`
 		} `json:"epoch"`
 	} `json:"data"`
-}
-
-// Parse validates and decodes a small document with the expected version. The errors are those above.
-func Parse(raw []byte, version string) (*Update, error) {
-	u, texts, err := parse(raw, version)
-	for _, text := range texts {
-		u.ActiveSet = append(u.ActiveSet, lenientATXID(text))
-	}
-	return u, err
 }
 
 // parse returns the texts of the ids instead of the active set.

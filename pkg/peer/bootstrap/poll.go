@@ -1,7 +1,6 @@
 package bootstrap
 
 import (
-	"path"
 	"strconv"
 
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -42,9 +41,4 @@ func Name(epoch wire.EpochID, suffix Suffix) string {
 // URL returns the URL of a document.
 func URL(base string, epoch wire.EpochID, suffix Suffix) string {
 	return base + "/" + Name(epoch, suffix)
-}
-
-// File returns the path of a document in the data directory (spec 08 §12.3).
-func File(epoch wire.EpochID, suffix Suffix) string {
-	return path.Join("bootstrap", strconv.FormatUint(uint64(epoch), 10), Name(epoch, suffix))
 }

@@ -57,9 +57,6 @@ func (f *ForkFinder) Agree(now time.Time, id peer.ID, layer wire.LayerID, hash w
 	f.agreements[id] = agreement{layer, hash, now}
 }
 
-// Agreements returns the number of cached agreements.
-func (f *ForkFinder) Agreements() int { return len(f.agreements) }
-
 // ClearAgreements removes all cached agreements.
 func (f *ForkFinder) ClearAgreements() { clear(f.agreements) }
 

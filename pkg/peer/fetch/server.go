@@ -79,7 +79,7 @@ func (s *Server) Serve(w io.Writer, protocol string, request []byte) (Outcome, e
 	if errors.Is(err, ErrStore) {
 		text = ErrStore
 	}
-	if e := r.refuse(text); e != nil {
+	if e := WriteResponse(r.w, nil, text); e != nil {
 		return Dropped, errors.Join(err, e)
 	}
 	return Refused, err

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/libp2p/go-libp2p/core/event"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -20,8 +21,6 @@ func TestIdentify_PublicNode(t *testing.T) {
 	expected := strings.Fields(`/floodsub/1.0.0 /ipfs/id/1.0.0 /ipfs/id/push/1.0.0 /ipfs/ping/1.0.0
 		/libp2p/autonat/1.0.0 /libp2p/dcutr /meshsub/1.0.0 /meshsub/1.1.0 /meshsub/1.2.0 /peersync/1.0/
 		/spacekad/kad/1.0.0 as/1 ax/1 hs/1 ld/1 lp/2 mh/1 ml/1`)
-	model := peer.HostOptions{PublicAddress: true, HolePunching: true, TimeCheck: true, Fetch: true}
-	require.Equal(t, expected, model.Protocols())
 
 	c := localConfig(t)
 	c.DisableDHT, c.Advertise = false, []string{"/ip4/11.0.0.1/tcp/7513"} // it has no peer that would dial it
@@ -57,6 +56,7 @@ func TestIdentify_Vectors(t *testing.T) {
 		Security  string   `json:"security"`
 		Muxer     string   `json:"muxer"`
 		Early     bool     `json:"early_muxer_negotiation"`
+		Record    bool     `json:"has_signed_peer_record"`
 	},
 	) {
 		config := localConfig(t)
@@ -72,7 +72,13 @@ func TestIdentify_Vectors(t *testing.T) {
 			infos = append(infos, h.libp2p.Peerstore().PeerInfo(h.libp2p.ID()))
 			infos[0].Addrs = h.libp2p.Network().ListenAddresses()
 		}
+		identified, err := viewer.libp2p.EventBus().Subscribe(new(event.EvtPeerIdentificationCompleted))
+		require.NoError(t, err)
+		defer identified.Close()
 		require.NoError(t, viewer.libp2p.Connect(t.Context(), infos[0]))
+		require.Eventually(t, func() bool { return len(identified.Out()) > 0 }, patience, tick)
+		record := (<-identified.Out()).(event.EvtPeerIdentificationCompleted).SignedPeerRecord
+		require.Equal(t, c.Record, record != nil)
 
 		store, id := viewer.libp2p.Peerstore(), h.libp2p.ID()
 		var last []string

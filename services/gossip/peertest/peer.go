@@ -25,7 +25,7 @@ type Peer struct {
 	Unlimited bool
 
 	mu       sync.Mutex
-	limiters map[string]*peer.Limiter
+	limiters map[string]*limiter
 	counts   map[string]Count
 }
 
@@ -67,14 +67,14 @@ func (p *Peer) admit(protocol string) (wait time.Duration, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.counts == nil {
-		p.counts, p.limiters = make(map[string]Count), make(map[string]*peer.Limiter)
+		p.counts, p.limiters = make(map[string]Count), make(map[string]*limiter)
 	}
 	if p.limiters[protocol] == nil {
 		rate := peer.ServerRate(protocol)
 		if p.Unlimited {
 			rate.Queue, rate.Requests = 1<<20, 1<<20
 		}
-		p.limiters[protocol] = peer.NewLimiter(rate)
+		p.limiters[protocol] = newLimiter(rate)
 	}
 	if wait, ok = p.limiters[protocol].Admit(time.Now()); !ok {
 		c := p.counts[protocol]
