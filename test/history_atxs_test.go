@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -69,11 +70,11 @@ func (h *history) activate(publish wire.EpochID) {
 		}
 		atxs[i], members[i] = a, poet.Node(a.NIPostChallengeV1.Hash())
 	}
-	tree := poet.NewMembershipTree(members)
+	tree := poettest.NewTree(members)
 	statement, _ := tree.Root()
-	proof, err := poet.Prove(statement, historyTicks*h.params.TickSize)
+	proof, err := poettest.Prove(statement, historyTicks*h.params.TickSize)
 	require.NoError(h.t, err)
-	round := poet.NewMessage(proof, make([]byte, 32), publish.String(), members)
+	round := poettest.NewMessage(proof, make([]byte, 32), publish.String(), members)
 	ref := wire.Hash32(round.Ref())
 	h.objects[ref] = codec.MustEncode(round)
 	for i, s := range h.smeshers {

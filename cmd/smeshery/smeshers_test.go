@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
 	"github.com/smeshery/smeshery/internal/engine/roundstore"
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -132,7 +133,7 @@ func (s *smesher) sign(r signing.Request) wire.EdSignature {
 // round is a PoET round in which smeshers registered.
 type round struct {
 	epoch   wire.EpochID
-	members *poet.MembershipTree
+	members *poettest.Tree
 	message *wire.PoetProofMessage
 }
 
@@ -146,7 +147,7 @@ func newRound(t *testing.T, epoch wire.EpochID, smeshers ...*smesher) *round {
 			NodeID: s.id(), Challenge: poet.Node(s.challenge(epoch)),
 		})
 	}
-	closed := poet.CloseRound(registrations)
+	closed := poettest.CloseRound(registrations)
 	dir, err := roundstore.Dir(t.TempDir())
 	require.NoError(t, err)
 	work, err := roundstore.Open(dir, roundstore.Config{Statement: closed.Statement, Batch: 1})
@@ -156,8 +157,8 @@ func newRound(t *testing.T, epoch wire.EpochID, smeshers ...*smesher) *round {
 	require.NoError(t, err)
 	require.NoError(t, work.Close())
 	return &round{
-		epoch: epoch, members: poet.NewMembershipTree(closed.Members),
-		message: poet.NewMessage(proof, []byte("a test's PoET"), "7", closed.Members),
+		epoch: epoch, members: poettest.NewTree(closed.Members),
+		message: poettest.NewMessage(proof, []byte("a test's PoET"), "7", closed.Members),
 	}
 }
 

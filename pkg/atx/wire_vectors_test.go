@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/atxtest"
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/merkle"
@@ -360,7 +361,7 @@ func TestMembership_Vectors(t *testing.T) {
 		for i := range c.Members {
 			members[i] = c.Members[i].Array32()
 		}
-		tree := poet.NewMembershipTree(members)
+		tree := poettest.NewTree(members)
 		root, ok := tree.Root()
 		require.True(t, ok)
 		require.Equal(t, c.Statement.Array32(), root)

@@ -2,7 +2,7 @@
 // round, the sequential work, its proof, and the verification of proofs in a node (spec
 // 03).
 //
-// CloseRound computes the root over the registered challenges, which is the statement
+// Statement computes the root over the registered challenges, which is the statement
 // of the work. Work adds leaves one by one; each label takes 400 hashes and depends on
 // the previous ones, so the work cannot be parallelized. Opening creates the proof of
 // finished work, VerifyProof verifies it, and VerifyMembership verifies that a
@@ -16,5 +16,5 @@
 // round on disk and resumes after a crash; sub-package rest has the messages and rules
 // of the HTTP interface.
 //
-// It implements spec 03 §2–§8, §9.1, §10.3, §10.4, §17 and §20.
+// It implements spec 03 §2–§8, §10.4, §17 and §20.
 package poet

@@ -92,7 +92,9 @@ func FuzzVerifyMembership(f *testing.F) {
 }
 
 func FuzzValidateFetched(f *testing.F) {
-	msg := NewMessage(proofOf(f, make([]byte, 32), 160, 3, SecurityParam), []byte("service"), "7", nil)
+	msg := &wire.PoetProofMessage{
+		PoetProof: proofOf(f, make([]byte, 32), 160, 3, SecurityParam), PoetServiceID: []byte("service"), RoundID: "7",
+	}
 	f.Add(codec.MustEncode(msg), true)
 	f.Add([]byte{0}, false)
 	f.Fuzz(func(t *testing.T, encoded []byte, stored bool) {
@@ -106,24 +108,6 @@ func FuzzValidateFetched(f *testing.F) {
 		require.False(t, isNew && stored)
 		if err == nil {
 			require.Equal(t, encoded, codec.MustEncode(got))
-		}
-	})
-}
-
-func FuzzRecords(f *testing.F) {
-	record := ProofRecord{Proof: proofOf(f, nil, 9, 1, 3), Members: [][]byte{{1}, {}}, Round: "7"}
-	f.Add(record.Encode())
-	state := RoundState{ExecutionStarted: "2024-10-18T10:00:00+02:00", Proof: &record.Proof.PoetMerkleProof}
-	f.Add(state.Encode())
-	f.Fuzz(func(t *testing.T, raw []byte) {
-		if record, err := DecodeProofRecord(raw); err == nil {
-			require.Equal(t, raw, record.Encode())
-		}
-		if state, err := DecodeRoundState(raw); err == nil {
-			again, err := DecodeRoundState(state.Encode())
-			require.NoError(t, err)
-			require.Equal(t, state, again)
-			state.Started()
 		}
 	})
 }

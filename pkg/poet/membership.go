@@ -2,7 +2,6 @@ package poet
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -52,20 +51,6 @@ func (t *MembershipTree) Prove(indices ...uint64) ([]wire.Hash32, error) {
 		nodes = append(nodes, wire.Hash32(t.value(layer, index)))
 	})
 	return nodes, nil
-}
-
-// ProveChallenge returns the membership proof of a challenge, in the form for ATXs; ok
-// is false if the challenge is not in the tree.
-func (t *MembershipTree) ProveChallenge(challenge Node) (proof wire.MerkleProofV1, ok bool) {
-	if len(t.layers) == 0 {
-		return wire.MerkleProofV1{}, false
-	}
-	index := slices.Index(t.layers[0], challenge)
-	if index < 0 {
-		return wire.MerkleProofV1{}, false
-	}
-	nodes, err := t.Prove(uint64(index))
-	return wire.MerkleProofV1{Nodes: nodes, LeafIndex: uint64(index)}, err == nil
 }
 
 func (t *MembershipTree) value(layer int, index uint64) Node {

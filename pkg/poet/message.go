@@ -39,15 +39,3 @@ func ValidateFetched(
 	}
 	return msg, true, nil
 }
-
-// NewMessage returns the message for a proof of a local PoET or a downloaded proof: the
-// statement is the root over the members, the signature is zero (spec 03 §14.6).
-func NewMessage(proof wire.PoetProof, service []byte, round string, members []Node) *wire.PoetProofMessage {
-	root, _ := NewMembershipTree(members).Root()
-	return &wire.PoetProofMessage{
-		PoetProof:     proof,
-		PoetServiceID: service,
-		RoundID:       round,
-		Statement:     wire.Hash32(root),
-	}
-}

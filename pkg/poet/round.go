@@ -1,8 +1,7 @@
 package poet
 
 import (
-	"bytes"
-	"slices"
+	"strconv"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -13,26 +12,5 @@ type Registration struct {
 	Challenge Node
 }
 
-// ClosedRound is the input of the sequential work; its members are published with the
-// proof.
-type ClosedRound struct {
-	// Members are the challenges in the order of their registrants' ids.
-	Members []Node
-	// Statement is the membership root; empty without members (spec 03 §4).
-	Statement []byte
-}
-
-// CloseRound sorts the registrations and computes their root (spec 03 §5, §9.3).
-// Identities must be distinct; the same challenge may occur twice.
-func CloseRound(registrations []Registration) ClosedRound {
-	ordered := slices.Clone(registrations)
-	slices.SortFunc(ordered, func(a, b Registration) int { return bytes.Compare(a.NodeID[:], b.NodeID[:]) })
-	closed := ClosedRound{Members: make([]Node, len(ordered))}
-	var statement Statement
-	for i := range ordered {
-		closed.Members[i] = ordered[i].Challenge
-		statement.Add(closed.Members[i])
-	}
-	closed.Statement = statement.Bytes()
-	return closed
-}
+// ProofKey returns the key of a round's record.
+func ProofKey(round uint32) string { return strconv.FormatUint(uint64(round), 10) }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
@@ -23,7 +24,7 @@ func TestMembershipTree_Vectors(t *testing.T) {
 		Proofs []proof
 	}
 	vectors.Run(t, "poet/membership_tree", func(t *testing.T, c treeCase) {
-		tree := poet.NewMembershipTree(nodesOf(c.Leaves))
+		tree := poettest.NewTree(nodesOf(c.Leaves))
 		root, ok := tree.Root()
 		require.Equal(t, len(c.Root) > 0, ok)
 		require.Equal(t, c.Parked, parkedHex(tree))
@@ -44,7 +45,7 @@ func TestMembershipTree_Vectors(t *testing.T) {
 	})
 }
 
-func parkedHex(tree *poet.MembershipTree) []hexBytes {
+func parkedHex(tree *poettest.Tree) []hexBytes {
 	list := []hexBytes{}
 	for _, node := range tree.Parked() {
 		list = append(list, hexBytes{})
@@ -71,7 +72,7 @@ func TestMembershipVerify_Vectors(t *testing.T) {
 	vectors.Run(t, "poet/membership_verify", func(t *testing.T, c verifyCase) {
 		switch c.Kind {
 		case "construct":
-			tree := poet.NewMembershipTree(nodesOf(c.Members))
+			tree := poettest.NewTree(nodesOf(c.Members))
 			root, ok := tree.Root()
 			require.True(t, ok)
 			require.Equal(t, c.Root.Array32(), root)

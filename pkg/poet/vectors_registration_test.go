@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet"
 )
@@ -96,14 +97,14 @@ func TestProofDB_Vectors(t *testing.T) {
 	}
 	vectors.Run(t, "poet/proof_db", func(t *testing.T, c recordCase) {
 		proof := workCase{Root: c.Root, ProvenLeaves: c.ProvenLeaves, ProofNodes: c.ProofNodes, LeafCount: c.Leaves}
-		record := poet.ProofRecord{
+		record := poettest.ProofRecord{
 			Proof:         *proof.proof(),
 			Members:       bytesOf(c.Members),
 			ServicePubkey: c.ServicePubkey,
 			Round:         c.Key,
 		}
 		require.Equal(t, []byte(c.XDR), record.Encode())
-		decoded, err := poet.DecodeProofRecord(c.XDR)
+		decoded, err := poettest.DecodeProofRecord(c.XDR)
 		require.NoError(t, err)
 		require.Equal(t, record, decoded)
 		round, err := strconv.ParseUint(c.Key, 10, 32)

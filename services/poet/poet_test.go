@@ -28,6 +28,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -152,9 +153,9 @@ func (w *world) check(round string, proof rest.Proof, challenges ...byte) {
 	for _, m := range proof.Members {
 		members = append(members, [32]byte(m))
 	}
-	message := poet.NewMessage(proof.Proof, proof.Pubkey, round, members)
+	message := poettest.NewMessage(proof.Proof, proof.Pubkey, round, members)
 	require.NoError(w.t, poet.VerifyMessage(message))
-	tree := poet.NewMembershipTree(members)
+	tree := poettest.NewTree(members)
 	for _, c := range challenges {
 		_, ok := tree.ProveChallenge(poet.Node(bytes.Repeat([]byte{c}, 32)))
 		require.True(w.t, ok, "challenge %d", c)

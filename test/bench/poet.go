@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -90,7 +91,7 @@ func (p *poetServer) Published(round uint32) (*rest.Proof, bool, error) {
 		members = append(members, challenge)
 	}
 	statement, _ := poet.NewMembershipTree(members).Root()
-	proof, err := poet.Prove(statement, history.Ticks)
+	proof, err := poettest.Prove(statement, history.Ticks)
 	if err != nil {
 		return nil, false, err
 	}

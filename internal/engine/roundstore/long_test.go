@@ -1,9 +1,13 @@
 package roundstore
 
 import (
+	"bufio"
 	"context"
+	"crypto/sha256"
 	"encoding/binary"
+	"io"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 
@@ -12,22 +16,31 @@ import (
 	"github.com/smeshery/smeshery/pkg/poet"
 )
 
-// given is a layer of which only the first nodes were computed. The others are
+// storeNodes writes the stored layer of a round, and returns its checkpoint. The nodes after the worked ones are
 // arbitrary: this does not matter unless a proof opens a leaf below them.
-type given struct {
-	width  uint64
-	worked []byte
-}
-
-func (g given) Width() uint64 { return g.width }
-
-func (g given) Node(index uint64) (node poet.Node, err error) {
-	if at := index * uint64(nodeSize); at < uint64(len(g.worked)) {
-		copy(node[:], g.worked[at:])
-	} else {
-		binary.BigEndian.PutUint64(node[:], index)
+func storeNodes(t testing.TB, r *Round, leaves uint64, worked []byte) poet.Checkpoint {
+	end := poet.Checkpoint{Statement: r.cfg.Statement, StoredLayer: poet.DefaultStoredLayer, Leaves: leaves}
+	require.NoError(t, r.openLayer(0))
+	file := bufio.NewWriterSize(io.NewOffsetWriter(r.layer, 0), readSize)
+	var parked [64]poet.Node
+	for ; r.written < end.StoredNodes(); r.written++ {
+		var node poet.Node
+		binary.BigEndian.PutUint64(node[:], r.written)
+		worked = worked[copy(node[:], worked):]
+		file.Write(node[:]) // Flush returns the error
+		layer := end.StoredLayer
+		for index := r.written; index&1 == 1; index, layer = index>>1, layer+1 {
+			node = sha256.Sum256(slices.Concat(end.Statement, parked[layer][:], node[:]))
+		}
+		parked[layer] = node
 	}
-	return node, nil
+	require.NoError(t, file.Flush())
+	for layer, node := range parked {
+		if leaves>>layer&1 == 1 {
+			end.Parked = append(end.Parked, node)
+		}
+	}
+	return end
 }
 
 // longRound is a finished round with an odd number of leaves, of which only the first
@@ -37,18 +50,11 @@ func longRound(t testing.TB, dir FS, leaves, subtrees uint64) *Round {
 	t.Helper()
 	const stored = poet.DefaultStoredLayer
 	r := &Round{cfg: Config{Statement: make([]byte, statementSize), SecurityParam: 1}.withDefaults(), dir: dir}
-	work, err := poet.NewWork(r.cfg.Statement, stored)
+	work, err := poet.ResumeWork(poet.Checkpoint{Statement: r.cfg.Statement, StoredLayer: stored})
 	require.NoError(t, err)
-	layers := make([]poet.Layer, stored+1)
-	for layer := range layers {
-		layers[layer] = given{width: leaves >> layer}
-	}
-	layers[stored] = given{width: leaves >> stored, worked: work.Advance(subtrees<<stored, nil)}
-	require.NoError(t, r.openLayer(0))
-	require.NoError(t, r.importWork(poet.RoundState{Statement: r.cfg.Statement, Leaves: leaves}, layers))
+	end := storeNodes(t, r, leaves, work.Advance(subtrees<<stored, nil))
 
 	// The root determines which leaf is opened, and the last label changes the root.
-	end := r.work.Checkpoint()
 	for opened := leaves; opened >= subtrees<<stored; {
 		last := &end.Parked[0]
 		binary.BigEndian.PutUint64(last[:], binary.BigEndian.Uint64(last[:])+1)
@@ -112,7 +118,7 @@ func BenchmarkMainnetRound(b *testing.B) {
 		b.ReportMetric(float64(size)/gigabyte, "GB-on-disk")
 		b.ReportMetric(float64(allocated)/(1<<20), "MiB-allocated")
 		began := time.Now()
-		work, err := poet.NewWork(r.cfg.Statement, poet.DefaultStoredLayer)
+		work, err := poet.ResumeWork(poet.Checkpoint{Statement: r.cfg.Statement, StoredLayer: poet.DefaultStoredLayer})
 		require.NoError(b, err)
 		work.Advance(1<<poet.DefaultStoredLayer, nil)
 		b.ReportMetric(time.Since(began).Seconds(), "s/subtree")

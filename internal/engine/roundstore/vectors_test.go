@@ -3,14 +3,12 @@ package roundstore
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
-	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -58,7 +56,7 @@ func TestPersistence_Vectors(t *testing.T) {
 	vectors.Run(t, "poet/persistence", func(t *testing.T, c persistenceCase) {
 		switch c.Kind {
 		case "round_state":
-			state := poet.RoundState{
+			state := poettest.RoundState{
 				ExecutionStarted: c.ExecutionStarted,
 				SecurityParam:    c.SecurityParam,
 				Statement:        c.Statement,
@@ -66,13 +64,12 @@ func TestPersistence_Vectors(t *testing.T) {
 				Proof:            c.NIP.proof(),
 			}
 			require.Equal(t, []byte(c.XDR), state.Encode())
-			decoded, err := poet.DecodeRoundState(c.XDR)
+			decoded, err := poettest.DecodeRoundState(c.XDR)
 			require.NoError(t, err)
 			require.Equal(t, state.Encode(), decoded.Encode())
 			require.Equal(t, state.Proof, decoded.Proof)
 		case "resume":
 			checkLayerFiles(t, c)
-			checkImport(t, c)
 		default:
 			t.Fatalf("kind %q", c.Kind)
 		}
@@ -96,32 +93,4 @@ func checkLayerFiles(t *testing.T, c persistenceCase) {
 		require.NoError(t, err)
 		require.Equal(t, c.proof(), &got.PoetMerkleProof)
 	}
-}
-
-// checkImport resumes the work in the reference server's directory.
-func checkImport(t *testing.T, c persistenceCase) {
-	from := t.TempDir()
-	state := poet.RoundState{
-		ExecutionStarted: "2024-10-18T08:00:00Z",
-		SecurityParam:    c.SecurityParam,
-		Statement:        c.Statement,
-		Leaves:           c.LeavesAtStop,
-	}
-	require.NoError(t, os.WriteFile(filepath.Join(from, "state.bin"), state.Encode(), 0o600))
-	for name, content := range c.LayerFiles {
-		require.NoError(t, os.WriteFile(filepath.Join(from, name), content, 0o600))
-	}
-	dir := newCrashFS()
-	cfg := Config{SecurityParam: int(c.SecurityParam), Batch: 1}
-	r, err := Import(dir, from, cfg)
-	require.NoError(t, err)
-	require.Equal(t, c.LeavesAtStop, r.Saved())
-	require.NoError(t, r.Close())
-	_, err = Import(dir, from, cfg)
-	require.ErrorIs(t, err, ErrOtherRound)
-	cfg.Statement = c.Statement
-	got, _, err := attempt(dir, cfg, c.FinalLeafCount)
-	require.NoError(t, err)
-	require.Equal(t, c.proof(), &got.PoetMerkleProof)
-	require.Equal(t, c.FinalLeafCount, got.LeafCount)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 )
@@ -20,7 +21,7 @@ func FuzzHandle(f *testing.F) {
 	f.Add("GET", "/v1/proofs//", []byte("{"))
 	f.Add("GET", "/v1/info", []byte("[]"))
 	f.Fuzz(func(t *testing.T, method, path string, body []byte) {
-		rounds := &memory{members: rest.NewMembers(10)}
+		rounds := &memory{members: poettest.NewMembers(10)}
 		server := rest.Server{
 			Schedule: poet.Schedule{EpochDuration: time.Hour},
 			Gate: rest.Gate{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -21,7 +22,7 @@ type (
 
 // memory is an open round and its published proofs in memory.
 type memory struct {
-	members   *rest.Members
+	members   *poettest.Members
 	published map[uint32]*rest.Proof
 }
 
@@ -89,7 +90,7 @@ func (c *session) server(t *testing.T) *rest.Server {
 			PhaseShift:    time.Duration(c.PhaseShift) * time.Second,
 			CycleGap:      time.Duration(c.CycleGap) * time.Second,
 		},
-		Rounds: &memory{members: rest.NewMembers(limit)},
+		Rounds: &memory{members: poettest.NewMembers(limit)},
 	}
 	server.Gate.Pow.Current = poet.PowParams{Challenge: c.PowChallenge, Difficulty: c.PowDifficulty}
 	if c.CertifierURL != nil {
@@ -161,7 +162,7 @@ func TestRoundClose_Vectors(t *testing.T) {
 		PowBody        string `json:"pow_params_response_body_after_proof"`
 	}
 	vectors.Run(t, "poet/round_close", func(t *testing.T, c closeCase) {
-		open := rest.NewMembers(1 << 32)
+		open := poettest.NewMembers(1 << 32)
 		for _, r := range c.Registrations {
 			_, err := open.Add(poet.Registration{
 				NodeID: wire.NodeID(r.NodeID.Array32()), Challenge: r.Challenge.Array32(),

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/post"
@@ -68,7 +69,7 @@ func (h *History) register(atxs []wire.ActivationTxV1) (*wire.PoetProofMessage, 
 		others[i] = noise32("members", i)
 		statement = poet.MembershipNode(statement, others[i])
 	}
-	proof, err := poet.Prove(statement, Ticks)
+	proof, err := poettest.Prove(statement, Ticks)
 	if err != nil {
 		return nil, fmt.Errorf("PoET proof: %w", err)
 	}

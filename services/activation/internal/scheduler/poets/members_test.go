@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/roundstore"
 	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -33,7 +34,7 @@ func requireProofsOfTree(t *testing.T, count int) {
 		all[i] = challengeOf(i % 2500) // the first of equal ones counts
 		m.add(all[i])
 	}
-	tree := poet.NewMembershipTree(all)
+	tree := poettest.NewTree(all)
 	root, _ := tree.Root()
 	require.Equal(t, root, m.finish(), count)
 	for _, i := range []int{0, 1, blockSize - 1, blockSize, 2 * blockSize, count - 1, count} {

@@ -20,6 +20,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -143,7 +144,7 @@ func (w *process) publishAmong(t *testing.T, liars []*liar) *process {
 	honest.URL = moved.URL
 	w = w.start(t, w.db, nil, nil)
 	foreign := liars[0].foreign
-	known := poet.NewMessage(foreign.Proof, foreign.Pubkey, "0", []poet.Node{poet.Node(foreign.Members[0])})
+	known := poettest.NewMessage(foreign.Proof, foreign.Pubkey, "0", []poet.Node{poet.Node(foreign.Members[0])})
 	results, err := w.deps.Intake.(*intake.Intake).Poets(t.Context(),
 		[]intake.PoetItem{{Ref: known.Ref(), Blob: codec.MustEncode(known)}})
 	require.NoError(t, errors.Join(err, results[0]))

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/engine/roundstore"
+	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
@@ -33,7 +34,7 @@ type Server struct {
 	leaves uint64
 
 	mu       sync.Mutex
-	rounds   map[uint32]*rest.Members
+	rounds   map[uint32]*poettest.Members
 	proofs   map[uint32]*rest.Proof
 	tamper   func(*http.Request, *rest.Response) // of replies, if set
 	requests map[string]int                      // by start of the path
@@ -43,7 +44,7 @@ type Server struct {
 func Start(t testing.TB, c Clock, n *network.Params, leaves uint64) *Server {
 	p := &Server{
 		t: t, clock: c, leaves: leaves,
-		rounds: make(map[uint32]*rest.Members), proofs: make(map[uint32]*rest.Proof), requests: make(map[string]int),
+		rounds: make(map[uint32]*poettest.Members), proofs: make(map[uint32]*rest.Proof), requests: make(map[string]int),
 	}
 	public := make([]byte, ed25519.PublicKeySize)
 	public[0] = byte(leaves)
@@ -94,7 +95,7 @@ func (p *Server) Tamper(f func(*http.Request, *rest.Response)) {
 func (p *Server) Register(r poet.Registration) error {
 	open := p.Rest.Schedule.OpenRound(p.clock.Now())
 	if p.rounds[open] == nil {
-		p.rounds[open] = rest.NewMembers(rest.MaxMembers)
+		p.rounds[open] = poettest.NewMembers(rest.MaxMembers)
 	}
 	_, err := p.rounds[open].Add(r)
 	return err

@@ -1,7 +1,8 @@
-package rest
+package poettest
 
 import (
 	"github.com/smeshery/smeshery/pkg/poet"
+	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -17,25 +18,25 @@ func NewMembers(limit uint64) *Members {
 }
 
 // Add registers a challenge; isNew is false for a repetition, which is accepted unless
-// the round is full. The error is a *Status.
+// the round is full. The error is a *rest.Status.
 func (m *Members) Add(r poet.Registration) (isNew bool, err error) {
 	if uint64(len(m.challenges)) >= m.limit {
-		return false, refuse(CodeResourceExhausted, "maximum number of round members reached")
+		return false, &rest.Status{Code: rest.CodeResourceExhausted, Message: "maximum number of round members reached"}
 	}
 	known, repeated := m.challenges[r.NodeID]
 	if repeated && known != r.Challenge {
-		return false, refuse(CodeAlreadyExists, "conflicting registration")
+		return false, &rest.Status{Code: rest.CodeAlreadyExists, Message: "conflicting registration"}
 	}
 	m.challenges[r.NodeID] = r.Challenge
 	return !repeated, nil
 }
 
 // Close returns the closed round with its registrations.
-func (m *Members) Close() poet.ClosedRound {
+func (m *Members) Close() ClosedRound {
 	registrations := make([]poet.Registration, 0, len(m.challenges))
 	for id, challenge := range m.challenges {
 		registrations = append(registrations, poet.Registration{NodeID: id, Challenge: challenge})
 	}
 	// CloseRound sorts, so the order of the map does not matter.
-	return poet.CloseRound(registrations)
+	return CloseRound(registrations)
 }

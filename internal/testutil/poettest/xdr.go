@@ -1,4 +1,4 @@
-package poet
+package poettest
 
 import (
 	"encoding/binary"

@@ -1,23 +1,15 @@
-package poet
+package poettest
 
-import (
-	"strconv"
-	"time"
-
-	"github.com/smeshery/smeshery/pkg/wire"
-)
+import "github.com/smeshery/smeshery/pkg/wire"
 
 // ProofRecord is a finished round in the database of the reference server (spec 03
-// §9.1), from which the history of a server is imported.
+// §9.1).
 type ProofRecord struct {
 	Proof         wire.PoetProof
 	Members       [][]byte
 	ServicePubkey []byte
 	Round         string
 }
-
-// ProofKey returns the key of a round's record.
-func ProofKey(round uint32) string { return strconv.FormatUint(uint64(round), 10) }
 
 // Encode returns the stored form (XDR).
 func (r *ProofRecord) Encode() []byte { return encodeXDR(r) }
@@ -52,12 +44,6 @@ type RoundState struct {
 	Leaves           uint64
 	// Proof is set when the work is done.
 	Proof *wire.PoetMerkleProof
-}
-
-// Started returns the time at which the work started; ok is false if it has not.
-func (s *RoundState) Started() (time.Time, bool) {
-	at, err := time.Parse(time.RFC3339Nano, s.ExecutionStarted)
-	return at, err == nil && !at.IsZero()
 }
 
 // Encode returns the stored form (XDR).
