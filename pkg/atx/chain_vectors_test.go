@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -77,7 +77,7 @@ func statement(a *wire.ActivationTxV1) wire.Hash32 {
 		if a.NIPost.Membership.LeafIndex>>i&1 == 1 {
 			left, right = right, left
 		}
-		joined := merkle.Blake3(left, right)
+		joined := merkletest.Blake3(left, right)
 		value = joined[:]
 	}
 	return wire.Hash32(value)

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -381,7 +381,7 @@ func FuzzDecode(f *testing.F) {
 		} else {
 			canonical = codec.MustEncode(m.V2)
 			leaves := m.V2.FieldLeaves()
-			require.Equal(t, m.ID[:], merkle.Root(merkle.Blake3, leaves[:]))
+			require.Equal(t, m.ID[:], merkletest.Root(merkletest.Blake3, leaves[:]))
 		}
 		again, err := Decode(canonical, versions)
 		require.NoError(t, err)

@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -157,7 +157,7 @@ func (o *oracle) postsV2(a *wire.ActivationTxV2, set []wire.NodeID) (list []brok
 		}
 		members = append(members, broke{RuleMembership, func() bool {
 			indices, leaves := membersV2(a, n)
-			ok, err := merkle.Verify(merkle.Blake3, indices, leaves, n.Membership.Nodes, proof.Statement[:])
+			ok, err := merkletest.Verify(merkletest.Blake3, indices, leaves, n.Membership.Nodes, proof.Statement[:])
 			return err != nil || !ok
 		}})
 		weights = append(weights, broke{RuleWeight, func() bool { return o.weigh(units, proof.Leaves) }})
@@ -255,7 +255,7 @@ func (o *oracle) settle(t *rapid.T, a *wire.ActivationTxV2) {
 				continue
 			}
 			_, leaves := membersV2(a, &a.NiPosts[i])
-			proof.Statement = wire.Hash32(merkle.Root(merkle.Blake3, leaves))
+			proof.Statement = wire.Hash32(merkletest.Root(merkletest.Blake3, leaves))
 		}
 		o.state.poets[ref] = proof
 	}

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/atxtest"
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/internal/testutil/poettest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/poet"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -27,7 +27,7 @@ func TestTree_Vectors(t *testing.T) {
 		for i := range c.Leaves {
 			leaves[i] = c.Leaves[i]
 		}
-		require.Equal(t, []byte(c.Root), merkle.Root(merkle.Blake3, leaves))
+		require.EqualValues(t, wire.LeftAligned32(c.Root), wire.TreeRoot(leaves...))
 	})
 }
 
@@ -224,7 +224,7 @@ func TestATXv2_Vectors(t *testing.T) {
 			require.Equal(t, wire.Hash32(c.Roots.Certificates[i]), a.Marriages[i].MerkleRoot())
 		}
 		require.Equal(t, wire.ATXID(c.ID), m.ID)
-		require.Equal(t, []byte(c.ID), merkle.Root(merkle.Blake3, leaves[:]), "two implementations of the tree agree")
+		require.Equal(t, []byte(c.ID), merkletest.Root(merkletest.Blake3, leaves[:]), "two implementations of the tree agree")
 		sig, err := keyOf(c.Private).Sign(c.Prefix, signing.SignATXv2{ATX: a})
 		require.NoError(t, err)
 		require.Equal(t, wire.EdSignature(c.Signature), sig)
@@ -328,7 +328,7 @@ func checkCertificateList(t *testing.T, encoded, roots []vectors.Hex, count int,
 			leaves[i] = roots[i]
 		}
 	}
-	require.True(t, bytes.Equal(want, merkle.Root(merkle.Blake3, leaves)))
+	require.True(t, bytes.Equal(want, merkletest.Root(merkletest.Blake3, leaves)))
 }
 
 func TestMembership_Vectors(t *testing.T) {

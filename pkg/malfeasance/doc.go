@@ -5,8 +5,8 @@
 // whether to notify. They read stored state through Reader and verify a label of a PoST
 // proof through Posts.
 //
-// Version 2 proofs have no message in the network yet. Proofs of double marriages can
-// be created and verified (marry.go), but must not be sent.
+// Version 2 proofs have no message in the network yet. So only tests create and verify
+// proofs of double marriages, for their vectors (marry_test.go).
 //
 // Invariants:
 //   - The first proof against an identity is retained; a later valid one is accepted

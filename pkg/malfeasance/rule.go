@@ -25,14 +25,6 @@ const (
 	RuleNoPost          Rule = "no_post" // the ATX has no PoST proof to check
 )
 
-// Rules of double marriages (spec 04 §16).
-const (
-	RuleATXSignature         Rule = "bad_atx_signature"
-	RuleCertificateSignature Rule = "bad_certificate_signature"
-	RuleMarriageProof        Rule = "bad_marriage_proof"
-	RuleCertificateProof     Rule = "bad_certificate_proof"
-)
-
 // RuleError reports that a peer's proof breaks a rule.
 type RuleError = validation.Error[Rule]
 
@@ -41,13 +33,7 @@ func broken(r Rule, format string, args ...any) error { return validation.Broken
 // RuleOf returns the rule that err reports as broken, or "".
 func RuleOf(err error) Rule { return validation.RuleOf[Rule](err) }
 
-// Errors that do not count against a peer.
-var (
-	// ErrState wraps errors of Reader and Posts.
-	ErrState = errors.New("malfeasance state")
-	// ErrNotMarried means that an ATX has no certificate of the identity, so that no
-	// proof can be created.
-	ErrNotMarried = errors.New("identity is not married in the atx")
-)
+// ErrState wraps errors of Reader and Posts. It does not count against a peer.
+var ErrState = errors.New("malfeasance state")
 
 func failed(doing string, err error) error { return fmt.Errorf("%w: %s: %w", ErrState, doing, err) }

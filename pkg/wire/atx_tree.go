@@ -30,10 +30,10 @@ var zeroSubtrees = func() (roots [9]Hash32) {
 	return roots
 }()
 
-// treeRoot returns the root over a few leaves; odd levels are padded with a zero leaf
+// TreeRoot returns the root over a few leaves; odd levels are padded with a zero leaf
 // on the right. A zero-length leaf at an even position is dropped, as the streaming
 // rule of spec 01 §22.1 requires.
-func treeRoot(leaves ...[]byte) Hash32 {
+func TreeRoot(leaves ...[]byte) Hash32 {
 	return foldLevels(dropEmpty(leaves), 0, func(int) []byte { return zeroSubtrees[0][:] })
 }
 
@@ -46,7 +46,7 @@ func paddedRoot(leaves [][]byte, height int) Hash32 {
 		for len(rest) < 1<<height-dropped {
 			rest = append(rest, zeroSubtrees[0][:])
 		}
-		return treeRoot(rest...)
+		return TreeRoot(rest...)
 	}
 	return foldLevels(rest, height, func(level int) []byte { return zeroSubtrees[level][:] })
 }
@@ -95,18 +95,18 @@ func wideLeaf(v uint64) []byte {
 
 // MerkleRoot returns post_root of spec 01 §6.3.
 func (p *PostV1) MerkleRoot() Hash32 {
-	return treeRoot(u32leaf(p.Nonce), p.Indices, binary.LittleEndian.AppendUint64(nil, p.Pow))
+	return TreeRoot(u32leaf(p.Nonce), p.Indices, binary.LittleEndian.AppendUint64(nil, p.Pow))
 }
 
 // MerkleRoot returns initial_root of spec 01 §6.3.
 func (i *InitialAtxPartsV2) MerkleRoot() Hash32 {
 	post := i.Post.MerkleRoot()
-	return treeRoot(i.CommitmentATX[:], post[:])
+	return TreeRoot(i.CommitmentATX[:], post[:])
 }
 
 // MerkleRoot returns marriage_root of spec 01 §6.3.
 func (m *MarriageCertificate) MerkleRoot() Hash32 {
-	return treeRoot(m.ReferenceAtx[:], m.Signature[:])
+	return TreeRoot(m.ReferenceAtx[:], m.Signature[:])
 }
 
 // MerkleRoot returns subpost_root of spec 01 §6.3. ok is false if its previous ATX is
@@ -116,7 +116,7 @@ func (s *SubPostV2) MerkleRoot(previous []ATXID) (Hash32, bool) {
 		return Hash32{}, false
 	}
 	post := s.Post.MerkleRoot()
-	return treeRoot(u32leaf(s.MarriageIndex), previous[s.PrevATXIndex][:],
+	return TreeRoot(u32leaf(s.MarriageIndex), previous[s.PrevATXIndex][:],
 		wideLeaf(s.MembershipLeafIndex), post[:], u32leaf(s.NumUnits)), true
 }
 
@@ -133,7 +133,7 @@ func (n *NiPostsV2) MerkleRoot(previous []ATXID) Hash32 {
 	if len(posts) == MaxSubPosts && !slices.ContainsFunc(posts, func(l []byte) bool { return len(l) > 0 }) {
 		leaf = nil // no leaves and height 0: the root of an empty tree is empty
 	}
-	return treeRoot(codec.MustEncode(&n.Membership), n.Challenge[:], leaf)
+	return TreeRoot(codec.MustEncode(&n.Membership), n.Challenge[:], leaf)
 }
 
 // MarriagesRoot returns marriages_root of spec 01 §6.3.
@@ -177,5 +177,5 @@ func (a *ActivationTxV2) FieldLeaves() [9][]byte {
 // ID returns the root over all fields but smesher and signature (spec 01 §6.3).
 func (a *ActivationTxV2) ID() ATXID {
 	leaves := a.FieldLeaves()
-	return ATXID(treeRoot(leaves[:]...))
+	return ATXID(TreeRoot(leaves[:]...))
 }

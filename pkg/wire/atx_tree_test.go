@@ -7,17 +7,17 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // This file computes the tree of spec 01 §6.3 again in a slow and simple way: every
-// leaf, also the zero ones, is added to a tree of pkg/merkle.
+// leaf, also the zero ones, is added to a tree of merkletest.
 
 var zeroLeaf = make([]byte, 32)
 
-func stream(leaves ...[]byte) []byte { return merkle.Root(merkle.Blake3, leaves) }
+func stream(leaves ...[]byte) []byte { return merkletest.Root(merkletest.Blake3, leaves) }
 
 // streamPadded appends zero leaves up to n.
 func streamPadded(leaves [][]byte, n int) []byte {

@@ -1,4 +1,4 @@
-package merkle
+package merkletest
 
 import (
 	"github.com/smeshery/smeshery/pkg/wire"

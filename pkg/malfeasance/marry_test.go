@@ -1,9 +1,10 @@
 package malfeasance
 
 import (
+	"errors"
 	"fmt"
 
-	"github.com/smeshery/smeshery/pkg/merkle"
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -44,7 +45,7 @@ func buildMarry(id wire.NodeID, a *wire.ActivationTxV2, signer References) (*wir
 		return nil, err
 	}
 	fields := a.FieldLeaves()
-	_, marriage := merkle.Prove(merkle.Blake3, fields[:], marriagesLeaf)
+	_, marriage := merkletest.Prove(merkletest.Blake3, fields[:], marriagesLeaf)
 
 	leaves := make([][]byte, wire.MaxMarriages)
 	for i := range leaves {
@@ -54,7 +55,7 @@ func buildMarry(id wire.NodeID, a *wire.ActivationTxV2, signer References) (*wir
 		root := a.Marriages[i].MerkleRoot()
 		leaves[i] = root[:]
 	}
-	root, certificate := merkle.Prove(merkle.Blake3, leaves, uint64(index))
+	root, certificate := merkletest.Prove(merkletest.Blake3, leaves, uint64(index))
 	return &wire.MarryProof{
 		ATXID:                a.ID(),
 		MarriageRoot:         wire.Hash32(root),
@@ -121,7 +122,7 @@ func verifyMarry(v signing.Verifier, id wire.NodeID, p *wire.MarryProof) error {
 }
 
 func proves(index uint64, leaf []byte, nodes []wire.Hash32, root []byte) bool {
-	ok, err := merkle.Verify(merkle.Blake3, []uint64{index}, [][]byte{leaf}, nodes, root)
+	ok, err := merkletest.Verify(merkletest.Blake3, []uint64{index}, [][]byte{leaf}, nodes, root)
 	return ok && err == nil
 }
 
@@ -132,3 +133,14 @@ func hashes(nodes [][]byte) []wire.Hash32 {
 	}
 	return out
 }
+
+// Rules of double marriages (spec 04 §16).
+const (
+	RuleATXSignature         Rule = "bad_atx_signature"
+	RuleCertificateSignature Rule = "bad_certificate_signature"
+	RuleMarriageProof        Rule = "bad_marriage_proof"
+	RuleCertificateProof     Rule = "bad_certificate_proof"
+)
+
+// ErrNotMarried means that an ATX has no certificate of the identity, so that no proof can be created.
+var ErrNotMarried = errors.New("identity is not married in the atx")
