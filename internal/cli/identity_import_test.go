@@ -16,6 +16,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/codec"
@@ -55,7 +56,7 @@ func formerNode(t *testing.T, params *network.Params, name string) (dir string, 
 		"tick_count": 1, "sequence": 0, "coinbase": a.Coinbase[:], "validity": 0,
 		"weight": 1, "commitment_atx": make([]byte, 32),
 	})
-	require.NoError(t, postdata.SaveMetadata(postdata.At(postDir), &post.Metadata{
+	require.NoError(t, posttest.SaveMetadata(postDir, &post.Metadata{
 		NodeID: a.SmesherID, CommitmentATX: wire.ATXID{3}, LabelsPerUnit: 64, NumUnits: 1,
 		MaxFileSize: 1 << 20, Nonce: new(uint64),
 		NonceValue: make([]byte, post.LabelSize),

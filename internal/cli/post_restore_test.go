@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -65,7 +66,7 @@ func TestPostInit_RestoresMetadataFromLabels(t *testing.T) {
 	// Metadata of a smaller directory does not cost labels.
 	small := *want
 	small.NumUnits = 1
-	require.NoError(t, postdata.SaveMetadata(postdata.At(dir), &small))
+	require.NoError(t, posttest.SaveMetadata(dir, &small))
 	code, _, stderr = init()
 	require.Equal(t, exitError, code)
 	require.Contains(t, stderr, "postdata_1.bin")

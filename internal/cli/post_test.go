@@ -12,6 +12,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/provider"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -91,7 +92,7 @@ func TestPost_WholeCycle(t *testing.T) {
 	require.NoError(t, err)
 	want := *m.Nonce
 	m.Nonce, m.NonceValue = nil, nil
-	require.NoError(t, postdata.SaveMetadata(postdata.At(dir), m))
+	require.NoError(t, posttest.SaveMetadata(dir, m))
 	code, stdout, _ = postRun(t, "info", "--dir", dir)
 	require.Equal(t, exitDifferent, code)
 	require.Contains(t, stdout, "run post nonce")

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
@@ -110,7 +111,7 @@ func TestPostInit_ReadsALostNonce(t *testing.T) {
 	m, err := post.ParseMetadata([]byte(before[post.MetadataFile]))
 	require.NoError(t, err)
 	m.Nonce, m.NonceValue = nil, nil
-	require.NoError(t, postdata.SaveMetadata(postdata.At(dir), m))
+	require.NoError(t, posttest.SaveMetadata(dir, m))
 	runLine(t, "postcli -datadir %s %s", dir, eightFiles)
 	require.Equal(t, before, contentsOf(t, dir))
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
-	"github.com/smeshery/smeshery/pkg/fixed"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -138,7 +137,7 @@ func TestBallotSync_Vectors(t *testing.T) {
 		protocol, _ := New(p.epochStart(4), p, &chain{}, fakeKeys{})
 		for _, r := range c.Reports {
 			per := EligibilityWeight(uint64(r.Weight), r.Eligibilities)
-			require.Equal(t, fixed.FromBytes([16]byte(r.Per)), per)
+			require.Equal(t, [16]byte(r.Per), per.Bytes())
 			effects, err := protocol.ReportBallot(4, BallotReport{
 				Ballot: wire.BallotID(r.Ballot), Beacon: wire.Beacon(r.Beacon), Proofs: r.Proofs, Per: per,
 			})

@@ -93,9 +93,6 @@ func New(now time.Time, params Params, reader Reader, verifier Verifier) (*Proto
 	return p, p.flush()
 }
 
-// Phase returns the current phase.
-func (p *Protocol) Phase() Phase { return p.phase }
-
 // Join adds a local identity. It participates from the next epoch on.
 func (p *Protocol) Join(id wire.NodeID) { p.locals[id] = struct{}{} }
 

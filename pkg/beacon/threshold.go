@@ -39,15 +39,6 @@ func (t *Threshold) Passes(proof *wire.VrfSignature) bool {
 	return t.all || bytes.Compare(proof[:], t.below[:]) < 0
 }
 
-// Bytes returns the threshold as a big-endian integer.
-func (t *Threshold) Bytes() (out [proofBits/8 + 1]byte) {
-	copy(out[1:], t.below[:])
-	if t.all {
-		out[0] = 1
-	}
-	return out
-}
-
 // proposalFraction returns F of spec 05 §15.2, the share of proofs that pass. Each
 // rounding is part of the protocol.
 func proposalFraction(kappa uint64, q *big.Rat, atxs int) *big.Float {

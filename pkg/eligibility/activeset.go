@@ -96,7 +96,7 @@ func FirstBlockATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	for i := range references {
 		hashes[i] = references[i].ActiveSet
 	}
-	members, missing := resolve(h, epoch, rewarded)
+	members, missing := Resolve(h, epoch, rewarded)
 	h.Union(epoch, func(u *Union) {
 		if err = u.join(h, epoch, hashes, false); err == nil && missing == nil {
 			members.Union(&u.members)
@@ -137,8 +137,8 @@ func ballotATXs(h History, epoch wire.EpochID) (*atxcache.Set, error) {
 	return &u.members, nil
 }
 
-// resolve returns the set of a short list of ATXs. The error is a *MissingATXError.
-func resolve(h History, epoch wire.EpochID, ids []wire.ATXID) (*atxcache.Set, error) {
+// Resolve returns the set of a short list of ATXs. The error is a *MissingATXError.
+func Resolve(h History, epoch wire.EpochID, ids []wire.ATXID) (*atxcache.Set, error) {
 	var l atxcache.List
 	h.ReadATXs(epoch, func(e *atxcache.Epoch) { e.Resolve(ids, &l, nil) })
 	if len(l.Missing) > 0 {

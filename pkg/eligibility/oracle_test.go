@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/smeshery/smeshery/internal/testutil/eligibilitytest"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/fixed"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -15,7 +16,7 @@ import (
 // walk computes the count as the spec defines it.
 func walk(t require.TestingT, l eligibility.Lottery, f fixed.Num) uint16 {
 	for x := range l.Trials {
-		v, err := fixed.BinomialCDF(l.Trials, l.Chance, x)
+		v, err := binomialCDF(l.Trials, l.Chance, x)
 		require.NoError(t, err)
 		if v.Greater(f) {
 			return uint16(x)
@@ -41,8 +42,8 @@ func TestTable_MatchesLinearWalk(t *testing.T) {
 			for _, claim := range []uint16{want, want + 1, want + 2, want - 1, 0, 65535} {
 				valid, err := table.Valid(f, claim)
 				require.NoError(t, err)
-				below, _ := fixed.BinomialCDF(l.Trials, l.Chance, int64(claim)-1)
-				upTo, _ := fixed.BinomialCDF(l.Trials, l.Chance, int64(claim))
+				below, _ := binomialCDF(l.Trials, l.Chance, int64(claim)-1)
+				upTo, _ := binomialCDF(l.Trials, l.Chance, int64(claim))
 				require.Equal(t, !below.Greater(f) && f.Less(upTo), valid)
 			}
 		}
@@ -62,10 +63,10 @@ func TestTables_AreBounded(t *testing.T) {
 }
 
 func TestOracle_CacheIsDroppedOnlyWhenSynced(t *testing.T) {
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: 10,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{4: {{1}}},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{{1}: {Node: wire.NodeID{1}}, {2}: {Node: wire.NodeID{2}}},
+		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{{1}: {Node: wire.NodeID{1}}, {2}: {Node: wire.NodeID{2}}},
 	}
 	o := eligibility.NewOracle(eligibility.Params{LayersPerEpoch: 10, EffectiveGenesis: 19}, records, anyProof)
 	active := func() bool {
@@ -85,24 +86,24 @@ func TestOracle_CacheIsDroppedOnlyWhenSynced(t *testing.T) {
 }
 
 // brokenHistory returns another error than ErrNotFound.
-type brokenHistory struct{ *eligibility.Records }
+type brokenHistory struct{ *eligibilitytest.Records }
 
 var errBroken = errors.New("disk on fire")
 
 func (brokenHistory) FirstRewarded(wire.EpochID) ([]wire.ATXID, error) { return nil, errBroken }
 
 func TestOracle_HistoryErrorAborts(t *testing.T) {
-	_, err := eligibility.BuildActiveSet(brokenHistory{&eligibility.Records{LayersPerEpoch: 10}}, 4)
+	_, err := eligibility.BuildActiveSet(brokenHistory{&eligibilitytest.Records{LayersPerEpoch: 10}}, 4)
 	require.ErrorIs(t, err, errBroken)
 }
 
 // go-spacemesh crashes on a rewarded ATX whose ballots all lack epoch data; here the
 // active set of the first block is then not used.
 func TestOracle_RewardedATXWithoutReferenceBallot(t *testing.T) {
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: 10,
-		Blocks:         []eligibility.AppliedBlock{{Layer: 41, Rewarded: []wire.ATXID{{1}}}},
-		Ballots:        []eligibility.BallotRecord{{Layer: 40, Node: wire.NodeID{1}, ATX: wire.ATXID{1}}},
+		Blocks:         []eligibilitytest.AppliedBlock{{Layer: 41, Rewarded: []wire.ATXID{{1}}}},
+		Ballots:        []eligibilitytest.BallotRecord{{Layer: 40, Node: wire.NodeID{1}, ATX: wire.ATXID{1}}},
 		Beacons:        map[wire.EpochID]wire.Beacon{4: {1}},
 	}
 	_, err := eligibility.BuildActiveSet(records, 4)
@@ -110,11 +111,11 @@ func TestOracle_RewardedATXWithoutReferenceBallot(t *testing.T) {
 }
 
 func TestOracle_InvalidProofWinsNothing(t *testing.T) {
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: 10,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{4: {{1}}},
 		Beacons:        map[wire.EpochID]wire.Beacon{4: {1}},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{{1}: {Node: wire.NodeID{1}, Weight: 7}},
+		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{{1}: {Node: wire.NodeID{1}, Weight: 7}},
 	}
 	refuse := func(wire.NodeID, []byte, wire.VrfSignature) bool { return false }
 	o := eligibility.NewOracle(eligibility.Params{LayersPerEpoch: 10, EffectiveGenesis: 19}, records, refuse)
@@ -188,4 +189,12 @@ func BenchmarkValidate(b *testing.B) {
 			b.Fatal(ok, err)
 		}
 	}
+}
+
+func binomialCDF(n int64, p fixed.Num, x int64) (fixed.Num, error) {
+	d, err := fixed.NewBinomial(n, p)
+	if err != nil {
+		return fixed.Num{}, err
+	}
+	return d.CDF(x)
 }

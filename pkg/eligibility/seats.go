@@ -180,6 +180,3 @@ func (s *Tables) table(l Lottery) (*Table, error) {
 	s.tables[l] = t
 	return t, nil
 }
-
-// Len returns the number of cached tables.
-func (s *Tables) Len() int { return len(s.tables) }

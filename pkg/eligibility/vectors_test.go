@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/eligibilitytest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -17,11 +18,11 @@ func anyProof(wire.NodeID, []byte, wire.VrfSignature) bool { return true }
 // twoIdentities has one identity with the weight and another with the rest.
 func twoIdentities(weight, total uint64) (*eligibility.Oracle, wire.NodeID) {
 	node := wire.NodeID{1}
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: 10,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{4: {{1}, {2}}},
 		Beacons:        map[wire.EpochID]wire.Beacon{4: {1}},
-		ATXs: map[wire.ATXID]eligibility.IndexedATX{
+		ATXs: map[wire.ATXID]eligibilitytest.IndexedATX{
 			{1}: {Node: node, Weight: weight},
 			{2}: {Node: wire.NodeID{2}, Weight: total - weight},
 		},
@@ -176,13 +177,13 @@ func atxIDs(list []vectors.Hex) []wire.ATXID {
 	return out
 }
 
-func (c activeSetCase) records() *eligibility.Records {
-	r := &eligibility.Records{
+func (c activeSetCase) records() *eligibilitytest.Records {
+	r := &eligibilitytest.Records{
 		LayersPerEpoch: c.LayersPerEpoch,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{},
 		ActiveSets:     map[wire.Hash32][]wire.ATXID{},
 		Beacons:        map[wire.EpochID]wire.Beacon{},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{},
+		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{},
 	}
 	if c.Fallback != nil {
 		r.Fallbacks[c.Epoch] = atxIDs(c.Fallback)
@@ -196,17 +197,17 @@ func (c activeSetCase) records() *eligibility.Records {
 		r.Beacons[c.Epoch] = wire.Beacon(c.LocalBeacon)
 	}
 	for _, b := range c.Applied {
-		r.Blocks = append(r.Blocks, eligibility.AppliedBlock{
+		r.Blocks = append(r.Blocks, eligibilitytest.AppliedBlock{
 			Layer: b.Layer, Empty: b.Empty, Rewarded: atxIDs(b.Rewards),
 		})
 	}
 	for _, a := range c.ATXs {
 		if a.InIndex {
-			r.ATXs[wire.ATXID(a.ID)] = eligibility.IndexedATX{Node: wire.NodeID(a.Node), Weight: a.Weight}
+			r.ATXs[wire.ATXID(a.ID)] = eligibilitytest.IndexedATX{Node: wire.NodeID(a.Node), Weight: a.Weight}
 		}
 	}
 	for _, b := range c.Ballots {
-		record := eligibility.BallotRecord{Layer: b.Layer, Node: wire.NodeID(b.Node), ATX: wire.ATXID(b.ATX)}
+		record := eligibilitytest.BallotRecord{Layer: b.Layer, Node: wire.NodeID(b.Node), ATX: wire.ATXID(b.ATX)}
 		if b.ActiveSet != nil {
 			record.Declares = &eligibility.Declaration{
 				ActiveSet: wire.Hash32(b.ActiveSet), Beacon: wire.Beacon(b.Beacon),

@@ -79,25 +79,6 @@ func (x Num) MulChecked(y Num) (product Num, ok bool) {
 	return Num{lo: lo, hi: hi | sign}, true
 }
 
-// Float returns the nearest double, rounded towards zero.
-func (x Num) Float() float64 {
-	hi, lo := x.hi&^signBit, x.lo
-	shift := 0
-	if n := bits.Len64(hi); n > 0 {
-		// Retain 64 significant bits; lower ones do not affect the top 53.
-		lo = hi<<(64-n) | lo>>n
-		shift = n
-	}
-	if n := bits.Len64(lo); n > 53 {
-		lo &^= 1<<(n-53) - 1
-	}
-	f := math.Ldexp(float64(lo), shift-FractionBits)
-	if x.hi&signBit != 0 {
-		return -f
-	}
-	return f
-}
-
 // Crosses compares x with a threshold: it returns +1 above it, -1 below its negative,
 // else 0 (spec 06 §9.7).
 func (x Num) Crosses(threshold Num) int {

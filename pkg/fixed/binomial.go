@@ -9,17 +9,6 @@ const (
 	maxIterations = 300
 )
 
-// BinomialCDF returns the probability of at most x successes in n trials that succeed
-// with probability p each (spec 05 §2.7). It need not be monotone in its last bits. It
-// fails with ErrOverflow outside its domain.
-func BinomialCDF(n int64, p Num, x int64) (Num, error) {
-	d, err := NewBinomial(n, p)
-	if err != nil {
-		return Num{}, err
-	}
-	return d.CDF(x)
-}
-
 // Binomial is a binomial distribution, with the values that do not depend on x.
 type Binomial struct {
 	n        int64

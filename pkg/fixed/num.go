@@ -49,12 +49,6 @@ func FromUint64(v uint64) Num {
 // Max returns the largest magnitude, at which operations saturate.
 func Max() Num { return Num{hi: signBit - 1, lo: math.MaxUint64} }
 
-// FromWords returns the number with the words of a stored one (spec 06 §8).
-func FromWords(hi, lo uint64) Num { return Num{hi: hi, lo: lo} }
-
-// Words returns the words of the number, the sign on top of the high one.
-func (x Num) Words() (hi, lo uint64) { return x.hi, x.lo }
-
 // Fraction returns the number in [0,1) of a VRF proof: the low 56 bits of its first 8
 // bytes, little-endian (spec 05 §2.4).
 func Fraction(first8 [8]byte) Num {
@@ -98,11 +92,6 @@ func (x Num) Bytes() (out [16]byte) {
 	binary.BigEndian.PutUint64(out[:8], x.hi)
 	binary.BigEndian.PutUint64(out[8:], x.lo)
 	return out
-}
-
-// FromBytes returns the number of a result of Bytes.
-func FromBytes(b [16]byte) Num {
-	return Num{hi: binary.BigEndian.Uint64(b[:8]), lo: binary.BigEndian.Uint64(b[8:])}
 }
 
 func (x Num) String() string {

@@ -6,16 +6,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// WireForm returns a signed message in the form in which it is sent: a hare4 preround
-// has compact ids instead of the full list (spec 05 §10.1). The error is a *RuleError.
-func (h *Hare) WireForm(m *wire.HareMessage) (*wire.HareMessage, error) {
-	wired, err := h.wireForm(m)
-	if err != nil {
-		return nil, err
-	}
-	return wired, nil
-}
-
 func (h *Hare) wireForm(m *wire.HareMessage) (*wire.HareMessage, *RuleError) {
 	wired := *m
 	if !h.isCompact(m) {

@@ -5,8 +5,8 @@ import "github.com/smeshery/smeshery/pkg/wire"
 // Effect is an action that the caller must execute.
 type Effect interface{ effect() }
 
-// Prove requests the identities' VRF proofs of Message. The caller returns them with
-// Proofs, or the counted seats with Seats.
+// Prove requests the identities' VRF proofs of Message. The caller counts their seats
+// with the oracle, and returns them with Seats.
 type Prove struct {
 	Layer      wire.LayerID
 	At         wire.IterRound

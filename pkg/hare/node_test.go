@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/eligibilitytest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/hare"
@@ -56,11 +57,11 @@ func (s setting) params(hare4 bool) hare.Params {
 }
 
 func (s setting) oracle() *eligibility.Oracle {
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: s.LayersPerEpoch,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{},
 		Beacons:        map[wire.EpochID]wire.Beacon{s.Layer.Epoch(s.LayersPerEpoch): wire.Beacon(s.Beacon)},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{},
+		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{},
 	}
 	p := eligibility.Params{
 		LayersPerEpoch: s.LayersPerEpoch, Confidence: s.Confidence, EffectiveGenesis: s.EffectiveGenesis,
@@ -72,7 +73,7 @@ func (s setting) oracle() *eligibility.Oracle {
 	for _, id := range s.Identities {
 		atx := wire.ATXID(id.ATX)
 		records.Fallbacks[epoch] = append(records.Fallbacks[epoch], atx)
-		records.ATXs[atx] = eligibility.IndexedATX{Node: wire.NodeID(id.NodeID), Weight: id.Weight}
+		records.ATXs[atx] = eligibilitytest.IndexedATX{Node: wire.NodeID(id.NodeID), Weight: id.Weight}
 	}
 	return eligibility.NewOracle(p, records, vrf.Verify)
 }

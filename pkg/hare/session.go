@@ -67,23 +67,8 @@ func (h *Hare) prepare(s *session) []Effect {
 	}}
 }
 
-// Proofs passes the proofs that Prove requested, all in one call. If they arrive after
+// Seats passes the seats of the proofs that Prove requested, all in one call. If they arrive after
 // their round was executed, the messages are still sent, until the next round.
-func (h *Hare) Proofs(layer wire.LayerID, at wire.IterRound, proofs []Proof) []Effect {
-	if s := h.session(layer); s == nil || !s.awaits(at) {
-		return nil
-	}
-	var seats []Seated
-	for _, p := range proofs {
-		count, err := h.oracle.Count(h.params.Seat(layer, at, p.Node, p.Proof))
-		if err == nil && count > 0 {
-			seats = append(seats, Seated{p.Node, wire.HareEligibility{Proof: p.Proof, Count: count}})
-		}
-	}
-	return h.Seats(layer, at, seats)
-}
-
-// Seats is like Proofs, with seats that the oracle has already counted.
 func (h *Hare) Seats(layer wire.LayerID, at wire.IterRound, seats []Seated) []Effect {
 	s := h.session(layer)
 	if s == nil || !s.awaits(at) {

@@ -13,7 +13,7 @@ import (
 func BenchmarkWork(b *testing.B) {
 	const leaves = 0x0_aaaa_aaaa_a
 	parked := make([]Node, 18)
-	for name, engine := range map[string]sha256x.Engine{"portable": sha256x.Portable(), "best": sha256x.Best()} {
+	for name, engine := range map[string]sha256x.Engine{"portable": portableEngine, "best": sha256x.Best()} {
 		b.Run(name, func(b *testing.B) {
 			w, err := newWork(engine, make([]byte, 32), DefaultStoredLayer)
 			require.NoError(b, err)
@@ -31,7 +31,7 @@ func BenchmarkWork(b *testing.B) {
 func BenchmarkVerifyProof(b *testing.B) {
 	statement := make([]byte, 32)
 	proof := proofOf(b, statement, 20000, 6, SecurityParam)
-	for name, engine := range map[string]sha256x.Engine{"portable": sha256x.Portable(), "best": sha256x.Best()} {
+	for name, engine := range map[string]sha256x.Engine{"portable": portableEngine, "best": sha256x.Best()} {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {

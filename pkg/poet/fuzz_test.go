@@ -30,7 +30,7 @@ func FuzzVerifyProof(f *testing.F) {
 			return
 		}
 		native := verifyProof(sha256x.Best(), statement, &proof, count)
-		portable := verifyProof(sha256x.Portable(), statement, &proof, count)
+		portable := verifyProof(portableEngine, statement, &proof, count)
 		require.Equal(t, native, portable)
 		var broken *RuleError
 		if native != nil {

@@ -22,9 +22,6 @@ type Hasher struct {
 	msg    []byte
 }
 
-// NewHasher returns a hasher with the statement, of any length, as salt.
-func NewHasher(statement []byte) *Hasher { return newHasher(sha256x.Best(), statement) }
-
 func newHasher(engine sha256x.Engine, statement []byte) *Hasher {
 	const labelPath = 8 + 64*len(Node{})
 	msg := make([]byte, 0, len(statement)+labelPath+sha256x.MaxPadding)
@@ -36,16 +33,6 @@ func newHasher(engine sha256x.Engine, statement []byte) *Hasher {
 func (h *Hasher) Node(dst *Node, left, right []byte) {
 	msg := append(append(h.msg[:h.salt], left...), right...)
 	h.engine.SumPadded(dst, sha256x.Pad(msg), len(msg))
-}
-
-// Label stores the label of a leaf in dst. siblings are the left siblings on its path,
-// the lowest first (spec 03 §3.3).
-func (h *Hasher) Label(dst *Node, leaf uint64, siblings ...[]byte) {
-	msg := h.labelStart(leaf)
-	for _, sibling := range siblings {
-		msg = append(msg, sibling...)
-	}
-	h.finishLabel(dst, msg)
 }
 
 func (h *Hasher) labelStart(leaf uint64) []byte {

@@ -100,15 +100,3 @@ func checkIndices(indices []uint64, leaves int) error {
 	}
 	return nil
 }
-
-// Parked returns, for every layer, the node without a sibling yet, or nil.
-func (t *MembershipTree) Parked() []*Node {
-	parked := make([]*Node, t.parked.layers())
-	for layer := range parked {
-		if t.parked.leaves>>layer&1 == 1 {
-			node := t.parked.parked[layer]
-			parked[layer] = &node
-		}
-	}
-	return parked
-}

@@ -60,7 +60,7 @@ func TestWork_MatchesPlain(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		statement := rapid.SliceOfN(rapid.Byte(), 0, 70).Draw(t, "statement")
 		count := rapid.IntRange(1, 70).Draw(t, "leaves")
-		engine := rapid.SampledFrom([]sha256x.Engine{sha256x.Portable(), sha256x.Best()}).Draw(t, "engine")
+		engine := rapid.SampledFrom([]sha256x.Engine{portableEngine, sha256x.Best()}).Draw(t, "engine")
 		want := plainTree(plainWork(statement, count), plainJoin(statement))
 		w, err := newWork(engine, statement, 0)
 		require.NoError(t, err)
@@ -97,7 +97,7 @@ func TestOpening_ProofIsIndependentOfStoredLayer(t *testing.T) {
 		statement := rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "statement")
 		want := proofOf(t, statement, leaves, 0, count)
 		require.Equal(t, want, proofOf(t, statement, leaves, layer, count))
-		for _, engine := range []sha256x.Engine{sha256x.Portable(), sha256x.Best()} {
+		for _, engine := range []sha256x.Engine{portableEngine, sha256x.Best()} {
 			require.NoError(t, verifyProof(engine, statement, &want, count))
 		}
 	})

@@ -29,12 +29,6 @@ type Work struct {
 	stored int
 }
 
-// NewWork starts work at leaf 0. Advance will return the nodes of layer stored. It fails if stored
-// exceeds MaxStoredLayer.
-func NewWork(statement []byte, stored uint8) (*Work, error) {
-	return ResumeWork(Checkpoint{Statement: statement, StoredLayer: stored})
-}
-
 // ResumeWork resumes work at a checkpoint. The error is ErrCheckpoint.
 func ResumeWork(c Checkpoint) (*Work, error) {
 	w, err := newWork(sha256x.Best(), c.Statement, c.StoredLayer)

@@ -14,11 +14,6 @@ import (
 // invalid (spec 02 §7.3).
 func NonceGroup(nonce uint32) uint32 { return nonce / NoncesPerGroup }
 
-// NonceGroups returns the range [from, to) of the groups of the nonces [start, end).
-func NonceGroups(start, end uint32) (from, to uint32) {
-	return start / NoncesPerGroup, (end + NoncesPerGroup - 1) / NoncesPerGroup
-}
-
 // GroupKey returns the AES-128 key of a nonce group. It depends on all 64 bits of pow
 // (spec 02 §7.3).
 func GroupKey(challenge wire.Hash32, group uint32, pow uint64) [16]byte {

@@ -46,19 +46,3 @@ func UnpackIndex(packed []byte, width, ordinal int) (index uint64, ok bool) {
 	}
 	return index, true
 }
-
-// UnpackIndices returns all complete indices. There may be one more than was packed, if
-// the padding is long enough.
-func UnpackIndices(packed []byte, width int) []uint64 {
-	if width <= 0 || width > 64 {
-		return nil
-	}
-	out := make([]uint64, 0, len(packed)*8/width)
-	for m := 0; ; m++ {
-		index, ok := UnpackIndex(packed, width, m)
-		if !ok {
-			return out
-		}
-		out = append(out, index)
-	}
-}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/engine/randomx"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -248,7 +249,7 @@ func requireProves(t *testing.T, c *proofCase) {
 		file := data[from : from+layout.InFile(k)*post.LabelSize]
 		require.NoError(t, os.WriteFile(filepath.Join(dir, postdata.FileName(k)), file, 0o600))
 	}
-	require.NoError(t, postdata.SaveMetadata(postdata.At(dir), &post.Metadata{
+	require.NoError(t, posttest.SaveMetadata(dir, &post.Metadata{
 		NodeID: task.Statement.NodeID, CommitmentATX: task.Statement.CommitmentATX,
 		LabelsPerUnit: uint64(c.LabelsPerUnit), NumUnits: c.NumUnits, MaxFileSize: uint64(c.MaxFileSize),
 	}))

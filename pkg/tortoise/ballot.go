@@ -1,9 +1,6 @@
 package tortoise
 
-import (
-	"github.com/smeshery/smeshery/pkg/fixed"
-	"github.com/smeshery/smeshery/pkg/wire"
-)
+import "github.com/smeshery/smeshery/pkg/wire"
 
 // EpochData has the values that the first ballot of an identity in an epoch declares.
 type EpochData struct {
@@ -85,12 +82,6 @@ type Decoded struct {
 	votes *decoded
 	known bool
 }
-
-// Weight returns the weight of the ballot.
-func (d *Decoded) Weight() fixed.Num { return d.ballot.weight() }
-
-// Known reports whether the ballot is already stored.
-func (d *Decoded) Known() bool { return d.known }
 
 // Decode decodes the votes of a ballot and compares them with the signed opinion (spec
 // 06 §9.5). It does not change the state. All errors are a *RuleError.

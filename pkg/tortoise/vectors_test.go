@@ -15,7 +15,8 @@ import (
 )
 
 func text(x fixed.Num) string {
-	hi, lo := x.Words()
+	b := x.Bytes()
+	hi, lo := binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])
 	return hex.EncodeToString(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(nil, lo), hi))
 }
 

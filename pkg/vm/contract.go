@@ -36,18 +36,6 @@ func (k *contract) Serialize(c *codec.Coder) {
 	}
 }
 
-// args returns the arguments of the contract's template.
-func (k *contract) args() codec.Serializer {
-	switch k.template {
-	case Wallet:
-		return &k.wallet
-	case Vault:
-		return &k.vault
-	default:
-		return &k.multisig
-	}
-}
-
 // has reports whether the template has the method.
 func (t Template) has(method uint8) bool {
 	return method == MethodSpawn || method == MethodSpend || method == MethodDrain && t == Vesting

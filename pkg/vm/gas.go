@@ -38,18 +38,6 @@ const (
 		gasUpdateWord*((sizeBalance+sizeDrained+7)/8)
 )
 
-// Gas is the gas that a template charges for a method (spec 07 §5.2): Base for any
-// transaction, Load for reading the principal, Exec for the method.
-type Gas struct{ Base, Load, Exec uint64 }
-
-// GasOf returns the gas of a method (spec 07 §5.2) for an account that requires that
-// many signatures of its keys; wallets and vaults ignore both numbers. For a method
-// that the template does not have, it is NoGas.
-func GasOf(t Template, method uint8, required, keys int) Gas {
-	k := contract{template: t, multisig: MultisigArgs{Required: uint8(required)}}
-	return Gas{Base: k.baseGas(method), Load: loadGas(t, keys), Exec: execGas(t, method, keys)}
-}
-
 // DataGas returns the gas for a raw transaction of size bytes.
 func DataGas(size int) uint64 { return gasDataWord * words(size) }
 

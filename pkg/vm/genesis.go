@@ -32,15 +32,3 @@ func GenesisAccounts(p *network.Params) ([]wire.Account, error) {
 	}
 	return out, nil
 }
-
-// MainnetVault returns the vault for the vesting account of the given keys, with total
-// in smidge and mainnet's schedule (spec 07 §10.3).
-func MainnetVault(keys MultisigArgs, total uint64) VaultArgs {
-	return VaultArgs{
-		Owner:   Principal(Vesting, &keys),
-		Total:   total,
-		Initial: total / 4,
-		Start:   VestingStart,
-		End:     VestingEnd,
-	}
-}

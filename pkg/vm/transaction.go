@@ -30,19 +30,6 @@ type Transaction struct {
 // Raw returns the bytes that were parsed.
 func (tx *Transaction) Raw() []byte { return tx.raw }
 
-// Args returns the method's arguments: WalletArgs, MultisigArgs, VaultArgs,
-// SpendArgs or DrainArgs. It is overwritten by the next Parse.
-func (tx *Transaction) Args() codec.Serializer {
-	switch tx.Header.Method {
-	case MethodSpawn:
-		return tx.spawned.args()
-	case MethodSpend:
-		return &tx.spend
-	default:
-		return &tx.drain
-	}
-}
-
 // head is the part of a transaction that can be read without the state.
 type head struct {
 	version   uint8

@@ -21,31 +21,3 @@ func (a *VaultArgs) Vested(layer wire.LayerID) uint64 {
 	vested, _ := bits.Div64(high, low, uint64(a.End-a.Start))
 	return vested
 }
-
-// Mainnet's vaults (spec 07 §10.3).
-const (
-	VestingStart    wire.LayerID = 105120
-	VestingEnd      wire.LayerID = 420480
-	TotalVaulted    uint64       = 150_000_000_000_000_000
-	vestingPerLayer              = TotalVaulted / uint64(VestingEnd-VestingStart)
-)
-
-// NetworkVested returns the vested amount of all mainnet vaults at a layer, in smidge
-// (spec 07 §7.5).
-func NetworkVested(layer wire.LayerID) uint64 {
-	switch {
-	case layer < VestingStart:
-		return 0
-	case layer >= VestingEnd:
-		return TotalVaulted
-	}
-	return uint64(layer-VestingStart) * vestingPerLayer
-}
-
-// NetworkVestedIn returns the amount that vests in one layer, in smidge.
-func NetworkVestedIn(layer wire.LayerID) uint64 {
-	if layer == 0 {
-		return NetworkVested(0)
-	}
-	return NetworkVested(layer) - NetworkVested(layer-1)
-}

@@ -86,15 +86,6 @@ func RightAligned32(b []byte) (out Hash32) {
 	return out
 }
 
-// RightAligned20 is like RightAligned32, for 20 bytes.
-func RightAligned20(b []byte) (out Hash20) {
-	if len(b) > len(out) {
-		b = b[len(b)-len(out):]
-	}
-	copy(out[len(out)-len(b):], b)
-	return out
-}
-
 // LeftAligned32 returns the first 32 bytes of b, padded on the right if b is shorter:
 // the conversion to an ATXID, NodeID or PoetProofRef (spec 01 §3.2).
 func LeftAligned32(b []byte) (out [32]byte) {

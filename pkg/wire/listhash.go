@@ -2,7 +2,6 @@ package wire
 
 import (
 	"encoding/binary"
-	"slices"
 
 	"github.com/zeebo/blake3"
 )
@@ -15,13 +14,6 @@ func HashATXList(ids []ATXID) (out Hash32) {
 	}
 	h.Sum(out[:0])
 	return out
-}
-
-// HashSorted20 hashes a sorted copy of the ids like HashPresorted20 (spec 01 §3.4).
-func HashSorted20[T ~[20]byte](ids []T, extra []byte) Hash32 {
-	sorted := slices.Clone(ids)
-	slices.SortFunc(sorted, Compare20[T])
-	return HashPresorted20(sorted, extra)
 }
 
 // HashPresorted20 hashes extra and the ids in the given order, each padded to 32 bytes.

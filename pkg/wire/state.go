@@ -65,18 +65,6 @@ func (h *TxHeader) Serialize(c *codec.Coder) {
 // Fee returns the maximum fee in smidge, modulo 2^64.
 func (h *TxHeader) Fee() uint64 { return h.MaxGas * h.GasPrice }
 
-// Transaction is a raw transaction with the header it parsed to.
-type Transaction struct {
-	RawTx
-	TxHeader *TxHeader
-}
-
-// Serialize implements codec.Serializer (spec 01 §14.1).
-func (t *Transaction) Serialize(c *codec.Coder) {
-	t.RawTx.Serialize(c)
-	codec.Option(c, &t.TxHeader)
-}
-
 // Status of an applied transaction.
 const (
 	TxSuccess uint8 = iota

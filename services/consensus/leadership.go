@@ -194,9 +194,6 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	return duties.Wait()
 }
 
-// Leading reports whether this process is the leader.
-func (s *Service) Leading() bool { return s.candidate != nil && s.candidate.leadership.Load() != nil }
-
 // Notify makes hare and the making of blocks check the clock, for clocks that tests move.
 func (s *Service) Notify() {
 	if s.candidate == nil {

@@ -27,7 +27,7 @@ func requireSetIsFetched(t *testing.T, size int) {
 	s, ids := serveTo(t, node.ID(), node, fetcher), settest.IDs(size)
 	hash, insert, start := setstream.Hash(ids), s.insert("consensus"), 0
 	insert("INSERT INTO activesets (id, epoch, size) VALUES ($1, 9, $2)", hash[:], size)
-	for piece := range setstream.Cut(setstream.Of(ids)) {
+	for piece := range setstream.Cut(settest.Stream(ids)) {
 		insert(`WITH p AS (INSERT INTO pieces VALUES ($3, $4)) INSERT INTO activeset_pieces VALUES ($1, $2, $3)`,
 			hash[:], start, piece[0][:], setstream.Bytes(piece))
 		start += len(piece)

@@ -11,6 +11,7 @@ import (
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -106,7 +107,7 @@ func TestAttack_HardLinks(t *testing.T) {
 	require.NoError(t, os.MkdirAll(dir, 0o700))
 	w := start(t, filepath.Join(root, "post"), nil)
 	require.NoError(t, os.Link(secret, filepath.Join(dir, postdata.FileName(0))))
-	require.NoError(t, postdata.SaveMetadata(postdata.At(dir), &post.Metadata{
+	require.NoError(t, posttest.SaveMetadata(dir, &post.Metadata{
 		NodeID: node(1), CommitmentATX: wire.ATXID{1}, LabelsPerUnit: 256, NumUnits: 2, MaxFileSize: 1024,
 	}))
 	w.give(initTask(1, 1, 2))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -43,7 +44,7 @@ func TestFiles_DamageIsReportedAndRepairedDataIsUsed(t *testing.T) {
 			m, err := postdata.LoadMetadata(postdata.At(dir))
 			require.NoError(t, err)
 			change(m)
-			require.NoError(t, postdata.SaveMetadata(postdata.At(dir), m))
+			require.NoError(t, posttest.SaveMetadata(dir, m))
 		}
 	}
 	truncate := func(name string, size int64) func(*testing.T, string) {

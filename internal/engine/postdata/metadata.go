@@ -22,17 +22,6 @@ func LoadMetadata(dir Dir) (*post.Metadata, error) {
 	return f.metadata()
 }
 
-// SaveMetadata replaces the metadata file atomically. It fails with ErrDiskFull if the disk is
-// full.
-func SaveMetadata(dir Dir, m *post.Metadata) error {
-	f, err := dir.open()
-	if err != nil {
-		return fmt.Errorf("save metadata: %w", err)
-	}
-	defer f.close()
-	return f.saveMetadata(m)
-}
-
 // Reset deletes all label files, the metadata, and the work of a proof or a growth, nothing else (spec 02 §5.9). If one
 // is a link or belongs to another user, it fails with ErrRefused and deletes nothing.
 func Reset(dir Dir) error {

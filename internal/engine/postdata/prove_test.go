@@ -74,7 +74,12 @@ func TestProve_ResumesAfterEachStep(t *testing.T) {
 		for group, times := range r.solver.solved {
 			require.Equal(t, 1, times, "group %d was solved again", group)
 		}
-		indices := post.UnpackIndices(proof.Indices, post.IndexBits(1024))[:20]
+		indices := make([]uint64, 20)
+		for i := range indices {
+			index, ok := post.UnpackIndex(proof.Indices, post.IndexBits(1024), i)
+			require.True(t, ok)
+			indices[i] = index
+		}
 		slices.Sort(indices)
 		require.Len(t, slices.Compact(indices), 20, "a label was counted again")
 

@@ -13,6 +13,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/smeshery/smeshery/internal/engine/cpu"
+	"github.com/smeshery/smeshery/internal/testutil/posttest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -218,7 +219,7 @@ func edit(t *testing.T, dir string, s *step) {
 				meta.LastPosition = &position
 			}
 		}
-		require.NoError(t, SaveMetadata(At(dir), meta))
+		require.NoError(t, posttest.SaveMetadata(dir, meta))
 	default:
 		require.Failf(t, "unknown action", "%s", s.Action)
 	}

@@ -7,18 +7,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/post"
 )
 
-// Status of a directory (spec 02 §5.1).
-type Status string
-
-// The states.
-const (
-	StatusNotStarted   Status = "NotStarted"
-	StatusStarted      Status = "Started"
-	StatusInitializing Status = "Initializing"
-	StatusCompleted    Status = "Completed"
-	StatusError        Status = "Error"
-)
-
 // Session initializes one directory. Run may be called again after it has failed.
 type Session struct {
 	opts       Options
@@ -127,37 +115,11 @@ func (s *Session) reference(index uint64) (post.FullLabel, error) {
 	return s.labeler.Label(post.Place{Commitment: s.commitment, Index: index}), nil
 }
 
-// Status returns the state of the initialization. It may be called during Run.
-func (s *Session) Status() Status {
-	if s.running.Load() {
-		return StatusInitializing
-	}
-	f, err := s.opts.Dir.open()
-	if err != nil {
-		return StatusError
-	}
-	defer f.close()
-	switch labels, err := f.labels(); {
-	case err != nil:
-		return StatusError
-	case labels == 0:
-		return StatusNotStarted
-	case labels == s.layout.Labels:
-		return StatusCompleted
-	default:
-		return StatusStarted
-	}
-}
-
 // Span returns the index of the run's first label, and that after its last.
 func (s *Session) Span() (first, end uint64) {
 	from, to, _ := s.opts.files(s.layout) // Run reports an invalid range
 	return s.layout.FirstOf(from), s.layout.FirstOf(to) + s.layout.InFile(to)
 }
-
-// Position returns the index after the last label that is on disk, in the range of
-// files of the run.
-func (s *Session) Position() uint64 { return s.position.Load() }
 
 // Metadata returns the content of the metadata file. It must not be called during Run.
 func (s *Session) Metadata() post.Metadata { return s.meta }

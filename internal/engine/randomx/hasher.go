@@ -133,9 +133,6 @@ func (h *Hasher) fillDataset(ctx context.Context, cores int) error {
 	return ctx.Err()
 }
 
-// Flags returns the flags in use, after fallbacks.
-func (h *Hasher) Flags() Flags { return h.flags }
-
 // Hash returns the RandomX hash of input. It waits for a free machine. The error is ErrClosed.
 func (h *Hasher) Hash(input []byte) (out [32]byte, err error) {
 	vm, err := h.acquireVM()

@@ -134,13 +134,6 @@ func (l *Lazy) hasher() (_ *Hasher, err error) {
 	return l.light, err
 }
 
-// Open reports whether a Hasher is open and uses memory.
-func (l *Lazy) Open() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.light != nil || l.fast != nil
-}
-
 // Close frees the memory after the last running call. Later calls fail with ErrClosed.
 func (l *Lazy) Close() {
 	l.mu.Lock()

@@ -106,10 +106,6 @@ func (r *Round) storeProof(proof wire.PoetProof) error {
 	return nil
 }
 
-// StoredProof returns the proof in a directory, also if other files of the round are
-// missing; nil if there is none.
-func StoredProof(dir FS) (*wire.PoetProof, error) { return loadProof(dir) }
-
 func loadProof(dir FS) (*wire.PoetProof, error) {
 	sealed, err := dir.ReadFile(proofFile)
 	if errors.Is(err, fs.ErrNotExist) {

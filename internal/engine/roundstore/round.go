@@ -137,9 +137,6 @@ func (r *Round) openLayer(nodes uint64) error {
 // Leaves returns the number of leaves.
 func (r *Round) Leaves() uint64 { return r.work.Leaves() }
 
-// Saved returns the number of leaves at the last checkpoint.
-func (r *Round) Saved() uint64 { return r.saved }
-
 // Work adds leaves until over reports that the round's time is up and there are enough
 // for a proof, at least one batch (spec 03 §3.5). Then it writes a checkpoint and
 // returns nil. When the context ends, it writes a checkpoint and returns the context's

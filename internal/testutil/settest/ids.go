@@ -2,6 +2,7 @@ package settest
 
 import (
 	"encoding/binary"
+	"iter"
 	"math"
 	"math/rand/v2"
 
@@ -19,4 +20,9 @@ func IDs(n int) []wire.ATXID {
 		}
 	}
 	return ids
+}
+
+// Stream returns a stream of ids that are in memory.
+func Stream(ids []wire.ATXID) iter.Seq[[]wire.ATXID] {
+	return func(yield func([]wire.ATXID) bool) { yield(ids) }
 }

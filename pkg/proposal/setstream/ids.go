@@ -26,11 +26,6 @@ func IDs(raw []byte) []wire.ATXID {
 	return unsafe.Slice((*wire.ATXID)(raw), len(raw)/IDSize)
 }
 
-// Of returns a stream of ids that are in memory.
-func Of(ids []wire.ATXID) iter.Seq[[]wire.ATXID] {
-	return func(yield func([]wire.ATXID) bool) { yield(ids) }
-}
-
 // Hasher computes wire.HashATXList of a stream.
 type Hasher struct{ state *blake3.Hasher }
 

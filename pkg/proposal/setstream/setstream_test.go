@@ -63,7 +63,7 @@ func TestCut_SimilarSetsSharePieces(t *testing.T) {
 	require.True(t, slices.Equal(ids, all))
 	require.Greater(t, len(known), 10)
 	others := 0
-	for piece := range setstream.Cut(setstream.Of(ids[3:])) {
+	for piece := range setstream.Cut(settest.Stream(ids[3:])) {
 		if !known[setstream.Hash(piece)] {
 			others++
 		}

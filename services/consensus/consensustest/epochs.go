@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store/read/consensus"
+	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
@@ -90,7 +91,7 @@ func (t *Tables) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]
 	if unlock(); !ok {
 		return consensus.ErrNoActiveSet
 	}
-	for ids := range setstream.Cut(setstream.Of(set.Set)) {
+	for ids := range setstream.Cut(settest.Stream(set.Set)) {
 		if err := yield(ids); err != nil {
 			return err
 		}
@@ -102,7 +103,7 @@ func (t *Tables) ActiveSetIDs(_ context.Context, hash wire.Hash32, yield func([]
 func (t *Tables) Pieces(_ context.Context, set wire.Hash32) (out []db.Piece, _ error) {
 	defer t.lock()()
 	start := 0
-	for ids := range setstream.Cut(setstream.Of(t.sets[set].Set)) {
+	for ids := range setstream.Cut(settest.Stream(t.sets[set].Set)) {
 		out = append(out, db.Piece{Hash: setstream.Hash(ids), Start: start, Size: len(ids)})
 		start += len(ids)
 	}

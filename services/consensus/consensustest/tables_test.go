@@ -12,10 +12,10 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/block"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/mesh"
-	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -82,7 +82,7 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.InsertBeacon(ctx, epoch, wire.Beacon{n}, d.flip()) },
 		func() error {
 			stored := db.ActiveSet{ID: set.Hash(), Epoch: epoch, Size: len(set.Set)}
-			return q.InsertActiveSet(ctx, stored, []string{"", "peer"}[d.IntN(2)], setstream.Of(set.Set))
+			return q.InsertActiveSet(ctx, stored, []string{"", "peer"}[d.IntN(2)], settest.Stream(set.Set))
 		},
 		func() error { return q.CorrectActiveSet(ctx, set.Hash(), epoch) },
 		func() error {

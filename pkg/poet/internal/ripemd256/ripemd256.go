@@ -23,9 +23,6 @@ func Initial() State {
 	}
 }
 
-// Sum returns the hash of msg.
-func Sum(msg []byte) [Size]byte { return Finish(Initial(), 0, msg) }
-
 // Finish returns the hash of a message of which the first done bytes, whole blocks,
 // were hashed into state; rest is the remainder.
 func Finish(state State, done uint64, rest []byte) (digest [Size]byte) {

@@ -25,9 +25,6 @@ type Engine struct {
 // Best returns the fastest engine of this processor.
 func Best() Engine { return Engine{native: supported()} }
 
-// Portable returns the engine that runs on every processor.
-func Portable() Engine { return Engine{} }
-
 // Chain replaces digest by its n-fold SHA-256.
 func (e Engine) Chain(digest *Digest, n int) {
 	if e.native {

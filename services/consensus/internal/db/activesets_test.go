@@ -32,7 +32,7 @@ func newSets(t *testing.T) sets {
 
 func (s sets) insert(epoch wire.EpochID, peer string, ids []wire.ATXID) wire.Hash32 {
 	set := db.ActiveSet{ID: setstream.Hash(ids), Epoch: epoch, Size: len(ids)}
-	require.NoError(s.t, s.InsertActiveSet(s.t.Context(), set, peer, setstream.Of(ids)))
+	require.NoError(s.t, s.InsertActiveSet(s.t.Context(), set, peer, settest.Stream(ids)))
 	return set.ID
 }
 
@@ -103,7 +103,7 @@ func TestActiveSets_AreServedAsTheyArrived(t *testing.T) {
 func TestActiveSets_StreamThatEndsEarlyStoresNothing(t *testing.T) {
 	s, ids := newSets(t), settest.IDs(50_000)
 	set := db.ActiveSet{ID: setstream.Hash(ids), Size: len(ids)}
-	require.ErrorIs(t, s.InsertActiveSet(t.Context(), set, "", setstream.Of(ids[:49_999])), db.ErrOtherIDs)
+	require.ErrorIs(t, s.InsertActiveSet(t.Context(), set, "", settest.Stream(ids[:49_999])), db.ErrOtherIDs)
 	require.False(t, s.has(set.ID))
 	require.Zero(t, s.storedIDs())
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/testutil/eligibilitytest"
 	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -181,15 +182,15 @@ func (c *cluster) verifier() signing.Verifier {
 
 func (c *cluster) oracle() *lockedOracle {
 	epoch := c.params.Epoch(c.genesis + 1)
-	records := &eligibility.Records{
+	records := &eligibilitytest.Records{
 		LayersPerEpoch: c.params.LayersPerEpoch,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{},
 		Beacons:        map[wire.EpochID]wire.Beacon{epoch: beacon},
-		ATXs:           map[wire.ATXID]eligibility.IndexedATX{},
+		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{},
 	}
 	for _, id := range c.ids {
 		records.Fallbacks[epoch] = append(records.Fallbacks[epoch], id.atx)
-		records.ATXs[id.atx] = eligibility.IndexedATX{Node: id.node, Weight: 1000}
+		records.ATXs[id.atx] = eligibilitytest.IndexedATX{Node: id.node, Weight: 1000}
 	}
 	return &lockedOracle{oracle: eligibility.NewOracle(eligibility.Params{
 		LayersPerEpoch: c.params.LayersPerEpoch,

@@ -307,9 +307,6 @@ func (d *Driver) warm(v *version, layer wire.LayerID) {
 	}
 }
 
-// Handles reports whether hare decides the layer, so that nothing else may process it.
-func (d *Driver) Handles(layer wire.LayerID) bool { return d.deps.HareLayers.Contains(layer) }
-
 // ErrStopped is returned to callers that wait when the driver ends.
 var ErrStopped = errors.New("hare is stopping")
 

@@ -7,9 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/settest"
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/network"
-	"github.com/smeshery/smeshery/pkg/proposal/setstream"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/consensus/internal/db"
 )
@@ -40,7 +40,7 @@ func TestActiveSet_OfTheBootstrapDocument(t *testing.T) {
 	ids := []wire.ATXID{atxOf(w.ids[0], 2)}
 	tables, hash := db.Postgres(w.db, nil, nil), wire.HashATXList(ids)
 	require.NoError(t, tables.InsertActiveSet(t.Context(), db.ActiveSet{ID: hash, Epoch: 2, Size: 1}, "",
-		setstream.Of(ids)))
+		settest.Stream(ids)))
 	require.NoError(t, tables.InsertDocument(t.Context(), &db.Document{Name: "as", Epoch: 2, ActiveSet: &hash}))
 	require.Equal(t, &db.PreparedSet{Epoch: 2, Hash: hash, Weight: 777, Size: 1}, w.prepared())
 }

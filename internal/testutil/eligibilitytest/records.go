@@ -1,14 +1,15 @@
-package eligibility
+package eligibilitytest
 
 import (
 	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
+	"github.com/smeshery/smeshery/pkg/eligibility"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Records is a History held in memory, for small networks and for tests.
+// Records is a History held in memory.
 type Records struct {
 	LayersPerEpoch uint32
 	Fallbacks      map[wire.EpochID][]wire.ATXID
@@ -40,15 +41,15 @@ type BallotRecord struct {
 	Layer    wire.LayerID
 	Node     wire.NodeID
 	ATX      wire.ATXID
-	Declares *Declaration
+	Declares *eligibility.Declaration
 }
 
-var _ History = (*Records)(nil)
+var _ eligibility.History = (*Records)(nil)
 
 func found[K comparable, V any](m map[K]V, key K) (V, error) {
 	v, ok := m[key]
 	if !ok {
-		return v, ErrNotFound
+		return v, eligibility.ErrNotFound
 	}
 	return v, nil
 }
@@ -60,14 +61,14 @@ func (r *Records) Fallback(e wire.EpochID) (*atxcache.Set, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := resolve(r, e, ids); err != nil {
+	if _, err := eligibility.Resolve(r, e, ids); err != nil {
 		return nil, err
 	}
 	last := make(map[wire.NodeID]wire.ATXID)
 	for _, id := range ids {
 		last[r.ATXs[id].Node] = id
 	}
-	return resolve(r, e, slices.Collect(maps.Values(last)))
+	return eligibility.Resolve(r, e, slices.Collect(maps.Values(last)))
 }
 
 // ActiveSet implements History.
@@ -76,14 +77,14 @@ func (r *Records) ActiveSet(e wire.EpochID, hash wire.Hash32) (*atxcache.Set, er
 	if err != nil {
 		return nil, err
 	}
-	return resolve(r, e, ids)
+	return eligibility.Resolve(r, e, ids)
 }
 
 // Beacon implements History.
 func (r *Records) Beacon(e wire.EpochID) (wire.Beacon, error) { return found(r.Beacons, e) }
 
 // Union implements History.
-func (*Records) Union(_ wire.EpochID, use func(*Union)) { use(new(Union)) }
+func (*Records) Union(_ wire.EpochID, use func(*eligibility.Union)) { use(new(eligibility.Union)) }
 
 // ReadATXs implements History.
 func (r *Records) ReadATXs(target wire.EpochID, read func(*atxcache.Epoch)) {
@@ -108,18 +109,18 @@ func (r *Records) FirstRewarded(e wire.EpochID) ([]wire.ATXID, error) {
 		}
 	}
 	if first < 0 {
-		return nil, ErrNotFound
+		return nil, eligibility.ErrNotFound
 	}
 	return r.Blocks[first].Rewarded, nil
 }
 
 // References implements History.
-func (r *Records) References(e wire.EpochID, atxs []wire.ATXID) (out []Declaration, _ error) {
+func (r *Records) References(e wire.EpochID, atxs []wire.ATXID) (out []eligibility.Declaration, _ error) {
 	ballots := r.epochBallots(e)
 	for _, atx := range atxs {
 		at := slices.IndexFunc(ballots, func(b BallotRecord) bool { return b.ATX == atx && b.Declares != nil })
 		if at < 0 {
-			return nil, ErrNotFound
+			return nil, eligibility.ErrNotFound
 		}
 		out = append(out, *ballots[at].Declares)
 	}
@@ -127,9 +128,9 @@ func (r *Records) References(e wire.EpochID, atxs []wire.ATXID) (out []Declarati
 }
 
 // FirstBallots implements History.
-func (r *Records) FirstBallots(e wire.EpochID) ([]Declaration, error) {
+func (r *Records) FirstBallots(e wire.EpochID) ([]eligibility.Declaration, error) {
 	seen := make(map[wire.NodeID]bool)
-	var out []Declaration
+	var out []eligibility.Declaration
 	for _, b := range r.epochBallots(e) {
 		if !seen[b.Node] && b.Declares != nil {
 			out = append(out, *b.Declares)

@@ -1,0 +1,2 @@
+// Package eligibilitytest has an eligibility.History in memory.
+package eligibilitytest

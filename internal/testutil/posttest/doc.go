@@ -1,0 +1,2 @@
+// Package posttest prepares directories of PoST data for tests.
+package posttest

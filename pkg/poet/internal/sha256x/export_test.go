@@ -1,0 +1,4 @@
+package sha256x
+
+// Portable returns the engine that runs on every processor.
+func Portable() Engine { return Engine{} }
