@@ -224,7 +224,8 @@ func TestATXv2_Vectors(t *testing.T) {
 			require.Equal(t, wire.Hash32(c.Roots.Certificates[i]), a.Marriages[i].MerkleRoot())
 		}
 		require.Equal(t, wire.ATXID(c.ID), m.ID)
-		require.Equal(t, []byte(c.ID), merkletest.Root(merkletest.Blake3, leaves[:]), "two implementations of the tree agree")
+		require.Equal(t, []byte(c.ID), merkletest.Root(merkletest.Blake3, leaves[:]),
+			"two implementations of the tree agree")
 		sig, err := keyOf(c.Private).Sign(c.Prefix, signing.SignATXv2{ATX: a})
 		require.NoError(t, err)
 		require.Equal(t, wire.EdSignature(c.Signature), sig)

@@ -66,7 +66,9 @@ func TestOracle_CacheIsDroppedOnlyWhenSynced(t *testing.T) {
 	records := &eligibilitytest.Records{
 		LayersPerEpoch: 10,
 		Fallbacks:      map[wire.EpochID][]wire.ATXID{4: {{1}}},
-		ATXs:           map[wire.ATXID]eligibilitytest.IndexedATX{{1}: {Node: wire.NodeID{1}}, {2}: {Node: wire.NodeID{2}}},
+		ATXs: map[wire.ATXID]eligibilitytest.IndexedATX{
+			{1}: {Node: wire.NodeID{1}}, {2}: {Node: wire.NodeID{2}},
+		},
 	}
 	o := eligibility.NewOracle(eligibility.Params{LayersPerEpoch: 10, EffectiveGenesis: 19}, records, anyProof)
 	active := func() bool {

@@ -44,7 +44,8 @@ type Server struct {
 func Start(t testing.TB, c Clock, n *network.Params, leaves uint64) *Server {
 	p := &Server{
 		t: t, clock: c, leaves: leaves,
-		rounds: make(map[uint32]*poettest.Members), proofs: make(map[uint32]*rest.Proof), requests: make(map[string]int),
+		rounds: make(map[uint32]*poettest.Members), proofs: make(map[uint32]*rest.Proof),
+		requests: make(map[string]int),
 	}
 	public := make([]byte, ed25519.PublicKeySize)
 	public[0] = byte(leaves)
