@@ -3,7 +3,6 @@ package atx
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -66,11 +65,4 @@ func (v Versions) Validate() error {
 }
 
 // At returns the version of ATXs with a publish epoch (spec 01 §5.6).
-func (v Versions) At(publish wire.EpochID) uint8 {
-	for _, entry := range slices.Backward(v) {
-		if entry.Epoch <= publish {
-			return entry.Version
-		}
-	}
-	return Version1
-}
+func (v Versions) At(publish wire.EpochID) uint8 { return network.VersionAt(v, publish) }

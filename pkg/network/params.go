@@ -168,9 +168,12 @@ type ActiveSetParams struct {
 }
 
 // ATXVersionAt returns the version of ATXs published in an epoch (spec 01 §5.6).
-func (p *Params) ATXVersionAt(epoch wire.EpochID) uint8 {
+func (p *Params) ATXVersionAt(epoch wire.EpochID) uint8 { return VersionAt(p.ATXVersions, epoch) }
+
+// VersionAt returns the version of an ascending list that applies in an epoch.
+func VersionAt(list []ATXVersion, epoch wire.EpochID) uint8 {
 	version := uint8(1)
-	for _, v := range p.ATXVersions {
+	for _, v := range list {
 		if v.Epoch <= epoch {
 			version = v.Version
 		}
@@ -207,8 +210,13 @@ func (p *Params) FirstLayer(epoch wire.EpochID) wire.LayerID {
 
 // MinimalActiveSetWeight returns the minimum weight of an epoch's active set (spec 06).
 func (p *Params) MinimalActiveSetWeight(epoch wire.EpochID) uint64 {
-	var weight uint64
-	for _, w := range p.Tortoise.MinimalActiveSetWeight {
+	return MinWeight(p.Tortoise.MinimalActiveSetWeight, epoch)
+}
+
+// MinWeight returns the weight that applies in an epoch; of entries with equal epochs,
+// the last (spec 06 §4.1). The list is ascending.
+func MinWeight(list []EpochWeight, epoch wire.EpochID) (weight uint64) {
+	for _, w := range list {
 		if w.Epoch <= epoch {
 			weight = w.Weight
 		}

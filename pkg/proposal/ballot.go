@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -142,7 +143,8 @@ func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint6
 	if _, current := w.Layers(); epoch != current.Epoch(lpe) {
 		return nil
 	}
-	expected, err := Slots(v.ATX.Weight, MinWeight(j.Params.MinWeights, epoch), setWeight, j.Params.LayerSize, lpe)
+	minWeight := network.MinWeight(j.Params.MinWeights, epoch)
+	expected, err := Slots(v.ATX.Weight, minWeight, setWeight, j.Params.LayerSize, lpe)
 	switch {
 	case errors.Is(err, ErrZeroTotalWeight):
 		return broke(RuleActiveSetWeight, validation.Reject, "active set %s has no weight", b.EpochData.ActiveSetHash)

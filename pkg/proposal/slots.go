@@ -19,23 +19,6 @@ func Slots(weight, minWeight, totalWeight uint64, layerSize, layersPerEpoch uint
 	return uint32(max(n, 1)), nil
 }
 
-// EpochWeight is a weight that applies from Epoch on.
-type EpochWeight struct {
-	Epoch  wire.EpochID
-	Weight uint64
-}
-
-// MinWeight returns the weight that applies in an epoch; of entries with equal epochs,
-// the last (spec 06 §4.1). The list is ascending.
-func MinWeight(list []EpochWeight, epoch wire.EpochID) (weight uint64) {
-	for _, w := range list {
-		if w.Epoch <= epoch {
-			weight = w.Weight
-		}
-	}
-	return weight
-}
-
 // SlotMessage returns the VRF input of slot j.
 func SlotMessage(beacon wire.Beacon, epoch wire.EpochID, nonce uint64, j uint32) []byte {
 	m := vrf.VotingMessage{Beacon: beacon, Epoch: epoch, Nonce: nonce, Counter: j}

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/atx/atxcache"
 	"github.com/smeshery/smeshery/pkg/beacon"
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/vrf"
@@ -40,12 +41,12 @@ func TestSlots_Vectors(t *testing.T) {
 		require.Equal(t, c.Slots, n)
 	})
 	type minWeight struct {
-		Epoch    wire.EpochID  `json:"epoch"`
-		Weights  []EpochWeight `json:"weights"`
-		Selected uint64        `json:"selected"`
+		Epoch    wire.EpochID          `json:"epoch"`
+		Weights  []network.EpochWeight `json:"weights"`
+		Selected uint64                `json:"selected"`
 	}
 	vectors.Run(t, "mesh/min_weight", func(t *testing.T, c minWeight) {
-		require.Equal(t, c.Selected, MinWeight(c.Weights, c.Epoch))
+		require.Equal(t, c.Selected, network.MinWeight(c.Weights, c.Epoch))
 	})
 }
 
@@ -444,7 +445,7 @@ func handlingValidator(env handling) *Validator {
 	return &Validator{Params: Params{
 		LayersPerEpoch: env.PerEpoch, LayerSize: env.LayerSize, Hdist: env.Hdist, MaxExceptions: env.MaxExceptions,
 		EffectiveGenesis: env.Genesis, GoldenATX: wire.ATXID(env.GoldenATX),
-		MinWeights: []EpochWeight{{Weight: env.MinWeight}}, Verifier: signing.NewVerifier(env.GenesisID),
+		MinWeights: []network.EpochWeight{{Weight: env.MinWeight}}, Verifier: signing.NewVerifier(env.GenesisID),
 	}}
 }
 

@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -12,7 +13,7 @@ type Params struct {
 	// EffectiveGenesis is the last layer without ballots.
 	EffectiveGenesis wire.LayerID
 	GoldenATX        wire.ATXID
-	MinWeights       []EpochWeight
+	MinWeights       []network.EpochWeight
 	Verifier         signing.Signatures
 }
 

@@ -152,16 +152,12 @@ func (e *Engine) storeGenesis(ctx context.Context) error {
 }
 
 func (e *Engine) proposalParams() proposal.Params {
-	p := proposal.Params{
+	return proposal.Params{
 		LayersPerEpoch: e.params.LayersPerEpoch, LayerSize: e.params.LayerAverageSize,
 		Hdist: e.params.Tortoise.Hdist, MaxExceptions: e.params.Tortoise.MaxExceptions,
 		EffectiveGenesis: e.genesis, GoldenATX: e.params.Genesis.GoldenATX(),
-		Verifier: e.deps.Verifier,
+		Verifier: e.deps.Verifier, MinWeights: e.params.Tortoise.MinimalActiveSetWeight,
 	}
-	for _, w := range e.params.Tortoise.MinimalActiveSetWeight {
-		p.MinWeights = append(p.MinWeights, proposal.EpochWeight{Epoch: w.Epoch, Weight: w.Weight})
-	}
-	return p
 }
 
 // certifierParams are the parameters of spec 06 §2.
