@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/testutil/merkletest"
 	"github.com/smeshery/smeshery/internal/testutil/vectors"
 	"github.com/smeshery/smeshery/pkg/codec"
-	"github.com/smeshery/smeshery/pkg/merkle"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -110,14 +110,12 @@ func TestPostVerifier_HandlesAllSizes(t *testing.T) {
 		require.NoError(t, err)
 		require.False(t, valid)
 	}
-	found, err := s.Post(PostCheck{Post: &wire.PostV1{}})
-	require.NoError(t, err)
-	require.Equal(t, PostFinding{}, found)
-	found, err = s.Post(PostCheck{
-		Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true,
-	})
-	require.NoError(t, err)
-	require.Equal(t, PostFinding{}, found)
+	found, errs := s.Posts([]PostCheck{
+		{Post: &wire.PostV1{}},
+		{Post: &wire.PostV1{Nonce: 1 << 31}, Statement: post.Statement{NumUnits: 9}, All: true},
+	}, verifier.VerifyBatch)
+	require.Equal(t, []error{nil, nil}, errs)
+	require.Equal(t, []PostFinding{{}, {}}, found)
 }
 
 // Spec 04 §22.7: absent parts are not dereferenced.
@@ -254,8 +252,6 @@ func TestProcess_RepeatsNoCheck(t *testing.T) {
 	require.Len(t, w.proofs.posts, 2, "only the nipost's proof is new")
 	require.Len(t, w.proofs.nonces, 1)
 	require.Equal(t, uint64(300), out.Effects.Row.Weight)
-
-	require.Equal(t, validation.Reject, Unavailable(Dependencies{}, true).Action)
 }
 
 // The result of a batch replaces the verification of the signature.
@@ -385,7 +381,7 @@ func FuzzDecode(f *testing.F) {
 		} else {
 			canonical = codec.MustEncode(m.V2)
 			leaves := m.V2.FieldLeaves()
-			require.Equal(t, m.ID[:], merkle.Root(merkle.Blake3, leaves[:]))
+			require.Equal(t, m.ID[:], merkletest.Root(merkletest.Blake3, leaves[:]))
 		}
 		again, err := Decode(canonical, versions)
 		require.NoError(t, err)

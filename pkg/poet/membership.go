@@ -2,7 +2,6 @@ package poet
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -54,20 +53,6 @@ func (t *MembershipTree) Prove(indices ...uint64) ([]wire.Hash32, error) {
 	return nodes, nil
 }
 
-// ProveChallenge returns the membership proof of a challenge, in the form for ATXs; ok
-// is false if the challenge is not in the tree.
-func (t *MembershipTree) ProveChallenge(challenge Node) (proof wire.MerkleProofV1, ok bool) {
-	if len(t.layers) == 0 {
-		return wire.MerkleProofV1{}, false
-	}
-	index := slices.Index(t.layers[0], challenge)
-	if index < 0 {
-		return wire.MerkleProofV1{}, false
-	}
-	nodes, err := t.Prove(uint64(index))
-	return wire.MerkleProofV1{Nodes: nodes, LeafIndex: uint64(index)}, err == nil
-}
-
 func (t *MembershipTree) value(layer int, index uint64) Node {
 	switch {
 	case layer < len(t.layers) && index < uint64(len(t.layers[layer])):
@@ -114,16 +99,4 @@ func checkIndices(indices []uint64, leaves int) error {
 		}
 	}
 	return nil
-}
-
-// Parked returns, for every layer, the node without a sibling yet, or nil.
-func (t *MembershipTree) Parked() []*Node {
-	parked := make([]*Node, t.parked.layers())
-	for layer := range parked {
-		if t.parked.leaves>>layer&1 == 1 {
-			node := t.parked.parked[layer]
-			parked[layer] = &node
-		}
-	}
-	return parked
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 
 	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/vrf"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -141,7 +143,8 @@ func (j *Validator) slots(w World, v *Valid, epoch wire.EpochID, setWeight uint6
 	if _, current := w.Layers(); epoch != current.Epoch(lpe) {
 		return nil
 	}
-	expected, err := Slots(v.ATX.Weight, MinWeight(j.Params.MinWeights, epoch), setWeight, j.Params.LayerSize, lpe)
+	minWeight := network.MinWeight(j.Params.MinWeights, epoch)
+	expected, err := Slots(v.ATX.Weight, minWeight, setWeight, j.Params.LayerSize, lpe)
 	switch {
 	case errors.Is(err, ErrZeroTotalWeight):
 		return broke(RuleActiveSetWeight, validation.Reject, "active set %s has no weight", b.EpochData.ActiveSetHash)
@@ -180,7 +183,7 @@ func (j *Validator) proofs(w World, v *Valid, epoch wire.EpochID) error {
 		if !w.VerifyVRF(b.SmesherID, SlotMessage(v.Beacon, epoch, v.ATX.Nonce, p.J), &p.Sig) {
 			return served(RuleVRF, "slot %d", p.J)
 		}
-		if layer := EligibleLayer(&p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
+		if layer := vrf.EligibleLayer(p.Sig, epoch, j.Params.LayersPerEpoch); layer != b.Layer {
 			return broke(RuleWrongLayer, validation.Reject, "slot %d is in layer %d", p.J, layer)
 		}
 	}
