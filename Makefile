@@ -13,7 +13,6 @@ export GOTOOLCHAIN := local
 # Versions of tools, pinned in this one place.
 GOLANGCI_VERSION := v2.15.0
 GOVULNCHECK_VERSION := v1.11.0
-DEADCODE_VERSION := v0.46.0
 BUF_VERSION := v1.66.0
 HELM := helm.sh/helm/v3/cmd/helm@v3.22.0
 CONTROLLER_GEN := sigs.k8s.io/controller-tools/cmd/controller-gen@v0.22.0
@@ -221,7 +220,7 @@ test-all: ## run all slices, or those in SLICES, and print a table; again to res
 # The packages that have a test with this in its name.
 with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
-	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation
+	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
 	$(TEST) -count=1 -p 1 -run _Largest $(call with-tests,_Largest)
 
@@ -293,7 +292,7 @@ lint: run-setup ## the architecture's rules, buf, golangci-lint with vet, dead c
 	$(GO) test -vet=off ./internal/testutil/lint
 	@scripts/buf $(BUF_VERSION) lint api
 	@scripts/golangci $(GOLANGCI_VERSION)
-	@scripts/deadcode $(DEADCODE_VERSION)
+	@scripts/deadcode
 
 lint-workflows: ## check the workflows of GitHub
 	@scripts/conda-tools $(ACTIONLINT)
