@@ -19,7 +19,7 @@ func TestStatus_DropsConnectionToAnotherServer(t *testing.T) {
 	m := &Member{Node: Node{Public: l.Addr().String()}, Process: new(process.Process), cancel: func() {}}
 	first, err := m.Dial()
 	require.NoError(t, err)
-	require.Equal(t, "starting", m.status(t.Context()).State)
+	require.Equal(t, "starting", m.Status(t.Context()).State)
 	second, err := m.Dial()
 	require.NoError(t, err)
 	defer second.Close()
