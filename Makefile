@@ -196,12 +196,15 @@ TEST := $(GO) test -vet=off -timeout 40m
 # TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
 QUICK := -short -skip '_AsRoot|_WithTools'
 WITH_IO := ./services/... ./internal/... ./deploy/...
+NO_DEADLINES := ./internal/testutil/simulation ./internal/config ./services/gossip/internal/syncing ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # OpenCL's drivers are hidden, so that the result is the same on a machine that has them.
 test: export OCL_ICD_VENDORS := /nonexistent
+# With less garbage collection, the compiler, the linker and the tests need less processor time.
+test: export GOGC ?= 400
 test: run-setup ## run the unit and service tests, and one live network; needs only what make run needs
-	$(TEST) -p $(TEST_JOBS) $(QUICK) $(WITH_IO)
+	$(TEST) -p $(TEST_JOBS) $(QUICK) $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(NO_DEADLINES))")
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
 
 # The live network mostly waits for layers. Tests that need no server and have no deadline use the time that it leaves.
@@ -209,7 +212,7 @@ test: run-setup ## run the unit and service tests, and one live network; needs o
 test-live:
 	$(TEST) -run '$(LIVE)' ./test
 test-pure:
-	nice -n 19 $(TEST) $(QUICK) ./pkg/...
+	nice -n 19 $(TEST) $(QUICK) $(NO_DEADLINES)
 	cd services/operator && nice -n 19 $(TEST) ./...
 
 # The slow checks. Each slice installs what it needs, and should end within 25 minutes on two cores.
