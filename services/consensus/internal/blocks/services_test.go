@@ -94,6 +94,9 @@ func (w *world) activation() {
 					continue
 				}
 				w.signed[slot] = item.Body
+				if item.NodeID == w.spoiled {
+					item.Body = nil
+				}
 				reply.Results = append(reply.Results, contract.SignResult{
 					Outcome: contract.Signed, Signature: w.sign(w.smesher(item.NodeID), signing.Domain(item.Domain),
 						item.Body),

@@ -93,6 +93,7 @@ type world struct {
 	last       wire.LayerID   // executed optimistically
 	signed     map[string][]byte
 	peers      []hare.Accepted // proposals that peers have
+	spoiled    wire.NodeID     // its signatures from activation are invalid
 }
 
 func newWorld(t testing.TB) *world {

@@ -61,6 +61,8 @@ type node struct {
 	guard *guard
 	// slowProofs and slowSigner are added to activation's latency.
 	slowProofs, slowSigner time.Duration
+	// spoiled is an identity for which activation returns invalid signatures.
+	spoiled wire.NodeID
 
 	mu        sync.Mutex
 	published []published

@@ -69,6 +69,9 @@ func (n *node) Sign(_ context.Context, items []contract.SignItem) []contract.Sig
 			continue
 		}
 		out[i] = contract.SignResult{Outcome: contract.Signed, Signature: sign(n.key(item.NodeID), prefix, item.Body)}
+		if item.NodeID == n.spoiled {
+			out[i].Signature[0] ^= 1
+		}
 	}
 	return out
 }
