@@ -117,3 +117,15 @@ func TestSetUnits_RefusesSurplusOfOtherData(t *testing.T) {
 	require.Error(t, SetUnits(opts.Dir, 1))
 	require.Equal(t, before, labelsIn(t, opts.Dir.String()))
 }
+
+func TestSetUnits_FailureDeletesNothing(t *testing.T) {
+	opts := initializedWith(t, 1, 4)
+	dir := opts.Dir.String()
+	before := labelsIn(t, dir)
+	require.ErrorAs(t, SetUnits(opts.Dir, 5), new(*MismatchError), "the data has not grown")
+	require.NoError(t, os.Mkdir(filepath.Join(dir, resizeFile), 0o700))
+	require.ErrorContains(t, SetUnits(opts.Dir, 2), resizeFile)
+	require.NoError(t, os.Remove(filepath.Join(dir, resizeFile)))
+	require.Equal(t, before, labelsIn(t, dir))
+	usable(t, opts, 4)
+}
