@@ -39,6 +39,11 @@ func Reset(dir Dir) error {
 	if err != nil {
 		return err
 	}
+	for _, name := range []string{post.MetadataFile, provingFile, resizeFile} {
+		if _, err := f.stat(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("reset: %w", err)
+		}
+	}
 	for _, file := range files {
 		if err := f.remove(file.name); err != nil {
 			return fmt.Errorf("reset: %w", err)

@@ -1,0 +1,47 @@
+package postworker
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/engine/postdata"
+	"github.com/smeshery/smeshery/internal/platform/hostos"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+func TestDelete_RefusalDeletesNothing(t *testing.T) {
+	w := start(t, t.TempDir(), nil)
+	w.mustEnd(t, initTask(1, 1, 2), contract.TaskDone)
+	dir := filepath.Join(w.dir, node(1).String())
+	refused := func(id uint64, outcome contract.TaskOutcome, why error) {
+		before := snapshot(t, dir)
+		end := w.mustEnd(t, contract.Task{ID: id, Kind: contract.PostDelete, Node: node(1)}, outcome)
+		require.Contains(t, end.Text, why.Error())
+		require.Equal(t, before, snapshot(t, dir))
+	}
+
+	proving, err := os.Open(dir)
+	require.NoError(t, err)
+	require.NoError(t, hostos.LockShared(proving))
+	refused(2, contract.TaskRetry, postdata.ErrLocked)
+	require.NoError(t, proving.Close())
+
+	link := filepath.Join(dir, postdata.FileName(99))
+	require.NoError(t, os.Symlink(postdata.FileName(0), link))
+	refused(3, contract.TaskFailed, postdata.ErrRefused)
+	require.NoError(t, os.Remove(link))
+
+	// The metadata that names the owner of the labels is not read through a link.
+	metadata, moved := filepath.Join(dir, post.MetadataFile), filepath.Join(dir, "moved")
+	require.NoError(t, os.Rename(metadata, moved))
+	require.NoError(t, os.Symlink(moved, metadata))
+	refused(4, contract.TaskFailed, postdata.ErrRefused)
+	require.NoError(t, os.Rename(moved, metadata))
+
+	w.mustEnd(t, contract.Task{ID: 5, Kind: contract.PostDelete, Node: node(1)}, contract.TaskDone)
+	require.NoDirExists(t, dir)
+}
