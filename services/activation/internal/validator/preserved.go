@@ -3,6 +3,7 @@ package validator
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/smeshery/smeshery/pkg/atx"
@@ -16,7 +17,8 @@ import (
 const preservedBatch = 256
 
 // Recover validates the ATXs that a checkpoint or an import preserved, like fetched ones. Those that
-// are rejected are logged and deleted. After a crash it resumes; ATXs that are stored already are accepted.
+// are rejected are logged and deleted. After a crash or an internal error it resumes; ATXs that are stored
+// already are accepted.
 func (v *Validator) Recover(ctx context.Context) error {
 	for {
 		rows, err := db.ReadPreserved(ctx, v.deps.DB, preservedBatch)
@@ -39,6 +41,9 @@ func (v *Validator) Recover(ctx context.Context) error {
 			if results[i].Action == validation.Accept || errors.Is(results[i].Err, atx.ErrKnown) {
 				accepted++
 				continue
+			}
+			if results[i].Action == validation.Unknown && !errors.Is(results[i].Err, atx.ErrMissing) {
+				return fmt.Errorf("validate preserved ATX %s: %w", rows[i].ID, results[i].Err)
 			}
 			v.deps.Log.Warn("preserved ATX rejected", "atx", rows[i].ID, "err", results[i].Err)
 		}
