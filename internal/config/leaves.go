@@ -15,14 +15,29 @@ func decode(raw, to any) (paths []string, err error) {
 	var seen mapstructure.Metadata
 	d, err := mapstructure.NewDecoder(&mapstructure.DecoderConfig{
 		Result: to, Metadata: &seen, ErrorUnused: true, WeaklyTypedInput: true, ZeroFields: true,
-		DecodeHook: mapstructure.ComposeDecodeHookFunc(readSetting, mapstructure.TextUnmarshallerHookFunc(),
-			mapstructure.StringToTimeDurationHookFunc(), mapstructure.StringToSliceHookFunc(",")),
+		DecodeHook: mapstructure.DecodeHookFuncType(convert),
 	})
 	if err != nil {
 		return nil, err
 	}
 	err = d.Decode(raw)
 	return seen.Keys, err
+}
+
+// fromText are the hooks of go-spacemesh for strings.
+var fromText = mapstructure.ComposeDecodeHookFunc(mapstructure.TextUnmarshallerHookFunc(),
+	mapstructure.StringToTimeDurationHookFunc(), mapstructure.StringToSliceHookFunc(","))
+
+// convert is the decode hook. The library calls hooks slowly, so only the values that need those of fromText pass them.
+func convert(from, to reflect.Type, value any) (any, error) {
+	target := reflect.New(to)
+	if r, ok := target.Interface().(reader); ok {
+		return r, r.read(value)
+	}
+	if from.Kind() != reflect.String || to == reflect.TypeFor[string]() {
+		return value, nil
+	}
+	return mapstructure.DecodeHookExec(fromText, reflect.ValueOf(value), target.Elem())
 }
 
 // leaf is a setting with its path.

@@ -10,7 +10,6 @@ import (
 	"math"
 	"math/big"
 	"net/netip"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -117,15 +116,6 @@ func (a *Accounts) UnmarshalText(text []byte) error {
 
 // reader is a setting that parses its value in a file itself.
 type reader interface{ read(raw any) error }
-
-// readSetting is the decode hook that calls them.
-func readSetting(from, to reflect.Value) (any, error) {
-	r, ok := reflect.New(to.Type()).Interface().(reader)
-	if !ok {
-		return from.Interface(), nil
-	}
-	return r, r.read(from.Interface())
-}
 
 // Ratio is a number such as 1/3.
 type Ratio struct{ *big.Rat }
