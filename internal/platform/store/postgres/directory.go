@@ -72,10 +72,14 @@ func (s *Server) initialize(ctx context.Context, bin string) error {
 		return err
 	}
 	cmd, closer, err := s.command(s.layout.fresh, func(dir string) []string {
-		return []string{
+		argv := []string{
 			filepath.Join(bin, "initdb"), "-D", dir, "-U", superuser, "-A", "trust",
 			"-E", "UTF8", "--locale=C", "--data-checksums",
 		}
+		if s.cfg.Settings["fsync"] == "off" {
+			argv = append(argv, "--no-sync")
+		}
+		return argv
 	})
 	if err != nil {
 		return err
