@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"runtime/debug"
 	runtimemetrics "runtime/metrics"
 	"slices"
 	"sync/atomic"
@@ -285,6 +286,7 @@ func (f *flooded) during(t testing.TB, a *attack) (p99 time.Duration, memory uin
 
 // Whatever one peer sends, no message of others is lost, and the memory that it takes is limited.
 func TestFlood(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // garbage counts too, so GOGC must not matter
 	f := newFlooded(t)
 	_, before := f.measure(t)
 	for _, a := range attacks() {
