@@ -240,7 +240,7 @@ system-test-second:
 slice-tutorials: setup build ## follow the tutorials that need no cluster
 	$(TEST) -count=1 ./test/tutorials
 
-RACE := $(TEST) -race -count=1 -p $(TEST_JOBS) -short -skip _AsRoot
+RACE := $(TEST) -race -exec $(CURDIR)/scripts/race -count=1 -p $(TEST_JOBS) -short -skip _AsRoot
 slice-race-services: setup ## the services under the race detector
 	$(RACE) ./services/...
 	cd services/operator && $(RACE) ./...
