@@ -196,6 +196,8 @@ TEST := $(GO) test -vet=off -timeout 40m
 # TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
 QUICK := -short -skip '_AsRoot|_WithTools'
 WITH_IO := ./services/... ./internal/... ./deploy/...
+# The packages with I/O, except for some.
+except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
 NO_DEADLINES := ./internal/testutil/simulation ./internal/config ./services/gossip/internal/syncing ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
@@ -204,7 +206,7 @@ test: export OCL_ICD_VENDORS := /nonexistent
 # With less garbage collection, the compiler, the linker and the tests need less processor time.
 test: export GOGC ?= 400
 test: run-setup ## run the unit and service tests, and one live network; needs only what make run needs
-	$(TEST) -p $(TEST_JOBS) $(QUICK) $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(NO_DEADLINES))")
+	$(TEST) -p $(TEST_JOBS) $(QUICK) $(call except,$(NO_DEADLINES))
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
 
 # The live network mostly waits for layers. Tests that need no server and have no deadline use the time that it leaves.
@@ -240,13 +242,14 @@ system-test-second:
 slice-tutorials: setup build ## follow the tutorials that need no cluster
 	$(TEST) -count=1 ./test/tutorials
 
-RACE := $(TEST) -race -exec $(CURDIR)/scripts/race -count=1 -p $(TEST_JOBS) -short -skip _AsRoot
+# The tests of settings compute for minutes under the detector, and start no goroutine.
+RACE := $(TEST) -race -exec $(CURDIR)/scripts/race -count=1 -p $(TEST_JOBS) -short -skip '_AsRoot|^TestSettings_'
 slice-race-services: setup ## the services under the race detector
 	$(RACE) ./services/...
 	cd services/operator && $(RACE) ./...
 
 slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
-	$(RACE) $(filter-out ./services/...,$(WITH_IO))
+	$(RACE) $(call except,./services/... ./internal/config)
 	$(RACE) -run '$(LIVE)' ./test
 
 slice-fuzz: FUZZTIME = 5s

@@ -11,7 +11,7 @@ import (
 
 // Managed servers have no superuser, and `smeshery identity resume` must work there.
 func TestMigrate_OwnerCanActAsServices(t *testing.T) {
-	server := storetest.Server(t, t.TempDir(), nil) // roles belong to a whole server
+	server := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"}) // roles belong to a whole server
 	url := server.URL(server.Database())
 	admin, err := store.Connect(t.Context(), url)
 	require.NoError(t, err)

@@ -63,7 +63,7 @@ func (r replicated) reported(commit string) int {
 func TestMetrics_ReportAsynchronousStandbys(t *testing.T) {
 	t.Parallel()
 	// The checkpoint of each base backup would remove the WAL that an earlier follower has not received yet.
-	server := storetest.Server(t, t.TempDir(), map[string]string{"wal_keep_size": "1GB"})
+	server := storetest.Server(t, t.TempDir(), map[string]string{"wal_keep_size": "1GB", "fsync": "off"})
 	r := replicated{t, server, storetest.Open(t, server.URL("postgres"), "")}
 	r.exec("CREATE ROLE plain LOGIN")
 

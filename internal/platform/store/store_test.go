@@ -332,7 +332,7 @@ func TestSchema_AppendOnly(t *testing.T) {
 func TestSetPasswords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	server := storetest.Server(t, dir, nil)
+	server := storetest.Server(t, dir, map[string]string{"fsync": "off"})
 	admin := server.URL(server.Database())
 	require.NoError(t, store.Migrate(t.Context(), admin, alpha, beta))
 	file := filepath.Join(t.TempDir(), "pass")

@@ -10,7 +10,7 @@ import (
 
 func TestBaseBackup_LacksLaterCommitsWhenPromoted(t *testing.T) {
 	t.Parallel()
-	primary := storetest.Server(t, t.TempDir(), nil)
+	primary := storetest.Server(t, t.TempDir(), map[string]string{"fsync": "off"})
 	db := storetest.Open(t, primary.URL(primary.Database()), "")
 	_, err := db.Exec(t.Context(), "CREATE TABLE numbers AS SELECT 1 AS n")
 	require.NoError(t, err)
@@ -18,7 +18,7 @@ func TestBaseBackup_LacksLaterCommitsWhenPromoted(t *testing.T) {
 	_, err = db.Exec(t.Context(), "INSERT INTO numbers VALUES (2)")
 	require.NoError(t, err)
 
-	standby := storetest.Server(t, backup, nil)
+	standby := storetest.Server(t, backup, map[string]string{"fsync": "off"})
 	storetest.Promote(t, standby)
 	db = storetest.Open(t, standby.URL(standby.Database()), "")
 	var sum int
