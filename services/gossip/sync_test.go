@@ -57,6 +57,8 @@ func (n *newcomer) serve(t *testing.T, connect func(service string) *bus.Conn) {
 		})
 	_, e2 := bus.Serve(t.Context(), consensus, contract.ImportLayer(), queue,
 		func(_ context.Context, d contract.LayerData) (validation.Result, error) {
+			n.mu.Lock()
+			defer n.mu.Unlock()
 			n.certified = append(n.certified, d.Layer)
 			return validation.Result{Action: validation.Accept}, nil
 		})

@@ -235,6 +235,12 @@ func (w warnings) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
+func (n *node) warned() []string {
+	n.lock.Lock()
+	defer n.lock.Unlock()
+	return slices.Clone(n.warnings)
+}
+
 // await returns the virtual time until a condition holds.
 func (n *node) await(what string, limit time.Duration, holds func() bool) time.Duration {
 	n.t.Helper()

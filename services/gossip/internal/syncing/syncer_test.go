@@ -42,7 +42,7 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 			require.Equal(t, peertest.Count{Served: p.Count(protocol).Served}, p.Count(protocol), protocol)
 		}
 		require.LessOrEqual(t, p.Count(fetch.EpochInfo).Served, 9+2, "each past epoch once, and the followed one")
-		require.Empty(t, n.warnings)
+		require.Empty(t, n.warned())
 	})
 }
 
@@ -164,7 +164,7 @@ func TestSync_NotSyncedWhileBallotsLackDependencies(t *testing.T) {
 			n.start()
 			pass(3 * time.Minute)
 			require.False(t, n.listening())
-			require.Contains(t, n.warnings, "syncing failed; retrying")
+			require.Contains(t, n.warned(), "syncing failed; retrying")
 			require.Empty(t, n.network.Banned(), "honest peers delete active sets")
 			n.connect(everything, nil)
 			n.await("synced", time.Minute, n.synced)
@@ -191,7 +191,7 @@ func TestSync_ObjectThatNoPeerDeliversCostsOnePeer(t *testing.T) {
 		pass(5 * time.Minute)
 		require.True(t, n.synced())
 		require.Equal(t, 1, n.lacks(now))
-		require.Contains(t, n.warnings, "some objects of past epochs are not available; continuing without them")
+		require.Contains(t, n.warned(), "some objects of past epochs are not available; continuing without them")
 		require.LessOrEqual(t, len(n.network.Banned()), 1)
 	})
 }
