@@ -242,14 +242,14 @@ system-test-second:
 slice-tutorials: setup build ## follow the tutorials that need no cluster
 	$(TEST) -count=1 ./test/tutorials
 
-# The tests of settings compute for minutes under the detector, and start no goroutine.
+# The tests of settings and the lint compute for minutes under the detector, and start no goroutine.
 RACE := $(TEST) -race -exec $(CURDIR)/scripts/race -count=1 -p $(TEST_JOBS) -short -skip '_AsRoot|^TestSettings_'
 slice-race-services: setup ## the services under the race detector
 	$(RACE) ./services/...
 	cd services/operator && $(RACE) ./...
 
 slice-race-node: setup ## all other packages with I/O, and a live network, under the race detector
-	$(RACE) $(call except,./services/... ./internal/config)
+	$(RACE) $(call except,./services/... ./internal/config ./internal/testutil/lint) ./test/harness
 	$(RACE) -run '$(LIVE)' ./test
 
 slice-fuzz: FUZZTIME = 5s
