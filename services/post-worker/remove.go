@@ -90,7 +90,11 @@ func (s *Service) remove(ctx context.Context, j *job) (protobuf.Message, error) 
 func (s *Service) removeIn(ctx context.Context, j *job, dir postdata.Dir) (protobuf.Message, error) {
 	id := j.task.Node
 	var data contract.PostData
-	if m, err := postdata.LoadMetadata(dir); err == nil {
+	switch m, err := postdata.LoadMetadata(dir); {
+	case errors.Is(err, postdata.ErrMetadataMissing):
+	case err != nil:
+		return nil, fmt.Errorf("delete: cannot check which identity owns the data in %s: %w", dir, err)
+	default:
 		data = contract.PostData{
 			Node: m.NodeID, Commitment: m.CommitmentATX, Units: m.NumUnits, LabelsPerUnit: m.LabelsPerUnit,
 		}

@@ -40,8 +40,11 @@ func TestDelete_RefusalDeletesNothing(t *testing.T) {
 	require.NoError(t, os.Rename(metadata, moved))
 	require.NoError(t, os.Symlink(moved, metadata))
 	refused(4, contract.TaskFailed, postdata.ErrRefused)
+	require.NoError(t, os.Remove(metadata))
+	require.NoError(t, os.WriteFile(metadata, []byte("{"), 0o600))
+	refused(5, contract.TaskFailed, post.ErrMetadata)
 	require.NoError(t, os.Rename(moved, metadata))
 
-	w.mustEnd(t, contract.Task{ID: 5, Kind: contract.PostDelete, Node: node(1)}, contract.TaskDone)
+	w.mustEnd(t, contract.Task{ID: 6, Kind: contract.PostDelete, Node: node(1)}, contract.TaskDone)
 	require.NoDirExists(t, dir)
 }
