@@ -3,8 +3,8 @@ package connlimit
 import (
 	"bytes"
 	"net"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/net/http2"
@@ -32,19 +32,25 @@ func FuzzFrames(f *testing.F) {
 		}
 		hasRequest(sent, false)
 		hasRequest(sent, true)
-		held := func(piece int) int64 {
-			l := &Listener{limits: Limits{Incomplete: 1 << 40}, floods: NewRates(1, 1)}
-			c := &conn{l: l, remote: &net.TCPAddr{}, since: time.Now(), closed: make(chan struct{})}
-			frames := newFrames(c)
-			for rest := sent; len(rest) > 0; {
-				n := min(piece, len(rest))
-				frames.read(rest[:n])
-				rest = rest[n:]
-			}
-			require.GreaterOrEqual(t, c.held.Load(), int64(0))
-			require.Equal(t, c.held.Load(), l.incomplete.Load())
-			return c.held.Load()
+		whole, wholeOpen := heldAfter(t, sent, len(sent))
+		pieces, piecesOpen := heldAfter(t, sent, int(piece)+1)
+		if wholeOpen && piecesOpen { // the limits are checked after each read
+			require.Equal(t, whole, pieces)
 		}
-		require.Equal(t, held(len(sent)), held(int(piece)+1))
 	})
+}
+
+// heldAfter returns the size of incomplete requests, and whether the connection stays open.
+func heldAfter(t *testing.T, sent []byte, piece int) (held int, open bool) {
+	l := &Listener{floods: NewRates(1, 1), left: NewRates(1, 1)}
+	frames := newFrames(&conn{l: l, remote: &net.TCPAddr{}})
+	for b := range slices.Chunk(sent, piece) {
+		_, change, ok := frames.read(b)
+		if !ok {
+			return 0, false
+		}
+		held += change
+		require.GreaterOrEqual(t, held, 0)
+	}
+	return held, true
 }
