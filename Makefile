@@ -39,7 +39,7 @@ LDFLAGS  = -X $(VERSION).linkedCommit=$(shell $(GIT) describe --always --abbrev=
 # How long each fuzz target runs under `make fuzz`.
 FUZZTIME ?= 60s
 # How many packages `make test` tests at once. Many tests wait for servers, so that is more than the cores.
-TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+TEST_JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 4)))
 # What `make replay` replays.
 RECORDING ?= testdata/recordings/fastnet-hare3-atx1
 # More flags for `make run`, such as RUNFLAGS='--identities 100'.
