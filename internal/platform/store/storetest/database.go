@@ -159,6 +159,9 @@ func (s *shared) template(ctx context.Context, schemas []store.Schema) (string, 
 		return "", err
 	}
 	name := templatePrefix + sum
+	if _, ok := s.templates.Load(name); ok {
+		return name, nil
+	}
 	conn, err := pgx.Connect(ctx, s.admin)
 	if err != nil {
 		return "", err
@@ -171,6 +174,7 @@ func (s *shared) template(ctx context.Context, schemas []store.Schema) (string, 
 	var ready bool
 	err = conn.QueryRow(ctx, "SELECT datistemplate FROM pg_database WHERE datname = $1", name).Scan(&ready)
 	if ready {
+		s.templates.Store(name, true)
 		return name, nil
 	}
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
@@ -213,16 +217,24 @@ func fingerprint(schemas []store.Schema) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)[:12]), nil
 }
 
-func (s *shared) exec(ctx context.Context, sql string) error {
-	conn, err := pgx.Connect(ctx, s.admin)
-	if err != nil {
-		return err
+func (s *shared) exec(ctx context.Context, sql string) (err error) {
+	var conn *pgx.Conn
+	select {
+	case conn = <-s.idle:
+	default:
+		if conn, err = pgx.Connect(ctx, s.admin); err != nil {
+			return err
+		}
 	}
-	defer func() { _ = conn.Close(context.Background()) }()
 	if _, err := conn.Exec(ctx, sql); err != nil {
-		return fmt.Errorf("%s: %w", sql, err)
+		return errors.Join(fmt.Errorf("%s: %w", sql, err), conn.Close(ctx))
 	}
-	return nil
+	select {
+	case s.idle <- conn:
+		return nil
+	default:
+		return conn.Close(ctx)
+	}
 }
 
 // dropOld drops databases of earlier runs. No other binary uses the server yet.

@@ -21,6 +21,9 @@ type shared struct {
 	admin string // URL of the database from which others are created
 	url   func(database string) string
 	hold  *os.File // the server runs while this is locked
+	// A new connection costs the server a process, so these two save three processes for each database.
+	idle      chan *pgx.Conn // to admin
+	templates sync.Map       // the names of those that are known to be ready
 }
 
 // once joins the shared server, once per test binary.
@@ -53,7 +56,7 @@ func join() (*shared, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &shared{hold: hold}
+	s := &shared{hold: hold, idle: make(chan *pgx.Conn, 2)}
 	note := filepath.Join(dir, "socket")
 	if b, err := os.ReadFile(note); err == nil {
 		s.url = func(db string) string { return urlOf(string(b), db) }
