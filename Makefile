@@ -195,10 +195,12 @@ TEST := $(GO) test -vet=off -timeout 40m
 # Tests whose names end in _AsRoot mount disks or create network namespaces, and those with _WithTools need one of
 # TEST_PACKAGES. With -short, the simulation runs 5 networks instead of all, and tests with _Largest are skipped.
 QUICK := -short -skip '_AsRoot|_WithTools'
-WITH_IO := ./services/... ./internal/... ./deploy/...
+# The longest ones start first.
+WITH_IO := ./internal/cli ./internal/node ./services/... ./internal/... ./deploy/...
 # The packages with I/O, except for some.
 except = $$($(GO) list $(WITH_IO) | grep -vxF "$$($(GO) list $(1))")
-NO_DEADLINES := ./internal/testutil/simulation ./internal/config ./services/gossip/internal/syncing ./pkg/...
+NO_DEADLINES := ./internal/testutil/... ./services/gossip/internal/syncing ./services/activation/internal/scheduler/schedules \
+	./internal/config ./internal/reference ./internal/engine/roundstore ./internal/tools/launch ./internal/tools/source ./pkg/...
 LIVE := ^TestStandalone_FourEpochs$$
 
 # OpenCL's drivers are hidden, so that the result is the same on a machine that has them.
@@ -209,7 +211,7 @@ test: run-setup ## run the unit and service tests, and one live network; needs o
 	$(TEST) -p $(TEST_JOBS) $(QUICK) $(call except,$(NO_DEADLINES))
 	@$(MAKE) --no-print-directory --jobs 2 --keep-going test-live test-pure
 
-# The live network mostly waits for layers. Tests that need no server and have no deadline use the time that it leaves.
+# The live network mostly waits for layers. Tests without short deadlines use the time that it leaves.
 .PHONY: test-live test-pure
 test-live:
 	$(TEST) -run '$(LIVE)' ./test
