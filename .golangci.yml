@@ -84,7 +84,10 @@ linters:
         # Rewrites that are a matter of taste.
         - -QF*
   exclusions:
-    generated: strict
+    # Generated files are known by their names. To know them by their first line, the linter would open the file of each
+    # finding, and for a file with cgo the caches may name another checkout, which may be gone.
+    generated: disable
+    paths: ['\.pb(_test)?\.go$', 'zz_generated']
     # Closing what was only read may fail unseen.
     presets: [std-error-handling]
     rules:
