@@ -30,12 +30,14 @@ const (
 // badLink adds a network interface at whose other end is this host again: a packet from here to there
 // arrives here, from there. No kernel module is needed, and no checksum changes.
 func badLink(t *testing.T) {
-	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR, 0)
+	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	require.NoError(t, err)
 	link, err := unix.NewIfreq("link0")
 	require.NoError(t, err)
 	link.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
 	require.NoError(t, unix.IoctlIfreq(fd, unix.TUNSETIFF, link))
+	tun := os.NewFile(uintptr(fd), "link0") // Close ends its Read
+	t.Cleanup(func() { _ = tun.Close() })
 	out, err := exec.Command("sh", "-c", "ip link set lo up && ip addr add "+here+
 		"/24 dev link0 && ip link set link0 up").CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -48,13 +50,14 @@ func badLink(t *testing.T) {
 	go func() {
 		for p := range packets {
 			<-time.After(time.Until(p.due))
-			_, _ = unix.Write(fd, p.data)
+			_, _ = tun.Write(p.data)
 		}
 	}()
 	go func() {
+		defer close(packets)
 		for {
 			data := make([]byte, 2048)
-			n, err := unix.Read(fd, data)
+			n, err := tun.Read(data)
 			if err != nil {
 				return
 			}
