@@ -98,6 +98,9 @@ type GossipReply struct {
 	// lists. Both are only for display, and 0 once ATXSynced is set.
 	ListedEpoch wire.EpochID `json:"listed_epoch,omitzero"`
 	ListedATXs  uint32       `json:"listed_atxs,omitzero"`
+	// Unlisted: the node may lack ATXs of the present epoch or the one before, because peers have not listed them since
+	// it last missed gossip. Release 0.1.0 never sets it.
+	Unlisted bool `json:"unlisted,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -108,6 +111,7 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 4, Name: "atx_synced"}, &m.ATXSynced, protobuf.Bool)
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "listed_epoch"}, &m.ListedEpoch, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "listed_atxs"}, &m.ListedATXs, protobuf.Uint)
+	protobuf.Single(c, protobuf.Field{Number: 7, Name: "unlisted"}, &m.Unlisted, protobuf.Bool)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the

@@ -26,7 +26,7 @@ func (s *Service) compose() error {
 	}
 	s.keyring, err = keys.NewKeyring(cfg.keys(), keys.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry, Metrics: shared, Now: deps.Now,
-		Synced: s.synced,
+		Listed: s.listed,
 	})
 	if err != nil {
 		return err
@@ -43,7 +43,7 @@ func (s *Service) compose() error {
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry,
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
-		Synced: s.synced, NotifyOutbox: s.outbox.Notify,
+		Synced: s.synced, Listed: s.listed, NotifyOutbox: s.outbox.Notify,
 	})
 	if err != nil {
 		return err

@@ -98,6 +98,15 @@ func (s *Service) synced() bool {
 	return status.Synced
 }
 
+// listed reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
+func (s *Service) listed() bool {
+	if s.gossip == nil {
+		return !s.cfg.Live
+	}
+	status, _ := s.gossip.Latest()
+	return status.Synced && !status.Unlisted
+}
+
 // listening reports whether gossip is validated: the node has what ATXs build on.
 func (s *Service) listening() bool {
 	if s.gossip == nil {

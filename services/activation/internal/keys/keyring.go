@@ -39,8 +39,8 @@ type Deps struct {
 	Registry prometheus.Registerer
 	Metrics  *metrics.Metrics
 	Now      func() time.Time
-	// Synced reports whether the node has the network's history, and receives its gossip.
-	Synced func() bool
+	// Listed reports whether the node has the network's history with the present epoch, and receives its gossip.
+	Listed func() bool
 }
 
 // Keyring has the keys of the local identities, and signs for those whose leases its Holder has

@@ -41,7 +41,7 @@ func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
 func (h *Holder) rebalance(ctx context.Context) error {
 	keys := h.All()
 	if h.cfg.Dir != "" {
-		if err := h.guard.Reconcile(ctx, h.deps.Synced()); err != nil {
+		if err := h.guard.Reconcile(ctx, h.deps.Listed()); err != nil {
 			return err
 		}
 	}

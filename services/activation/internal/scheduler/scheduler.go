@@ -76,6 +76,8 @@ type Deps struct {
 	Posts intake.CPU
 	// Synced reports whether identities take part in the network.
 	Synced func() bool
+	// Listed reports whether the node is synced, and has the ATXs of the present epoch.
+	Listed func() bool
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
 }
@@ -128,6 +130,7 @@ func (s *Scheduler) newSmesher() (err error) {
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
+		Listed: deps.Listed,
 	})
 	if err == nil && cfg.Off {
 		s.smesher.Wait()

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -78,6 +79,8 @@ type Fetcher struct {
 	ctx     context.Context //nolint:containedctx // of work that callers share; ends with Run
 	stop    context.CancelFunc
 	working *actor.Group
+
+	overdue, missed atomic.Int64 // see Backlog
 
 	// mu guards the fields below, and those of links and objects. It is never held while waiting.
 	mu      sync.Mutex

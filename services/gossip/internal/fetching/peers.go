@@ -62,6 +62,14 @@ func (f *Fetcher) linkTo(id peer.ID) *link {
 	return f.links[id]
 }
 
+// Connected returns all connected peers, the best first.
+func (f *Fetcher) Connected() []peer.ID {
+	f.refresh()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.ranking.Order()
+}
+
 // Ranked returns the connected peers, the best first. The n best are in random order, so that nodes do not all ask
 // the same one first. Peers that have just failed to answer are left out, unless there are no others.
 func (f *Fetcher) Ranked(n int) []peer.ID {

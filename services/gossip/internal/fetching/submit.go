@@ -12,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/validation"
+	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 const (
@@ -21,11 +22,23 @@ const (
 	busyDelay = 200 * time.Millisecond
 )
 
+// Backlog returns how many fetched objects have been waiting for activation for more than a second, and how many
+// messages Complete has lost so far because no replica of their owner was running.
+func (f *Fetcher) Backlog() (overdue, missed int64) { return f.overdue.Load(), f.missed.Load() }
+
 // submit has the owner validate and store a copy. It repeats the request while the owner is busy or restarts.
 // After a timeout it repeats it with twice the time: a large set is too costly to be fetched again, and so is the
 // list of ATXs that would be dropped with those that wait while RandomX builds its dataset.
 func (f *Fetcher) submit(ctx context.Context, k key, d delivery) (r validation.Result, err error) {
 	object := contract.FetchedObject{Peer: d.from.name, Hash: k.hash, Body: d.data}
+	if k.kind == wire.HintATX || k.kind == wire.HintPoet {
+		late := time.AfterFunc(time.Second, func() { f.overdue.Add(1) })
+		defer func() {
+			if !late.Stop() {
+				f.overdue.Add(-1)
+			}
+		}()
+	}
 	for timeout := validationTimeout; ; {
 		attempt, cancel := context.WithTimeout(ctx, timeout)
 		if d.file != nil {
@@ -55,7 +68,10 @@ func (f *Fetcher) Complete(
 	ctx context.Context, sender string, validate func() (validation.Result, error),
 ) (r validation.Result, err error) {
 	for range maxValidations {
-		if r, err = validate(); err != nil || len(r.Missing) == 0 {
+		if r, err = validate(); errors.Is(err, bus.Unavailable) {
+			f.missed.Add(1)
+		}
+		if err != nil || len(r.Missing) == 0 {
 			return r, err
 		}
 		f.refresh()

@@ -24,15 +24,18 @@ func (s *Syncer) readEpoch(ctx context.Context, publish wire.EpochID) (epoch, er
 	return epoch{publish, k}, err
 }
 
-// atxRound returns the round that fetches the ATXs of some epochs. It asks one peer more than it needs.
+// atxWidth is the number of peers that are asked for ATXs at once: one more than are needed.
+func (s *Syncer) atxWidth() int { return max(s.cfg.ATXPeers, catchup.Witnesses) + 1 }
+
+// atxRound returns the round that fetches the ATXs of some epochs.
 func (s *Syncer) atxRound(epochs []epoch) round {
-	return s.newRound(max(s.cfg.ATXPeers, catchup.Witnesses)+1, &s.atxTurns,
+	return s.newRound(s.atxWidth(), &s.atxTurns,
 		func(ctx context.Context, from peer.ID) (bool, error) { return s.takeATXs(ctx, from, epochs) })
 }
 
 // takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
 func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
-	c, current := &claim{from: from, kind: wire.HintATX}, s.cfg.Network.Epoch(s.current())
+	c, current := &claim{from: from, kind: wire.HintATX}, s.presentEpoch()
 	for len(epochs) > 0 && !c.dubious() {
 		lists, err := s.obtainATXs(ctx, c, epochs)
 		if err != nil {
@@ -96,9 +99,11 @@ func interleave(lists []*listing) []wire.Hash32 {
 }
 
 // followATXs completes the ATXs of the current epoch while they are published, and those of the
-// last one, until ctx ends (spec 08 §8.3 step 2).
+// last one, until ctx ends (spec 08 §8.3 step 2). The first lists after a start are those of the survey.
 func (s *Syncer) followATXs(ctx context.Context) {
-	for pause, failures := time.Duration(0), 0; actor.Sleep(ctx, pause) == nil; {
+	_, begin := s.published(s.current())
+	pause := min(s.cfg.ATXInterval, s.cfg.Network.Clock().Until(s.deps.Now(), begin))
+	for failures := 0; actor.Sleep(ctx, pause) == nil; {
 		publish, next := s.published(s.current())
 		pause = s.cfg.ATXInterval
 		if err := s.followEpoch(ctx, publish); err != nil && ctx.Err() == nil {

@@ -14,8 +14,9 @@
 // The Syncer decides whether the node participates: it does after it has completed its data, and has
 // then received gossip for some time, or if it has missed no more than the last layer.
 //
-// The peers of which the node has all ATXs of an epoch are recorded, so that no list is read again after a restart. For
-// everything else, what is stored shows where to continue.
+// The peers of which the node has all ATXs of a past epoch are recorded, so that old lists are not read again after a
+// restart. For everything else, what is stored shows where to continue. Only a survey relies on nothing stored: it
+// lists the last two epochs whenever the node may have missed ATXs, and identities sign none until it has ended.
 //
 // Invariants:
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.

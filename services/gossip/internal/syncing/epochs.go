@@ -22,14 +22,16 @@ const (
 // sources has the peers that have finished the task of a past epoch, with true for those whose list was whole.
 type sources map[peer.ID]bool
 
-func (s sources) enough() bool {
-	whole := 0
-	for _, ok := range s {
+func (s sources) enough() bool { return count(s) >= catchup.Witnesses || len(s) >= maxAsked }
+
+// count returns the number of peers with true.
+func count(peers map[peer.ID]bool) (n int) {
+	for _, ok := range peers {
 		if ok {
-			whole++
+			n++
 		}
 	}
-	return whole >= catchup.Witnesses || len(s) >= maxAsked
+	return n
 }
 
 // loadSources reads what earlier processes have completed, once.
@@ -170,7 +172,7 @@ func (s *Syncer) confirmEpochs(ctx context.Context) {
 }
 
 func (s *Syncer) confirm(ctx context.Context) (failure error) {
-	for next, end := s.firstEpoch(), s.cfg.Network.Epoch(s.current()); next < end; {
+	for next, end := s.firstEpoch(), s.presentEpoch(); next < end; {
 		var err error
 		if next, err = s.takeEpochs(ctx, next, end); err != nil {
 			failure = err

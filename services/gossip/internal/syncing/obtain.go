@@ -30,13 +30,17 @@ type claim struct {
 	kind wire.Hint
 	// good counts the listed objects that are stored, failed those that may be later, and refused the others.
 	good, failed, refused atomic.Int64
+	// fetched, unless it is nil, is set whenever an object that the node lacked is stored.
+	fetched *atomic.Bool
 }
 
 func (c *claim) count(outcomes []contract.FetchOutcome) {
 	for _, outcome := range outcomes {
 		switch outcome {
 		case contract.FetchStored:
-			c.good.Add(1)
+			if c.good.Add(1); c.fetched != nil {
+				c.fetched.Store(true)
+			}
 		case contract.FetchRejected:
 			c.refused.Add(1)
 		default:

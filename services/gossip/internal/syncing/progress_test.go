@@ -10,14 +10,14 @@ import (
 
 func TestReport_HasMedianListOfLatestEpoch(t *testing.T) {
 	s := New(Config{Network: smallHistory().params}, Deps{Changed: func() {}})
-	require.Zero(t, s.Report())
+	require.Equal(t, contract.GossipReply{Unlisted: true}, s.Report())
 	s.recordLength(3, "a", 10)
 	s.recordLength(4, "a", 20)
 	s.recordLength(4, "liar", 8_000_000)
 	s.recordLength(4, "b", 21)
 	s.recordLength(3, "late", 10)
 	s.recordLength(5, "new", 0)
-	require.Equal(t, contract.GossipReply{ListedEpoch: 4, ListedATXs: 21}, s.Report())
+	require.Equal(t, contract.GossipReply{ListedEpoch: 4, ListedATXs: 21, Unlisted: true}, s.Report())
 	s.update(s.state.SetATXSynced)
-	require.Equal(t, contract.GossipReply{ATXSynced: true}, s.Report())
+	require.Equal(t, contract.GossipReply{ATXSynced: true, Unlisted: true}, s.Report())
 }

@@ -50,7 +50,9 @@ type Config struct {
 
 // Peers is what the syncer requests from peers; *fetching.Fetcher implements it.
 type Peers interface {
+	Connected() []peer.ID
 	Ranked(n int) []peer.ID
+	Backlog() (overdue, missed int64)
 	While(ctx context.Context, id peer.ID) (context.Context, context.CancelFunc)
 	Fault(id peer.ID, rule string)
 	Ban(id peer.ID, rule string)
@@ -112,6 +114,9 @@ type Syncer struct {
 	sources   map[wire.EpochID]sources
 	listed    lengths
 	forks     *catchup.ForkFinder
+	// gaps counts the times at which the node may have missed ATXs. surveyed: peers have listed them since the last.
+	gaps     int
+	surveyed bool
 }
 
 // New returns a Syncer. It does no I/O.
@@ -134,6 +139,7 @@ func (s *Syncer) Status() contract.GossipReply {
 	defer s.mu.Unlock()
 	return contract.GossipReply{
 		Synced: s.state.Sync() == catchup.Synced, Listening: s.state.Listens(), ATXSynced: s.state.ATXSynced(),
+		Unlisted: !s.surveyed,
 	}
 }
 
@@ -158,6 +164,7 @@ func (s *Syncer) Run(ctx context.Context) error {
 	s.tasks, ctx = actor.NewGroup(ctx)
 	defer s.tasks.Stop()
 	s.tasks.Spawn(func() { s.watch(ctx) })
+	s.tasks.Spawn(func() { s.followGaps(ctx) })
 	for following := false; ; {
 		pause, err := s.cfg.Interval, s.sync(ctx)
 		switch {
@@ -183,15 +190,27 @@ func (s *Syncer) Run(ctx context.Context) error {
 	}
 }
 
+// tick is the interval in which conditions without a notification are checked.
+func (s *Syncer) tick() time.Duration { return min(s.cfg.Network.LayerDuration/16, time.Second) }
+
 // watch ends the node's participation when it falls behind or has had no peers for a layer, also while a run waits.
 func (s *Syncer) watch(ctx context.Context) {
 	layer, accompanied := s.cfg.Network.LayerDuration, s.deps.Now()
-	for actor.Sleep(ctx, layer/4) == nil {
+	_, noticed := s.deps.Peers.Backlog()
+	for actor.Sleep(ctx, s.tick()) == nil {
 		now, current := s.deps.Now(), s.current()
-		if len(s.deps.Peers.Ranked(0)) > 0 {
+		_, missed := s.deps.Peers.Backlog()
+		alone := len(s.deps.Peers.Connected()) == 0
+		if !alone {
 			accompanied = now
 		}
 		s.update(func() {
+			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
+				s.surveyed = true
+			} else if alone || missed > noticed {
+				s.interrupt()
+			}
+			noticed = missed
 			if s.complete > 0 {
 				s.state.BeforeRun(catchup.Progress{Current: current, LastSynced: s.complete})
 			}
@@ -255,6 +274,9 @@ func (s *Syncer) update(change func()) {
 	before := s.state.Sync()
 	change()
 	if now := s.state.Sync(); now != before {
+		if now == catchup.NotSynced {
+			s.interrupt()
+		}
 		s.deps.Log.Info("sync state changed", "from", before.String(), "to", now.String())
 	}
 }

@@ -31,7 +31,7 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 		p := n.connect(everything, nil)
 		n.start()
 		n.await("listening", time.Minute, n.listening)
-		require.Equal(t, contract.GossipReply{Listening: true, ATXSynced: true}, n.Status())
+		require.Equal(t, contract.GossipReply{Listening: true, ATXSynced: true, Unlisted: true}, n.Status())
 		require.Zero(t, n.lacks(now))
 		require.Zero(t, n.lacked, "layers are processed with their ballots")
 		require.True(t, n.holds(hashOf(wire.HintBlock, 40, 0)), "a block that the state lacked")
@@ -41,7 +41,7 @@ func TestSync_NewNodeWithinLimitsOfReference(t *testing.T) {
 		for _, protocol := range fetch.Protocols() {
 			require.Equal(t, peertest.Count{Served: p.Count(protocol).Served}, p.Count(protocol), protocol)
 		}
-		require.LessOrEqual(t, p.Count(fetch.EpochInfo).Served, 9+2, "each past epoch once, and the followed one")
+		require.LessOrEqual(t, p.Count(fetch.EpochInfo).Served, 9+2, "each past epoch once, and the survey")
 		require.Empty(t, n.warned())
 	})
 }
@@ -86,7 +86,7 @@ func TestSync_RepeatsListsThatPeerDrops(t *testing.T) {
 	})
 }
 
-func TestSync_RestartListsNoEpochAgain(t *testing.T) {
+func TestSync_RestartListsNoOldEpochAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNode(t, 0)
 		p := n.connect(everything, nil)
@@ -98,7 +98,7 @@ func TestSync_RestartListsNoEpochAgain(t *testing.T) {
 		synctest.Wait()
 		require.True(t, n.synced(), "the node has missed at most a layer")
 		pass(layerTime)
-		require.Equal(t, lists+1, p.Count(fetch.EpochInfo).Served, "only the followed epoch")
+		require.Equal(t, lists+2, p.Count(fetch.EpochInfo).Served, "only the epochs of the survey")
 	})
 }
 

@@ -123,8 +123,8 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 			return nil, err
 		}
 		switch {
-		case b.hasUnpublishedATX(rows.challenge, last) && !w.deps.Synced():
-			err = w.waitSynced(ctx)
+		case b.hasUnpublishedATX(rows.challenge, last) && !w.deps.Listed():
+			err = w.waitListed(ctx)
 		case b.hasUnpublishedATX(rows.challenge, last):
 			err, b.ATX = w.release(ctx, b.ATX), nil
 		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):

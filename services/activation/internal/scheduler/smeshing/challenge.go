@@ -106,7 +106,7 @@ var errSpent = errors.New("another challenge was built for this epoch")
 
 // challenge waits until registration opens, chooses what to build on, and stores it (spec 04 §5.6).
 func (w *worker) challenge(ctx context.Context) (*challenge, error) {
-	var spent wire.EpochID
+	var spent, waited wire.EpochID
 	for first := true; ; first = false {
 		st, err := w.followNext(ctx) // again after waiting: another schedule or a newer ATX changes the plan
 		if err != nil {
@@ -114,6 +114,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 		}
 		var c *challenge
 		var plan atx.Plan
+		listed := w.deps.Listed()
 		err = w.inTurn(ctx, "challenge", func(ctx context.Context) error {
 			prev, err := w.previous(ctx)
 			if err != nil {
@@ -123,7 +124,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 			if plan = st.Plan(w.times(), now, max(epochOf(prev), spent)); first {
 				w.metrics.observeWindow(w.times(), plan, now)
 			}
-			if !plan.Wait {
+			if !plan.Wait && (listed || waited == plan.Publish) {
 				c, err = w.build(ctx, plan.Publish, prev, &st)
 			}
 			return err
@@ -133,14 +134,26 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 			spent = plan.Publish
 		case err != nil:
 			return nil, err
-		case !plan.Wait:
+		case c != nil:
 			return c, w.backUpSchedule(&st)
+		case !plan.Wait:
+			waited = plan.Publish
+			w.waitListedWithin(ctx, plan.Publish)
 		default:
 			if err := w.waitWindow(ctx, &plan); err != nil {
 				return nil, err
 			}
 		}
 	}
+}
+
+// waitListedWithin waits for half of the time that is left to register. After that, building on what the node has is
+// better than losing the epoch: a challenge cancels no identity.
+func (w *worker) waitListedWithin(ctx context.Context, publish wire.EpochID) {
+	now := w.now()
+	ctx, cancel := w.deps.Clock.WithDeadline(ctx, now.Add(w.times().RoundStart(publish).Sub(now)/2))
+	defer cancel()
+	_ = w.waitListed(ctx)
 }
 
 func epochOf(prev *atx.Row) wire.EpochID {
@@ -179,12 +192,6 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 		return err
 	}
 	group.Stop()
-	if !w.deps.Synced() {
-		// The node fell behind meanwhile. If that lasts, what it has is still better than losing the epoch.
-		syncing, cancel := w.deps.Clock.WithDeadline(ctx, plan.WaitUntil.Add(w.schedule().GracePeriod/2))
-		defer cancel()
-		_ = w.waitSynced(syncing)
-	}
 	w.setStep(ctx, read.StepRegister, plan.Publish, w.times().RoundStart(plan.Publish))
 	return context.Cause(ctx)
 }

@@ -96,3 +96,20 @@ func TestAttempt_StoredChallengeNeedsNoSync(t *testing.T) {
 	})
 	require.EqualValues(t, 1, w.atxs(t)[0].Publish)
 }
+
+// A synced node starts late in the window, without the lists of the present epoch. It registers, but signs no ATX.
+func TestAttempt_WaitsForTheListsOfThePresentEpoch(t *testing.T) {
+	p := newSite(t, testNetwork(), 1, 300)
+	w := p.start(t, newDB(t), nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_window'")
+	w.stop()
+	p.unlisted.Store(true)
+	p.clock.Set(w.calendar.RoundStart(1).Add(-p.network.Poet.GracePeriod / 2))
+	w = p.start(t, w.db, nil, nil)
+	w.awaitRows(t, "steps WHERE step = 'waiting_for_sync'")
+	require.Zero(t, w.count(t, "challenges"))
+	p.clock.Set(w.calendar.RoundStart(1).Add(-p.network.Poet.GracePeriod / 4))
+	w.awaitRows(t, "registrations")
+	w.drive(t, func() bool { return w.count(t, "niposts, steps WHERE step = 'waiting_for_sync'") > 0 })
+	require.Empty(t, w.atxs(t))
+}

@@ -48,7 +48,7 @@ type Intake interface {
 	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, first bool) ([]bool, error)
 }
 
-// Deps are the dependencies of a Smesher; all but Registry, Name and Synced are required.
+// Deps are the dependencies of a Smesher; all but Registry, Name, Synced and Listed are required.
 type Deps struct {
 	DB           *store.DB
 	PostProvider PostProvider
@@ -67,6 +67,8 @@ type Deps struct {
 	NotifyOutbox func()
 	// Synced reports whether the node is synced; nil is always.
 	Synced func() bool
+	// Listed reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
+	Listed func() bool
 }
 
 func (c *Config) setDefaults() {
@@ -89,6 +91,9 @@ func (d *Deps) check() error {
 	}
 	if d.Synced == nil {
 		d.Synced = func() bool { return true }
+	}
+	if d.Listed == nil {
+		d.Listed = d.Synced
 	}
 	if d.Name == nil {
 		d.Name = func(id wire.NodeID) string { return id.String() }

@@ -29,7 +29,7 @@ func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err erro
 			return err
 		}
 	}
-	if err := w.waitSynced(ctx); err != nil {
+	if err := w.waitListed(ctx); err != nil {
 		return err
 	}
 	if err := w.checkPrevious(ctx, c); err != nil {

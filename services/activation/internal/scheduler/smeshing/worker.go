@@ -141,8 +141,13 @@ func (w *worker) nextLayer() time.Time {
 const pollInterval = 2 * time.Second
 
 // waitSynced must precede each conclusion that the identity or the network has no ATX.
-func (w *worker) waitSynced(ctx context.Context) error {
-	for !w.deps.Synced() {
+func (w *worker) waitSynced(ctx context.Context) error { return w.waitSync(ctx, w.deps.Synced) }
+
+// waitListed must precede each ATX: the identity may have one in the present epoch that only peers know.
+func (w *worker) waitListed(ctx context.Context) error { return w.waitSync(ctx, w.deps.Listed) }
+
+func (w *worker) waitSync(ctx context.Context, reached func() bool) error {
+	for !reached() {
 		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
 		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
 			return err

@@ -70,6 +70,8 @@ type site struct {
 	others []string
 	// verifier replaces the verification of PoST proofs, if set.
 	verifier intake.PostVerifier
+	// unlisted is set while the node lacks the lists of the present epoch.
+	unlisted atomic.Bool
 	// behind is set while the node is not synced.
 	behind atomic.Bool
 	// slots are the registrations that a PoET gets at a time.
@@ -199,6 +201,7 @@ func (p *site) startWith(
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
 		Synced: func() bool { return !p.behind.Load() },
+		Listed: func() bool { return !p.behind.Load() && !p.unlisted.Load() },
 	})
 	require.NoError(t, err)
 	if hook != nil {

@@ -1,0 +1,197 @@
+package syncing
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/peer"
+	"github.com/smeshery/smeshery/pkg/peer/catchup"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// survey has peers list the ATXs of the present epoch and the one before, and fetches them (ADR 0070). An identity is
+// cancelled if the node overlooks one, so unlike a round it waits for every peer that it has asked.
+type survey struct {
+	*Syncer
+	epochs []epoch
+	// open has the peers that were asked, and have neither finished nor left; with true until an attempt has failed.
+	open map[peer.ID]bool
+	// done has the peers of which the node has all ATXs, and relays those that serve no lists.
+	done   sources
+	relays map[peer.ID]bool
+	// heard: the node has all or nearly all that some peer lists.
+	heard bool
+	// advanced is when a peer last finished, or ATXs arrived. Tasks set fetched for that.
+	began, advanced time.Time
+	fetched         atomic.Bool
+}
+
+// answer is the result of one attempt at a peer.
+type answer struct {
+	from peer.ID
+	// nearly: at most a few of the ATXs were not available.
+	whole, nearly, gone bool
+	err                 error
+}
+
+// interrupt records that the node may have missed ATXs. The caller holds the lock.
+func (s *Syncer) interrupt() { s.surveyed, s.gaps = false, s.gaps+1 }
+
+// followGaps runs a survey after the start and after each interruption, until ctx ends. It begins when the node
+// validates gossip, which brings the ATXs that are published after the lists.
+func (s *Syncer) followGaps(ctx context.Context) {
+	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
+		pause = s.tick()
+		status := s.Status()
+		if !status.Unlisted || !status.Listening || !status.ATXSynced || len(s.deps.Peers.Connected()) == 0 {
+			continue
+		}
+		if err := s.runSurvey(ctx); err != nil && ctx.Err() == nil {
+			s.deps.Log.Info("listing the present epoch failed; retrying", telemetry.KeyErr, err)
+			pause = s.cfg.Interval
+		}
+	}
+}
+
+var errInterrupted = errors.New("the node has missed gossip meanwhile")
+
+func (s *Syncer) runSurvey(ctx context.Context) (err error) {
+	var gaps int
+	s.update(func() { gaps = s.gaps })
+	intact := func() (ok bool) {
+		s.update(func() { ok = gaps == s.gaps })
+		return ok
+	}
+	v := &survey{Syncer: s, began: time.Now()}
+	present := s.presentEpoch()
+	err = v.run(ctx, max(present, 2)-1, present, intact)
+	// Only once: where epochs are shorter than the patience, a peer that stalls would make each survey too late.
+	if next := s.presentEpoch(); err == nil && next > present {
+		err = v.run(ctx, max(present, 1), next, intact)
+	}
+	if err == nil {
+		s.update(func() { s.surveyed = gaps == s.gaps })
+		s.deps.Log.Info("present epoch listed", "peers", len(v.done), "unfinished", len(v.open),
+			telemetry.KeyTook, time.Since(v.began))
+	}
+	return err
+}
+
+func (s *Syncer) presentEpoch() wire.EpochID { return s.cfg.Network.Epoch(s.current()) }
+
+// run lists the epochs from first to last.
+func (v *survey) run(ctx context.Context, first, last wire.EpochID, intact func() bool) error {
+	v.epochs, v.heard = nil, false
+	v.open, v.done, v.relays = make(map[peer.ID]bool), make(sources), make(map[peer.ID]bool)
+	for publish := first; publish <= last; publish++ {
+		e, err := v.readEpoch(ctx, publish)
+		if err != nil {
+			return err
+		}
+		v.epochs = append(v.epochs, e)
+	}
+	tasks, ctx := actor.NewGroup(ctx)
+	defer tasks.Stop()
+	for answers := make(chan answer); intact(); {
+		for _, id := range v.next() {
+			v.open[id] = true
+			tasks.Spawn(func() { v.ask(ctx, id, answers) })
+		}
+		if v.over() {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case a := <-answers:
+			v.add(a)
+		case <-time.After(v.tick()):
+		}
+	}
+	return errInterrupted
+}
+
+// next returns the peers to ask now: as many as a round asks, and another for each that fails or lists too little.
+func (v *survey) next() []peer.ID {
+	if v.done.enough() {
+		return nil
+	}
+	room := v.atxWidth() - count(v.open) - count(v.done)
+	peers := slices.DeleteFunc(v.deps.Peers.Connected(), func(id peer.ID) bool {
+		_, open := v.open[id]
+		_, done := v.done[id]
+		return open || done || v.relays[id]
+	})
+	return peers[:min(len(peers), max(room, 0))]
+}
+
+// over reports whether waiting longer is useless. A peer that stalls looks like an honest one that is busy, so the
+// survey goes on without it only after a time in which nothing has arrived, and the node itself was not the cause.
+func (v *survey) over() bool {
+	if overdue, _ := v.deps.Peers.Backlog(); v.fetched.Swap(false) || overdue > 0 || !v.heard {
+		v.advanced = time.Now()
+	}
+	layer, idle := v.cfg.Network.LayerDuration, time.Since(v.advanced)
+	switch {
+	case !v.heard:
+		return false
+	case count(v.done) >= catchup.Witnesses:
+		return len(v.open) == 0 || idle >= layer/4
+	case len(v.open) == 0: // after a start, the first peer to connect must not be the only one that counts
+		return time.Since(v.began) >= layer/4
+	}
+	return idle >= max(2*layer, 3*peer.QueueTime)
+}
+
+func (v *survey) add(a answer) {
+	delete(v.open, a.from)
+	v.heard = v.heard || a.nearly
+	switch {
+	case a.err == nil:
+		v.done[a.from], v.advanced = a.whole, time.Now()
+	case errors.Is(a.err, peer.ErrUnsupported):
+		v.relays[a.from] = true
+	case !a.gone:
+		v.open[a.from] = false
+	}
+}
+
+// ask repeats the task of a peer until it succeeds, or the peer is gone.
+func (v *survey) ask(ctx context.Context, from peer.ID, answers chan<- answer) {
+	connected, cancel := v.deps.Peers.While(ctx, from)
+	defer cancel()
+	for {
+		a := v.attempt(connected, from)
+		a.gone = connected.Err() != nil
+		select {
+		case answers <- a:
+		case <-ctx.Done():
+		}
+		if a.err == nil || a.gone || errors.Is(a.err, peer.ErrUnsupported) {
+			return
+		}
+		v.deps.Log.Debug("syncing from a peer failed", telemetry.KeyPeer, from, telemetry.KeyErr, a.err)
+		_ = actor.Sleep(connected, vary(v.cfg.Interval)) // the next attempt finds that the peer is gone
+	}
+}
+
+func (v *survey) attempt(ctx context.Context, from peer.ID) answer {
+	c := &claim{from: from, kind: wire.HintATX, fetched: &v.fetched}
+	some, short := false, false
+	for epochs := v.epochs; len(epochs) > 0 && !c.dubious(); {
+		lists, err := v.obtainATXs(ctx, c, epochs)
+		if err != nil {
+			return answer{from: from, err: err}
+		}
+		for _, l := range lists {
+			some, short = some || !l.empty(), short || len(l.known) > 0 && !l.whole()
+		}
+		epochs = epochs[len(lists):]
+	}
+	return answer{from: from, whole: some && !short, nearly: !c.dubious(), err: c.err()}
+}
