@@ -98,6 +98,8 @@ func networkBoard() *dashboard.DashboardBuilder {
 		)).
 		WithPanel(graph("Clock", units.Seconds,
 			query(orZero("max(smeshery_gossip_clock_offset_seconds)"), "offset"),
+			query(orZero("max(abs(smeshery_consensus_clock_offset_seconds))"), "consensus to gossip"),
+			query(orZero("max(abs(smeshery_activation_clock_offset_seconds))"), "activation to gossip"),
 		).Description("By how much the peers' clocks are ahead of the local one.")).
 		WithPanel(graph("Hostile or overloaded peers", units.Short,
 			query(orZero("sum(increase(smeshery_gossip_unsent_messages_total"+rate+"))"), "unsent"),

@@ -101,6 +101,14 @@ type GossipReply struct {
 	// Unlisted: the node may lack ATXs of the present epoch or the one before, because peers have not listed them since
 	// it last missed gossip. Release 0.1.0 never sets it.
 	Unlisted bool `json:"unlisted,omitzero"`
+	// ClockDoubted: peers contradict the clock, or have not confirmed it since the start or since it jumped.
+	ClockDoubted bool `json:"clock_doubted,omitzero"`
+	// ClockOffset is by how much the peers, or the stored layers, are ahead of the clock, if that stops the node.
+	ClockOffset time.Duration `json:"clock_offset,omitzero"`
+	// Time is that of gossip's clock, from which that of the receiver may differ by ClockTolerance. Both are zero if the
+	// node compares no clocks.
+	Time           time.Time     `json:"time,omitzero"`
+	ClockTolerance time.Duration `json:"clock_tolerance,omitzero"`
 }
 
 // Fields implements protobuf.Message.
@@ -112,6 +120,10 @@ func (m *GossipReply) Fields(c *protobuf.Coder) {
 	protobuf.Single(c, protobuf.Field{Number: 5, Name: "listed_epoch"}, &m.ListedEpoch, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 6, Name: "listed_atxs"}, &m.ListedATXs, protobuf.Uint)
 	protobuf.Single(c, protobuf.Field{Number: 7, Name: "unlisted"}, &m.Unlisted, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 8, Name: "clock_doubted"}, &m.ClockDoubted, protobuf.Bool)
+	protobuf.Single(c, protobuf.Field{Number: 9, Name: "clock_offset"}, &m.ClockOffset, protobuf.Duration)
+	protobuf.Single(c, protobuf.Field{Number: 10, Name: "time"}, &m.Time, protobuf.Time)
+	protobuf.Single(c, protobuf.Field{Number: 11, Name: "clock_tolerance"}, &m.ClockTolerance, protobuf.Duration)
 }
 
 // HostReply describes the libp2p host of a replica of gossip (spec 08 §13). It is empty if the

@@ -37,6 +37,7 @@ type bootstrapWorld struct {
 	params   network.Params
 	layer    atomic.Uint32
 	synced   atomic.Bool
+	doubted  atomic.Bool
 	replicas [2]bootstrapReplica
 }
 
@@ -64,7 +65,7 @@ func newBootstrapWorld(t *testing.T, rounds uint32, restored wire.LayerID, check
 	_, err = bus.Serve(t.Context(), connect(contract.GossipService), contract.GossipStatus(),
 		bus.Queue{Length: 8, Full: actor.Reject},
 		func(context.Context, contract.None) (contract.GossipReply, error) {
-			return contract.GossipReply{Synced: w.synced.Load(), ATXSynced: true}, nil
+			return contract.GossipReply{Synced: w.synced.Load(), ATXSynced: true, ClockDoubted: w.doubted.Load()}, nil
 		})
 	require.NoError(t, err)
 	for i := range w.replicas {
@@ -235,4 +236,21 @@ func TestBootstrap_RestartedNetworkWithoutBeaconProtocol(t *testing.T) {
 	w.exec(`INSERT INTO consensus.beacons VALUES (101, 'used')`)
 	w.at(1015)
 	require.Equal(t, wire.Beacon([]byte("used")), w.get("epoch-101-update-bc").Beacon, "it was published before")
+}
+
+func TestBootstrap_ClockAhead(t *testing.T) {
+	t.Parallel()
+	w := newBootstrapWorld(t, 0, 0, "")
+	w.at(19)
+	w.synced.Store(false)
+	w.doubted.Store(true)
+	w.at(99)
+	require.NotNil(t, w.get("epoch-2-update-bc"))
+	require.Nil(t, w.get("epoch-10-update-bc"))
+
+	w.doubted.Store(false) // as in release 0.1.0
+	w.at(99)
+	require.NotNil(t, w.get("epoch-10-update-bc"))
+	w.at(19)
+	require.Nil(t, w.get("epoch-10-update-bc"))
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -33,21 +34,25 @@ const liveConnections = 8
 
 // live are the services of a node that participates in its network.
 func live() []module {
+	var connected atomic.Pointer[p2p.Host]
 	return []module{
 		{name: contract.GossipService, schema: gossip.Schema(), build: func(cfg Config, w wiring) (service, error) {
-			deps := gossip.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry}
+			deps := gossip.Deps{DB: w.db, Bus: w.bus, Log: w.log, Registry: w.registry, Now: cfg.Now}
 			if peers := cfg.host(); peers != nil {
 				host, err := p2p.Listen(*peers, p2p.Deps{Log: w.log, Registry: w.registry, Now: cfg.Now})
 				if err != nil {
 					return nil, err
 				}
 				deps.Network = host
+				connected.Store(host)
 			}
 			return gossip.New(cfg.gossip(), deps)
 		}},
 		{name: contract.PoetService, schema: poet.Schema(), optional: true, stage: 3,
 			build: func(cfg Config, w wiring) (service, error) {
-				return poet.New(cfg.poet(), poet.Deps{DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now})
+				return poet.New(cfg.poet(), poet.Deps{
+					DB: w.db, Log: w.log, Registry: w.registry, Now: cfg.Now, Paused: cfg.poetPaused(&connected),
+				})
 			}},
 		{name: contract.ActivationService, schema: activation.Schema(), stage: 2,
 			build: func(cfg Config, w wiring) (service, error) {
@@ -192,4 +197,20 @@ func (n *Node) APIAddr(listener string) net.Addr {
 		return s.Addr(listener)
 	}
 	return nil
+}
+
+// poetPaused returns when the PoET must not trust the clock; nil if this process has no peers to compare it with. The
+// PoET does not ask gossip over the bus, because a whole network must not lose a round to a fault of that.
+func (c *Config) poetPaused(host *atomic.Pointer[p2p.Host]) func() bool {
+	if c.host() == nil || len(c.Targets) > 0 && !slices.Contains(c.Targets, contract.GossipService) {
+		return nil
+	}
+	return func() bool {
+		h := host.Load()
+		if h == nil {
+			return true
+		}
+		clock := h.Clock()
+		return clock.Doubted && !clock.Alone
+	}
 }

@@ -22,7 +22,9 @@ func DefaultTimeParams() TimeParams {
 
 // TimeRound collects the responses of one round. Times are in nanoseconds since 1970.
 type TimeRound struct {
-	ID      uint64
+	ID uint64
+	// Silent is the number of peers that have the protocol, but did not respond.
+	Silent  int
 	started int64
 	offsets []int64
 }
@@ -58,23 +60,54 @@ func (r *TimeRound) Offset() time.Duration {
 	return time.Duration((sorted[n/2-1] + sorted[n/2]) / 2)
 }
 
-// TimeCheck evaluates the rounds.
-type TimeCheck struct {
-	Params   TimeParams
-	failures int
+// ClockState is what peers say about the local clock. The zero value is that of a node which compares no clocks.
+type ClockState struct {
+	// Doubted: peers contradict the clock, or have not confirmed it since the start or since it jumped.
+	Doubted bool
+	// Alone: it is doubted only because the node has found no peer to ask.
+	Alone bool
+	// Offset is by how much the peers are ahead, if they contradict it.
+	Offset time.Duration
+	// Tolerance is the largest offset that is no contradiction.
+	Tolerance time.Duration
 }
 
-// Check evaluates a round and returns the time until the next one. stop is true if the
-// local clock was wrong in too many consecutive rounds; the node must then stop.
+// TimeCheck evaluates the rounds since the start, or since a jump of the clock (ADR 0070).
+type TimeCheck struct {
+	Params    TimeParams
+	confirmed bool
+	offset    time.Duration
+	// failures counts the contradictions in a row, but only one in each interval, which ends at countAt.
+	failures int
+	countAt  int64
+}
+
+// State returns the result of the last round that had one.
+func (c *TimeCheck) State() ClockState {
+	return ClockState{Doubted: !c.confirmed, Offset: c.offset, Tolerance: c.Params.MaxOffset}
+}
+
+// Check evaluates a round and returns the time until the next one. Half of the responses confirm the clock, and so do
+// peers of which none has the protocol. It takes more than half of all that have it to contradict. stop is true if
+// enough peers have done so for too long; the node must then stop.
 func (c *TimeCheck) Check(r *TimeRound) (next time.Duration, stop bool) {
-	if !r.Ready(c.Params.Required) {
-		return c.Params.RetryInterval, false
+	wrong := slices.DeleteFunc(slices.Sorted(slices.Values(r.offsets)), func(offset int64) bool {
+		return time.Duration(offset).Abs() <= c.Params.MaxOffset
+	})
+	switch responses, against := len(r.offsets), len(wrong); {
+	case 2*against > responses+r.Silent:
+		c.confirmed, c.offset = false, time.Duration(wrong[against/2]) // a mean could be zero
+		if r.Ready(c.Params.Required) && r.started >= c.countAt {
+			c.failures, c.countAt = c.failures+1, r.started+int64(c.Params.Interval)
+			stop = c.failures >= c.Params.MaxOffsetErrors
+		}
+	case responses == 0:
+		c.confirmed = c.confirmed || r.Silent == 0 && c.offset == 0
+	case 2*against <= responses:
+		*c = TimeCheck{Params: c.Params, confirmed: true}
+		if r.Ready(c.Params.Required) {
+			return c.Params.Interval, false
+		}
 	}
-	// The offset may be the minimum integer, which has no absolute value.
-	if offset := r.Offset(); offset > c.Params.MaxOffset || offset < -c.Params.MaxOffset {
-		c.failures++
-	} else {
-		c.failures = 0
-	}
-	return c.Params.Interval, c.failures >= c.Params.MaxOffsetErrors
+	return c.Params.RetryInterval, stop
 }

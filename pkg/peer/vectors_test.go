@@ -386,6 +386,7 @@ func TestTimeCheck_StopsWithWrongClock(t *testing.T) {
 	check := TimeCheck{Params: DefaultTimeParams()}
 	start := time.Unix(1_700_000_000, 0)
 	round := func(off time.Duration, replies int) (time.Duration, bool) {
+		start = start.Add(check.Params.Interval)
 		r := NewTimeRound(7, start)
 		for range replies {
 			r.Add(7, uint64(start.Add(off).UnixNano()), start)

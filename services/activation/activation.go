@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/platform/syncview"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
@@ -113,8 +114,7 @@ type Service struct {
 	deps      Deps
 	lifecycle telemetry.Lifecycle
 	outbox    *outbox.Relay
-	// gossip is nil before Run, and where history is replayed.
-	gossip *bus.Polled[contract.GossipReply]
+	gossip    *syncview.View
 
 	keyring   *keys.Keyring
 	validator *validator.Validator

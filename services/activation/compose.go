@@ -3,9 +3,13 @@ package activation
 import (
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/engine/poetclient"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/internal/platform/syncview"
 	"github.com/smeshery/smeshery/services/activation/internal/keys"
 	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler"
@@ -19,6 +23,9 @@ func (s *Service) compose() error {
 	cfg, deps := &s.cfg, &s.deps
 	shared, err := metrics.New(deps.Registry)
 	if err != nil {
+		return err
+	}
+	if err := s.viewGossip(); err != nil {
 		return err
 	}
 	if s.outbox, err = outbox.New(deps.DB, deps.Bus, outbox.Config{}, deps.Log, deps.Registry); err != nil {
@@ -39,7 +46,9 @@ func (s *Service) compose() error {
 	if err != nil {
 		return err
 	}
-	s.scheduler, err = scheduler.New(cfg.scheduler(), scheduler.Deps{
+	scheduling := cfg.scheduler()
+	scheduling.Tasks.Paused = func() bool { return s.gossip.Status().ClockOffset != 0 }
+	s.scheduler, err = scheduler.New(scheduling, scheduler.Deps{
 		DB: deps.DB, Bus: deps.Bus, Log: deps.Log, Registry: deps.Registry,
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
@@ -50,6 +59,19 @@ func (s *Service) compose() error {
 	}
 	s.holder = keys.NewHolder(s.keyring, s.scheduler)
 	return nil
+}
+
+// viewGossip creates the view of gossip's status. A service that replays history is always synced.
+func (s *Service) viewGossip() error {
+	if s.gossip = syncview.New(s.deps.Now); !s.cfg.Live {
+		s.gossip.Set(contract.GossipReply{Synced: true})
+	}
+	if s.deps.Registry == nil {
+		return nil
+	}
+	return s.deps.Registry.Register(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "smeshery_activation_clock_offset_seconds", Help: syncview.OffsetHelp,
+	}, func() float64 { return s.gossip.Offset().Seconds() }))
 }
 
 func (c *Config) keys() keys.Config {

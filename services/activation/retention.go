@@ -21,7 +21,11 @@ type Retention struct {
 func (s *Service) prune(ctx context.Context) {
 	r, params := s.cfg.Retention, &s.cfg.Network
 	for pause := time.Duration(0); r.Epochs > 0 && actor.Sleep(ctx, pause) == nil; pause = r.Interval {
-		current := params.Epoch(params.Clock().LayerAt(s.deps.Now()))
+		now, err := s.gossip.AwaitClock(ctx)
+		if err != nil {
+			return
+		}
+		current := params.Epoch(params.Clock().LayerAt(now))
 		if pruned, err := db.PruneBodies(ctx, s.deps.DB, current, r.Epochs); err != nil && ctx.Err() == nil {
 			s.deps.Log.Warn("pruning ATX bodies failed; retrying", telemetry.KeyErr, err)
 		} else if pruned {

@@ -26,8 +26,7 @@ func (s *Service) Run(ctx context.Context) (err error) {
 	group, background := actor.NewGroup(background)
 	defer func() { err = errors.Join(err, s.drain(stop, group)) }()
 	if s.cfg.Live {
-		s.gossip, err = bus.Watch(background, s.deps.Bus, contract.GossipStatus(), contract.GossipChanged(),
-			func(contract.GossipReply) {})
+		_, err = bus.Watch(background, s.deps.Bus, contract.GossipStatus(), contract.GossipChanged(), s.gossip.Set)
 		if err != nil {
 			return fmt.Errorf("activation: %w", err)
 		}
@@ -90,28 +89,16 @@ func (s *Service) drain(stop func(), group *actor.Group) (err error) {
 }
 
 // synced reports whether identities take part in the network.
-func (s *Service) synced() bool {
-	if s.gossip == nil {
-		return !s.cfg.Live
-	}
-	status, _ := s.gossip.Latest()
-	return status.Synced
-}
+func (s *Service) synced() bool { return s.gossip.Status().Synced }
 
 // listed reports whether the node is synced, and also has the ATXs that its peers know of the present epoch.
 func (s *Service) listed() bool {
-	if s.gossip == nil {
-		return !s.cfg.Live
-	}
-	status, _ := s.gossip.Latest()
+	status := s.gossip.Status()
 	return status.Synced && !status.Unlisted
 }
 
 // listening reports whether gossip is validated: the node has what ATXs build on.
 func (s *Service) listening() bool {
-	if s.gossip == nil {
-		return true
-	}
-	status, _ := s.gossip.Latest()
+	status := s.gossip.Status()
 	return status.Synced || status.ATXSynced
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/internal/platform/syncview"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/services/bootstrap/internal/db"
@@ -48,6 +49,7 @@ type Service struct {
 	deps      Deps
 	lifecycle telemetry.Lifecycle
 	metrics   *metrics
+	gossip    *syncview.View
 	// documents are the published ones by their names. Each node polls all the time, and that must cost no query.
 	documents atomic.Pointer[map[string]db.Document]
 	addr      atomic.Pointer[net.TCPAddr]
@@ -70,7 +72,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	if err != nil {
 		return nil, fmt.Errorf("bootstrap: %w", err)
 	}
-	return &Service{cfg: cfg, deps: deps, metrics: m}, nil
+	return &Service{cfg: cfg, deps: deps, metrics: m, gossip: syncview.New(deps.Now)}, nil
 }
 
 // Ready returns nil while the service serves documents.

@@ -29,6 +29,7 @@ const (
 
 var (
 	errNotSynced = errors.New("the node is not synced")
+	errClock     = errors.New("peers have not confirmed the clock")
 	errTooEarly  = errors.New("the node may still learn the beacon from ballots")
 )
 
@@ -59,11 +60,13 @@ func (s *Service) refresh(ctx context.Context) error {
 	return err
 }
 
-// poll publishes the documents that are due and needed, and deletes those that no node requests.
+// poll publishes the documents that are due and needed, and deletes those that no node requests: old ones,
+// and those that a wrong clock had published too early.
 func (s *Service) poll(ctx context.Context) error {
 	t, now := timetable{&s.cfg.Network}, s.deps.Now()
 	current := t.Epoch(t.Clock().LayerAt(now))
 	errs := []error{s.refresh(ctx)}
+	_ = s.synced(ctx) // while gossip is unavailable, its last status still applies to the clock
 	for _, kind := range kinds {
 		var overdue time.Duration
 		for epoch := max(current, t.first()); epoch <= current+1; epoch++ {
@@ -78,8 +81,8 @@ func (s *Service) poll(ctx context.Context) error {
 		s.metrics.overdue.WithLabelValues(labels[kind]).Set(overdue.Seconds())
 	}
 	for _, d := range *s.documents.Load() {
-		if d.Epoch+1 < current {
-			return errors.Join(append(errs, db.DeleteBefore(ctx, s.deps.DB, current-1))...)
+		if (d.Epoch+1 < current || d.Epoch > current+2) && !s.gossip.Status().ClockDoubted {
+			return errors.Join(append(errs, db.DeleteOutside(ctx, s.deps.DB, max(current, 1)-1, current+2))...)
 		}
 	}
 	return errors.Join(errs...)
@@ -98,6 +101,9 @@ func (s *Service) publish(ctx context.Context, d db.Document, now time.Time) (er
 	}
 	if err != nil || !needed {
 		return err
+	}
+	if status := s.gossip.Status(); status.ClockDoubted && !status.Synced {
+		return errClock
 	}
 	added, err := db.Insert(ctx, s.deps.DB, d, s.activeSet(ctx, d.Epoch))
 	if err != nil {
@@ -160,10 +166,13 @@ func (s *Service) synced(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	status, err := bus.Request(ctx, s.deps.Bus, contract.GossipStatus(), contract.None{})
-	if err == nil && (!status.Synced || !status.ATXSynced) {
+	if err != nil {
+		return err
+	}
+	if s.gossip.Set(status); !s.gossip.Status().Synced || !status.ATXSynced {
 		return errNotSynced
 	}
-	return err
+	return nil
 }
 
 // activeSet yields the ATXs for an epoch whose identities are not malicious, up to the most that nodes accept.

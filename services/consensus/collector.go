@@ -3,6 +3,7 @@ package consensus
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/smeshery/smeshery/internal/platform/syncview"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/tortoise"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -18,6 +19,8 @@ type collector struct {
 	leading, beacon, processed, verified     *prometheus.Desc
 	inState, identities, lastBlock, waiting  *prometheus.Desc
 }
+
+var clockOffset = prometheus.NewDesc("smeshery_consensus_clock_offset_seconds", syncview.OffsetHelp, nil, nil)
 
 // These have the names of go-spacemesh (spec 09 §16).
 var (
@@ -56,7 +59,7 @@ func newCollector(s *Service) *collector {
 func (c *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		c.clock, c.epoch, c.perEpoch, c.seconds, c.genesis, c.leading, c.beacon, c.processed, c.verified,
-		c.inState, c.identities,
+		c.inState, c.identities, clockOffset,
 		c.lastBlock, c.waiting, tortoiseLayers, tortoiseMode,
 	} {
 		ch <- d
@@ -108,6 +111,7 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	}
 	if t := c.s.candidate.leadership.Load(); t != nil {
 		put(c.identities, float64(len(t.signer.Identities())))
+		put(clockOffset, t.view.Offset().Seconds())
 	}
 }
 

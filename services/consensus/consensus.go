@@ -193,7 +193,7 @@ func (s *Service) Run(ctx context.Context) error {
 
 // runFollower serves what syncing needs, and takes no part in the network.
 func (s *Service) runFollower(ctx context.Context) error {
-	e, err := s.open(ctx, engine.Deps{DB: db.Postgres(s.deps.DB, nil, nil)})
+	e, err := s.open(ctx, engine.Deps{DB: db.Postgres(s.deps.DB, nil, nil), Now: s.deps.Now})
 	if err != nil {
 		return err
 	}
@@ -213,7 +213,7 @@ func (s *Service) runFollower(ctx context.Context) error {
 // open rebuilds the state from the database.
 func (s *Service) open(ctx context.Context, deps engine.Deps) (*engine.Engine, error) {
 	began := time.Now()
-	deps.Bus, deps.Log, deps.Now = s.deps.Bus, s.deps.Log, s.deps.Now
+	deps.Bus, deps.Log = s.deps.Bus, s.deps.Log
 	deps.Seed, deps.Costs, deps.Timer = hashSeed(), s.costs, s.deps.Timer
 	e, err := engine.Open(ctx, s.cfg.Network, deps)
 	if err != nil {

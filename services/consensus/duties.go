@@ -160,7 +160,11 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 	}
 	t.duty(ctx, layer, "hare", func(ctx context.Context) error { return t.startHare(ctx, layer) })
 	t.duty(ctx, layer, "proposals", func(ctx context.Context) error { return t.propose(ctx, layer) })
-	t.duty(ctx, layer, "old_proposals", func(ctx context.Context) error { return t.engine.DeleteProposals(ctx, layer) })
+	if !t.view.Status().ClockDoubted {
+		t.duty(ctx, layer, "old_proposals", func(ctx context.Context) error {
+			return t.engine.DeleteProposals(ctx, layer)
+		})
+	}
 	t.notify()
 	t.anticipate()
 }

@@ -9,6 +9,12 @@ import (
 
 // setSync applies gossip's status. What is validated changes at once, and join does the rest.
 func (t *leadership) setSync(status contract.GossipReply) {
+	t.view.Set(status)
+	select {
+	case t.polled <- struct{}{}:
+	default:
+	}
+	status = t.view.Status()
 	synced, listening := status.Synced, status.Synced || status.Listening
 	t.listening.Store(listening)
 	t.beacons.SetSync(synced, listening)

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/platform/lease"
+	"github.com/smeshery/smeshery/internal/platform/syncview"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
 	"github.com/smeshery/smeshery/pkg/layerclock"
 	"github.com/smeshery/smeshery/pkg/validation"
@@ -63,6 +65,9 @@ type leadership struct {
 	builder    *proposing.Builder
 
 	gossip *bus.Polled[contract.GossipReply]
+	view   *syncview.View
+	// polled notifies awaitRewind of a status of gossip.
+	polled chan struct{}
 	synced atomic.Bool
 	// listening: gossip is validated.
 	listening atomic.Bool
@@ -83,20 +88,22 @@ type leadership struct {
 }
 
 func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error) {
+	view := syncview.New(l.deps.Now)
 	e, err := l.open(ctx, engine.Deps{
-		DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier, Index: term.Index,
+		DB: term.Tables, Standalone: l.cfg.Standalone, Verifier: term.Verifier, Index: term.Index, Now: view.Now,
 	})
 	if err != nil {
 		return nil, err
 	}
 	t := &leadership{
-		candidate: l, term: term, engine: e, beacons: e.Beacons(),
-		clock:    clock.Clock{Now: l.deps.Now, Timer: l.deps.Timer},
+		candidate: l, term: term, engine: e, beacons: e.Beacons(), view: view,
+		clock:    clock.Clock{Now: view.Now, Timer: l.deps.Timer},
 		calendar: l.cfg.Network.Clock(),
 		signer:   signer.New(term.Tables, l.deps.Bus, l.deps.Log),
 		due:      make(chan struct{}, 1),
 		missing:  make(chan []wire.BlockID, 32),
 		idle:     make(chan struct{}, 1),
+		polled:   make(chan struct{}, 1),
 		joined:   make(chan struct{}, 1),
 	}
 	t.hareLayers = &hare.Layers{Removed: t.notify}
@@ -135,9 +142,11 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	return t, err
 }
 
-// lead recovers, and does all duties until ctx ends. Requests that were received are
+// leadOnce recovers, and does all duties until ctx ends, or with errRewound. Requests that were received are
 // answered before it returns.
-func (l *candidate) lead(ctx context.Context, term Term) error {
+func (l *candidate) leadOnce(leading context.Context, term Term) error {
+	ctx, cancel := context.WithCancel(leading)
+	defer cancel()
 	t, err := l.assemble(ctx, term)
 	if err != nil {
 		return err
@@ -156,7 +165,10 @@ func (l *candidate) lead(ctx context.Context, term Term) error {
 	l.Service.engine.Store(nil)
 	bus.DrainAll(subs, l.cfg.Drain)
 	background.Stop()
-	return errors.Join(err, background.Wait())
+	if err = errors.Join(err, background.Wait()); errors.Is(err, errRewound) {
+		return cmp.Or(t.engine.Rewind(leading), err)
+	}
+	return err
 }
 
 // gossipPatience is for how long a new leader waits for gossip's status before it begins.
@@ -179,6 +191,7 @@ func (t *leadership) runDuties(ctx context.Context) error {
 	})
 	updates := t.updater()
 	duties.Spawn(func() { updates.Run(ctx) })
+	duties.Go(func() error { return t.awaitRewind(ctx) })
 	next := t.next()
 	duties.Go(func() error { return t.layers(ctx, next) })
 	duties.Go(func() error { return t.processing(ctx) })

@@ -24,7 +24,10 @@ type PruneConfig struct {
 // pruning prunes at once and then in intervals, until ctx ends.
 func (t *leadership) pruning(ctx context.Context) {
 	for t.cfg.Prune.Interval > 0 {
-		now := t.clock.Now()
+		now, err := t.view.AwaitClock(ctx)
+		if err != nil {
+			return
+		}
 		current := t.calendar.LayerAt(now)
 		t.duty(ctx, current, "pruning", func(ctx context.Context) error { return t.prune(ctx, current) })
 		if t.clock.Sleep(ctx, now.Add(t.cfg.Prune.Interval)) != nil {

@@ -2,7 +2,6 @@ package gossip
 
 import (
 	"context"
-	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/bus"
@@ -68,8 +67,8 @@ func (s *Service) lead(ctx context.Context, term lease.Leadership) error {
 // does so: replicas must not contradict each other.
 func (s *Service) sync(ctx context.Context, tables Tables, serving func()) error {
 	syncer := syncing.New(*s.cfg.Sync, syncing.Deps{
-		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Now: time.Now, Changed: s.notifyChange,
-		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied,
+		Bus: s.deps.Bus, Log: s.deps.Log, Peers: s.fetcher, Now: s.deps.Now, Changed: s.notifyChange,
+		Store: tables.Store, Epochs: tables.Epochs, Applied: tables.Applied, Clock: s.deps.Network.Clock,
 	})
 	syncer.Resume(ctx)
 	s.metrics.spacemesh.position.Store(new(syncer.Position))

@@ -65,6 +65,8 @@ type Deps struct {
 	Network Network
 	// DB writes Schema, and may read all tables. Without it, requests of peers are not served.
 	DB *store.DB
+	// Now is the clock that Network compares; nil is time.Now.
+	Now func() time.Time
 }
 
 // Service is one replica of the service.
@@ -86,6 +88,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	cfg.setDefaults()
 	if deps.Log == nil {
 		deps.Log = slog.New(slog.DiscardHandler)
+	}
+	if deps.Now == nil {
+		deps.Now = time.Now
 	}
 	if deps.Network == nil {
 		deps.Network = NoPeers{}
@@ -200,13 +205,14 @@ func (s *Service) host(context.Context, contract.None) (contract.HostReply, erro
 }
 
 // followConsensus returns the status of a node without a syncer: it is synced if consensus has processed
-// all layers except the last one, or the node is standalone.
+// all layers except the last one, or the node is standalone; but not if it has processed layers of the future.
 func (s *Service) followConsensus(ctx context.Context) func() contract.GossipReply {
 	polled := bus.Poll(ctx, s.deps.Bus, contract.ConsensusStatus(), time.Second)
 	position := func() syncing.Position {
 		progress, ok := polled.Latest()
 		p := syncing.Position{Complete: progress.Processed, Processed: progress.Processed}
-		if s.cfg.Standalone || ok && progress.Processed+2 > progress.Current {
+		future := progress.Processed > max(progress.Current, s.cfg.Network.EffectiveGenesis())
+		if !future && (s.cfg.Standalone || ok && progress.Processed+2 > progress.Current) {
 			p.Sync, p.ATXSynced = catchup.Synced, true
 		}
 		return p

@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/validation"
 )
 
@@ -28,6 +29,8 @@ type Network interface {
 	Peers() []string
 	// PubSubPeers counts the peers by their version of gossip.
 	PubSubPeers() map[string]int
+	// Clock returns what peers say about the local clock.
+	Clock() peer.ClockState
 	// Describe returns a description of the local host and its peers.
 	Describe() contract.HostReply
 	// Ban closes all connections to a peer that broke a rule, and refuses it for some time.
@@ -66,6 +69,9 @@ func (NoPeers) Peers() []string { return nil }
 
 // PubSubPeers implements Network.
 func (NoPeers) PubSubPeers() map[string]int { return nil }
+
+// Clock implements Network.
+func (NoPeers) Clock() peer.ClockState { return peer.ClockState{} }
 
 // Describe implements Network.
 func (NoPeers) Describe() contract.HostReply { return contract.HostReply{} }

@@ -81,6 +81,8 @@ type Deps struct {
 	Registry prometheus.Registerer
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
+	// Paused reports whether the clock may be wrong; nil is never.
+	Paused func() bool
 }
 
 // Service is a replica of the PoET.
@@ -113,6 +115,9 @@ func New(cfg Config, deps Deps) (*Service, error) {
 	s.cfg.setDefaults()
 	if s.deps.Now == nil {
 		s.deps.Now = time.Now
+	}
+	if s.deps.Paused == nil {
+		s.deps.Paused = func() bool { return false }
 	}
 	s.rates = connlimit.NewRates(s.cfg.Registrations, 10*s.cfg.Registrations)
 	n := &s.cfg.Network
@@ -317,6 +322,7 @@ func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Serv
 	}
 	w := worker.New(worker.Config{
 		Schedule: s.schedule, Dir: s.cfg.Dir, StoredLayer: s.cfg.StoredLayer, Provers: s.cfg.Provers, Nice: s.cfg.Nice,
+		Paused: s.deps.Paused,
 	}, identity.Key.Public().(ed25519.PublicKey), s.deps.DB, s.deps.Log, s.deps.Now, func() {
 		s.metrics.proved.Inc()
 		select {

@@ -46,11 +46,12 @@ func quick() network.Params {
 }
 
 type world struct {
-	t   *testing.T
-	url string
-	cfg Config
-	dir string
-	now func() time.Time // nil is the machine's clock
+	t      *testing.T
+	url    string
+	cfg    Config
+	dir    string
+	now    func() time.Time // nil is the machine's clock
+	paused func() bool
 }
 
 func newWorld(t *testing.T) *world {
@@ -84,6 +85,7 @@ func (w *world) start(change func(*Config)) (*Service, func()) {
 	log := telemetry.NewLogger(io.Discard, telemetry.DefaultLogConfig())
 	s, err := New(cfg, Deps{
 		DB: storetest.Open(w.t, w.url, "poet"), Log: log, Registry: prometheus.NewPedanticRegistry(), Now: w.now,
+		Paused: w.paused,
 	})
 	require.NoError(w.t, err)
 	require.Error(w.t, s.Ready())

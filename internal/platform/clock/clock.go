@@ -72,3 +72,12 @@ func (c Clock) WithDeadline(ctx context.Context, at time.Time) (context.Context,
 	actor.Detach(func() error { return cmp.Or(c.Sleep(ctx, at), context.DeadlineExceeded) }, cancel)
 	return ctx, func() { cancel(context.Canceled) }
 }
+
+// Mark is a time of a wall clock that goes on with the machine's monotonic clock, which cannot be set.
+type Mark struct{ wall, monotonic time.Time }
+
+// MarkAt returns the mark of a time that was read just now.
+func MarkAt(wall time.Time) Mark { return Mark{wall.Round(0), time.Now()} }
+
+// Now returns what that wall clock shows, unless it has jumped.
+func (m Mark) Now() time.Time { return m.wall.Add(time.Since(m.monotonic)) }

@@ -62,14 +62,16 @@ var busProblems = []*Problem{
 	{
 		Name: "ClockWrong", Severity: Critical,
 		Check: func(m Metrics) Values {
-			return m.Value(metric("gossip_clock_offset_seconds")).abs().above(2)
+			return m.Value(metric("*_clock_offset_seconds")).abs().above(2)
 		},
 		Summary: "The clock differs by {duration} from those of the peers",
-		Meaning: "Proposals and votes are too early or too late for other nodes. After ten checks with more than " +
-			"10 s, one each half an hour, the node stops.",
+		Meaning: "Proposals and votes are too early or too late for other nodes. With more than 10 s, the node is " +
+			"not synced: it processes no layer and deletes nothing. If three or more peers answer, it stops " +
+			"after four and a half hours of that.",
 		Diagnosis: "`timedatectl`, or `chronyc tracking`; dashboard Network, clock; logs of gossip for `local clock " +
 			"differs`.",
-		Resolution: "Synchronise the clock with NTP.",
+		Resolution: "Synchronise the clocks of all machines of the node with NTP. The node then continues by " +
+			"itself. If the node has only one peer, check the clock of that peer too.",
 	},
 	{
 		Name: "VoteExpired", Severity: Critical,

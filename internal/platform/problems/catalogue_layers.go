@@ -20,6 +20,7 @@ const (
 var layersProblems = []*Problem{
 	NoPeers,
 	NotSynced,
+	ClockBehindHistory,
 	LayerNotProcessed,
 	LayerNotApplied,
 	StateBehind,
@@ -93,6 +94,14 @@ var (
 			"hare's messages on dashboard Consensus; whether other nodes have blocks in these layers.",
 		Resolution: "Check the clock, the peers and the load of the machine. If other nodes have no blocks either, " +
 			"too much of the network's weight is offline or late.",
+	}
+	ClockBehindHistory = &Problem{
+		Name: "ClockBehindHistory", For: 2 * time.Minute, Severity: Critical,
+		Summary:   "The clock is {count} layers behind the stored history",
+		Meaning:   "The clock is behind now, or was ahead earlier. The node is not synced.",
+		Diagnosis: "`timedatectl`, or `chronyc tracking`; logs of consensus for `local clock was ahead`.",
+		Resolution: "Synchronise the clock with NTP. Once peers confirm it, the node rewinds empty layers by " +
+			"itself. It never rewinds blocks: if it has made some in the future, wait until their time.",
 	}
 	NotSynced = &Problem{
 		Name: "NotSynced", For: 2 * time.Minute, Severity: Critical,

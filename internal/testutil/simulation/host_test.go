@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -83,6 +84,15 @@ func (h host) Peers() (names []string) {
 
 // PubSubPeers implements gossip.Network.
 func (h host) PubSubPeers() map[string]int { return nil }
+
+// Clock implements gossip.Network.
+func (h host) Clock() peer.ClockState {
+	if h.unchecked.Load() {
+		return peer.ClockState{}
+	}
+	offset := -time.Duration(h.ahead.Load())
+	return peer.ClockState{Doubted: offset != 0, Offset: offset, Tolerance: 10 * time.Second}
+}
 
 // Describe implements gossip.Network.
 func (h host) Describe() contract.HostReply { return contract.HostReply{} }

@@ -29,6 +29,9 @@ type node struct {
 	name       string // as a peer
 	skew       time.Duration
 	identities []*identity
+	// ahead is by how much the clock is wrong. unchecked: it is not compared with peers, as at a start of 0.1.0.
+	ahead     atomic.Int64
+	unchecked atomic.Bool
 
 	tables      *consensustest.Tables
 	activations activations
@@ -69,7 +72,7 @@ func (n *node) String() string {
 func (n *node) online() bool { return n.running != nil }
 
 // now is the node's clock.
-func (n *node) now() time.Time { return time.Now().Add(n.skew) }
+func (n *node) now() time.Time { return time.Now().Add(n.skew + time.Duration(n.ahead.Load())) }
 
 // process is a node from its start to its crash: the services consensus and gossip, and what the
 // simulation does in the place of activation and state.
@@ -151,7 +154,7 @@ func (p *process) runGossip() error {
 			ATXInterval: params.LayerDuration, ATXAttempts: 10, ATXBatch: 1000,
 			ATXPeers: 2, MalfeasanceInterval: params.LayerDuration / 2, MalfeasancePeers: 3,
 		},
-	}, gossip.Deps{Bus: p.connect(contract.GossipService), Log: p.log, Network: host{p}}, gossip.Tables{
+	}, gossip.Deps{Bus: p.connect(contract.GossipService), Log: p.log, Network: host{p}, Now: p.now}, gossip.Tables{
 		Store: func(context.Context) fetch.Store { return served{p.node} }, Epochs: &p.sources,
 		Applied: func(ctx context.Context) (wire.LayerID, error) {
 			layer, _, err := p.state.LastApplied(ctx)

@@ -111,9 +111,10 @@ type source struct {
 	peer  peer.ID
 }
 
-func (s *sources) Sources(context.Context) (map[wire.EpochID][]peer.ID, error) {
+func (s *sources) Sources(_ context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.rows = slices.DeleteFunc(s.rows, func(row source) bool { return row.epoch >= present })
 	out := make(map[wire.EpochID][]peer.ID)
 	for _, row := range s.rows {
 		out[row.epoch] = append(out[row.epoch], row.peer)

@@ -67,6 +67,24 @@ func (t *Tables) SetHashes(_ context.Context, steps ...mesh.Step) error {
 	return nil
 }
 
+// Rewind implements db.Queries.
+func (t *Tables) Rewind(_ context.Context, processed, present wire.LayerID, epoch wire.EpochID) error {
+	defer t.lock()()
+	deleteAfter(t.layers, present)
+	deleteAfter(t.outputs, present)
+	deleteAfter(t.beacons, epoch)
+	deleteAfter(t.prepared, epoch)
+	maps.DeleteFunc(t.schedules, func(s scheduled, _ db.Schedule) bool { return s.epoch > epoch })
+	for layer := range t.layers {
+		t.change(layer, func(row *db.Layer) { row.Processed = row.Processed && layer <= processed })
+	}
+	return nil
+}
+
+func deleteAfter[K cmp.Ordered, V any](rows map[K]V, last K) {
+	maps.DeleteFunc(rows, func(key K, _ V) bool { return key > last })
+}
+
 // ClearHashes implements db.Queries.
 func (t *Tables) ClearHashes(_ context.Context, above wire.LayerID) error {
 	defer t.lock()()

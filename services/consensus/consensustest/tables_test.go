@@ -67,6 +67,7 @@ func (d dice) write(ctx context.Context, q db.Queries) error {
 		func() error { return q.SetCoin(ctx, layer, d.flip()) },
 		func() error { return q.SetProcessed(ctx, layer, d.layer()) },
 		func() error { return q.SetHashes(ctx, steps...) },
+		func() error { return q.Rewind(ctx, layer, d.layer(), epoch) },
 		func() error { return q.ClearHashes(ctx, layer) },
 		func() error { return q.SetValidity(ctx, steps) },
 		func() error { return q.InsertExecuting(ctx, layer) },

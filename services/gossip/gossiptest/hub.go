@@ -114,5 +114,8 @@ func (n *Node) connected(id string) bool {
 // PubSubPeers implements gossip.Network.
 func (*Node) PubSubPeers() map[string]int { return nil }
 
+// Clock implements gossip.Network.
+func (*Node) Clock() peer.ClockState { return peer.ClockState{} }
+
 // Describe implements gossip.Network.
 func (n *Node) Describe() contract.HostReply { return contract.HostReply{ID: n.id} }

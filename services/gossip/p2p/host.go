@@ -35,6 +35,7 @@ type Host struct {
 	cfg       Config
 	log       *slog.Logger
 	now       func() time.Time
+	clock     atomic.Pointer[clockState]
 	libp2p    host.Host
 	bootnodes []libpeer.AddrInfo
 	direct    []libpeer.AddrInfo

@@ -5,13 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	libpeer "github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
+	"github.com/multiformats/go-multistream"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/peer"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -32,38 +36,73 @@ func (h *Host) serveTime() {
 	})
 }
 
-// checkTime compares the local clock with the peers' until ctx ends. It returns ErrClock
-// after too many rounds with a wrong clock.
-func (h *Host) checkTime(ctx context.Context) error {
-	check := peer.TimeCheck{Params: h.cfg.Time}
-	pause := h.cfg.Time.RetryInterval
-	for id := uint64(0); ; {
-		if actor.Sleep(ctx, pause) != nil {
-			return nil //nolint:nilerr // ctx ended
-		}
-		if len(h.Peers()) < h.cfg.Time.Required {
-			pause = h.cfg.Time.RetryInterval
-			continue
-		}
-		round := h.askTime(ctx, id)
-		id++
-		var stop bool
-		if pause, stop = check.Check(round); stop {
-			return fmt.Errorf("%w (offset %s)", ErrClock, round.Offset())
-		}
-		h.reportTime(round)
+const (
+	// maxJump is by how much the clock may be set before peers are asked again.
+	maxJump = time.Second
+	// timePoll is how often the host checks whether a round is due.
+	timePoll = 200 * time.Millisecond
+)
+
+// clockState is a state that holds until the clock jumps.
+type clockState struct {
+	peer.ClockState
+	mark clock.Mark
+}
+
+func (h *Host) jumped(since clock.Mark) bool { return h.now().Sub(since.Now()).Abs() > maxJump }
+
+// Clock implements gossip.Network.
+func (h *Host) Clock() peer.ClockState {
+	switch s := h.clock.Load(); {
+	case h.cfg.DisableTimeCheck:
+		return peer.ClockState{}
+	case s == nil || h.jumped(s.mark):
+		return peer.ClockState{Doubted: true, Tolerance: h.cfg.Time.MaxOffset}
+	default:
+		return s.ClockState
 	}
 }
 
-// reportTime reports the offset of the local clock, which is never corrected.
-func (h *Host) reportTime(round *peer.TimeRound) {
-	if !round.Ready(h.cfg.Time.Required) {
-		return
+// checkTime compares the local clock with the peers' until ctx ends. It returns ErrClock
+// after too many rounds with a wrong clock.
+func (h *Host) checkTime(ctx context.Context) (err error) {
+	for ctx.Err() == nil && err == nil {
+		err = h.checkUntilJump(ctx)
 	}
-	offset := round.Offset()
+	return err
+}
+
+// checkUntilJump also asks whenever the peers have doubled, so that the first ones do not decide for long.
+func (h *Host) checkUntilJump(ctx context.Context) error {
+	check, mark, began := peer.TimeCheck{Params: h.cfg.Time}, clock.MarkAt(h.now()), time.Now()
+	due, asked := began, 0
+	for id := uint64(0); actor.Sleep(ctx, min(timePoll, h.cfg.Time.RetryInterval)) == nil && !h.jumped(mark); {
+		peers := len(h.Peers())
+		if asked = min(asked, peers); peers > 0 && (peers >= 2*asked || !time.Now().Before(due)) {
+			round, before := h.askTime(ctx, id), check.State()
+			pause, stop := check.Check(round)
+			if h.reportTime(round, before, check.State()); stop {
+				return fmt.Errorf("%w (offset %s)", ErrClock, check.State().Offset)
+			}
+			id, due, asked = id+1, time.Now().Add(pause), peers
+		}
+		s := &clockState{check.State(), mark}
+		s.Alone = id == 0 && time.Since(began) >= 2*h.cfg.Time.RoundTimeout
+		h.clock.Store(s)
+	}
+	return nil
+}
+
+// reportTime reports the offset of the local clock, which is never corrected. The median of few peers, or of an even
+// number, may be the work of a minority.
+func (h *Host) reportTime(round *peer.TimeRound, before, now peer.ClockState) {
+	offset := now.Offset
+	if offset == 0 && round.Ready(h.cfg.Time.Required) && round.Offset().Abs() <= now.Tolerance {
+		offset = round.Offset()
+	}
 	h.metrics.clock.Set(offset.Seconds())
 	h.metrics.peersOffset.Set(offset.Seconds())
-	if offset.Abs() > h.cfg.Time.MaxOffset {
+	if now.Offset != 0 && before.Offset == 0 {
 		h.log.Warn("local clock differs from that of the peers", "offset", offset)
 	}
 }
@@ -77,19 +116,20 @@ func (h *Host) askTime(ctx context.Context, id uint64) *peer.TimeRound {
 		mu    sync.Mutex
 		round = peer.NewTimeRound(id, h.now())
 	)
-	for _, p := range h.libp2p.Network().Peers() {
-		if !h.connected(p) {
-			continue
-		}
+	peers := slices.DeleteFunc(h.libp2p.Network().Peers(), func(p libpeer.ID) bool { return !h.connected(p) })
+	round.Silent = max(len(peers), 1) // the last peer may have just left, which confirms nothing
+	for _, p := range peers {
 		asked.Spawn(func() {
 			response, err := h.timeOf(ctx, p, id)
 			received := h.now()
-			if err != nil {
-				return // a round needs only some of the peers
-			}
 			mu.Lock()
 			defer mu.Unlock()
-			round.Add(response.ID, response.Timestamp, received)
+			if err == nil && response.ID == id {
+				round.Add(response.ID, response.Timestamp, received)
+				round.Silent--
+			} else if errors.Is(err, multistream.ErrNotSupported[protocol.ID]{}) {
+				round.Silent--
+			}
 		})
 	}
 	asked.Join()

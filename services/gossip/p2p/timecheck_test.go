@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -72,6 +73,26 @@ func TestTimeCheck_ToleratesAPeersClock(t *testing.T) {
 		require.InDelta(t, 0, rounds, 10)
 	}
 	require.Empty(t, ended)
+}
+
+// One peer is enough to ask, and a jump of the clock voids its answer at once.
+func TestTimeCheck_AsksAgainAfterAJump(t *testing.T) {
+	other, err := Listen(localConfig(t), Deps{})
+	require.NoError(t, err)
+	run(t, other, gossip.Handlers{})
+	var jump atomic.Int64
+	h, err := Listen(localConfig(t, other.Addrs()...), Deps{Now: func() time.Time {
+		return time.Now().Add(time.Duration(jump.Load()))
+	}})
+	require.NoError(t, err)
+	require.True(t, h.Clock().Doubted)
+	run(t, h, gossip.Handlers{})
+	require.Eventually(t, func() bool { return !h.Clock().Doubted }, patience, tick)
+	jump.Store(int64(time.Hour))
+	require.True(t, h.Clock().Doubted)
+	require.Eventually(t, func() bool { return h.Clock().Offset.Round(time.Minute) == -time.Hour }, patience, tick)
+	jump.Store(0)
+	require.Eventually(t, func() bool { return !h.Clock().Doubted }, patience, tick)
 }
 
 func FuzzReadCompacts(f *testing.F) {

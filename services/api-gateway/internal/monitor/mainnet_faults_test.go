@@ -75,6 +75,9 @@ var mainnetFaults = []struct {
 
 	{problems.NoPeers, midRound, oneLayer, func(f *farm) { f.vitals.peers.Peers = 0 }},
 	{problems.NotSynced, midRound, oneLayer, func(f *farm) { f.vitals.peers.Synced = false }},
+	{problems.ClockBehindHistory, midRound, oneLayer, func(f *farm) {
+		f.vitals.peers.Synced, f.vitals.layers.Processed = false, f.vitals.layers.Current+12
+	}},
 	{problems.BeaconMissing, midRound, oneLayer, func(f *farm) { f.vitals.signs.Beacon = false }},
 	{problems.LayersEmpty, midRound, oneLayer, func(f *farm) { f.vitals.tip.empty = 2 }},
 	{problems.LayerNotProcessed, midRound, soon, behind(func(v *vitals) *wire.LayerID { return &v.layers.Processed })},

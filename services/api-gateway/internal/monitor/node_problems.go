@@ -118,11 +118,16 @@ func (v *vitals) layerProblems(n *network.Params, standalone bool) []problem {
 	behind := func(layer wire.LayerID) float64 { return float64(v.layers.Current) - float64(layer) }
 	p := problem{page: "/layers"}
 	switch {
+	case !v.peers.Synced && v.layers.Processed > max(v.layers.Current, n.EffectiveGenesis()):
+		p.Problem, p.Value = problems.ClockBehindHistory, -behind(v.layers.Processed)
 	case v.bus == nil && v.gossip == nil && v.peers.Peers == 0 && !standalone:
 		p.Problem, p.page = problems.NoPeers, "/peers"
 	case v.bus == nil && v.gossip == nil && !v.peers.Synced:
 		p.Problem = problems.NotSynced
 		p.detail = fmt.Sprintf("layer %d of %d, %d peers", v.layers.Processed, v.layers.Current, v.peers.Peers)
+		if v.peers.ClockDoubted {
+			p.detail += ", which have not confirmed the clock"
+		}
 	case behind(v.layers.Processed) > problems.ProcessedLag:
 		p.Problem, p.Value = problems.LayerNotProcessed, behind(v.layers.Processed)
 	case behind(v.layers.Applied) > problems.StateLag:

@@ -148,19 +148,20 @@ func TestProblems_OfIdentities(t *testing.T) {
 func TestProblems_OfTheNode(t *testing.T) {
 	f := healthy()
 	for name, change := range map[string]func(*vitals){
-		"":                  func(*vitals) {},
-		"DatabaseDown":      func(v *vitals) { v.database = io.EOF },
-		"GossipUnavailable": func(v *vitals) { v.gossip = io.EOF },
-		"NATSDown":          func(v *vitals) { v.bus = io.EOF },
-		"NoLeaseHeld":       func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
-		"NotSynced":         func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
-		"LayerNotProcessed": func(v *vitals) { v.layers.Processed -= 5 },
-		"LayerNotApplied":   func(v *vitals) { v.layers.Applied -= 5 },
-		"StateBehind":       func(v *vitals) { v.layers.Applied -= 13 },
-		"BeaconMissing":     func(v *vitals) { v.signs.Beacon = false },
-		"NoPeers":           func(v *vitals) { v.peers.Peers = 0 },
-		"LayersEmpty":       func(v *vitals) { v.tip.empty = 2 },
-		"NoBlocks":          func(v *vitals) { v.lastBlock -= 9 },
+		"":                   func(*vitals) {},
+		"DatabaseDown":       func(v *vitals) { v.database = io.EOF },
+		"GossipUnavailable":  func(v *vitals) { v.gossip = io.EOF },
+		"NATSDown":           func(v *vitals) { v.bus = io.EOF },
+		"NoLeaseHeld":        func(v *vitals) { v.signs.State = new(f.now.Add(-time.Minute)) },
+		"NotSynced":          func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 0 },
+		"LayerNotProcessed":  func(v *vitals) { v.layers.Processed -= 5 },
+		"LayerNotApplied":    func(v *vitals) { v.layers.Applied -= 5 },
+		"StateBehind":        func(v *vitals) { v.layers.Applied -= 13 },
+		"BeaconMissing":      func(v *vitals) { v.signs.Beacon = false },
+		"ClockBehindHistory": func(v *vitals) { v.peers.Synced, v.layers.Processed = false, 9240 },
+		"NoPeers":            func(v *vitals) { v.peers.Peers = 0 },
+		"LayersEmpty":        func(v *vitals) { v.tip.empty = 2 },
+		"NoBlocks":           func(v *vitals) { v.lastBlock -= 9 },
 	} {
 		m := New(&node.Node{Network: *f.network, Schedules: f.schedules}, nil)
 		m.vitals = vitals{

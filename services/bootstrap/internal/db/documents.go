@@ -21,7 +21,7 @@ var (
 	setSizeSQL        = statement("set_size")
 	insertPieceSQL    = statement("insert_piece")
 	pieceSQL          = statement("piece")
-	deleteBeforeSQL   = statement("delete_before")
+	deleteOutsideSQL  = statement("delete_outside")
 )
 
 const (
@@ -120,9 +120,9 @@ func ActiveSet(ctx context.Context, q store.Querier, d Document) iter.Seq2[wire.
 	}
 }
 
-// DeleteBefore deletes the documents about the epochs before one.
-func DeleteBefore(ctx context.Context, db *store.DB, epoch wire.EpochID) error {
-	if _, err := db.Exec(ctx, deleteBeforeSQL, int64(epoch)); err != nil {
+// DeleteOutside deletes the documents about all epochs but those from first to last.
+func DeleteOutside(ctx context.Context, db *store.DB, first, last wire.EpochID) error {
+	if _, err := db.Exec(ctx, deleteOutsideSQL, int64(first), int64(last)); err != nil {
 		return fmt.Errorf("delete documents: %w", err)
 	}
 	return nil

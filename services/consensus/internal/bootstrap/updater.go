@@ -37,8 +37,10 @@ type Deps struct {
 	Fetch func(ctx context.Context, ids []wire.ATXID) (bool, error)
 	// Received is called with the time from the request for a document until it was stored.
 	Received func(time.Duration)
-	Clock    clock.Clock
-	Log      *slog.Logger
+	// Doubted reports whether the clock may be wrong. Then no document is deleted.
+	Doubted func() bool
+	Clock   clock.Clock
+	Log     *slog.Logger
 }
 
 // Updater polls the server. Run and Poll must be used by one goroutine at a time.
@@ -110,7 +112,7 @@ func (u *Updater) Poll(ctx context.Context) error {
 	if len(epochs) == 0 {
 		return nil
 	}
-	oldest := epochs[0]
+	oldest, doubted := epochs[0], u.deps.Doubted()
 	stored, err := u.deps.DB.Documents(ctx, oldest)
 	if err != nil {
 		return err
@@ -126,6 +128,9 @@ func (u *Updater) Poll(ctx context.Context) error {
 		errs = append(errs, u.job(fmt.Sprint("epoch ", epoch), func() error { return u.update(ctx, epoch) }))
 	}
 	errs = append(errs, u.job("ATXs", func() error { u.fetch(ctx); return nil }))
+	if doubted {
+		return errors.Join(errs...)
+	}
 	errs = append(errs, u.deps.DB.Write(ctx, func(tx db.Queries) error { return tx.DeleteDocuments(ctx, oldest) }))
 	return errors.Join(errs...)
 }

@@ -65,7 +65,7 @@ func newWorld(t *testing.T) *world {
 
 func (w *world) updater() *Updater {
 	u := New(Config{URL: w.server.URL}, w.params, Deps{
-		DB: w.db,
+		DB: w.db, Doubted: func() bool { return false },
 		SetBeacon: func(_ context.Context, epoch wire.EpochID, b wire.Beacon) error {
 			w.beacons[epoch] = b
 			return nil

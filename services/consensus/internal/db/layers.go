@@ -82,6 +82,11 @@ func (q queries) LastFollowed(ctx context.Context) (wire.LayerID, error) {
 	return wire.LayerID(*layer), nil
 }
 
+// Rewind makes a layer the last processed one, and deletes the unsigned rows after the present layer and its epoch.
+func (q queries) Rewind(ctx context.Context, processed, present wire.LayerID, epoch wire.EpochID) error {
+	return exec(ctx, q, "rewind layers", rewindSQL, int64(processed), int64(present), int64(epoch))
+}
+
 // ClearHashes deletes the aggregated hashes of layers above one.
 func (q queries) ClearHashes(ctx context.Context, above wire.LayerID) error {
 	return exec(ctx, q, "clear aggregated hashes", clearHashesSQL, int64(above))

@@ -47,6 +47,7 @@ var (
 	outputsFromSQL       = statement("outputs_from")
 	setProcessedSQL      = statement("set_processed")
 	setHashesSQL         = statement("set_hashes")
+	rewindSQL            = statement("rewind")
 	clearHashesSQL       = statement("clear_hashes")
 	layersFromSQL        = statement("layers_from")
 	setValiditySQL       = statement("set_validity")

@@ -50,7 +50,7 @@ func (e *Engine) rebuild(ctx context.Context) (*storedHistory, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := e.coverIndex(ctx, r.start, r.LastCounted()); err != nil {
+	if err := e.coverIndex(ctx, r.start, max(r.lastBallot, r.processed)); err != nil {
 		return nil, err
 	}
 	e.tortoise, err = tortoise.Restore(params, tortoiseIndex{e.index.Cache}, r)
@@ -227,8 +227,10 @@ func (r *storedHistory) readBlocks(start wire.LayerID) error {
 	return err
 }
 
-// LastCounted implements tortoise.Reader.
-func (r *storedHistory) LastCounted() wire.LayerID { return max(r.lastBallot, r.processed) }
+// LastCounted implements tortoise.Reader. A ballot that was signed with a wrong clock waits for its layer.
+func (r *storedHistory) LastCounted() wire.LayerID {
+	return max(min(r.lastBallot, r.engine.current()), r.processed)
+}
 
 // LastApplied implements tortoise.Reader.
 func (r *storedHistory) LastApplied() wire.LayerID { return r.followed }

@@ -34,9 +34,9 @@ func Schema() store.Schema {
 // Epochs records of which peers the node has all ATXs of an epoch.
 type Epochs struct{ DB *store.DB }
 
-// Sources returns the recorded peers of each epoch.
-func (e Epochs) Sources(ctx context.Context) (map[wire.EpochID][]peer.ID, error) {
-	rows, _ := e.DB.Query(ctx, syncedEpochsSQL) // the rows have the error
+// Sources returns the recorded peers of each past epoch, and deletes those of the others.
+func (e Epochs) Sources(ctx context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
+	rows, _ := e.DB.Query(ctx, syncedEpochsSQL, int64(present)) // the rows have the error
 	sources := make(map[wire.EpochID][]peer.ID)
 	var epoch int64
 	var id []byte

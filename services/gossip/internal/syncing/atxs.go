@@ -36,6 +36,9 @@ func (s *Syncer) atxRound(epochs []epoch) round {
 // takeATXs is the task that fetches the ATXs which a peer lists for some epochs (spec 08 §8.4).
 func (s *Syncer) takeATXs(ctx context.Context, from peer.ID, epochs []epoch) (listed bool, _ error) {
 	c, current := &claim{from: from, kind: wire.HintATX}, s.presentEpoch()
+	if s.deps.Clock().Doubted { // the present epoch would be recorded as a past one
+		return false, errClock
+	}
 	for len(epochs) > 0 && !c.dubious() {
 		lists, err := s.obtainATXs(ctx, c, epochs)
 		if err != nil {

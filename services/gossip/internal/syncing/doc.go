@@ -20,6 +20,7 @@
 //
 // Invariants:
 //   - Only the lists of peers complete a layer, also while the node participates; its own progress never does.
+//   - No layer and no epoch is completed by a clock that peers have not confirmed.
 //   - A node without peers stops to participate after one layer.
 //   - What one peer lists and does not deliver delays nothing. Ballots that two peers list must be stored before
 //     their layer is complete, unless it is older than the previous epoch and several attempts have failed.

@@ -39,13 +39,14 @@ func (s *Syncer) loadSources(ctx context.Context) error {
 	if s.epoch != 0 {
 		return nil
 	}
-	recorded, err := s.deps.Epochs.Sources(ctx)
+	recorded, err := s.deps.Epochs.Sources(ctx, s.presentEpoch())
 	if err != nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.epoch = s.firstEpoch()
+	clear(s.sources)
 	for publish, ids := range recorded {
 		s.sources[publish] = make(sources)
 		for _, id := range ids {

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -50,6 +51,7 @@ type node struct {
 	network *peertest.Network
 	peers   []*peertest.Peer
 	cpu     chan struct{} // validation takes turns
+	doubted atomic.Bool   // the clock is
 
 	lock      sync.Mutex
 	processed wire.LayerID
@@ -107,7 +109,7 @@ func (n *node) start() {
 		MalfeasanceInterval: 20 * time.Second, MalfeasancePeers: 4, CompareMesh: true, MaxStale: time.Hour,
 	}, Deps{
 		Bus: connect(contract.GossipService), Log: log, Peers: fetcher, Epochs: n, Applied: n.applied, Now: time.Now,
-		Store: func(context.Context) fetch.Store { return n.holdings }, Changed: func() {},
+		Store: func(context.Context) fetch.Store { return n.holdings }, Changed: func() {}, Clock: n.clock,
 	})
 	var running actor.Group
 	running.Go(func() error { return fetcher.Run(ctx) })
@@ -210,7 +212,11 @@ func (n *node) applied(context.Context) (wire.LayerID, error) {
 }
 
 // Sources implements Epochs.
-func (n *node) Sources(context.Context) (map[wire.EpochID][]peer.ID, error) { return n.recorded, nil }
+func (n *node) Sources(context.Context, wire.EpochID) (map[wire.EpochID][]peer.ID, error) {
+	return n.recorded, nil
+}
+
+func (n *node) clock() peer.ClockState { return peer.ClockState{Doubted: n.doubted.Load()} }
 
 // Record implements Epochs.
 func (n *node) Record(_ context.Context, epoch wire.EpochID, id peer.ID) error {

@@ -41,13 +41,21 @@ type Position struct {
 func (s *Syncer) Position() Position {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return Position{s.state.Sync(), s.state.ATXSynced(), s.complete, s.processed}
+	p := Position{s.state.Sync(), s.state.ATXSynced(), s.complete, s.processed}
+	if p.Sync == catchup.Synced && !s.status().Synced {
+		p.Sync = catchup.NotSynced
+	}
+	return p
 }
 
 // Report returns Status, with the size of the epoch whose ATXs are being fetched. That is the median of the lists,
 // because a peer may lie.
 func (s *Syncer) Report() contract.GossipReply {
+	now := s.deps.Now() // first, so that the status knows of each jump before this time
 	reply := s.Status()
+	if reply.ClockTolerance > 0 {
+		reply.Time = now
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if all := slices.Sorted(maps.Values(s.listed.ofPeer)); len(all) > 0 && !reply.ATXSynced {

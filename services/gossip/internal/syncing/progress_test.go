@@ -2,6 +2,7 @@ package syncing
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -9,7 +10,7 @@ import (
 )
 
 func TestReport_HasMedianListOfLatestEpoch(t *testing.T) {
-	s := New(Config{Network: smallHistory().params}, Deps{Changed: func() {}})
+	s := New(Config{Network: smallHistory().params}, Deps{Changed: func() {}, Now: time.Now, Clock: new(node).clock})
 	require.Equal(t, contract.GossipReply{Unlisted: true}, s.Report())
 	s.recordLength(3, "a", 10)
 	s.recordLength(4, "a", 20)

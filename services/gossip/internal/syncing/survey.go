@@ -48,7 +48,8 @@ func (s *Syncer) followGaps(ctx context.Context) {
 	for pause := time.Duration(0); actor.Sleep(ctx, pause) == nil; {
 		pause = s.tick()
 		status := s.Status()
-		if !status.Unlisted || !status.Listening || !status.ATXSynced || len(s.deps.Peers.Connected()) == 0 {
+		if !status.Unlisted || !status.Listening || !status.ATXSynced || status.ClockDoubted ||
+			len(s.deps.Peers.Connected()) == 0 {
 			continue
 		}
 		if err := s.runSurvey(ctx); err != nil && ctx.Err() == nil {

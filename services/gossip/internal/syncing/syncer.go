@@ -1,6 +1,7 @@
 package syncing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,7 +69,8 @@ type Peers interface {
 
 // Epochs records the peers of which the node has all ATXs of an epoch; db.Epochs implements it.
 type Epochs interface {
-	Sources(context.Context) (map[wire.EpochID][]peer.ID, error)
+	// Sources first deletes the records from the present epoch on, which a wrong clock has left.
+	Sources(ctx context.Context, present wire.EpochID) (map[wire.EpochID][]peer.ID, error)
 	Record(context.Context, wire.EpochID, peer.ID) error
 }
 
@@ -83,6 +85,8 @@ type Deps struct {
 	// Applied returns the last layer in the state.
 	Applied func(ctx context.Context) (wire.LayerID, error)
 	Now     func() time.Time
+	// Clock returns what peers say about Now.
+	Clock func() peer.ClockState
 	// Changed is called after each change of Status.
 	Changed func()
 }
@@ -117,6 +121,10 @@ type Syncer struct {
 	// gaps counts the times at which the node may have missed ATXs. surveyed: peers have listed them since the last.
 	gaps     int
 	surveyed bool
+	// future is by how much the processed layers are ahead of the clock, until consensus has rewound them.
+	future time.Duration
+	// notified is the status at the last call of Deps.Changed.
+	notified contract.GossipReply
 }
 
 // New returns a Syncer. It does no I/O.
@@ -137,15 +145,26 @@ func New(cfg Config, deps Deps) *Syncer {
 func (s *Syncer) Status() contract.GossipReply {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	return s.status()
+}
+
+// status is Status for a caller that holds the lock. The first node of a network prepares its identities before it
+// has a peer to confirm its clock.
+func (s *Syncer) status() contract.GossipReply {
+	c := s.deps.Clock()
+	founder := c.Alone && s.current() <= s.cfg.Network.EffectiveGenesis()
+	offset := cmp.Or(c.Offset, s.future)
 	return contract.GossipReply{
-		Synced: s.state.Sync() == catchup.Synced, Listening: s.state.Listens(), ATXSynced: s.state.ATXSynced(),
-		Unlisted: !s.surveyed,
+		Synced:    s.state.Sync() == catchup.Synced && offset == 0 && (!c.Doubted || founder),
+		Listening: s.state.Listens() && offset == 0, ATXSynced: s.state.ATXSynced(), Unlisted: !s.surveyed,
+		ClockDoubted: c.Doubted, ClockOffset: offset, ClockTolerance: c.Tolerance,
 	}
 }
 
 var (
 	errNoPeers     = errors.New("no peers")
 	errNoConsensus = errors.New("consensus not available")
+	errClock       = errors.New("peers have not confirmed the clock, or processed layers lie in the future")
 )
 
 // startInterval is the pause while consensus or peers are not available.
@@ -170,7 +189,7 @@ func (s *Syncer) Run(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case errors.Is(err, errNoPeers), errors.Is(err, errNoConsensus):
+		case errors.Is(err, errNoPeers), errors.Is(err, errNoConsensus), errors.Is(err, errClock):
 			s.deps.Log.Debug("syncing not started", telemetry.KeyErr, err)
 			pause = min(pause, startInterval)
 		case err != nil:
@@ -200,14 +219,14 @@ func (s *Syncer) watch(ctx context.Context) {
 	for actor.Sleep(ctx, s.tick()) == nil {
 		now, current := s.deps.Now(), s.current()
 		_, missed := s.deps.Peers.Backlog()
-		alone := len(s.deps.Peers.Connected()) == 0
+		alone, doubted := len(s.deps.Peers.Connected()) == 0, s.deps.Clock().Doubted
 		if !alone {
 			accompanied = now
 		}
 		s.update(func() {
 			if s.cfg.Network.Epoch(current) == 0 { // it has no ATXs
 				s.surveyed = true
-			} else if alone || missed > noticed {
+			} else if alone || doubted || missed > noticed {
 				s.interrupt()
 			}
 			noticed = missed
@@ -249,8 +268,13 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 		return p, fmt.Errorf("%w: %w", errNoConsensus, err)
 	}
 	genesis := s.cfg.Network.EffectiveGenesis()
-	p = catchup.Progress{Current: reply.Current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
+	current := min(reply.Current, s.current()) // consensus may have another clock, which no peer has confirmed
+	p = catchup.Progress{Current: current, Processed: reply.Processed, Verified: max(reply.Verified, genesis)}
 	s.update(func() {
+		if s.rewind(p); s.future > 0 {
+			err = errClock
+			return
+		}
 		if s.complete == 0 {
 			s.complete = max(p.Processed, genesis)
 			if p.Processed > genesis && p.Processed+2 >= p.Current {
@@ -259,16 +283,27 @@ func (s *Syncer) progress(ctx context.Context) (p catchup.Progress, _ error) {
 		}
 		p.LastSynced, s.processed = s.complete, p.Processed
 	})
-	return p, nil
+	return p, err
+}
+
+// rewind forgets the progress if it lies in the future, or if that of consensus does. The caller holds the lock.
+func (s *Syncer) rewind(p catchup.Progress) {
+	last := max(p.Current, s.cfg.Network.EffectiveGenesis())
+	s.future = time.Duration(max(p.Processed, last)-last) * s.cfg.Network.LayerDuration
+	if max(p.Processed, s.complete) > last {
+		s.complete, s.epoch = 0, 0
+		s.state.Isolate(p.Current)
+	}
 }
 
 // update changes what the lock guards, and reports a change of the state.
 func (s *Syncer) update(change func()) {
-	defer func(before contract.GossipReply) {
-		if s.Status() != before {
+	changed := false
+	defer func() {
+		if changed {
 			s.deps.Changed()
 		}
-	}(s.Status())
+	}()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	before := s.state.Sync()
@@ -279,12 +314,17 @@ func (s *Syncer) update(change func()) {
 		}
 		s.deps.Log.Info("sync state changed", "from", before.String(), "to", now.String())
 	}
+	status := s.status()
+	changed, s.notified = status != s.notified, status
 }
 
 // run completes the data: ATXs, layers, state (spec 08 §8.2).
 func (s *Syncer) run(ctx context.Context, p catchup.Progress) error {
 	if len(s.deps.Peers.Ranked(0)) == 0 {
 		return errNoPeers
+	}
+	if s.deps.Clock().Doubted { // they would list the layers of the future as empty
+		return errClock
 	}
 	if err := s.loadSources(ctx); err != nil {
 		return err

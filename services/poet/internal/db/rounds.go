@@ -28,18 +28,18 @@ func Open(ctx context.Context, db *store.DB, round uint32) error {
 	return nil
 }
 
-// Newest returns the newest round; ok is false if there is none.
-func Newest(ctx context.Context, db *store.DB) (round uint32, closed, ok bool, err error) {
-	var number int64
-	err = db.QueryRow(ctx, `SELECT round, closed_at IS NOT NULL FROM rounds ORDER BY round DESC LIMIT 1`).Scan(&number,
-		&closed)
+// Closed reports whether the registration of a round is over. It is also for a round that was left out. ok is false if
+// the round is yet to be opened. Rounds after the next one do not count: a wrong clock has opened them.
+func Closed(ctx context.Context, db *store.DB, round uint32) (closed, ok bool, err error) {
+	err = db.QueryRow(ctx, `SELECT round > $1 OR closed_at IS NOT NULL FROM rounds WHERE round IN ($1, $1 + 1)
+		ORDER BY round LIMIT 1`, int64(round)).Scan(&closed)
 	if store.NotFound(err) {
-		return 0, false, false, nil
+		return false, false, nil
 	}
 	if err != nil {
-		return 0, false, false, fmt.Errorf("read newest round: %w", err)
+		return false, false, fmt.Errorf("read round %d: %w", round, err)
 	}
-	return uint32(number), closed, true, nil
+	return closed, true, nil
 }
 
 // Unproved returns the closed rounds without a proof, oldest first.
@@ -66,18 +66,22 @@ func fenced(ctx context.Context, db *store.DB, term lease.Leadership, f func(tx 
 	})
 }
 
-// Close ends the registration of a round. A repeat changes nothing.
-func Close(ctx context.Context, db *store.DB, term lease.Leadership, round uint32) error {
+// Late is the reason for skipping a round that had ended before its work began.
+const Late = "over before work began"
+
+// Advance opens a round, and ends the registration of those before it. Rounds that a wrong clock had skipped before
+// their end get their time back. A repeat changes nothing.
+func Advance(ctx context.Context, db *store.DB, term lease.Leadership, open uint32) error {
 	err := fenced(ctx, db, term, func(tx pgx.Tx) error {
 		// The update waits for registrations that are being written.
-		_, err := tx.Exec(ctx, `UPDATE rounds SET closed_at = clock_timestamp() WHERE round = $1 AND closed_at IS NULL`,
-			int64(round))
+		_, err := tx.Exec(ctx, `UPDATE rounds SET skipped = NULL, closed_at = CASE WHEN round < $1 THEN now() END
+			WHERE round < $1 AND closed_at IS NULL OR round >= $1 - 1 AND skipped = $2`, int64(open), Late)
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("close round %d: %w", round, err)
+		return fmt.Errorf("close the rounds before %d: %w", open, err)
 	}
-	return nil
+	return Open(ctx, db, open)
 }
 
 // Skip marks a round as lost, with the reason. It will have no proof.

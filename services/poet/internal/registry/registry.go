@@ -146,17 +146,17 @@ func awaitLeaving(ctx context.Context, batch []*entry) error {
 // exist, or else records that it is closed. It returns db.ErrClosed either way, and the
 // requests are validated again.
 func (r *Registry) reopen(ctx context.Context, round uint32) error {
-	newest, closed, ok, err := db.Newest(ctx, r.db)
+	closed, ok, err := db.Closed(ctx, r.db, round)
 	if err != nil {
 		return err
 	}
-	if !ok || newest < round {
+	if !ok {
 		if err := db.Open(ctx, r.db, round); err != nil {
 			return err
 		}
 		return db.ErrClosed
 	}
-	if newest > round || closed {
+	if closed {
 		r.mu.Lock()
 		r.round = max(r.round, round+1)
 		r.mu.Unlock()

@@ -32,6 +32,8 @@ type Config struct {
 	Provers int
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
+	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work goes on.
+	Paused func() bool
 }
 
 // Worker closes rounds and works on them while it has the lease.
@@ -92,13 +94,18 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 			w.log.Warn("work on round interrupted", "err", err)
 		}
 	}()
-	for {
-		open := w.cfg.Schedule.OpenRound(w.now())
-		if err := w.updateRounds(ctx, term, open); err != nil {
-			return err
+	for opened := int64(-1); ; {
+		now := w.now()
+		open, paused := w.cfg.Schedule.OpenRound(now), w.cfg.Paused()
+		if !paused && opened != int64(open) {
+			if err := db.Advance(ctx, w.db, term, open); err != nil {
+				return err
+			}
+			opened = int64(open)
+			w.log.Info("round opened", "round", open)
 		}
-		if busy == nil {
-			next, err := w.next(ctx, term)
+		if !paused && busy == nil {
+			next, err := w.next(ctx, term, now)
 			if err != nil {
 				return err
 			}
@@ -122,37 +129,22 @@ func (w *Worker) Lead(ctx context.Context, term lease.Leadership) error {
 	}
 }
 
-// updateRounds opens the round that is due and closes the one whose registration is over.
-func (w *Worker) updateRounds(ctx context.Context, term lease.Leadership, open uint32) error {
-	newest, closed, ok, err := db.Newest(ctx, w.db)
-	if err != nil || ok && newest == open {
-		return err
-	}
-	if ok && newest < open && !closed {
-		if err := db.Close(ctx, w.db, term, newest); err != nil {
-			return err
-		}
-		w.log.Info("round closed", "round", newest)
-	}
-	if ok && newest > open {
-		return nil // clocks disagree; the later round stays open
-	}
-	return db.Open(ctx, w.db, open)
-}
-
 // next returns the round to work on. It skips rounds that ended before their work began.
-func (w *Worker) next(ctx context.Context, term lease.Leadership) (*uint32, error) {
+func (w *Worker) next(ctx context.Context, term lease.Leadership, now time.Time) (*uint32, error) {
 	list, err := db.Unproved(ctx, w.db)
 	if err != nil {
 		return nil, err
 	}
 	for _, number := range list {
+		if now.Before(w.cfg.Schedule.RoundStart(number)) {
+			break // a wrong clock has closed it, and its work would block all rounds until then
+		}
 		_, err := os.Stat(w.dir(number))
-		if err == nil || w.now().Before(w.cfg.Schedule.RoundEnd(number)) {
+		if err == nil || now.Before(w.cfg.Schedule.RoundEnd(number)) {
 			return &number, nil
 		}
 		w.log.Warn("round skipped: it ended before its work began", "round", number)
-		if err := db.Skip(ctx, w.db, term, number, "over before work began"); err != nil {
+		if err := db.Skip(ctx, w.db, term, number, db.Late); err != nil {
 			return nil, err
 		}
 	}
@@ -208,7 +200,7 @@ func (w *Worker) work(ctx context.Context, term lease.Leadership, number uint32)
 	if _, ok := round.Proof(); !ok {
 		err := round.Work(ctx, func() bool {
 			w.leaves.Store(round.Leaves())
-			return !w.now().Before(end)
+			return !w.now().Before(end) && !w.cfg.Paused()
 		})
 		if err != nil {
 			return fmt.Errorf("round %d: %w", number, err)

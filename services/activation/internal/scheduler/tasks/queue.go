@@ -53,6 +53,8 @@ type Config struct {
 	// refer to; default time.Now.
 	Epoch time.Duration
 	Now   func() time.Time
+	// Paused, if set, reports whether the clock is wrong, so that no task may be ended or deleted for its age.
+	Paused func() bool
 }
 
 func (c *Config) setDefaults() {

@@ -58,7 +58,9 @@ func (q *Queue) Run(ctx context.Context) error {
 func (q *Queue) reap(ctx context.Context) {
 	busy := max(q.cfg.WorkerTimeout/10, 10*time.Millisecond)
 	for pause := busy; actor.Sleep(ctx, pause) == nil; {
-		pause = busy
+		if pause = busy; q.cfg.Paused != nil && q.cfg.Paused() {
+			continue
+		}
 		switch err := q.Reap(ctx); {
 		case err == nil && q.empty.Load():
 			pause = q.cfg.WorkerTimeout

@@ -14,6 +14,6 @@ INSERT INTO pieces (epoch, start, ids) VALUES ($1, $2, $3)
 -- name: piece
 SELECT ids FROM pieces WHERE epoch = $1 AND start = $2
 
--- name: delete_before
-WITH sets AS (DELETE FROM pieces WHERE epoch < $1)
-DELETE FROM documents WHERE epoch < $1
+-- name: delete_outside
+WITH sets AS (DELETE FROM pieces WHERE epoch < $1 OR epoch > $2)
+DELETE FROM documents WHERE epoch < $1 OR epoch > $2

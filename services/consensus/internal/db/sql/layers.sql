@@ -22,6 +22,15 @@ SELECT coalesce(max(layer), 0) FROM layers WHERE processed
 -- name: layers_from
 SELECT layer, weak_coin, processed, aggregated_hash FROM layers WHERE layer >= $1 ORDER BY layer
 
+-- name: rewind
+WITH marks AS (UPDATE layers SET processed = false WHERE layer > $1 AND layer <= $2),
+	outputs AS (DELETE FROM certificates WHERE layer > $2),
+	attempted AS (DELETE FROM attempts WHERE layer > $2),
+	computed AS (DELETE FROM beacons WHERE epoch > $3),
+	prepared AS (DELETE FROM prepared_sets WHERE epoch > $3),
+	scheduled AS (DELETE FROM schedules WHERE epoch > $3)
+DELETE FROM layers WHERE layer > $2
+
 -- name: set_coin
 INSERT INTO layers (layer, weak_coin)
 VALUES ($1, $2)

@@ -1,0 +1,38 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// errRewound ends the duties of a leader whose progress lies in the future.
+var errRewound = errors.New("the clock was ahead")
+
+// lead does all duties until ctx ends. Hare, the beacon and the tortoise only count upwards, so it builds them again
+// after the clock was ahead.
+func (l *candidate) lead(ctx context.Context, term Term) error {
+	for ; ; term.Index = nil {
+		if err := l.leadOnce(ctx, term); !errors.Is(err, errRewound) {
+			return err
+		}
+	}
+}
+
+// awaitRewind returns errRewound when a clock that is not doubted is behind what this leader has seen, or behind the
+// stored progress.
+func (t *leadership) awaitRewind(ctx context.Context) error {
+	for seen := t.first - 1; ; {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-t.polled:
+		}
+		current := t.calendar.LayerAt(t.clock.Now())
+		if seen = max(seen, current); !t.view.Status().ClockDoubted && (seen > current+1 || t.engine.Ahead()) {
+			t.deps.Log.Warn("local clock was ahead; recovering again", telemetry.KeyLayer, current)
+			return errRewound
+		}
+	}
+}
