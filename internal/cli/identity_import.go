@@ -103,7 +103,9 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 		return exitError, err
 	}
 	params := options.Network
-	plans, err := readPlans(m.rest, func(dir string) (*importer.Plan, error) { return m.read(ctx, dir, cfg, options) })
+	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
+		return m.read(ctx, dir, cfg, options)
+	})
 	if err != nil {
 		return exitError, err
 	}
@@ -181,6 +183,11 @@ func (m *moveFlags) apply(
 	waiting, err := importRecords(ctx, e, t, plans)
 	if err != nil {
 		return err
+	}
+	if wholeNode(cfg) {
+		if err := datadir.Pin(cfg); err != nil {
+			return err
+		}
 	}
 	all := identitiesOf(plans)
 	for _, i := range all {

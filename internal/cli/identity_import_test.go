@@ -183,3 +183,13 @@ func TestIdentityImport_PostData(t *testing.T) {
 		}
 	}
 }
+
+// The first start would validate the copied ATXs with other parameters, and so prove the identity malicious itself.
+func TestIdentityImport_PinsANewDirectory(t *testing.T) {
+	dir, params := place(t), network.Testnet()
+	old, _, _ := formerNode(t, &params, "local.key")
+	command := commandsOf(t, "--data-dir", dir)
+	command(exitOK, "migrate")
+	command(exitOK, "identity", "import", old, "--preset", "testnet", "--yes")
+	require.Contains(t, command(exitError, "config", "check", "--preset", "testnet", "--post-k1", "25"), "post-k1")
+}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/internal/tools/importer"
+	"github.com/smeshery/smeshery/internal/tools/oldproofs"
 	"github.com/smeshery/smeshery/pkg/address"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -52,7 +54,11 @@ func (o *oldNodeFlags) options(cfg *config.Config) (out importer.Options, err er
 }
 
 // readPlans returns the united plans of directories.
-func readPlans(dirs []string, read func(dir string) (*importer.Plan, error)) (plans []*importer.Plan, err error) {
+func readPlans(
+	ctx context.Context, dirs []string, read func(dir string) (*importer.Plan, error),
+) (plans []*importer.Plan, err error) {
+	pow := oldproofs.NewPow()
+	defer pow.Close()
 	var seen []fs.FileInfo
 	for _, dir := range dirs {
 		switch info, err := os.Stat(dir); {
@@ -68,6 +74,9 @@ func readPlans(dirs []string, read func(dir string) (*importer.Plan, error)) (pl
 		plan, err := read(dir)
 		if err != nil {
 			return nil, err
+		}
+		if err := plan.VerifyProofs(ctx, pow); err != nil {
+			return nil, fmt.Errorf("%s: %w", dir, err)
 		}
 		plans = append(plans, plan)
 	}

@@ -106,7 +106,7 @@ func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {
 		return err
 	}
 	options.Renamed = true
-	plans, err := readPlans(dirs, func(dir string) (*importer.Plan, error) {
+	plans, err := readPlans(ctx, dirs, func(dir string) (*importer.Plan, error) {
 		options.Dir = dir
 		return importer.Read(ctx, options)
 	})

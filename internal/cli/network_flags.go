@@ -52,6 +52,7 @@ func newLaunchFlags(c *cobra.Command) *launchFlags {
 		"keys=HEX+HEX,required=N,amount=AMOUNT,start=LAYER,end=LAYER; repeatable", f.addVault)
 	f.declareServices()
 	fs.StringVar(&f.Checkpoint, "from-checkpoint", "", "restart the network of this checkpoint or state.sql `FILE`")
+	fs.BoolVar(&f.TrustPost, "trust-post-parameters", false, "restart also if the file lacks the proofs to verify them")
 	fs.Func("restart-time", "`TIME` by which the services and the nodes of a restart run (default 1h)", f.setStart)
 	fs.StringVar(&f.Services.CheckpointURL, "checkpoint-url", "",
 		"`URL` to which you upload the checkpoint (default that of the bootstrap server)")

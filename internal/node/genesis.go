@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/read/state"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -86,18 +87,33 @@ var ErrOtherDatabase = errors.New("the database belongs to another network")
 // returns the layer from which a checkpoint was restored, or 0.
 func CheckNetwork(ctx context.Context, db store.Querier, genesis network.Genesis) (wire.LayerID, error) {
 	have, found, err := state.ReadGenesis(ctx, db)
-	switch store.Code(err) {
-	case "42P01", "3F000", "42501", "42703": // no such table, schema, permission, column
-		return 0, nil // not migrated yet, which the services report
-	}
 	if err != nil {
-		return 0, err
+		return 0, unlessUnmigrated(err)
 	}
 	if expected := genesis.ID(); found && have.ID != expected {
 		return 0, fmt.Errorf("%w: expected genesis id %x, got %x; use another database, or create one",
 			ErrOtherDatabase, expected[:], have.ID[:])
 	}
 	return have.Restored, nil
+}
+
+// checkPost refuses a database with other PoST parameters. A data directory pins them too, but a pod has none.
+func checkPost(ctx context.Context, db store.Querier, n *network.Params) error {
+	stored, err := state.PostRules(ctx, db)
+	if configured := atx.PostRules(n); stored != "" && stored != configured {
+		return fmt.Errorf("%w: its PoST parameters are %s, but the configuration has %s; configure the old ones, "+
+			"because with others anyone can have identities cancelled", ErrOtherDatabase, stored, configured)
+	}
+	return unlessUnmigrated(err)
+}
+
+// unlessUnmigrated drops the error of a database that is not migrated yet, which the services report.
+func unlessUnmigrated(err error) error {
+	switch store.Code(err) {
+	case "42P01", "3F000", "42501", "42703": // no such table, schema, permission, column
+		return nil
+	}
+	return err
 }
 
 // claimDir writes the genesis file of a new data directory. An existing one must match.

@@ -19,12 +19,12 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/poet/rest"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
-	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
 // easyPow finds every proof of work valid.
@@ -233,7 +233,7 @@ func TestPostServices_RestartsOfBothSides(t *testing.T) {
 	}}
 	for _, k := range keys {
 		f.services = append(f.services,
-			newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3))
+			newPostService(t, k.NodeID(), n.Genesis.GoldenATX(), atx.PostParams(&n), 3))
 	}
 
 	f.restart()

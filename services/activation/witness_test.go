@@ -21,7 +21,6 @@ import (
 	"github.com/smeshery/smeshery/pkg/validation"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/scheduler/poets/poetstest"
-	"github.com/smeshery/smeshery/services/activation/internal/validator"
 )
 
 // This node's consensus reports two ballots of a local identity. Peers get the proof, and the
@@ -77,7 +76,7 @@ func TestWitness_ATXOfAnotherNodeHalts(t *testing.T) {
 				s.config.Smeshing = Smeshing{InitKeys: keyfile.Patterns{keyfile.LocalName}}
 			}}
 			f.services = []*postService{
-				newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), validator.PostParams(&n), 3),
+				newPostService(t, keys[0].NodeID(), n.Genesis.GoldenATX(), atx.PostParams(&n), 3),
 			}
 			f.restart()
 			f.connect(false)

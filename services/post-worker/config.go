@@ -20,6 +20,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/telemetry"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 )
@@ -133,7 +134,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		deps.Scheduler = postdata.NewScheduler(cfg.Threads)
 	}
 	s := &Service{
-		cfg: cfg, deps: deps, params: paramsOf(&cfg.Network), pow: deps.Pow, running: newRunning(),
+		cfg: cfg, deps: deps, params: atx.PostParams(&cfg.Network), pow: deps.Pow, running: newRunning(),
 		worker: contract.Worker{Label: cfg.Name, Secret: rand.Text()},
 	}
 	for i := range cfg.Disks {
@@ -158,7 +159,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 
 func validate(cfg *Config, deps *Deps) error {
 	var problems []error
-	p := paramsOf(&cfg.Network)
+	p := atx.PostParams(&cfg.Network)
 	if p.LabelsPerUnit == 0 || p.K1 == 0 || p.K2 == 0 || !p.Scrypt.Valid() {
 		problems = append(problems, errors.New("network: PoST parameters must be set"))
 	}
@@ -209,16 +210,6 @@ func (c *Config) setDefaults() {
 func or[T int | uint32 | uint64 | time.Duration](v *T, def T) {
 	if *v <= 0 {
 		*v = def
-	}
-}
-
-func paramsOf(n *network.Params) post.Params {
-	return post.Params{
-		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits,
-		LabelsPerUnit: n.Post.LabelsPerUnit,
-		K1:            n.Post.K1, K2: n.Post.K2, K3: n.Post.K3,
-		PowDifficulty: n.Post.PowDifficulty,
-		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
 	}
 }
 

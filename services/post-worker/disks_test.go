@@ -19,6 +19,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/asroot"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -135,7 +136,7 @@ func TestDisks_RoomAllowsForUnfinishedData_AsRoot(t *testing.T) {
 func BenchmarkScan(b *testing.B) {
 	cfg := Config{Network: small(), Disks: []Disk{{Path: b.TempDir()}}, DiskTimeout: time.Minute}
 	cfg.Network.Post.LabelsPerUnit = 8192
-	params := paramsOf(&cfg.Network)
+	params := atx.PostParams(&cfg.Network)
 	for n := range byte(16) {
 		session, err := postdata.Open(postdata.Options{
 			Dir: postdata.At(filepath.Join(cfg.Disks[0].Path, node(n).String())), NodeID: node(n), NumUnits: 2,

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/engine/cpu"
 	"github.com/smeshery/smeshery/internal/engine/postdata"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -62,7 +63,7 @@ func TestDisk_MountedOrUnmountedDuringAScan(t *testing.T) {
 	initializeData(t, filepath.Join(full, node(1).String()), node(1), wire.ATXID{1}, 2)
 	require.NoError(t, os.WriteFile(filepath.Join(full, secretFile), []byte(knownDisk+"\n"), 0o600))
 	require.NoError(t, os.Symlink(empty, dir))
-	params := paramsOf(new(network.Fastnet()))
+	params := atx.PostParams(new(network.Fastnet()))
 	d := newDisk(&Config{Disks: []Disk{{Path: dir}}, DiskTimeout: time.Minute}, 0, &params)
 	for i := range 400 {
 		require.NoError(t, os.Symlink([]string{full, empty}[i%2], dir+".new"))

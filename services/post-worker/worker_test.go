@@ -26,6 +26,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/internal/testutil/smalldisk"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -213,7 +214,7 @@ func initializeData(t *testing.T, dir string, id wire.NodeID, commitment wire.AT
 	n := small()
 	session, err := postdata.Open(postdata.Options{
 		Dir: postdata.At(dir), NodeID: id, CommitmentATX: commitment, NumUnits: units, MaxFileSize: 2048, BatchSize: 64,
-		Params: paramsOf(&n), Engine: cpu.New(1),
+		Params: atx.PostParams(&n), Engine: cpu.New(1),
 	})
 	require.NoError(t, err)
 	require.NoError(t, session.Run(t.Context()))

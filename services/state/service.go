@@ -15,10 +15,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
+	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
-
 	"github.com/smeshery/smeshery/services/state/internal/intake"
 	"github.com/smeshery/smeshery/services/state/internal/ledger"
 	"github.com/smeshery/smeshery/services/state/internal/pool"
@@ -105,6 +105,7 @@ func originOf(n *network.Params) (ledger.Origin, error) {
 	accounts, err := vm.GenesisAccounts(n)
 	return ledger.Origin{
 		GenesisID: n.Genesis.ID(), Effective: n.EffectiveGenesis(), Restored: n.Restored, Genesis: accounts,
+		PostRules: atx.PostRules(n),
 	}, err
 }
 

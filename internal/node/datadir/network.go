@@ -3,6 +3,7 @@ package datadir
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,6 +30,19 @@ func Resume(cfg *config.Config, now time.Time) (*config.Config, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return cfg, err
+}
+
+// Pin binds a directory in which no node has run to the network of the identities that it has received, so that the
+// first start refuses other parameters too. A node without that directory is left to its database.
+func Pin(cfg *config.Config) error {
+	raw, err := cfg.SaveNetwork()
+	if err == nil {
+		err = atomicfile.Create(filepath.Join(cfg.Main.DataFolder, NetworkFile), raw, 0o600)
+	}
+	if errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
 }
 
 // reached returns the time after which a directory has no history.

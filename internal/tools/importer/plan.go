@@ -1,10 +1,12 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/node"
@@ -63,6 +65,8 @@ type Identity struct {
 	Last *source.ATX
 	// first is the initial ATX, with the commitment.
 	first *source.ATX
+	// atxs are all, by epoch.
+	atxs []source.ATX
 	// Publish is the publish epoch of the ATX under way, Step describes its progress; empty if
 	// there is none.
 	Publish wire.EpochID
@@ -157,6 +161,8 @@ func (r *reader) identity(ctx context.Context, p *Plan, k keyfile.Identity) (*Id
 	if err != nil {
 		return nil, nil, err
 	}
+	slices.SortStableFunc(atxs, func(a, b source.ATX) int { return cmp.Compare(a.PublishEpoch, b.PublishEpoch) })
+	i.atxs = atxs
 	for k := range atxs {
 		a := &atxs[k]
 		if i.Last == nil || a.PublishEpoch > i.Last.PublishEpoch || a.PublishEpoch == i.Last.PublishEpoch &&

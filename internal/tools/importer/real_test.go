@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/tools/oldproofs"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
@@ -44,4 +45,12 @@ func TestRead_DirectoryOfARealNode(t *testing.T) {
 	p, err = o.read(0, false)
 	require.NoError(t, err)
 	require.EqualValues(t, 126, p.Layer, "a clock that is behind must not open the layers of hare")
+
+	pow := oldproofs.NewPow()
+	defer pow.Close()
+	require.NoError(t, p.VerifyProofs(t.Context(), pow))
+	o.params.Post.PowDifficulty[0] = 0
+	p, err = o.read(0, false)
+	require.NoError(t, err)
+	require.ErrorIs(t, p.VerifyProofs(t.Context(), pow), oldproofs.ErrChanged)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/smeshery/smeshery/internal/config"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -43,8 +44,12 @@ type Options struct {
 	Vaults   []Vault
 	// Checkpoint is the path of a checkpoint or a state.sql of the network to restart; empty creates a new one.
 	Checkpoint string
-	Services   Services
-	Now        func() time.Time
+	// TrustPost accepts a Checkpoint without the proofs that show the PoST parameters to be right.
+	TrustPost bool
+	// Pow verifies those proofs; nil is RandomX.
+	Pow      post.PowHasher
+	Services Services
+	Now      func() time.Time
 }
 
 // DefaultDelay is the time to start the services and the first nodes.

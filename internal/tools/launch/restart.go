@@ -97,10 +97,13 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	if err := n.old.read(ctx, path, n.Params.Genesis.GoldenATX()); err != nil {
 		return fmt.Errorf("%s: %w", o.Checkpoint, err)
 	}
-	now, calendar := o.Now(), n.calendar()
-	if err := n.verify(o, now); err != nil {
+	if err := n.verify(o, o.Now()); err != nil {
 		return fmt.Errorf("%s: %w; %s", o.Checkpoint, err, describeNetwork)
 	}
+	if err := n.verifyProofs(ctx, o); err != nil {
+		return fmt.Errorf("%s: %w", o.Checkpoint, err)
+	}
+	now, calendar := o.Now(), n.calendar()
 	start := o.Start.from(now)
 	if start.Before(now) {
 		start = now

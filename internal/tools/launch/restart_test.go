@@ -13,6 +13,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/testutil/checkpointtest"
+	"github.com/smeshery/smeshery/internal/tools/oldproofs"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
@@ -21,12 +22,15 @@ import (
 
 const cases = "../../../testdata/go-spacemesh"
 
+// pow is shared, because all tests verify the same proofs.
+var pow = &remembered{PowHasher: oldproofs.NewPow()}
+
 // stopped returns the options that restart the network of a real node's directory, more than a year after its end.
 func stopped(t *testing.T, args ...string) (o Options, dir string) {
 	dir = t.TempDir()
 	sourcetest.RealNode(t, cases, dir)
 	o = options(t, args...)
-	o.Checkpoint = filepath.Join(dir, "state.sql")
+	o.Checkpoint, o.Pow = filepath.Join(dir, "state.sql"), pow
 	return o, dir
 }
 
@@ -71,6 +75,8 @@ func TestRestart_FromTheDatabaseOfARealNode(t *testing.T) {
 	// The restarted network can be restarted again, from its own files.
 	again := options(t, "--config", filepath.Join(n.dir, ConfigFile))
 	again.Checkpoint, again.Start = filepath.Join(n.dir, CheckpointFile), When{Delay: 2 * DefaultDelay}
+	require.ErrorIs(t, refusal(t, again), errUnverifiable)
+	again.TrustPost = true
 	second, _ := create(t, again)
 	require.Equal(t, n.Params.Restored+60*4, second.Params.Restored)
 	require.Equal(t, n.read(t, CheckpointFile), second.read(t, CheckpointFile))
@@ -107,6 +113,8 @@ func TestRestart_RefusesATimeWithoutALayer(t *testing.T) {
 
 func TestRestart_ReadsTheGenesisBesideTheDatabase(t *testing.T) {
 	o, dir := stopped(t, "--preset", "fastnet")
+	require.ErrorIs(t, refusal(t, o), oldproofs.ErrChanged, "the network had another difficulty than its preset")
+	o.Config.Post = options(t, "--config", cases+"/config.json").Config.Post
 	n, _ := create(t, o)
 	require.NoError(t, node.CheckDir(dir, n.Params.Genesis))
 	require.NoError(t, os.Remove(filepath.Join(dir, "genesis.json")))

@@ -45,6 +45,25 @@ func (s *Snapshot) ATXs(ctx context.Context) iter.Seq2[ATX, error] {
 	}
 }
 
+// HonestATXs is ATXs without those of the identities that have a proof of malfeasance.
+func (s *Snapshot) HonestATXs(ctx context.Context) iter.Seq2[ATX, error] {
+	return func(yield func(ATX, error) bool) {
+		malicious := make(map[wire.NodeID]bool)
+		for identity, err := range s.Identities(ctx) {
+			if err != nil {
+				yield(ATX{}, err)
+				return
+			}
+			malicious[identity.NodeID] = true
+		}
+		for a, err := range s.ATXs(ctx) {
+			if (err != nil || !malicious[a.NodeID]) && !yield(a, err) {
+				return
+			}
+		}
+	}
+}
+
 // atxRanges returns pairs of an epoch and the first rowid of a range.
 func (s *Snapshot) atxRanges(ctx context.Context) (ranges [][2]int64, err error) {
 	rows, err := s.db.QueryContext(ctx, statement("atx_ranges"))

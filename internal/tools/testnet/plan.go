@@ -179,7 +179,7 @@ func (p *Plan) launch(ctx context.Context, name string, o Options) error {
 	first := &p.Nodes[0]
 	options := launch.Options{
 		Name: cmp.Or(cfg.Preset, "testnet"), Config: cfg, Start: launch.When{Delay: genesisDelay}, Now: time.Now,
-		Checkpoint: o.Checkpoint,
+		Checkpoint: o.Checkpoint, TrustPost: true, // no node of the old network joins
 		Services: launch.Services{
 			Bootnodes:    []string{net.JoinHostPort(launch.DefaultHost, path.Base(first.Listen))},
 			PoETs:        []launch.PoET{{Name: launch.MainPoET, URL: "http://" + p.PoET}},

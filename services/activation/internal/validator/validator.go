@@ -75,7 +75,7 @@ func New(cfg Config, deps Deps) (*Validator, error) {
 		}, time.Minute)
 		pow = v.pow
 	}
-	verifier, err := post.NewVerifier(PostParams(&cfg.Network), pow, cfg.Workers)
+	verifier, err := post.NewVerifier(atx.PostParams(&cfg.Network), pow, cfg.Workers)
 	if err != nil {
 		return nil, err
 	}
@@ -111,17 +111,6 @@ func (v *Validator) Close() {
 	v.posts.Pool.Close()
 	if v.pow != nil {
 		v.pow.Close()
-	}
-}
-
-// PostParams returns the PoST parameters of a network.
-func PostParams(n *network.Params) post.Params {
-	return post.Params{
-		MinNumUnits: n.Post.MinNumUnits, MaxNumUnits: n.Post.MaxNumUnits,
-		LabelsPerUnit: n.Post.LabelsPerUnit,
-		K1:            n.Post.K1, K2: n.Post.K2, K3: n.Post.K3,
-		PowDifficulty: n.Post.PowDifficulty,
-		Scrypt:        post.Scrypt{N: uint64(n.Post.ScryptN), R: 1, P: 1},
 	}
 }
 

@@ -55,6 +55,14 @@ func WriteGenesisTx(ctx context.Context, tx pgx.Tx, g Genesis) (bool, error) {
 	return tag.RowsAffected() == 1, nil
 }
 
+// PinPostRules stores the PoST parameters of the network, unless the genesis has some.
+func PinPostRules(ctx context.Context, q store.Execer, rules string) error {
+	if _, err := q.Exec(ctx, `UPDATE genesis SET post_rules = $1 WHERE post_rules = ''`, rules); err != nil {
+		return fmt.Errorf("store PoST parameters: %w", err)
+	}
+	return nil
+}
+
 // Layer is an applied layer.
 type Layer struct {
 	ID wire.LayerID

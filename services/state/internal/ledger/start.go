@@ -26,6 +26,8 @@ type Origin struct {
 	Genesis []wire.Account
 	// Restored is the layer that a checkpoint was restored at; 0 without one.
 	Restored wire.LayerID
+	// PostRules are stored once. Each process compares them before it starts a service.
+	PostRules string
 }
 
 func (o *Origin) sum() wire.Hash32 {
@@ -55,7 +57,10 @@ func Start(ctx context.Context, d *store.DB, o Origin) error {
 			return err
 		}
 	}
-	return compare(stored, expected)
+	if err := compare(stored, expected); err != nil {
+		return err
+	}
+	return db.PinPostRules(ctx, d, o.PostRules)
 }
 
 func (o *Origin) genesis() db.Genesis {
@@ -74,7 +79,10 @@ func BeginTx(ctx context.Context, tx pgx.Tx, o Origin) error {
 	if err != nil {
 		return err
 	}
-	return o.writeTx(ctx, tx, nil)
+	if err := o.writeTx(ctx, tx, nil); err != nil {
+		return err
+	}
+	return db.PinPostRules(ctx, tx, o.PostRules)
 }
 
 func (o *Origin) writeTx(ctx context.Context, tx pgx.Tx, accounts []wire.Account) error {

@@ -37,3 +37,11 @@ func ReadGenesis(ctx context.Context, q store.Querier) (g Genesis, found bool, e
 	}
 	return Genesis{wire.Hash20(raw), wire.LayerID(restored)}, true, nil
 }
+
+// PostRules returns the PoST parameters with which the history was validated; empty if none are stored.
+func PostRules(ctx context.Context, q store.Querier) (rules string, err error) {
+	if err := q.QueryRow(ctx, `SELECT coalesce(max(post_rules), '') FROM state.genesis`).Scan(&rules); err != nil {
+		return "", fmt.Errorf("read PoST parameters: %w", err)
+	}
+	return rules, nil
+}

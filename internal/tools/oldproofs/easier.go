@@ -1,0 +1,43 @@
+package oldproofs
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"math/big"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/post"
+)
+
+// certainty is the number of bits of the chance with which the true parameters are taken for easier ones.
+const certainty = 30
+
+// checkNotEasier fails if the proofs also meet a harder target than chance explains. The hashes of valid proofs are
+// spread evenly below the true target, so that n of them are all below a share f of it with the chance f to the n.
+func (c *checker) checkNotEasier() error {
+	share := func(hashes int) float64 { return math.Exp2(-certainty / float64(hashes)) }
+	work, labels := atx.PostParams(c.network), atx.PostParams(c.network)
+	target := new(big.Float).SetInt(new(big.Int).SetBytes(work.PowDifficulty[:]))
+	harder, _ := target.Mul(target, big.NewFloat(share(len(c.first)))).Int(nil)
+	harder.FillBytes(work.PowDifficulty[:])
+	err := c.requireFailure("post-pow-difficulty", work, func(t *post.Task) { t.Select = post.One(math.MaxInt32) })
+	if labels.K1 = uint32(float64(labels.K1) * share(len(c.first)*int(labels.K2))); err != nil || labels.K1 == 0 {
+		return err
+	}
+	return c.requireFailure("post-k1", labels, func(t *post.Task) { t.PowVerified = true })
+}
+
+// requireFailure fails if harder parameters make no proof invalid. only leaves out the other checks.
+func (c *checker) requireFailure(setting string, harder post.Params, only func(*post.Task)) error {
+	verifier, err := post.NewVerifier(harder, c.pow, 1)
+	for i := 0; err == nil && i < len(c.first); i++ {
+		task := c.first[i]
+		only(&task)
+		err = verifier.Verify(&task)
+	}
+	if post.RuleOf(err) != "" {
+		return nil
+	}
+	return cmp.Or(err, fmt.Errorf("%w: its proofs were made for a lower %s", ErrChanged, setting))
+}
