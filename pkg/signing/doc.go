@@ -10,7 +10,8 @@
 // So the service that holds keys records slot and body before it signs. A kind of
 // request that is not in the slot table cannot be signed.
 //
-// A Record has an identity's highest signed slots and its signing State, and decides what may be signed next.
+// A Record has an identity's highest signed slots, its last ATX and its signing State, and decides what may be
+// signed next.
 //
 // Invariants:
 //   - Verify and Batch agree on every input.

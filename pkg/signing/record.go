@@ -7,8 +7,8 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// Record is all that a node must retain of an identity so that it never signs two messages for one slot: its
-// highest slots, and why it signs or not. Its size does not grow with time. The zero Record is that of an unknown key.
+// Record is all that a node must retain of an identity so that it is never cancelled: its highest slots, its
+// last ATX, and why it signs or not. Its size does not grow with time. The zero Record is that of an unknown key.
 //
 // A node stores each Record in two places. Merge of the two is as good as the newer one, in any order and however
 // often it is repeated, so either may be lost or set back. Records are comparable.
@@ -17,6 +17,8 @@ type Record struct {
 	// Since orders the changes of Reason. It is their time in microseconds since 1970, but only grows.
 	Since int64
 	kinds [SlotMarriage]marks // of the guarded kinds, from SlotATX on
+	// closedATXs closes epochs after that of the last ATX. It is apart from the mark of that ATX, which must remain.
+	closedATXs marks
 }
 
 // Generated returns the record of a key that has just been generated.
@@ -34,21 +36,40 @@ func (r *Record) Enter(reason Reason, now int64) {
 
 // Check returns what the marks permit in a guarded slot, whatever the state is.
 func (r *Record) Check(s Slot, hash wire.Hash32) Verdict {
+	if s.Kind == SlotATX && r.closedATXs.check(Mark{Major: s.Major}) == Closed {
+		return Closed
+	}
 	return r.kinds[s.Kind-1].check(Mark{s.Major, s.Minor, hash})
 }
 
 // Add records a signature in a guarded slot. The hash is zero if the signed bytes are not known.
 func (r *Record) Add(s Slot, hash wire.Hash32) {
-	r.kinds[s.Kind-1].add(Mark{s.Major, s.Minor, hash}, depth(s.Kind))
+	r.marksOf(s.Kind, s.Minor).add(Mark{s.Major, s.Minor, hash}, depth(s.Kind))
+	r.normalize()
+}
+
+func (r *Record) marksOf(kind SlotKind, minor uint32) *marks {
+	if kind == SlotATX && minor == AllRounds {
+		return &r.closedATXs
+	}
+	return &r.kinds[kind-1]
+}
+
+// normalize drops closed epochs that the last ATX has passed.
+func (r *Record) normalize() {
+	if last, signed := r.LastATX(); signed && r.closedATXs.lowest() <= uint32(last) {
+		r.closedATXs = marks{}
+	}
 }
 
 // Close closes all slots of a guarded kind up to and including a layer or an epoch.
 func (r *Record) Close(kind SlotKind, through uint32) {
-	r.kinds[kind-1].merge(&marks{1, [maxDepth]Mark{{Major: through, Minor: AllRounds}}}, depth(kind))
+	r.marksOf(kind, AllRounds).merge(&marks{1, [maxDepth]Mark{{Major: through, Minor: AllRounds}}}, depth(kind))
+	r.normalize()
 }
 
 // CloseVotes closes the slots of all messages up to the end of a layer of an epoch, except those of ATXs: an ATX
-// is worth an epoch, and a synced node knows whether there is one.
+// is worth an epoch, and the peers know whether there is one.
 func (r *Record) CloseVotes(layer wire.LayerID, epoch wire.EpochID) {
 	for _, kind := range [...]SlotKind{SlotProposal, SlotBallot, SlotHare, SlotCertify} {
 		r.Close(kind, uint32(layer))
@@ -65,6 +86,8 @@ func (r *Record) Merge(other *Record) {
 	for i := range r.kinds {
 		r.kinds[i].merge(&other.kinds[i], depth(SlotKind(i+1)))
 	}
+	r.closedATXs.merge(&other.closedATXs, 1)
+	r.normalize()
 }
 
 func (r *Record) rank() []int64 {
@@ -82,8 +105,8 @@ func (r *Record) Explains(s Slot, hash wire.Hash32) bool {
 	return verdict != Open && (verdict != Conflict || wire.IsZero(hash))
 }
 
-// Marks returns the recorded slots with their hashes, in ascending order. Add of all of them, in that order, gives
-// a record with the same marks.
+// Marks returns the recorded slots with their hashes, those of a kind in ascending order. Add of all of them, in that
+// order, gives a record with the same marks.
 func (r *Record) Marks() iter.Seq2[Slot, wire.Hash32] {
 	return func(yield func(Slot, wire.Hash32) bool) {
 		for i := range r.kinds {
@@ -93,11 +116,16 @@ func (r *Record) Marks() iter.Seq2[Slot, wire.Hash32] {
 				}
 			}
 		}
+		if closed := r.closedATXs.all(); len(closed) > 0 {
+			yield(Slot{SlotATX, closed[0].Major, AllRounds}, closed[0].Hash)
+		}
 	}
 }
 
 // SameMarks reports whether two records differ at most in their reasons.
-func (r *Record) SameMarks(other *Record) bool { return r.kinds == other.kinds }
+func (r *Record) SameMarks(other *Record) bool {
+	return r.kinds == other.kinds && r.closedATXs == other.closedATXs
+}
 
 // Unexplained returns a signature that r knows of and other does not.
 func (r *Record) Unexplained(other *Record) (Slot, bool) {

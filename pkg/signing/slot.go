@@ -1,6 +1,10 @@
 package signing
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/smeshery/smeshery/pkg/wire"
+)
 
 // SlotKind is a row of the slot table. The zero kind signs nothing.
 type SlotKind uint8
@@ -81,6 +85,14 @@ func Kinds() []SlotKind {
 func (s Slot) Guarded() bool {
 	rule, ok := RuleOf(s.Kind)
 	return !ok || rule.Guarded
+}
+
+// After reports whether the slot begins after a layer, which is in the given epoch.
+func (s Slot) After(layer wire.LayerID, epoch wire.EpochID) bool {
+	if s.Kind == SlotATX || s.Kind == SlotBeaconFirst || s.Kind == SlotBeaconFollowup {
+		return s.Major > uint32(epoch)
+	}
+	return s.Major > uint32(layer)
 }
 
 // Number returns Major and Minor as one integer, in which form a guard stores them.

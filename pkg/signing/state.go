@@ -89,5 +89,5 @@ func (r *Reason) Scan(code any) error {
 	return nil
 }
 
-// Works reports whether an identity in this state works towards its next ATX, and registers with PoETs.
+// Works reports whether an identity in this state signs, now or after listening, without an operator.
 func (s State) Works() bool { return s == Active || s == Listening }

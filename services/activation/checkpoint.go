@@ -36,12 +36,12 @@ func BeginRestoreTx(
 		return nil, err
 	}
 	if preserve {
-		if r.local, err = db.LocalTx(ctx, tx); err != nil {
+		if r.local, err = db.LocalTx(ctx, tx, n.ATXVersions); err != nil {
 			return nil, err
 		}
 	}
 	if err := Schema().ArchiveTx(ctx, tx, aside, func(table string) bool {
-		return !isHistory(table) && table != "poet_proofs" && table != "awaited_atxs"
+		return !isHistory(table) && table != "poet_proofs" && table != "preserved"
 	}); err != nil {
 		return nil, err
 	}

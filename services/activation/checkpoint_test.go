@@ -69,13 +69,16 @@ func restoreRecording(t *testing.T, name string) {
 	w.stop()
 
 	var local *checkpoint.Preserved
-	require.NoError(t, store.InTx(t.Context(), storetest.Open(t, w.url, ""), func(tx pgx.Tx) (err error) {
-		restore, err := BeginRestoreTx(t.Context(), tx, &params, "aside", true)
-		require.NoError(t, err)
-		require.NoError(t, restore.Write(t.Context(), snapshot))
-		local, err = restore.Finish(t.Context())
-		return err
-	}))
+	// The second recovery finds ATXs that wait for a start, as after an import.
+	for _, aside := range []string{"first", "second"} {
+		require.NoError(t, store.InTx(t.Context(), storetest.Open(t, w.url, ""), func(tx pgx.Tx) (err error) {
+			restore, err := BeginRestoreTx(t.Context(), tx, &params, aside, true)
+			require.NoError(t, err)
+			require.NoError(t, restore.Write(t.Context(), snapshot))
+			local, err = restore.Finish(t.Context())
+			return err
+		}))
+	}
 	require.Empty(t, local.Failed)
 	require.Contains(t, local.ATXs, newest.ID)
 	require.Less(t, len(snapshot.ATXs)+len(local.ATXs), len(before))

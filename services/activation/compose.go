@@ -53,6 +53,7 @@ func (s *Service) compose() error {
 		Clock: clock.Clock{Now: deps.Now, Timer: deps.Timer},
 		Keys:  s.keyring, Intake: s.validator.Intake(), Posts: s.validator.Posts(),
 		Synced: s.synced, Listed: s.listed, NotifyOutbox: s.outbox.Notify,
+		ClockDoubted: func() bool { return s.gossip.Status().ClockDoubted },
 	})
 	if err != nil {
 		return err

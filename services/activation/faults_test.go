@@ -27,6 +27,7 @@ func TestSign_InternalErrorFailsTheRequest(t *testing.T) {
 	dir, keys := identities(t, 1)
 	w := start(t, network.Fastnet(), func(s *setup) { s.config.Identities = dir })
 	holds(t, w, 1)
+	w.reachLayer(1)
 	request := contract.SignRequest{Items: []contract.SignItem{{
 		NodeID: keys[0].NodeID(), Domain: uint8(signing.Ballot),
 		Body: codec.MustEncode(&wire.BallotMetadata{Layer: 1}),

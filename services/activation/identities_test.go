@@ -97,6 +97,7 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	require.NoError(t, os.Chmod(filepath.Join(dir, "a.key"), 0o600))
 
 	ballot := func(layer wire.LayerID, what byte) contract.SignResult {
+		w.reachLayer(layer)
 		body := codec.MustEncode(&wire.BallotMetadata{Layer: layer, MsgHash: wire.Hash32{what}})
 		r, err := bus.Request(t.Context(), w.consensus, contract.Sign(holder),
 			contract.SignRequest{Items: []contract.SignItem{
@@ -133,7 +134,7 @@ func TestIdentities_AddExportImport(t *testing.T) {
 	holds(t, w, 1)
 	require.Equal(t, contract.SignRefused, ballot(5, 2).Outcome)
 	require.Equal(t, contract.SignRefused, ballot(6, 1).Outcome)
-	require.Equal(t, contract.Signed, ballot(7, 1).Outcome)
+	require.Equal(t, contract.Signed, ballot(w.cfg.Network.Clock().LayerAt(w.clock.Now()), 1).Outcome)
 }
 
 // holds waits until a process holds as many identities: on a busy machine leases may lapse.

@@ -80,6 +80,7 @@ func (o *owner) retire() (contract.RetireReply, error) {
 
 // signs waits until the identity is held, and requests the signature of a ballot.
 func (o *owner) signs(layer wire.LayerID) (signed bool) {
+	o.reachLayer(layer)
 	item := contract.SignItem{
 		NodeID: o.key.NodeID(),
 		Domain: uint8(signing.Ballot), Body: codec.MustEncode(&wire.BallotMetadata{Layer: layer}),
@@ -113,7 +114,7 @@ func TestKeyImport_TicketIsValidOnce(t *testing.T) {
 	require.False(t, o.accepts(first.Ticket), "retired")
 	require.True(t, o.imported(o.transfer(nil, true)))
 	o.listen(t, o.key.NodeID()) // whatever the transfer states, the key is not new
-	require.True(t, o.signs(2))
+	require.True(t, o.signs(3))
 }
 
 // Either record shows that the identity belongs here, or has left.

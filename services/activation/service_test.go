@@ -202,6 +202,7 @@ func TestSign_ForHeldIdentities(t *testing.T) {
 		require.Equal(t, contract.ActivationService, h.Replica)
 	}
 
+	w.reachLayer(40)
 	id, prefix := keys[0].NodeID(), params.Genesis.ID()
 	layer := codec.MustEncode(&wire.BallotMetadata{Layer: 5, MsgHash: wire.Hash32{1}})
 	rival := codec.MustEncode(&wire.BallotMetadata{Layer: 5, MsgHash: wire.Hash32{2}})

@@ -128,7 +128,9 @@ func TestWitness_VerifiesSignatures(t *testing.T) {
 		m.Signature, err = keys[0].Sign(genesis[:], signing.SignHare{Meta: meta})
 		require.NoError(t, err)
 	}
-	holds(t, w, 0)
+	require.Empty(t, w.heldBy(t), "consensus requests no signatures for it")
+	require.NoError(t, w.holder.Start(t.Context()))
+	holds(t, w, 1) // it registers with PoETs
 
 	require.NoError(t, NewTransfer(&w.cfg, w.db, w.clock.Now).Resume(t.Context()))
 	w.listen(t, id)

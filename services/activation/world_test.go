@@ -104,3 +104,10 @@ func (w *world) sync(t testing.TB, kind wire.Hint, hash wire.Hash32, body []byte
 	require.NoError(t, err)
 	return j
 }
+
+// reachLayer advances the clock to a layer, unless that has begun.
+func (w *world) reachLayer(layer wire.LayerID) {
+	if start := w.cfg.Network.Clock().Start(layer); start.After(w.clock.Now()) {
+		w.clock.Set(start)
+	}
+}

@@ -12,6 +12,7 @@ const (
 var identitiesProblems = []*Problem{
 	GuardRefusal,
 	SigningHalted,
+	ChainBroken,
 	IdentityMalicious,
 	{
 		Name: "SigningRecordsRepaired", Severity: Warning,
@@ -20,7 +21,7 @@ var identitiesProblems = []*Problem{
 		Meaning: "Postgres or the file beside the keys lacked signatures. That follows a restore, a fail-over that " +
 			"lost commits, or a crash while signing. The other copy had them, so nothing was signed twice.",
 		Diagnosis: "Logs `signing records repaired` with the copy that was behind; whether all replicas of " +
-			"activation share one volume of keys.",
+			"activation use the same database.",
 		Resolution: "Nothing, if you know the cause. Never restore the other copy as well: see " +
 			"`docs/concepts/signing.md`.",
 	},
@@ -93,6 +94,17 @@ var (
 			"which other nodes have the keys.",
 		Resolution: "Stop every other node with these keys for ever. Then stop this node and run `smeshery identity " +
 			"resume --all`, or confirm the key transfer of an `Identity`. See `docs/concepts/signing.md`.",
+	}
+	ChainBroken = &Problem{
+		Name: "ChainBroken", Severity: Critical,
+		Summary: "{count} identities are halted, because the network lacks their last ATX",
+		Meaning: "The identity has signed an ATX that neither this node nor its peers have, usually because a " +
+			"checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the " +
+			"identity, so it publishes none. `smeshery identity resume` does not change that.",
+		Diagnosis: "`smeshery identity list --state halted` names the epoch of the ATX; logs with `preserved`.",
+		Resolution: "Bring the ATX back: import the identity's go-spacemesh directory again, connect to a peer that " +
+			"has the ATX, or restore a database that has it and recover with `recovery.preserve-own-atx`. The " +
+			"identity then continues by itself. See `docs/concepts/signing.md`.",
 	}
 	IdentityMalicious = &Problem{
 		Name: "IdentityMalicious", Severity: Critical,

@@ -13,3 +13,12 @@ func Place(ctx context.Context, q Querier) (place string, err error) {
 	}
 	return place, nil
 }
+
+// Incarnation returns a text that changes with Place, and also with each start of the server.
+func Incarnation(ctx context.Context, q Querier) (text string, err error) {
+	const started = " || ', started ' || extract(epoch FROM pg_postmaster_start_time())"
+	if err := q.QueryRow(ctx, statement("place")+started).Scan(&text); err != nil {
+		return "", fmt.Errorf("read incarnation of database: %w", err)
+	}
+	return text, nil
+}

@@ -12,11 +12,16 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/checkpoint"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
 // LocalTx reads what this node's identities build on.
-func LocalTx(ctx context.Context, tx pgx.Tx) ([]checkpoint.Local, error) {
+func LocalTx(ctx context.Context, tx pgx.Tx, versions atx.Versions) ([]checkpoint.Local, error) {
+	waiting, err := lastPreserved(ctx, tx, versions)
+	if err != nil {
+		return nil, err
+	}
 	rows, err := tx.Query(ctx, statement("own"))
 	if err != nil {
 		return nil, fmt.Errorf("read local identities: %w", err)
@@ -29,12 +34,38 @@ func LocalTx(ctx context.Context, tx pgx.Tx) ([]checkpoint.Local, error) {
 		copy(own.Commitment[:], commitment)
 		copy(own.Positioning[:], positioning)
 		out = append(out, own)
+		if last, ok := waiting[own.Smesher]; ok {
+			out = append(out, checkpoint.Local{Smesher: own.Smesher, Latest: last.ID})
+		}
 		return nil
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read local identities: %w", err)
 	}
 	return out, nil
+}
+
+// lastPreserved returns each identity's last ATX among those that an import or a recovery has left for the next start.
+func lastPreserved(ctx context.Context, tx pgx.Tx, versions atx.Versions) (map[wire.NodeID]signing.Link, error) {
+	last := make(map[wire.NodeID]signing.Link)
+	var blob []byte
+	rows, _ := tx.Query(ctx, "SELECT blob FROM preserved")
+	_, err := pgx.ForEachRow(rows, []any{&blob}, func() error {
+		if m, err := atx.Decode(blob, versions); err == nil && m.PublishEpoch() >= last[m.NodeID()].Publish {
+			last[m.NodeID()] = signing.Link{Publish: m.PublishEpoch(), ID: m.ID}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read preserved ATXs: %w", err)
+	}
+	return last, nil
+}
+
+// archived returns a subquery of the ATXs in an archived schema, also those that were not validated yet.
+func archived(aside string) string {
+	return fmt.Sprintf(`(SELECT id, received, blob FROM %[1]s.atxs LEFT JOIN %[1]s.atx_blobs USING (seq)
+		UNION ALL SELECT id, received, blob FROM %[1]s.preserved)`, pgx.Identifier{aside}.Sanitize())
 }
 
 // ErrNoATX is returned for the links of an ATX that is not stored.
@@ -53,8 +84,7 @@ func LinksTx(
 	ctx context.Context, tx pgx.Tx, aside string, id wire.ATXID, golden wire.ATXID, versions atx.Versions,
 ) (checkpoint.Links, error) {
 	var blob []byte
-	from := pgx.Identifier{aside}.Sanitize()
-	err := tx.QueryRow(ctx, "SELECT blob FROM "+from+".atxs LEFT JOIN "+from+".atx_blobs USING (seq) WHERE id = $1",
+	err := tx.QueryRow(ctx, "SELECT blob FROM "+archived(aside)+" AS a WHERE id = $1 ORDER BY blob IS NULL LIMIT 1",
 		id[:]).Scan(&blob)
 	if store.NotFound(err) {
 		return checkpoint.Links{}, ErrNoATX
@@ -78,8 +108,9 @@ func LinksTx(
 func PreserveTx(ctx context.Context, tx pgx.Tx, aside string, p *checkpoint.Preserved) error {
 	from := pgx.Identifier{aside}.Sanitize()
 	if _, err := tx.Exec(ctx, `INSERT INTO preserved (id, received, blob)
-		SELECT a.id, a.received, b.blob FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n) JOIN `+from+
-		`.atxs a ON a.id = w.id JOIN `+from+`.atx_blobs b USING (seq) ORDER BY w.n`,
+		SELECT a.* FROM unnest($1::bytea[]) WITH ORDINALITY AS w (id, n),
+		LATERAL (SELECT * FROM `+archived(aside)+` AS a WHERE a.id = w.id AND blob IS NOT NULL LIMIT 1) AS a
+		ORDER BY w.n`,
 		keys(p.ATXs)); err != nil {
 		return fmt.Errorf("preserve ATXs: %w", err)
 	}

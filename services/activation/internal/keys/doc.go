@@ -1,10 +1,11 @@
-// Package keys is the part of activation that holds the keys of identities. No key leaves it.
+// Package keys is the part of activation that holds the keys of identities. A key leaves it only encrypted, for
+// another replica.
 //
 // A Keyring has the keys, and is all that the other parts of the service see: which identities are
 // local, which of them this process holds, and signatures, each of which passes package guard.
 //
 // The Holder changes the Keyring and serves it on the bus. It holds the leases of the identities that package sharding
-// assigns to this process, except halted and retired ones. It adds key files, moves identities with their records
+// assigns to this process, except retired ones. It adds key files, moves identities with their records
 // (package records, ADR 0025), passes on what the network has of them, and writes the audit.
 //
 // Invariants:

@@ -151,6 +151,7 @@ func (h *Holder) applyStatement(
 	if doc.Identity != id {
 		return bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, id)
 	}
+	defer h.scheduler.StopWorkers([]wire.NodeID{id}) // that of a halted identity restarts with the imported progress
 	return h.transfer.Import(ctx, doc)
 }
 

@@ -63,7 +63,7 @@ func (h *Holder) sign(ctx context.Context, calls []*bus.Call[contract.SignReques
 var outcomes = [...]contract.SignOutcome{
 	guard.Unknown: contract.SignUnknown, guard.Signed: contract.Signed,
 	guard.Refused: contract.SignRefused, guard.Closed: contract.SignRefused, guard.Inactive: contract.SignRefused,
-	guard.NotHeld: contract.SignNotHeld,
+	guard.Early: contract.SignRefused, guard.NotHeld: contract.SignNotHeld,
 }
 
 // prove handles requests for VRF proofs. A repeat returns the same bytes.

@@ -78,6 +78,8 @@ type Deps struct {
 	Synced func() bool
 	// Listed reports whether the node is synced, and has the ATXs of the present epoch.
 	Listed func() bool
+	// ClockDoubted reports whether the peers contradict the clock, or have yet to confirm it.
+	ClockDoubted func() bool
 	// NotifyOutbox wakes the outbox relay.
 	NotifyOutbox func()
 }
@@ -130,7 +132,7 @@ func (s *Scheduler) newSmesher() (err error) {
 		DB: deps.DB, PostProvider: s.provider, PostVerifier: deps.Posts, Intake: deps.Intake, PoETs: s.poets,
 		Sign: deps.Keys.Sign, Held: deps.Keys.Terms, Name: deps.Keys.Name, Clock: deps.Clock,
 		Log: deps.Log, Registry: deps.Registry, NotifyOutbox: deps.NotifyOutbox, Synced: deps.Synced,
-		Listed: deps.Listed,
+		Listed: deps.Listed, ClockDoubted: deps.ClockDoubted,
 	})
 	if err == nil && cfg.Off {
 		s.smesher.Wait()

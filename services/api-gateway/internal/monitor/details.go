@@ -83,7 +83,8 @@ func (f *facts) describe(i *pb.Identity, s *activation.IdentityStep, d *activati
 	if d.Weight > 0 {
 		i.LastAtx = &pb.PublishedATX{Epoch: uint32(d.Published), Weight: d.Weight}
 	}
-	if !s.Step.Silent() && !s.Unavailable {
+	if broken := s.Step == activation.StepHalted && d.Signing.State().Works(); broken ||
+		!s.Step.Silent() && !s.Unavailable {
 		i.Failure = s.Message
 	}
 	if s.Step == activation.StepWaitPoet || s.Step == activation.StepProve {

@@ -90,6 +90,9 @@ var mainnetFaults = []struct {
 
 	{problems.GuardRefusal, midRound, oneLayer, incident(activation.IncidentRefused)},
 	{problems.IdentityWithoutLease, midRound, oneLayer, incident(activation.IncidentLease)},
+	{problems.ChainBroken, midRound, oneLayer, func(f *farm) {
+		f.steps[0].Step, f.steps[0].Message = activation.StepHalted, "the last ATX of the identity has not arrived"
+	}},
 	{problems.SigningHalted, midRound, oneLayer, stoppedFor(signing.Copied)},
 	{problems.IdentityMalicious, midRound, oneLayer, stoppedFor(signing.Malicious)},
 	{problems.KeyMissing, midRound, oneLayer, func(f *farm) {

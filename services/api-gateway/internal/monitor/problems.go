@@ -16,7 +16,8 @@ import (
 
 // causes are the problems of identities, the worst first.
 var causes = []*problems.Problem{
-	problems.GuardRefusal, problems.IdentityMalicious, problems.SigningHalted, problems.KeyMissing,
+	problems.GuardRefusal, problems.IdentityMalicious, problems.SigningHalted, problems.ChainBroken,
+	problems.KeyMissing,
 	problems.IdentityWithoutLease, problems.WrongCommitment,
 	problems.PostDataUnavailable, problems.RegistrationMissing, problems.ATXNotPublished, problems.TaskWithoutWorker,
 	problems.NoRoomForData,
@@ -85,6 +86,9 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 			cause = problems.IdleKeyMissing
 		}
 		all.add(cause, finding{identity: i, note: "no running activation has its key"})
+		return
+	case s.Step == activation.StepHalted && i.Failure != "":
+		all.add(problems.ChainBroken, finding{identity: i, note: s.Message})
 		return
 	case s.Step == activation.StepHalted:
 		all.add(problems.SigningHalted, finding{identity: i, note: s.Message, subject: i.Signing.GetReason()})

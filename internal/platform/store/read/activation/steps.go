@@ -36,6 +36,9 @@ const (
 	// StepHalted and StepRetired are the signing states in which an identity has no step. Message has the reason.
 	StepHalted  = Step(signing.Halted)
 	StepRetired = Step(signing.Retired)
+	// StepChainBroken is stored for an identity whose last ATX neither the node nor its peers have. Steps returns it as
+	// StepHalted.
+	StepChainBroken Step = "chain_broken"
 )
 
 // Silent reports whether the identity is halted or retired.
@@ -110,6 +113,8 @@ func Steps(ctx context.Context, q store.Querier) ([]IdentityStep, error) {
 			var reason signing.Reason
 			err = reason.Scan(s.Message)
 			s.Message = reason.Message()
+		} else if s.Step == StepChainBroken {
+			s.Step = StepHalted
 		}
 		return s, err
 	})

@@ -65,7 +65,8 @@ WHERE atxs.id = m.id
 
 -- name: own
 SELECT o.node_id, p.atx, coalesce(c.commitment, i.commitment), c.positioning
-FROM (SELECT node_id FROM steps UNION SELECT node_id FROM initializations UNION SELECT node_id FROM initial_posts UNION SELECT node_id FROM challenges) AS o
+FROM (SELECT node_id FROM steps UNION SELECT node_id FROM initializations UNION SELECT node_id FROM initial_posts UNION SELECT node_id FROM challenges
+	UNION SELECT node_id FROM signing_records) AS o
 LEFT JOIN challenges c USING (node_id)
 LEFT JOIN initializations i USING (node_id)
 LEFT JOIN LATERAL (

@@ -3,12 +3,15 @@ package guard
 import (
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/metrics"
 )
 
 // A base backup is taken, a ballot is signed, and the backup is promoted under the running process.
@@ -19,20 +22,42 @@ func TestFailover_WithLostCommits(t *testing.T) {
 	n := newNode(t, storetest.Open(t, primary.URL(primary.Database()), "activation"), new(layerClock))
 	g := n.process(keys...)
 	require.NoError(t, g.Generated(t.Context(), a))
-	before := n.dump().place
+	before, other := n.dump().place, n.replica().start()
 	standby := storetest.Server(t, storetest.BaseBackup(t, primary), map[string]string{"fsync": "off"})
 	require.Equal(t, []Outcome{Signed}, n.sign(g, ballot(1, 1)))
 
 	storetest.Promote(t, standby)
 	n.db = storetest.Open(t, standby.URL(primary.Database()), "activation")
-	g.deps.DB = n.db
-	require.Equal(t, []Outcome{Refused, Signed, Signed}, n.sign(g, ballot(1, 2), hare(1, 0, 1), atx(1, 1)))
+	g.deps.DB, other.deps.DB = n.db, n.db
+	n.clock.layer.Store(1)
+	results, err := other.Sign(t.Context(), []Item{{a, ballot(1, 2)}})
+	require.NoError(t, err)
+	require.Equal(t, []Outcome{Closed}, outcomes(results), "neither its journal nor the database has the ballot")
+	require.Equal(t, []Outcome{Refused, Signed, Signed}, n.sign(g, ballot(1, 2), hare(2, 0, 1), atx(1, 1)))
 	n.reconcile(g, true)
 	require.NotEqual(t, before, n.dump().place, "it has another timeline")
 	require.Equal(t, signing.Guarded, n.reason())
 	var repairs int
 	require.NoError(t, n.db.QueryRow(t.Context(), "SELECT count(*) FROM audit WHERE event = 'repaired'").Scan(&repairs))
 	require.Equal(t, 1, repairs)
+}
+
+// The machine of the primary and of a signer is lost. The rows are ahead of the other replica's journal.
+func TestFailover_NeedsNoOperatorAndNoOtherReplica(t *testing.T) {
+	t.Parallel()
+	n, g := generated(t)
+	other := n.replica().start()
+	n.sign(g, ballot(1, 1))
+	require.NoError(t, store.InTx(t.Context(), n.db, func(tx pgx.Tx) error {
+		_, err := lockRows(t.Context(), tx, []wire.NodeID{a, b})
+		n.reconcile(other, true) // following needs no lock
+		return err
+	}))
+	n.sign(g, ballot(2, 1))
+	n.load(n.dump(), false)
+	n.reconcile(other, true)
+	require.Equal(t, []Outcome{Refused, Signed}, n.sign(other, ballot(2, 2), ballot(3, 1)))
+	require.Zero(t, testutil.ToFloat64(other.deps.Metrics.Repairs.WithLabelValues(metrics.File)), "it is no accident")
 }
 
 func TestRestore_OfOneCopyHealsWithoutOperator(t *testing.T) {
@@ -54,7 +79,7 @@ func TestRestore_OfOneCopyHealsWithoutOperator(t *testing.T) {
 				g = n.start()
 			}
 			require.Equal(t, []Outcome{Refused, Refused, Signed, Signed, Signed},
-				n.sign(g, ballot(1, 2), atx(1, 2), atx(1, 1), ballot(2, 1), atx(2, 1)), name)
+				n.sign(g, ballot(1, 2), atx(1, 2), atx(1, 1), ballot(2, 1), after(atx(1, 1), 2, 1)), name)
 		}
 	}
 }
@@ -74,7 +99,7 @@ func TestRestore_OfBothHalts(t *testing.T) {
 		g = n.start()
 		n.pass(g, 3)
 		require.Equal(t, signing.Copied, n.reason())
-		require.Equal(t, []Outcome{Inactive, Inactive}, n.sign(g, ballot(99, 1), signing.SignPoet{}))
+		require.Equal(t, []Outcome{Inactive, Signed}, n.sign(g, ballot(99, 1), signing.SignPoet{}))
 	}
 	_, err := g.Export(t.Context(), a)
 	require.ErrorIs(t, err, ErrIncomplete)
@@ -87,7 +112,7 @@ func TestRestore_OfBothHalts(t *testing.T) {
 	require.Equal(t, []Outcome{Inactive, Signed}, n.sign(g, atx(3, 1), signing.SignPoet{}))
 	n.pass(g, 2)
 	require.Equal(t, []Outcome{Closed, Signed, Refused, Signed},
-		n.sign(g, ballot(16, 1), ballot(17, 1), atx(2, 2), atx(3, 1)), "no ATX is lost")
+		n.sign(g, ballot(16, 1), ballot(17, 1), atx(2, 2), after(atx(2, 1), 3, 1)), "no ATX is lost")
 }
 
 func TestListening_EndsTwoLayersAfterSync(t *testing.T) {
@@ -136,7 +161,9 @@ func TestWitness_HaltsForWhatItHasNotSigned(t *testing.T) {
 	for _, foreign := range []signing.Request{atx(5, 2), atx(6, 1), ballot(20, 2), ballot(21, 1), hare(20, 3, 1)} {
 		n, g := generated(t)
 		n.clock.layer.Store(20)
-		for _, own := range []signing.Request{atx(4, 1), atx(5, 1), ballot(20, 1), hare(20, 1, 1), hare(20, 2, 1)} {
+		for _, own := range []signing.Request{
+			atx(4, 1), after(atx(4, 1), 5, 1), ballot(20, 1), hare(20, 1, 1), hare(20, 2, 1),
+		} {
 			n.sign(g, own)
 			require.NoError(t, g.Witness(t.Context(), sighting(own, true)))
 		}

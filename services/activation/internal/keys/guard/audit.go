@@ -104,7 +104,7 @@ func (g *Guard) report(c *change) {
 	repaired, entered := make(map[string]int), make(map[signing.Reason]int)
 	for i := range c.entries {
 		e := &c.entries[i]
-		if stale := e.behind(); stale != "" {
+		if stale := e.behind(); stale != "" && (stale != metrics.File || !c.follows) {
 			repaired[stale]++
 		}
 		if e.entered(e.record.Reason) {

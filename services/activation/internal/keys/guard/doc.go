@@ -16,6 +16,12 @@
 // The network is the third witness. A signature that the record does not explain halts the identity (Witness), and an
 // identity without a complete history listens for such signatures before it signs.
 //
+// Slots are not the only rule. An ATX must build on the last one in the record, which nothing removes. Nothing is
+// signed ahead of the clock, so no request can close the slots of the future.
+//
+// Replicas have a journal each, and Postgres orders their signatures (ADR 0068). A journal follows the rows within
+// seconds. When Postgres may have lost rows, a replica treats that like its own start.
+//
 // Batches. Thousands of requests use one transaction and one sync, and each has its result. In a batch the first
 // request for a slot wins.
 //

@@ -28,6 +28,8 @@ func faulty(t *testing.T) (n *node, g *Guard, admin *store.DB) {
 
 func (n *node) signFails(g *Guard, r signing.Request, fault any) {
 	n.t.Helper()
+	defer n.clock.layer.Store(n.clock.layer.Load())
+	n.reach(g, r)
 	results, err := g.Sign(n.t.Context(), []Item{{a, r}})
 	require.Error(n.t, err, fault)
 	require.Empty(n.t, results, fault)
@@ -36,14 +38,16 @@ func (n *node) signFails(g *Guard, r signing.Request, fault any) {
 func TestSign_NothingWhileATableFails(t *testing.T) {
 	t.Parallel()
 	n, g, admin := faulty(t)
+	var last signing.SignATXv1
 	for i, fault := range []storetest.Fault{
 		storetest.MissingFunction("activation.atxs_of"), storetest.Missing("activation.lease"),
 		storetest.Missing("activation.signing_records"), storetest.Full("activation.signing_records"),
 		storetest.Full("activation.audit"),
 	} {
 		epoch := wire.EpochID(i + 1)
-		fault.During(t, admin, func() { n.signFails(g, atx(epoch, 1), fault) })
-		require.Equal(t, []Outcome{Signed, Refused}, n.sign(g, atx(epoch, 1), atx(epoch, 2)), fault)
+		last = after(last, epoch, 1)
+		fault.During(t, admin, func() { n.signFails(g, last, fault) })
+		require.Equal(t, []Outcome{Signed, Refused}, n.sign(g, last, atx(epoch, 2)), fault)
 	}
 }
 

@@ -33,6 +33,10 @@ type Config struct {
 	DatabaseDir string
 }
 
+// replicated reports whether other processes may sign with the same database and journals of their own. Then it is
+// normal that a row is ahead of this process's journal.
+func (c *Config) replicated() bool { return c.DatabaseDir == "" }
+
 // Deps are the dependencies of a Guard; only Sign and Prove need Terms.
 type Deps struct {
 	// DB has activation's tables, leases and outbox.
@@ -50,9 +54,10 @@ type Guard struct {
 	prefix  []byte
 	journal *journal.Journal
 	keys    atomic.Pointer[map[wire.NodeID]signing.Key] // replaced, never changed; never printed
-	// unsure has the slots that may have been signed before verify ran last, and are in neither copy of a record.
-	// It is nil until then.
-	unsure atomic.Pointer[signing.Record]
+	// verified names the run of Postgres with which verify ran last. It is nil until then.
+	verified atomic.Pointer[string]
+	// unsure is the last layer that may have votes which are in neither copy of a record.
+	unsure atomic.Uint32
 
 	// reconciling guards listening.
 	reconciling sync.Mutex
@@ -85,12 +90,6 @@ func New(cfg Config, deps Deps) *Guard {
 		}
 	}
 	return g
-}
-
-// layer returns the present one, and its epoch.
-func (g *Guard) layer() (wire.LayerID, wire.EpochID) {
-	layer := g.cfg.Network.Clock().LayerAt(g.deps.Now())
-	return layer, g.cfg.Network.Epoch(layer)
 }
 
 // Add adds keys.

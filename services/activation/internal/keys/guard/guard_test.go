@@ -20,6 +20,7 @@ import (
 func TestSign_FirstBytesOfASlotOnly(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)
+	n.clock.layer.Store(1)
 	items := []Item{
 		{a, ballot(1, 1)}, {a, ballot(1, 2)}, {a, ballot(1, 1)}, {b, ballot(1, 2)},
 		{a, signing.SignProposal{Meta: wire.BallotMetadata{Layer: 1, MsgHash: wire.Hash32{9}}}},
@@ -44,12 +45,14 @@ func TestSign_UnderTheCurrentTermOnly(t *testing.T) {
 	n, old := generated(t)
 	n.terms = new(terms)
 	n.acquire(a)
+	next := n.start()
+	n.clock.layer.Store(2)
 	vs, err := old.Sign(t.Context(), []Item{{a, ballot(1, 1)}, {b, ballot(1, 1)}, {wire.NodeID{7}, ballot(1, 1)}})
 	require.NoError(t, err)
 	require.Equal(t, []Outcome{NotHeld, Signed, NotHeld}, outcomes(vs))
 	require.Equal(t, ReasonStaleTerm, vs[0].Reason)
 	require.Equal(t, ReasonNoKey, vs[2].Reason)
-	vs, err = n.start().Sign(t.Context(), []Item{{a, ballot(1, 2)}, {b, ballot(2, 1)}})
+	vs, err = next.Sign(t.Context(), []Item{{a, ballot(1, 2)}, {b, ballot(2, 1)}})
 	require.NoError(t, err)
 	require.Equal(t, []Outcome{Signed, NotHeld}, outcomes(vs))
 	require.Equal(t, ReasonNoLease, vs[1].Reason)
@@ -59,6 +62,7 @@ func TestSign_UnderTheCurrentTermOnly(t *testing.T) {
 func TestSign_ChecksTrustWindowAfterCommit(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)
+	n.clock.layer.Store(1)
 	g.step = func(s step) error {
 		if s == afterCommit {
 			n.terms.byName.Delete(LeaseName(a))
@@ -85,6 +89,7 @@ func TestSign_NothingNewInTheLayerOfAStart(t *testing.T) {
 func TestAudit_HasSignaturesAndRefusals(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)
+	n.clock.layer.Store(1)
 	_, err := g.Sign(t.Context(), []Item{{a, ballot(1, 1)}, {a, ballot(1, 2)}, {wire.NodeID{9}, ballot(1, 1)}})
 	require.NoError(t, err)
 	require.NoError(t,
@@ -111,6 +116,7 @@ func TestSign_ConcurrentProcesses(t *testing.T) {
 			other.terms = n.terms
 		}
 		guards := []*Guard{first, other.start()}
+		n.clock.layer.Store(10)
 		for layer := wire.LayerID(1); layer < 10; layer++ {
 			var wg sync.WaitGroup
 			results, errs := make([][]SignResult, 6), make([]error, 6)
@@ -144,14 +150,15 @@ func BenchmarkSign(bench *testing.B) {
 			g := n.process(all...)
 			require.NoError(t, g.Generated(t.Context(), g.All()...))
 			sign := func(r signing.Request) {
+				n.reach(g, r)
 				items := store.Column(all, func(k *signing.Key) Item { return Item{k.NodeID(), r} })
 				vs, err := g.Sign(t.Context(), items)
 				require.NoError(t, err)
 				require.Equal(t, Signed, vs[0].Outcome)
 			}
+			sign(atx(1, 1))
 			layer := wire.LayerID(1)
 			for ; layer < 5; layer++ {
-				sign(atx(wire.EpochID(layer), 1))
 				sign(ballot(layer, 1))
 				sign(hare(layer, 0, 1))
 				sign(signing.SignCertify{Content: wire.CertifyContent{LayerID: layer}})

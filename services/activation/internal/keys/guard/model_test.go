@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +29,7 @@ const (
 	unsafeSnapshot = "A snapshot undoes a move"
 	unsafeSilent   = "A key is copied from a node that has been silent"
 	unsafeHidden   = "The network hides an ATX"
+	unsafeReplica  = "A restore undoes a move that a replica has missed"
 )
 
 // world is an identity, two machines on which it may be, and a network that retains every signature that left them.
@@ -37,6 +39,13 @@ type world struct {
 	clock    *layerClock
 	machines [2]*machine
 	log      []string
+
+	// apart is set if each replica has a journal of its own.
+	apart bool
+	// requested has all ATXs, signed or not, after a zero one. successors has the signed ones by their predecessors.
+	requested  []signing.SignATXv1
+	successors map[wire.ATXID]wire.ATXID
+	last       signing.SignATXv1
 
 	network []signing.Request
 	signed  map[signing.Slot]wire.Hash32
@@ -55,6 +64,8 @@ type machine struct {
 	*node
 	name      string
 	processes [2]*Guard
+	// followed has the moves that each replica's journal knows.
+	followed [2]int
 	// used is set while it has the key; left after an export, until the next confirmation.
 	used, left bool
 	// twin is set if it has no complete history, and no confirmation, while the other machine is used.
@@ -82,6 +93,7 @@ type setback struct {
 func newWorld(t *testing.T, nodes [2]*node, seed uint64) *world {
 	w := &world{
 		t: t, rand: rand.New(rand.NewPCG(seed, 0)), clock: nodes[0].clock, signed: map[signing.Slot]wire.Hash32{},
+		apart: seed%2 == 1, requested: make([]signing.SignATXv1, 1), successors: map[wire.ATXID]wire.ATXID{},
 	}
 	w.clock.layer.Store(8)
 	for i, n := range nodes {
@@ -131,7 +143,9 @@ func (w *world) avoids(schedule string, completes bool) bool {
 func (w *world) do(m *machine, what string, f func(*Guard) error) bool {
 	replica, crashAt := w.rand.IntN(4)/3, w.rand.IntN(80)
 	g, starts := m.processes[replica], m.processes[replica] == nil
-	if starts {
+	if starts && w.apart && replica == 1 {
+		g = m.replica().process(keys[0])
+	} else if starts {
 		g = m.process(keys[0])
 	}
 	g.step = func(step) error {
@@ -142,9 +156,10 @@ func (w *world) do(m *machine, what string, f func(*Guard) error) bool {
 	}
 	var err error
 	if starts {
-		err = m.heal(g, false)
+		m.processes[replica] = g
+		err = w.heal(m, g, false)
 	}
-	if m.processes[replica] = g; err == nil {
+	if err == nil {
 		err = f(g)
 	}
 	w.note("%s%d (starts: %t): %s: %v", m.name, replica, starts, what, err)
@@ -157,12 +172,15 @@ func (w *world) do(m *machine, what string, f func(*Guard) error) bool {
 	return err == nil
 }
 
-func (m *machine) heal(g *Guard, synced bool) error {
-	err := g.Reconcile(m.t.Context(), synced)
-	if err == nil {
+func (w *world) heal(m *machine, g *Guard, synced bool) error {
+	if err := g.Reconcile(m.t.Context(), synced); err != nil {
+		return err
+	}
+	replica := slices.Index(m.processes[:], g)
+	if m.followed[replica] = w.moves; replica == 0 || !w.apart {
 		m.rows, m.journal = nil, nil
 	}
-	return err
+	return nil
 }
 
 // tear leaves the beginning of a frame.
@@ -179,11 +197,17 @@ func (m *machine) tear(does bool) {
 func (w *world) sign(m *machine) {
 	layer, what := wire.LayerID(w.clock.layer.Load()), byte(w.rand.IntN(200))
 	epoch := params.Epoch(layer)
+	previous := w.last
+	if w.chance(3) { // the database may have lost any ATXs
+		previous = w.requested[w.rand.IntN(len(w.requested))]
+	}
+	next := after(previous, epoch, what)
+	w.requested = append(w.requested, next)
 	var items []Item
 	for _, r := range []signing.Request{
 		ballot(layer, what), hare(layer, uint32(w.rand.IntN(3)), what), hare(layer-1, uint32(w.rand.IntN(5)), what),
 		signing.SignBeaconFollowup{Body: wire.FollowingVotingMessageBody{EpochID: epoch, VotesBitVector: []byte{what}}},
-		atx(epoch, what),
+		next,
 	} {
 		if !w.chance(4) && !w.avoids(unsafeHidden, r.Slot().Kind == signing.SlotATX && !m.synced) {
 			items = append(items, Item{a, r})
@@ -206,6 +230,12 @@ func (w *world) publish(m *machine, r signing.Request) {
 	if before, ok := w.signed[s.Slot]; ok && before != s.Hash && w.twice == nil {
 		w.twice = fmt.Errorf("two signatures for %v:\n%s", s.Slot, strings.Join(w.log, "\n"))
 	}
+	if atx, ok := r.(signing.SignATXv1); ok {
+		if before, ok := w.successors[atx.ATX.PrevATXID]; ok && before != atx.ATX.ID() && w.twice == nil {
+			w.twice = fmt.Errorf("%v has the predecessor of another ATX:\n%s", s.Slot, strings.Join(w.log, "\n"))
+		}
+		w.successors[atx.ATX.PrevATXID], w.last = atx.ATX.ID(), atx
+	}
 	w.signed[s.Slot], w.network = s.Hash, append(w.network, r)
 }
 
@@ -226,7 +256,7 @@ func (w *world) tick() {
 			if err := g.Witness(w.t.Context(), seen...); err != nil {
 				return err
 			}
-			return m.heal(g, true)
+			return w.heal(m, g, true)
 		}) {
 			m.synced, m.received = true, len(w.network)
 		}
@@ -292,6 +322,13 @@ func (w *world) restore(m *machine, rows, journal bool) {
 	if !journal {
 		newJournal = m.journal
 	}
+	if rows && w.apart { // the replica that signed may stay away
+		missed := min(m.followed[0], m.followed[1]) < w.moves
+		if w.avoids(unsafeReplica, missed && newRows.moves < w.moves) || !w.loses() {
+			return
+		}
+		m.synced, m.received = false, 0
+	}
 	if newRows != nil && newJournal != nil {
 		undoes := (newRows.snapshot || newJournal.snapshot) && min(newRows.moves, newJournal.moves) < w.moves
 		if w.avoids(unsafeSnapshot, undoes) || !w.loses() {
@@ -302,6 +339,11 @@ func (w *world) restore(m *machine, rows, journal bool) {
 	}
 	if m.rows, m.journal = newRows, newJournal; rows {
 		m.load(d.data, newRows.snapshot)
+		for _, g := range m.processes {
+			if g != nil && w.apart {
+				g.verified.Store(new("an earlier server")) // TestFailover_WithLostCommits has real ones
+			}
+		}
 	}
 	if journal {
 		m.unpack(k.data, newJournal.snapshot)
@@ -408,7 +450,12 @@ func (w *world) run() error {
 	if m := w.machines[0]; !w.manual {
 		g := m.start()
 		next := wire.LayerID(w.latest + 1)
-		require.Equal(w.t, []Outcome{Signed, Signed}, m.sign(g, ballot(next, 1), atx(params.Epoch(next)+1, 1)),
+		requests := []signing.Request{ballot(next, 1)}
+		for _, previous := range w.requested { // a crash may have hidden which one was signed
+			requests = append(requests, after(previous, params.Epoch(next)+1, 1))
+		}
+		out := m.sign(g, requests...)
+		require.True(w.t, out[0] == Signed && slices.Contains(out[1:], Signed),
 			"one lost copy needs no operator:\n%s", strings.Join(w.log, "\n"))
 	}
 	return w.twice
@@ -464,6 +511,18 @@ func TestModel_UnsafeSchedulesAreDocumented(t *testing.T) {
 			home.pass(there, 2)
 			setBack()
 			return append(home.sign(there, first), n.sign(n.start(), second)...)
+		},
+		unsafeReplica: func(n *node, g *Guard, _ func()) []Outcome {
+			n.replica().start()
+			before := n.dump()
+			exported, err := g.Export(t.Context(), a)
+			require.NoError(t, err)
+			home := another(n)
+			there := home.start()
+			require.NoError(t, there.Import(t.Context(), map[wire.NodeID]*signing.Record{a: &exported}, nil))
+			home.pass(there, 2)
+			n.load(before, false)
+			return append(home.sign(there, first), n.sign(n.replica().start(), second)...)
 		},
 		unsafeSilent: func(n *node, g *Guard, _ func()) []Outcome {
 			twin := another(n)

@@ -26,9 +26,13 @@ import (
 
 var (
 	schema = store.Schema{Name: "activation", Parts: []store.Part{outbox.Part(), lease.Part(), db.Part()}}
-	params = network.Fastnet() // epochs have four layers
-	keys   = []signing.Key{signing.NewKey([32]byte{1}), signing.NewKey([32]byte{2})}
-	a, b   = keys[0].NodeID(), keys[1].NodeID()
+	params = func() network.Params {
+		n := network.Fastnet() // epochs have four layers
+		n.Genesis.Time = time.Unix(1_700_000_000, 0)
+		return n
+	}()
+	keys = []signing.Key{signing.NewKey([32]byte{1}), signing.NewKey([32]byte{2})}
+	a, b = keys[0].NodeID(), keys[1].NodeID()
 
 	errCrash = errors.New("crash")
 )
@@ -110,10 +114,32 @@ func (n *node) pass(g *Guard, layers int) {
 	}
 }
 
+// sign requests signatures at the time of the last of their slots, and then sets the clock back. A process that has
+// yet to notice an accident does so before.
 func (n *node) sign(g *Guard, requests ...signing.Request) (out []Outcome) {
+	_, _, err := g.Record(n.t.Context(), b)
+	require.NoError(n.t, err)
+	defer n.clock.layer.Store(n.clock.layer.Load())
+	n.reach(g, requests...)
 	results, err := g.Sign(n.t.Context(), store.Column(requests, func(r *signing.Request) Item { return Item{a, *r} }))
 	require.NoError(n.t, err)
 	return outcomes(results)
+}
+
+// reach advances the clock until some slots have begun.
+func (n *node) reach(g *Guard, requests ...signing.Request) {
+	for _, r := range requests {
+		for r.Slot().After(g.layer()) {
+			n.clock.layer.Add(1)
+		}
+	}
+}
+
+// replica returns the same node with a directory of its own.
+func (n *node) replica() *node {
+	other := *n
+	other.dir = filepath.Join(n.dir, "replica")
+	return &other
 }
 
 func outcomes(results []SignResult) []Outcome {
@@ -193,10 +219,20 @@ func hare(layer wire.LayerID, round uint32, what byte) signing.Request {
 	return signing.SignHare{Meta: wire.HareMetadata{Layer: layer, Round: round, MsgHash: wire.Hash32{what}}}
 }
 
-func atx(publish wire.EpochID, what byte) signing.Request {
+// atx returns an initial ATX.
+func atx(publish wire.EpochID, what byte) signing.SignATXv1 {
 	m := new(wire.ActivationTxV1)
 	m.PublishEpoch, m.NumUnits = publish, uint32(what)
 	return signing.SignATXv1{ATX: m}
+}
+
+// after returns an ATX on another one, which may be zero.
+func after(previous signing.SignATXv1, publish wire.EpochID, what byte) signing.SignATXv1 {
+	next := atx(publish, what)
+	if previous.ATX != nil {
+		next.ATX.PrevATXID = previous.ATX.ID()
+	}
+	return next
 }
 
 func sighting(r signing.Request, gossiped bool) Sighting {

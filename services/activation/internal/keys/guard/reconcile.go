@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -12,12 +13,20 @@ import (
 )
 
 // Reconcile repairs copies of records that differ, and has identities listen. Call it at the start, after Add, and
-// every few seconds. synced states that the node has the network's history and receives its gossip.
+// every few seconds. synced states that the peers agree with the clock, and that the node has their ATXs, also those
+// of the present epoch.
 func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 	g.reconciling.Lock()
 	defer g.reconciling.Unlock()
+	if synced {
+		g.trustClock()
+	}
 	is, was, err := g.databasePlace(ctx, g.deps.DB)
-	if err == nil && (is != was || g.unsure.Load() == nil) {
+	var server string
+	if err == nil {
+		server, err = g.server(ctx, g.deps.DB)
+	}
+	if err == nil && (is != was || !g.knows(server)) {
 		err = g.verify(ctx)
 	}
 	if err == nil {
@@ -49,6 +58,9 @@ func (g *Guard) repair(ctx context.Context, synced bool) error {
 			differ, listening, err = g.compare(ctx)
 		}
 	}
+	if err == nil && len(differ) > 0 && g.cfg.replicated() {
+		differ, err = g.follow(ctx, differ)
+	}
 	if err == nil && len(differ) > 0 {
 		err = g.update(ctx, differ, operation{decide: func(*change) error { return nil }})
 	}
@@ -56,6 +68,29 @@ func (g *Guard) repair(ctx context.Context, synced bool) error {
 		return err
 	}
 	return g.listen(ctx, listening, synced)
+}
+
+// follow copies to the journal what other replicas have signed, and returns the identities whose rows need a repair.
+// It locks no row, so that a replica whose disk is slow delays no other one.
+func (g *Guard) follow(ctx context.Context, ids []wire.NodeID) (behind []wire.NodeID, err error) {
+	c, err := readRows(ctx, g.deps.DB, "read_records", ids)
+	if err != nil {
+		return nil, err
+	}
+	err = g.journal.Update(ctx, func(tx *journal.Tx) error {
+		behind = slices.DeleteFunc(ids, func(id wire.NodeID) bool {
+			at, found := c.index[id]
+			if !found {
+				return false
+			}
+			e := &c.entries[at]
+			e.file = tx.Get(id)
+			tx.Put(id, &e.row)
+			return e.merged() == e.row
+		})
+		return nil
+	})
+	return behind, err
 }
 
 // compare returns the identities whose copies differ, and those with a key that are listening. It locks no row.

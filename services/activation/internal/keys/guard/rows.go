@@ -22,10 +22,10 @@ func digestOf(marks []byte) int64 { return int64(crc32.ChecksumIEEE(marks)) }
 
 // lockRows reads the rows of distinct identities, and creates those that are missing, since only a row can be locked.
 func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error) {
-	c, err := readRows(ctx, tx, ids)
+	c, err := readRows(ctx, tx, "lock_records", ids)
 	if err == nil && len(c.entries) < len(ids) {
 		if _, err = tx.Exec(ctx, statement("create_records"), bytesOf(ids)); err == nil {
-			c, err = readRows(ctx, tx, ids)
+			c, err = readRows(ctx, tx, "lock_records", ids)
 		}
 	}
 	if err != nil {
@@ -34,14 +34,17 @@ func lockRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error
 	return c, nil
 }
 
-func readRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error) {
+func readRows(ctx context.Context, q store.Querier, query string, ids []wire.NodeID) (*change, error) {
 	c := &change{entries: make([]entry, 0, len(ids)), index: make(map[wire.NodeID]int, len(ids))}
 	var id wire.NodeID
 	var reason signing.Reason
 	var since int64
 	var marks pgtype.DriverBytes
-	rows, _ := tx.Query(ctx, statement("lock_records"), bytesOf(ids))
-	_, err := pgx.ForEachRow(rows, []any{store.Fixed(id[:]), &reason, &since, &marks}, func() error {
+	rows, err := q.Query(ctx, statement(query), bytesOf(ids))
+	if err != nil {
+		return nil, err
+	}
+	_, err = pgx.ForEachRow(rows, []any{store.Fixed(id[:]), &reason, &since, &marks}, func() error {
 		row, err := signing.DecodeRecord(reason, since, marks)
 		if err != nil {
 			return fmt.Errorf("identity %s: %w", id, err)
@@ -50,6 +53,18 @@ func readRows(ctx context.Context, tx pgx.Tx, ids []wire.NodeID) (*change, error
 		return nil
 	})
 	return c, err
+}
+
+// Stored returns an identity's row. It may be behind the journal, so it only predicts what Sign will decide.
+func Stored(ctx context.Context, q store.Querier, id wire.NodeID) (*signing.Record, error) {
+	c, err := readRows(ctx, q, "read_records", []wire.NodeID{id})
+	if err != nil {
+		return nil, fmt.Errorf("read signing record: %w", err)
+	}
+	if len(c.entries) == 0 {
+		return new(signing.Record), nil
+	}
+	return &c.entries[0].row, nil
 }
 
 // writeRows stores the changed records, and the audit.

@@ -3,6 +3,7 @@ package guard
 import (
 	"context"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,10 +28,13 @@ type Outcome uint8
 const (
 	Unknown Outcome = iota
 	Signed
-	// Refused: the slot was signed with other bytes, or no rule defines it. The caller has a bug.
+	// Refused: the slot was signed with other bytes, no rule defines it, or an ATX does not build on the last one.
+	// The caller has a bug, or an old database.
 	Refused
 	// Closed: the slot has passed, or may have been signed.
 	Closed
+	// Early: the slot has not begun.
+	Early
 	// Inactive: the identity's signing state is not active.
 	Inactive
 	// NotHeld: the guard lacks the key or the lease of the identity.
@@ -38,7 +42,7 @@ const (
 )
 
 func (o Outcome) String() string {
-	return [...]string{"unknown", "signed", "refused", "closed", "inactive", "not_held"}[min(o, NotHeld)]
+	return [...]string{"unknown", "signed", "refused", "closed", "early", "inactive", "not_held"}[min(o, NotHeld)]
 }
 
 // SignResult is the result of an item. Signature is set if Outcome is Signed, Reason otherwise.
@@ -55,12 +59,17 @@ const (
 	ReasonStaleTerm = "lease has a newer term"
 	ReasonConflict  = "slot signed with other bytes"
 	ReasonClosed    = "slot has passed, or may have been signed"
-	ReasonStarted   = "slot began before this process started"
+	ReasonStarted   = "slot began before this process or its database started"
+	ReasonEarly     = "slot has not begun by the clock of activation"
+	ReasonPrevious  = "ATX does not build on the last one that the identity signed"
 	ReasonNoRule    = "no rule for the request's slot"
 )
 
 // Sign returns a result for each item, in their order. After an error nothing is signed. A repeat is harmless.
 func (g *Guard) Sign(ctx context.Context, items []Item) ([]SignResult, error) {
+	if err := g.awaitSlots(ctx, items); err != nil {
+		return nil, err
+	}
 	start := time.Now()
 	claims := g.claims(items)
 	if err := g.record(ctx, claims); err != nil {
@@ -81,6 +90,7 @@ func (g *Guard) Sign(ctx context.Context, items []Item) ([]SignResult, error) {
 // claim is an item with its decision. term is 0 if it was decided without a record.
 type claim struct {
 	event
+	request signing.Request
 	outcome Outcome
 }
 
@@ -89,14 +99,17 @@ func (c *claim) decide(o Outcome, reason string) { c.outcome, c.name, c.detail =
 // claims checks what needs no record.
 func (g *Guard) claims(items []Item) []claim {
 	claims := make([]claim, len(items))
+	layer, epoch := g.layer()
 	for i, it := range items {
 		c := &claims[i]
-		c.id, c.slot = it.NodeID, it.Request.Slot()
+		c.id, c.slot, c.request = it.NodeID, it.Request.Slot(), it.Request
 		var err error
 		if !g.HasKey(c.id) {
 			c.decide(NotHeld, ReasonNoKey)
 		} else if c.hash, err = signing.SigningHash(g.prefix, it.Request); err != nil {
 			c.decide(Refused, ReasonNoRule)
+		} else if c.slot.After(layer, epoch) {
+			c.decide(Early, ReasonEarly)
 		} else if c.term, _ = g.deps.Terms.Term(LeaseName(c.id)); c.term == 0 {
 			c.decide(NotHeld, ReasonNoLease)
 		}
@@ -115,7 +128,8 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 		}
 	}
 	// A crash may have come between storing another node's ATX and Witness.
-	if err := g.witnessStored(ctx, publishing); err != nil {
+	stored, err := g.witnessStored(ctx, publishing)
+	if err != nil {
 		return err
 	}
 	var terms map[wire.NodeID]lease.Term
@@ -125,12 +139,11 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 			return err
 		},
 		decide: func(c *change) error {
-			unsure := g.unsure.Load()
 			for i := range claims {
 				switch claim := &claims[i]; claim.term {
 				case 0:
 				case terms[claim.id]:
-					claim.decide(permit(c.record(claim.id), unsure, claim.slot, claim.hash))
+					claim.decide(g.permit(c.record(claim.id), claim, stored[claim.id]))
 				default:
 					claim.decide(NotHeld, ReasonStaleTerm)
 				}
@@ -141,24 +154,36 @@ func (g *Guard) record(ctx context.Context, claims []claim) error {
 	})
 }
 
-// permit adds the slot to the record if it may be signed.
-func permit(r, unsure *signing.Record, slot signing.Slot, hash wire.Hash32) (Outcome, string) {
+// permit adds the slot to the record if it may be signed. stored is the identity's last ATX in the database.
+func (g *Guard) permit(r *signing.Record, c *claim, stored signing.Link) (Outcome, string) {
 	switch {
-	case !slot.Guarded() && r.State().Works():
+	case !c.slot.Guarded() && r.State() != signing.Retired:
 		return Signed, ""
 	case r.State() != signing.Active:
 		return Inactive, r.Reason.Message()
 	}
-	switch verdict := r.Check(slot, hash); {
+	switch verdict := r.Check(c.slot, c.hash); {
 	case verdict == signing.Conflict:
 		return Refused, ReasonConflict
 	case verdict == signing.Closed:
 		return Closed, ReasonClosed
-	case verdict == signing.Open && unsure.Check(slot, hash) != signing.Open:
+	case verdict == signing.Repeat:
+	case g.doubts(c.slot):
 		return Closed, ReasonStarted
+	case c.slot.Kind == signing.SlotATX && !g.continues(r, c.request, stored):
+		return Refused, ReasonPrevious
 	}
-	r.Add(slot, hash)
+	r.Add(c.slot, c.hash)
 	return Signed, ""
+}
+
+// continues reports whether an ATX builds on the last one of a record.
+func (g *Guard) continues(r *signing.Record, atx signing.Request, stored signing.Link) bool {
+	previous, ok := signing.Predecessor(atx)
+	if previous != stored.ID {
+		stored = signing.Link{ID: previous, Publish: math.MaxUint32} // its epoch is not known
+	}
+	return ok && r.EndsWith(g.prefix, stored)
 }
 
 // lockLeases returns the terms of leases, which do not change until the transaction ends.

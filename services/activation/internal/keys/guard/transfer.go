@@ -57,7 +57,7 @@ func (g *Guard) Generated(ctx context.Context, ids ...wire.NodeID) error {
 // Export retires an identity, and returns the record of all that it has signed. If the node may not have that, Export
 // changes nothing, and fails with ErrIncomplete. A repeat returns the same.
 func (g *Guard) Export(ctx context.Context, id wire.NodeID) (signing.Record, error) {
-	if err := g.witnessStored(ctx, []wire.NodeID{id}); err != nil {
+	if _, err := g.witnessStored(ctx, []wire.NodeID{id}); err != nil {
 		return signing.Record{}, err
 	}
 	return g.one(ctx, id, func(r *signing.Record, c *change) error {
@@ -88,9 +88,9 @@ func (g *Guard) Import(ctx context.Context, records map[wire.NodeID]*signing.Rec
 		return err
 	}
 	return g.update(ctx, ids, operation{prepare: with, decide: func(c *change) error {
-		for _, s := range stored {
-			if !records[s.NodeID].Explains(s.Slot, s.Hash) {
-				c.record(s.NodeID).Add(s.Slot, s.Hash) // so that the check below fails
+		for id, last := range stored {
+			if signed, _ := records[id].LastATX(); signed < last.Publish {
+				c.record(id).Extend(last.Publish, wire.Hash32{}) // the check below fails unless its epoch is closed
 			}
 		}
 		for id, imported := range records {
@@ -110,9 +110,9 @@ func (g *Guard) Import(ctx context.Context, records map[wire.NodeID]*signing.Rec
 }
 
 // Resume has identities listen, and then sign: the operator has confirmed that no other node signs for them, or ever
-// will. It changes no active identity, and fails with ErrMalicious for a malicious one.
+// will. It changes no active identity, and fails with ErrMalicious for a malicious one. The slots of the past are
+// closed when the listening ends, because no peer has checked the clock of a command.
 func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
-	layer, epoch := g.layer()
 	return g.update(ctx, ids, operation{decide: func(c *change) error {
 		for _, id := range ids {
 			switch r := c.record(id); r.Reason {
@@ -120,8 +120,7 @@ func (g *Guard) Resume(ctx context.Context, ids ...wire.NodeID) error {
 				return fmt.Errorf("identity %s: %w", id, ErrMalicious)
 			case signing.Guarded:
 			default:
-				r.CloseVotes(layer, epoch)
-				r.Enter(signing.Confirmed, c.now)
+				r.Reason, r.Since = signing.Confirmed, max(c.now, r.Since+1) // a repeat covers the time since
 			}
 		}
 		return nil

@@ -29,6 +29,10 @@ type change struct {
 	entries []entry
 	index   map[wire.NodeID]int
 	journal *journal.Tx // nil without entries
+	// server is what Guard.server returned in the transaction.
+	server string
+	// follows is set if rows may be ahead of the journal without an accident.
+	follows bool
 	events  []event
 	now     int64 // in microseconds since 1970
 }
@@ -68,6 +72,10 @@ func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) e
 		if _, err := tx.Exec(ctx, statement("begin")); err != nil {
 			return err
 		}
+		server, err := g.server(ctx, tx)
+		if err != nil {
+			return err
+		}
 		if op.prepare != nil {
 			if err := op.prepare(tx); err != nil {
 				return err
@@ -76,6 +84,7 @@ func (g *Guard) transact(ctx context.Context, ids []wire.NodeID, op operation) e
 		if c, err = lockRows(ctx, tx, ids); err != nil {
 			return err
 		}
+		c.server = server
 		if err := g.decide(ctx, c, op); err != nil {
 			return err
 		}
@@ -98,9 +107,10 @@ func (g *Guard) decide(ctx context.Context, c *change, op operation) error {
 		return op.decide(c)
 	}
 	err := g.journal.Update(ctx, func(tx *journal.Tx) error {
-		if c.journal = tx; !op.verifies && (!tx.InPlace() || g.unsure.Load() == nil) {
+		if c.journal = tx; !op.verifies && (!tx.InPlace() || !g.knows(c.server)) {
 			return errUnverified
 		}
+		c.follows = g.cfg.replicated() && (tx.InPlace() || tx.Stamp() == "")
 		for i := range c.entries {
 			e := &c.entries[i]
 			e.file, e.record = tx.Get(e.id), e.row

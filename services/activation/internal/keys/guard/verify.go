@@ -43,20 +43,36 @@ func (g *Guard) verify(ctx context.Context) error {
 			return err
 		},
 		decide: func(c *change) error {
-			// Replicas with an external database may share the keys across machines.
-			fileInPlace := c.journal.InPlace() && (g.cfg.DatabaseDir == "" || c.journal.OnThisMachine())
+			// The volume of a replica may move between machines.
+			fileInPlace := c.journal.InPlace() && (g.cfg.replicated() || c.journal.OnThisMachine())
 			for i := range c.entries {
-				if e := &c.entries[i]; !e.vouched(databaseInPlace, fileInPlace) {
+				if e := &c.entries[i]; !e.vouched(databaseInPlace, fileInPlace, g.cfg.replicated()) {
 					e.distrust(c.now)
 				}
 			}
-			if !c.journal.InPlace() || g.unsure.Load() == nil {
+			if !c.journal.InPlace() || !g.knows(c.server) {
 				g.doubtUntilNow()
+				g.verified.Store(new(c.server))
 			}
 			c.journal.Adopt()
 			return nil
 		},
 	})
+}
+
+// server returns a text that changes whenever Postgres may have lost rows that only the journal of another replica
+// has. That includes a restart, since a snapshot of its disk leaves no other trace.
+func (g *Guard) server(ctx context.Context, q store.Querier) (string, error) {
+	if !g.cfg.replicated() {
+		return "", nil
+	}
+	return store.Incarnation(ctx, q)
+}
+
+// knows reports whether verify has run with a server.
+func (g *Guard) knows(server string) bool {
+	verified := g.verified.Load()
+	return verified != nil && *verified == server
 }
 
 // recorded returns the identities with a record in either copy.
@@ -74,11 +90,11 @@ func (g *Guard) recorded(ctx context.Context) ([]wire.NodeID, error) {
 
 // vouched reports whether a copy is in its place and not known to be old. Then the node is no copy of another one,
 // and has all that the identity signed.
-func (e *entry) vouched(databaseInPlace, fileInPlace bool) bool {
+func (e *entry) vouched(databaseInPlace, fileInPlace, replicated bool) bool {
 	var none signing.Record
 	both := e.merged()
-	// The file is written first. So a crash can leave the row behind it, but never ahead of it.
-	return fileInPlace && e.file != none && both.SameMarks(&e.file) ||
+	// The file is written first. So a crash can leave the row behind it, but only another replica ahead of it.
+	return fileInPlace && e.file != none && (replicated || both.SameMarks(&e.file)) ||
 		databaseInPlace && e.row != none && (!fileInPlace || both.SameMarks(&e.row))
 }
 
@@ -94,14 +110,4 @@ func (e *entry) distrust(now int64) {
 	default:
 		r.Enter(signing.Copied, now)
 	}
-}
-
-// doubtUntilNow closes the present layer for this process: it may have been signed in records that are lost.
-func (g *Guard) doubtUntilNow() {
-	var unsure signing.Record
-	if before := g.unsure.Load(); before != nil {
-		unsure = *before // the clock may have been set back
-	}
-	unsure.CloseVotes(g.layer())
-	g.unsure.Store(&unsure)
 }

@@ -32,8 +32,10 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 			for _, s := range seen {
 				if r := c.record(s.NodeID); !r.Explains(s.Slot, s.Hash) {
 					r.Add(s.Slot, s.Hash)
-					r.Enter(g.afterSighting(r.Reason, &s, epoch), c.now)
+					r.Enter(g.afterSighting(r, &s, epoch), c.now)
 					c.events = append(c.events, event{id: s.NodeID, name: "witnessed", slot: s.Slot, hash: s.Hash})
+				} else if s.Slot.Kind == signing.SlotATX {
+					r.Extend(wire.EpochID(s.Slot.Major), s.Hash)
 				}
 			}
 			return nil
@@ -46,39 +48,54 @@ func (g *Guard) Witness(ctx context.Context, seen ...Sighting) error {
 }
 
 // afterSighting returns the reason of an identity after a signature that it cannot explain.
-func (g *Guard) afterSighting(before signing.Reason, s *Sighting, current wire.EpochID) signing.Reason {
+func (g *Guard) afterSighting(r *signing.Record, s *Sighting, current wire.EpochID) signing.Reason {
 	signedIn := wire.EpochID(s.Slot.Major)
 	if s.Slot.Kind != signing.SlotATX {
 		signedIn = g.cfg.Network.Epoch(wire.LayerID(s.Slot.Major))
 	}
-	switch {
+	switch before := r.Reason; {
 	case before == signing.Exported:
 		return signing.Superseded
 	case !before.State().Works(),
 		signedIn+1 < current, // a node that still ran would have signed since
-		// The confirmation covers the past, and has closed all its slots but those of ATXs.
-		before == signing.Confirmed && s.Slot.Kind == signing.SlotATX && !s.Gossiped:
+		before == signing.Confirmed && g.confirms(r.Since, s):
 		return before
 	}
 	return signing.OtherSigner
 }
 
-// storedATXs returns the last stored ATX of each identity that has one. It may have arrived before the key.
-func (g *Guard) storedATXs(ctx context.Context, ids []wire.NodeID) ([]Sighting, error) {
-	return store.Collect(ctx, g.deps.DB, "last ATXs", func(s *Sighting) []any {
-		return []any{store.Fixed(s.NodeID[:]), &s.Slot.Kind, &s.Slot.Major}
-	}, statement("last_atxs"), bytesOf(ids), int16(signing.SlotATX))
+// storedATXs returns the last ATX that the database knows of each identity that has one. It may have arrived before
+// the key.
+func (g *Guard) storedATXs(ctx context.Context, ids []wire.NodeID) (map[wire.NodeID]signing.Link, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	type row struct {
+		node wire.NodeID
+		signing.Link
+	}
+	rows, err := store.Collect(ctx, g.deps.DB, "last ATXs", func(r *row) []any {
+		return []any{store.Fixed(r.node[:]), &r.Publish, store.Fixed(r.ID[:])}
+	}, statement("last_atxs"), bytesOf(ids))
+	stored := make(map[wire.NodeID]signing.Link, len(rows))
+	for _, r := range rows {
+		stored[r.node] = r.Link
+	}
+	return stored, err
 }
 
-func (g *Guard) witnessStored(ctx context.Context, ids []wire.NodeID) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	seen, err := g.storedATXs(ctx, ids)
+// witnessStored passes the result of storedATXs to Witness, and returns it.
+func (g *Guard) witnessStored(ctx context.Context, ids []wire.NodeID) (map[wire.NodeID]signing.Link, error) {
+	stored, err := g.storedATXs(ctx, ids)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return g.Witness(ctx, seen...)
+	seen := make([]Sighting, 0, len(stored))
+	for id, last := range stored {
+		slot := signing.Slot{Kind: signing.SlotATX, Major: uint32(last.Publish)}
+		seen = append(seen, Sighting{NodeID: id, Slot: slot})
+	}
+	return stored, g.Witness(ctx, seen...)
 }
 
 // listener is an identity that listens.
@@ -106,14 +123,14 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 		switch {
 		case !synced:
 			l.until = 0
-		case l.until == 0:
+		case l.until == 0, l.until > layer+listenLayers: // the clock was ahead
 			l.until = layer + listenLayers
 		case layer >= l.until:
 			done = append(done, r.id)
 		}
 		next[r.id] = l
 	}
-	if err := g.witnessStored(ctx, slices.Concat(fresh, done)); err != nil {
+	if _, err := g.witnessStored(ctx, slices.Concat(fresh, done)); err != nil {
 		return err
 	}
 	if g.listening = next; len(done) == 0 {

@@ -107,6 +107,9 @@ func (doc *Document) record() *signing.Record {
 		kind, _ := kindOf(s.Kind)
 		r.Add(signing.Slot{Kind: kind, Major: s.Major, Minor: s.Minor}, s.Hash)
 	}
+	if doc.LastATX != nil { // the signed bytes of one from a checkpoint are not known
+		r.Extend(wire.EpochID(doc.LastATX.PublishEpoch), wire.Hash32{})
+	}
 	return r
 }
 

@@ -58,6 +58,7 @@ type Challenge struct {
 	PoetRef      Bytes  `json:"poet_ref,omitempty"`
 	Poet         string `json:"poet,omitempty"`
 	MemberNodes  Bytes  `json:"member_nodes,omitempty"`
+	Withheld     Bytes  `json:"withheld,omitempty"`
 	MemberIndex  *int64 `json:"member_index,omitempty"`
 }
 

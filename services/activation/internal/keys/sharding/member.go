@@ -52,7 +52,7 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 			others, err = pgx.CollectRows(rows, scanOther)
 			return err
 		})
-	b.Queue(`SELECT node_id FROM signing_records WHERE stopped`).Query(func(rows pgx.Rows) error {
+	b.Queue(`SELECT node_id FROM signing_records WHERE state = 'retired'`).Query(func(rows pgx.Rows) error {
 		var id []byte
 		_, err := pgx.ForEachRow(rows, []any{&id}, func() error { stopped[wire.NodeID(id)] = true; return nil })
 		return err

@@ -20,24 +20,18 @@ import (
 )
 
 // backup is the part of an identity's progress that cannot be made again, in a file beside the keys. A database that
-// was restored may lack it: the PoET would prove a challenge that the node has lost, and the next ATX would build
-// on an older one than the last, which is malfeasance.
+// was restored may lack it: the PoET would prove a challenge that the node has lost, and the identity could not
+// continue its chain if no peer has its last ATX.
 type backup struct {
 	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
 	Restored wire.LayerID `json:"restored,omitempty"`
-	// ATX is the last one that may have left the node.
-	ATX *signedATX `json:"atx,omitempty"`
+	// ATX is the last one that may have been signed.
+	ATX *localATX `json:"atx,omitempty"`
 	// Challenge is without its PoET proof, which is fetched again.
 	Challenge     *challenge     `json:"challenge,omitempty"`
 	Registrations []registration `json:"registrations,omitempty"`
 	// Schedule is written before a challenge leaves the node, so that no other one is built for its epoch.
 	Schedule schedule.State `json:"schedule,omitzero"`
-}
-
-type signedATX struct {
-	Publish wire.EpochID `json:"publish_epoch"`
-	ID      wire.ATXID   `json:"id"`
-	Blob    []byte       `json:"blob"`
 }
 
 func (w *worker) backupPath() string { return journal.ProgressFile(w.cfg.Keys, w.id) }
@@ -53,6 +47,12 @@ func (w *worker) readBackup() (b backup, err error) {
 	}
 	if b.Schedule.Check() != nil {
 		b.Schedule = schedule.State{}
+	}
+	if w.isFuture(b.Schedule.Last.Publish) {
+		b.Schedule.Last = schedule.Challenge{}
+	}
+	if b.Challenge != nil && w.isFuture(b.Challenge.Publish) {
+		b.Challenge, b.Registrations = nil, nil
 	}
 	return b, nil
 }
@@ -123,13 +123,12 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 			return nil, err
 		}
 		switch {
-		case b.hasUnpublishedATX(rows.challenge, last) && !w.deps.Listed():
-			err = w.waitListed(ctx)
-		case b.hasUnpublishedATX(rows.challenge, last):
-			err, b.ATX = w.release(ctx, b.ATX), nil
 		case b.hasNewerChallenge(rows, last) && b.Challenge.Publish >= w.times().EpochAt(w.now()):
 			w.log.Warn("database lacks progress of identity; restoring it", "publish_epoch", b.Challenge.Publish)
 			err, b.Challenge = w.restoreChallenge(ctx, &b, rows.challenge), nil
+		case b.hasUnpublishedATX(rows.challenge, last):
+			rows.backedUp = b.ATX
+			return rows, nil
 		case last != nil && (b.ATX == nil || b.ATX.Publish < last.PublishEpoch):
 			return rows, w.backUpStored(ctx, last)
 		default:
@@ -144,7 +143,7 @@ const selectBlob = "SELECT blob FROM atxs LEFT JOIN atx_blobs USING (seq) WHERE 
 
 // backUpStored repairs a backup that lacks the last ATX, as after an import. One of a checkpoint has no bytes.
 func (w *worker) backUpStored(ctx context.Context, last *atx.Row) error {
-	a := &signedATX{Publish: last.PublishEpoch, ID: last.ID}
+	a := &localATX{Publish: last.PublishEpoch, ID: last.ID}
 	err := w.deps.DB.QueryRow(ctx, selectBlob, last.ID[:]).Scan(&a.Blob)
 	if err != nil || a.Blob == nil {
 		return err
@@ -154,20 +153,32 @@ func (w *worker) backUpStored(ctx context.Context, last *atx.Row) error {
 
 // hasUnpublishedATX reports whether the database is from before the end of the ATX's publication.
 func (b *backup) hasUnpublishedATX(c *challenge, last *atx.Row) bool {
-	if b.ATX != nil && c != nil {
-		return c.Publish <= b.ATX.Publish
+	return b.isAheadOf(last) || b.ATX != nil && c != nil && c.Publish <= b.ATX.Publish
+}
+
+// forget drops an ATX that must never leave the node.
+func (b *backup) forget(a *localATX) {
+	if b.ATX != nil && b.ATX.ID == a.ID {
+		b.ATX = nil
 	}
-	return b.isAheadOf(last)
 }
 
 func (b *backup) isAheadOf(last *atx.Row) bool {
 	return b.ATX != nil && (last == nil || last.PublishEpoch < b.ATX.Publish)
 }
 
+// last returns the later one of the backup's ATX and a stored one.
+func (b *backup) last(stored *atx.Row) wire.ATXID {
+	if b.isAheadOf(stored) {
+		return b.ATX.ID
+	}
+	return linkOf(stored).ID
+}
+
 // hasNewerChallenge reports whether the database lacks the challenge on its last ATX, or registrations of it.
 func (b *backup) hasNewerChallenge(r *rows, last *atx.Row) bool {
 	switch c := b.Challenge; {
-	case c == nil, (c.Previous == nil) != (last == nil), last != nil && *c.Previous != last.ID:
+	case c == nil, c.Withheld == nil && c.previous() != b.last(last):
 		return false
 	case r.challenge == nil || r.challenge.Publish < c.Publish:
 		return true

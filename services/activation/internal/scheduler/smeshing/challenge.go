@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +14,10 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/schedule"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
 // hash is what the identity registers with PoETs.
@@ -24,64 +27,23 @@ func (c *challenge) hash(version uint8) wire.Hash32 {
 		return v1.Hash()
 	}
 	v2 := wire.NIPostChallengeV2{
-		PublishEpoch: c.Publish, PositioningATXID: c.Positioning, InitialPost: c.Initial,
-	}
-	if c.Previous != nil {
-		v2.PrevATXID = *c.Previous
+		PublishEpoch: c.Publish, PositioningATXID: c.Positioning, InitialPost: c.Initial, PrevATXID: c.previous(),
 	}
 	return v2.Hash()
 }
 
 func (c *challenge) v1() wire.NIPostChallengeV1 {
-	v1 := wire.NIPostChallengeV1{
-		PublishEpoch: c.Publish, Sequence: c.Sequence, PositioningATXID: c.Positioning,
+	return wire.NIPostChallengeV1{
+		PublishEpoch: c.Publish, Sequence: c.Sequence, PrevATXID: c.previous(), PositioningATXID: c.Positioning,
 		CommitmentATXID: c.Commitment, InitialPost: c.Initial,
 	}
-	if c.Previous != nil {
-		v1.PrevATXID = *c.Previous
-	}
-	return v1
 }
 
-// errAwaited: the identity published an ATX that is not stored here.
-var errAwaited = errors.New("the last ATX of the identity has not arrived")
+// previous returns the zero id for an initial ATX.
+func (c *challenge) previous() wire.ATXID { return *cmp.Or(c.Previous, new(wire.ATXID)) }
 
-// previous returns the identity's last ATX, or nil. It fails while a later one is known to exist:
-// building on an older ATX twice is malfeasance.
-func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
-	var id []byte
-	var epoch int64
-	err := w.deps.DB.QueryRow(ctx, `SELECT atx, publish_epoch FROM awaited_atxs AS w
-		WHERE node_id = $1 AND NOT EXISTS (SELECT FROM atxs WHERE id = w.atx)`, w.id[:]).Scan(&id, &epoch)
-	if err == nil {
-		return nil, fmt.Errorf("%w: %x of epoch %d, published by another node", errAwaited, id, epoch)
-	}
-	if !errors.Is(err, pgx.ErrNoRows) {
-		return nil, fmt.Errorf("read awaited ATX: %w", err)
-	}
-	last, err := w.lastATX(ctx)
-	if err != nil {
-		return nil, err
-	}
-	b, err := w.readBackup()
-	if b.isAheadOf(last) {
-		return nil, fmt.Errorf("%w: %v of epoch %d, which the database has lost", errAwaited, b.ATX.ID, b.ATX.Publish)
-	}
-	return last, err
-}
-
-// checkPrevious fails permanently if the identity has got an ATX after the one that the challenge builds on, as from
-// another node with its key. Two ATXs on the same previous one are malfeasance.
-func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
-	var outdated bool
-	err := w.deps.DB.QueryRow(ctx, `SELECT EXISTS (SELECT FROM atxs_of($1) WHERE publish_epoch < $2::bigint
-		AND ($3::bytea IS NULL OR publish_epoch > (SELECT publish_epoch FROM atxs WHERE id = $3)))`,
-		w.id[:], int64(c.Publish), bytesOf(c.Previous)).Scan(&outdated)
-	if err == nil && outdated {
-		err = fmt.Errorf("%w: the challenge does not build on the identity's last ATX", errPermanent)
-	}
-	return err
-}
+// buildsOn reports whether there is a challenge, and it is for the successor of an ATX.
+func (c *challenge) buildsOn(a *localATX) bool { return c != nil && c.previous() == a.ID }
 
 func (w *worker) lastATX(ctx context.Context) (*atx.Row, error) {
 	var id []byte
@@ -114,7 +76,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 		}
 		var c *challenge
 		var plan atx.Plan
-		listed := w.deps.Listed()
+		ready := w.isReady(ctx)
 		err = w.inTurn(ctx, "challenge", func(ctx context.Context) error {
 			prev, err := w.previous(ctx)
 			if err != nil {
@@ -124,8 +86,8 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 			if plan = st.Plan(w.times(), now, max(epochOf(prev), spent)); first {
 				w.metrics.observeWindow(w.times(), plan, now)
 			}
-			if !plan.Wait && (listed || waited == plan.Publish) {
-				c, err = w.build(ctx, plan.Publish, prev, &st)
+			if !plan.Wait && (ready || waited == plan.Publish) {
+				c, err = w.build(ctx, plan.Publish, prev, nil, &st)
 			}
 			return err
 		})
@@ -138,7 +100,7 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 			return c, w.backUpSchedule(&st)
 		case !plan.Wait:
 			waited = plan.Publish
-			w.waitListedWithin(ctx, plan.Publish)
+			w.waitReady(ctx, plan.Publish)
 		default:
 			if err := w.waitWindow(ctx, &plan); err != nil {
 				return nil, err
@@ -147,13 +109,30 @@ func (w *worker) challenge(ctx context.Context) (*challenge, error) {
 	}
 }
 
-// waitListedWithin waits for half of the time that is left to register. After that, building on what the node has is
-// better than losing the epoch: a challenge cancels no identity.
-func (w *worker) waitListedWithin(ctx context.Context, publish wire.EpochID) {
+// isReady reports whether the node has the ATXs of its peers, and the identity is not halted. A PoET accepts one
+// challenge of an identity for each round, so a halted identity lets the node that may sign for it register first.
+func (w *worker) isReady(ctx context.Context) bool {
+	if !w.deps.Listed() {
+		return false
+	}
+	var halted bool
+	_ = w.inTurn(ctx, "signing state", func(ctx context.Context) error { // the next query reports the error
+		record, err := guard.Stored(ctx, w.deps.DB, w.id)
+		halted = err == nil && record.State() == signing.Halted
+		return err
+	})
+	return !halted
+}
+
+// waitReady waits for half of the time that is left to register. After that, building on what the node has is better
+// than losing the epoch: a challenge cancels no identity.
+func (w *worker) waitReady(ctx context.Context, publish wire.EpochID) {
 	now := w.now()
 	ctx, cancel := w.deps.Clock.WithDeadline(ctx, now.Add(w.times().RoundStart(publish).Sub(now)/2))
 	defer cancel()
-	_ = w.waitListed(ctx)
+	if w.waitSync(ctx, w.deps.Listed) == nil && !w.isReady(ctx) {
+		<-ctx.Done()
+	}
 }
 
 func epochOf(prev *atx.Row) wire.EpochID {
@@ -196,12 +175,16 @@ func (w *worker) waitWindow(ctx context.Context, plan *atx.Plan) error {
 	return context.Cause(ctx)
 }
 
-// build stores a challenge, and updates the state of the identity's schedule.
+// build stores a challenge, and updates the state of the identity's schedule. withheld has the bytes of prev if that
+// is not published; the challenge then replaces the stored progress.
 func (w *worker) build(
-	ctx context.Context, publish wire.EpochID, prev *atx.Row, st *schedule.State,
+	ctx context.Context, publish wire.EpochID, prev *atx.Row, withheld []byte, st *schedule.State,
 ) (*challenge, error) {
+	if w.deps.ClockDoubted() && !w.deps.Synced() {
+		return nil, errClock
+	}
 	w.setStep(ctx, read.StepRegister, publish, w.times().RoundStart(publish))
-	c := &challenge{Publish: publish, Sequence: atx.NextSequence(prev)}
+	c := &challenge{Publish: publish, Sequence: atx.NextSequence(prev), Withheld: withheld}
 	if prev == nil {
 		if err := w.initial(ctx, c); err != nil {
 			return nil, err
@@ -215,6 +198,11 @@ func (w *worker) build(
 	// A try that timed out during its commit may have stored a challenge, which then is the one to use.
 	stored, noted := new(challenge), *st
 	err := w.tx(ctx, "challenge", func(tx pgx.Tx) error {
+		if withheld != nil {
+			if err := w.clear(ctx, tx); err != nil {
+				return err
+			}
+		}
 		if err := w.insertChallenge(ctx, tx, c); err != nil {
 			return err
 		}
@@ -282,10 +270,10 @@ func (w *worker) insertChallenge(ctx context.Context, tx pgx.Tx, c *challenge) e
 		}
 	}
 	_, err := tx.Exec(ctx, `INSERT INTO challenges (node_id, publish_epoch, sequence, previous, positioning, commitment,
-		nonce, indices, pow)
-		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (node_id) DO NOTHING`,
+		nonce, indices, pow, withheld)
+		VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) ON CONFLICT (node_id) DO NOTHING`,
 		w.id[:], int64(c.Publish), int64(c.Sequence), bytesOf(c.Previous),
-		c.Positioning[:], bytesOf(c.Commitment), nonce, indices, pow)
+		c.Positioning[:], bytesOf(c.Commitment), nonce, indices, pow, c.Withheld)
 	return err
 }
 

@@ -44,11 +44,12 @@ type Config struct {
 
 // Intake validates and stores local ATXs like all others.
 type Intake interface {
+	Check(ctx context.Context, items []intake.Item, current wire.EpochID) ([]atx.Outcome, error)
 	Handle(ctx context.Context, items []intake.Item, current wire.EpochID) ([]atx.Outcome, error)
 	VerifyChains(ctx context.Context, ids []wire.ATXID, trust intake.Trust, first bool) ([]bool, error)
 }
 
-// Deps are the dependencies of a Smesher; all but Registry, Name, Synced and Listed are required.
+// Deps are the dependencies of a Smesher; all but Registry, Name, Synced, Listed and ClockDoubted are required.
 type Deps struct {
 	DB           *store.DB
 	PostProvider PostProvider
@@ -69,6 +70,9 @@ type Deps struct {
 	Synced func() bool
 	// Listed reports whether the node is synced, and has the ATXs of the present epoch; nil is Synced.
 	Listed func() bool
+	// ClockDoubted reports whether the clock may be wrong; nil is never. A PoET accepts one challenge for each round,
+	// so none is built then.
+	ClockDoubted func() bool
 }
 
 func (c *Config) setDefaults() {
@@ -94,6 +98,9 @@ func (d *Deps) check() error {
 	}
 	if d.Listed == nil {
 		d.Listed = d.Synced
+	}
+	if d.ClockDoubted == nil {
+		d.ClockDoubted = func() bool { return false }
 	}
 	if d.Name == nil {
 		d.Name = func(id wire.NodeID) string { return id.String() }

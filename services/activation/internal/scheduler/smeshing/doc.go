@@ -10,6 +10,9 @@
 // a restart, or in another process, it resumes and makes the same ATX byte by byte. The
 // guard signs; what it refuses is aborted.
 //
+// An ATX is validated before it is signed, and never dropped afterwards. While an identity may not sign, the worker
+// registers on the unsigned ATX. If the last signed ATX is missing, it waits, and shows the identity as halted.
+//
 // A worker follows one PoET schedule at a time (ADR 0058). It takes another one only between two challenges, and
 // never builds two challenges for one publish epoch.
 //

@@ -23,6 +23,8 @@ type challenge struct {
 	// Commitment and Initial are set for an initial ATX only.
 	Commitment *wire.ATXID
 	Initial    *wire.PostV1
+	// Withheld is the previous ATX while that is not published.
+	Withheld []byte `json:",omitempty"`
 	// Ref and Membership are set once a PoET proof is chosen.
 	Ref        *wire.PoetProofRef
 	Membership wire.MerkleProofV1
@@ -61,12 +63,13 @@ type rows struct {
 	challenge     *challenge
 	registrations []registration
 	nipost        *nipost
-	// schedule is only set by worker.progress.
+	// schedule and backedUp are only set by worker.progress. backedUp is an ATX of the backup that the database lacks.
 	schedule schedule.State
+	backedUp *localATX
 }
 
 const selectChallenge = `SELECT publish_epoch, sequence, previous, positioning, commitment, nonce, indices, pow,
-	poet_ref, member_nodes, member_index FROM challenges WHERE node_id = $1`
+	poet_ref, member_nodes, member_index, withheld FROM challenges WHERE node_id = $1`
 
 func (w *worker) load(ctx context.Context) (*rows, error) {
 	r := new(rows)
@@ -117,7 +120,7 @@ func scanChallenge(row pgx.Row, c *challenge) error {
 	var previous, positioning, commitment, indices, ref, nodes []byte
 	var nonce, pow, index *int64
 	err := row.Scan(&publish, &sequence, &previous, &positioning, &commitment, &nonce, &indices, &pow, &ref,
-		&nodes, &index)
+		&nodes, &index, &c.Withheld)
 	if err != nil {
 		return err
 	}
@@ -164,7 +167,7 @@ func scanNipost(row pgx.Row, n *nipost) error {
 }
 
 // tx runs f in a transaction, if the identity's lease still has the worker's term and the identity
-// has not stopped. The lease's row is locked until the commit, so that the next holder reads what
+// is not retired. The lease's row is locked until the commit, so that the next holder reads what
 // f wrote.
 func (w *worker) tx(ctx context.Context, place string, f func(pgx.Tx) error) error {
 	if err := w.step("before " + place); err != nil {

@@ -13,46 +13,118 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/outbox"
 	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/atx"
-	"github.com/smeshery/smeshery/pkg/codec"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/validation"
-	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 	"github.com/smeshery/smeshery/services/activation/internal/validator/intake"
 )
 
-// publish waits for the ATX's epoch, signs it and releases it (spec 04 §5.11).
-func (w *worker) publish(ctx context.Context, c *challenge, n *nipost) (err error) {
-	start := w.times().EpochStart(c.Publish)
+// publish waits for an ATX's epoch, and releases it (spec 04 §5.11). While the identity may not sign, it registers
+// for the next ATX nevertheless.
+func (w *worker) publish(ctx context.Context, a *localATX, rows *rows) error {
+	start := w.times().EpochStart(a.Publish)
 	if w.now().Before(start) {
-		w.setStep(ctx, read.StepWaitPublish, c.Publish, start)
+		w.setStep(ctx, read.StepWaitPublish, a.Publish, start)
 		if err := w.sleepers.Sleep(ctx, w.deps.Clock, start); err != nil {
 			return err
 		}
 	}
-	if err := w.waitListed(ctx); err != nil {
-		return err
+	// The identity may have an ATX in the present epoch that only peers know.
+	for !w.deps.Listed() {
+		if err := w.registerAhead(ctx, a, rows); err != nil {
+			return err
+		}
+		if err := w.pauseForSync(ctx); err != nil {
+			return err
+		}
 	}
-	if err := w.checkPrevious(ctx, c); err != nil {
-		return err
+	err := w.release(ctx, a, rows.challenge)
+	switch {
+	case errors.Is(err, errInactive):
+		return errors.Join(err, w.registerAhead(ctx, a, rows))
+	case isFinal(err):
+		return errors.Join(err, w.backUp(func(b *backup) { b.forget(a) }))
 	}
-	a := &signedATX{Publish: c.Publish}
-	if a.ID, a.Blob, err = w.assemble(ctx, c, n); err != nil {
-		return err
-	}
-	if err := w.backUp(func(b *backup) { b.ATX = a }); err != nil {
-		return err
-	}
-	return w.release(ctx, a)
+	return err
 }
 
-// release has an ATX validated and stored like any other, and submits it to gossip. A repeat is harmless.
-func (w *worker) release(ctx context.Context, a *signedATX) error {
-	w.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
-	if err := w.storeLocal(ctx, a.ID, a.Blob); errors.Is(err, errPermanent) {
-		return errors.Join(err, w.backUp(func(b *backup) { b.ATX = nil })) // it must never leave
+// release validates an ATX, signs it, and submits it to gossip. A repeat is harmless. c may be nil.
+//
+// The guard lets the next ATX build only on the last one that it has signed. So an ATX is valid and backed up before
+// it is signed, and once it is signed it is never dropped, however late it is.
+func (w *worker) release(ctx context.Context, a *localATX, c *challenge) error {
+	record, err := guard.Stored(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return err
+	}
+	signed := record.EndsWith(w.prefix[:], signing.Link{Publish: a.Publish, ID: a.ID})
+	needed := a.Publish
+	if c.buildsOn(a) {
+		needed = c.Publish
+	}
+	if !signed && needed < w.times().EpochAt(w.now()) {
+		return atx.ErrChallengeExpired
+	}
+	if _, err := w.check(ctx, a); signed && (errors.Is(err, errPermanent) || errors.Is(err, atx.ErrMissing)) {
+		return fmt.Errorf("%w: %s", errAwaited, err.Error())
 	} else if err != nil {
 		return err
 	}
+	w.setStep(ctx, read.StepPublish, a.Publish, time.Time{})
+	if record.State() != signing.Active {
+		return fmt.Errorf("%w: %s", errInactive, record.Reason.Message())
+	}
+	if err := w.signATX(ctx, a); err != nil {
+		return err
+	}
+	if err := w.storeLocal(ctx, a); err != nil {
+		return err
+	}
+	return w.submit(ctx, a, c)
+}
+
+// check validates an ATX as if it were signed. It returns the ATX's row, or nil if that is stored already.
+func (w *worker) check(ctx context.Context, a *localATX) (*atx.Row, error) {
+	out, err := w.checking.Do(ctx, w.item(a))
+	if err == nil && len(out.Missing.Poets) > 0 && w.downloadProof(ctx) {
+		out, err = w.checking.Do(ctx, w.item(a))
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case out.Action == validation.Unknown:
+		return nil, fmt.Errorf("validate ATX %v: %w", a.ID, out.Err)
+	case out.Action != validation.Accept:
+		return nil, fmt.Errorf("%w: ATX %v is invalid: %w", errPermanent, a.ID, out.Err)
+	case out.Effects == nil:
+		return nil, nil
+	case out.Effects.CacheMalicious:
+		return nil, fmt.Errorf("%w: ATX %v would be malfeasance", errPermanent, a.ID)
+	}
+	return out.Effects.Row, nil
+}
+
+func (w *worker) item(a *localATX) intake.Item {
+	return intake.Item{Blob: a.Blob, Source: atx.Source{Local: true}, Received: w.now()}
+}
+
+// storeLocal has a signed ATX validated and stored like any other.
+func (w *worker) storeLocal(ctx context.Context, a *localATX) error {
+	if err := w.step("before store"); err != nil {
+		return err
+	}
+	out, err := w.storing.Do(ctx, w.item(a))
+	if err == nil && out.Action != validation.Accept {
+		err = out.Err
+	}
+	if err != nil {
+		return fmt.Errorf("store ATX %v: %w", a.ID, err)
+	}
+	return w.step("after store")
+}
+
+// submit publishes a stored ATX, and deletes the progress that led to it.
+func (w *worker) submit(ctx context.Context, a *localATX, c *challenge) error {
 	gossip, err := contract.GossipOut(contract.TopicATX).Outgoing(a.Blob)
 	if err != nil {
 		return err
@@ -67,7 +139,11 @@ func (w *worker) release(ctx context.Context, a *signedATX) error {
 		}); err != nil {
 			return err
 		}
-		return w.clear(ctx, tx)
+		if !c.buildsOn(a) {
+			return w.clear(ctx, tx)
+		}
+		_, err := tx.Exec(ctx, "UPDATE challenges SET withheld = NULL WHERE node_id = $1", w.id[:])
+		return err
 	})
 	if err == nil {
 		w.metrics.published.Inc()
@@ -76,92 +152,51 @@ func (w *worker) release(ctx context.Context, a *signedATX) error {
 	return err
 }
 
-// storeLocal retries until the ATX is stored, or rejected.
-func (w *worker) storeLocal(ctx context.Context, id wire.ATXID, blob []byte) error {
-	if err := w.Smesher.step("before store"); err != nil {
-		return err
+// registerAhead registers on an ATX that the identity may not sign yet, if half of the window has passed. An ATX has
+// its id without its signature, and a registration cancels no identity. So a false alarm costs no epoch.
+func (w *worker) registerAhead(ctx context.Context, a *localATX, rows *rows) error {
+	next := w.cfg.Schedules.Next(&rows.schedule)
+	plan := rows.schedule.Plan(next.Calendar(&w.cfg.Network), w.now(), a.Publish)
+	if w.now().Before(plan.WaitUntil.Add(next.GracePeriod / 2)) {
+		return nil
 	}
-	for failures := 1; ; failures++ {
-		out, err := w.storing.Do(ctx, intake.Item{Blob: blob, Source: atx.Source{Local: true}, Received: w.now()})
-		switch {
-		case err != nil:
-		case out.Action == validation.Accept || errors.Is(out.Err, atx.ErrKnown):
-			return w.Smesher.step("after store")
-		case out.Action == validation.Reject && len(out.Missing.ATXs)+len(out.Missing.Poets) == 0,
-			errors.Is(out.Err, atx.ErrLocalDoublePublish), errors.Is(out.Err, atx.ErrLocalWrongPrevious):
-			return fmt.Errorf("%w: ATX %v rejected: %w", errPermanent, id, out.Err)
-		case len(out.Missing.Poets) > 0 && w.downloadProof(ctx) && failures == 1:
-			continue
-		default:
-			err = out.Err
+	if rows.challenge == nil || rows.challenge.Publish < plan.Publish {
+		previous, err := w.check(ctx, a)
+		if err == nil && previous == nil {
+			previous, err = w.lastATX(ctx)
 		}
-		w.log.Warn("storing ATX failed; retrying", "atx", id, "err", err)
-		retry := w.retryAt(storeBackoff().Pause(failures))
-		w.setMessage(ctx, fmt.Errorf("store ATX %v: %w", id, err))
-		if err := w.deps.Clock.Sleep(ctx, retry); err != nil {
+		if isFinal(err) || errors.Is(err, atx.ErrMissing) || err == nil && previous.ID != a.ID {
+			return nil // release decides what becomes of it
+		} else if err != nil {
 			return err
 		}
-	}
-}
-
-func (s *Smesher) handle(ctx context.Context, items []intake.Item) ([]atx.Outcome, error) {
-	return s.deps.Intake.Handle(ctx, items, s.calendar.EpochAt(s.deps.Clock.Now()))
-}
-
-// assemble returns the same bytes for the same rows.
-func (w *worker) assemble(ctx context.Context, c *challenge, n *nipost) (wire.ATXID, []byte, error) {
-	if w.cfg.Network.ATXVersionAt(c.Publish) == atx.Version1 {
-		return w.assembleV1(ctx, c, n)
-	}
-	a := w.v2(c, n)
-	var err error
-	if a.Signature, err = w.sign(ctx, signing.SignATXv2{ATX: a}); err != nil {
-		return wire.ATXID{}, nil, err
-	}
-	return a.ID(), codec.MustEncode(a), nil
-}
-
-func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (wire.ATXID, []byte, error) {
-	a := &wire.ActivationTxV1{SmesherID: w.id}
-	a.NIPostChallengeV1 = c.v1()
-	a.Coinbase, a.NumUnits = n.Coinbase, n.Units
-	a.NIPost = &wire.NIPostV1{
-		Membership: c.Membership, Post: &n.Post,
-		PostMetadata: &wire.PostMetadataV1{Challenge: c.Ref[:], LabelsPerUnit: n.LabelsPerUnit},
-	}
-	if c.Previous == nil {
-		a.NodeID, a.VRFNonce = &w.id, &n.VRFNonce
-	} else {
-		var nonce int64
-		err := w.deps.DB.QueryRow(ctx, `SELECT vrf_nonce FROM atxs WHERE id = $1`, c.Previous[:]).Scan(&nonce)
-		if err != nil {
-			return wire.ATXID{}, nil, fmt.Errorf("read VRF nonce of previous ATX: %w", err)
+		w.follow(next)
+		if err := w.inTurn(ctx, "challenge", func(ctx context.Context) (err error) {
+			rows.challenge, err = w.build(ctx, plan.Publish, previous, a.Blob, &rows.schedule)
+			return err
+		}); err != nil {
+			return err
 		}
-		if uint64(nonce) != n.VRFNonce {
-			a.VRFNonce = &n.VRFNonce
-		}
+		rows.registrations = nil
 	}
-	var err error
-	if a.Signature, err = w.sign(ctx, signing.SignATXv1{ATX: a}); err != nil {
-		return wire.ATXID{}, nil, err
-	}
-	return a.ID(), codec.MustEncode(a), nil
+	return w.registerStored(ctx, rows)
 }
 
-func (w *worker) v2(c *challenge, n *nipost) *wire.ActivationTxV2 {
-	a := &wire.ActivationTxV2{
-		PublishEpoch: c.Publish, PositioningATX: c.Positioning, Coinbase: n.Coinbase,
-		VRFNonce: n.VRFNonce, SmesherID: w.id,
-		NiPosts: []wire.NiPostsV2{{
-			Challenge: *c.Ref,
-			Posts:     []wire.SubPostV2{{MembershipLeafIndex: c.Membership.LeafIndex, Post: n.Post, NumUnits: n.Units}},
-		}},
+// registerStored registers the stored challenge with the PoETs that lack it.
+func (w *worker) registerStored(ctx context.Context, rows *rows) (err error) {
+	c := rows.challenge
+	// Its errors are about a registration that has closed.
+	step, _ := w.times().NextStep(c.Publish, w.now(), w.poetNames(rows.registrations),
+		atx.Progress{Registered: w.registeredAt(c, rows.registrations)})
+	if len(step.Register) == 0 {
+		return nil
 	}
-	a.NiPosts[0].Membership.Nodes = c.Membership.Nodes
-	if c.Previous != nil {
-		a.PreviousATXs = []wire.ATXID{*c.Previous}
-	} else {
-		a.Initial = &wire.InitialAtxPartsV2{CommitmentATX: *c.Commitment, Post: *c.Initial}
+	if err := errors.Join(w.backUpSchedule(&rows.schedule), w.backUpChallenge(c, rows.registrations)); err != nil {
+		return err
 	}
-	return a
+	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
+	if rows.registrations, err = w.register(ctx, c, hash, &step, rows); err != nil {
+		return err
+	}
+	return w.backUpChallenge(c, rows.registrations)
 }

@@ -188,8 +188,8 @@ func (w *worker) sign(ctx context.Context, r signing.Request) (wire.EdSignature,
 		return v.Signature, nil
 	case guard.NotHeld:
 		return wire.EdSignature{}, fmt.Errorf("%w: %s", errLost, v.Reason)
-	case guard.Inactive:
-		return wire.EdSignature{}, fmt.Errorf("the identity does not sign now: %s", v.Reason)
+	case guard.Inactive, guard.Early:
+		return wire.EdSignature{}, fmt.Errorf("%w: %s", errInactive, v.Reason)
 	default:
 		return wire.EdSignature{}, fmt.Errorf("%w: %v: %s", errPermanent, r.Slot(), v.Reason)
 	}

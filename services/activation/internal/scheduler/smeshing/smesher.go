@@ -37,6 +37,7 @@ type Smesher struct {
 	prefix    [20]byte
 	sleepers  shared.Sleepers
 	signing   *batcher.Batcher[guard.Item, guard.SignResult]
+	checking  *batcher.Batcher[intake.Item, atx.Outcome]
 	storing   *batcher.Batcher[intake.Item, atx.Outcome]
 	stepping  *batcher.Batcher[stepRow, struct{}]
 	emitting  *batcher.Batcher[contract.Outgoing, struct{}]
@@ -92,7 +93,7 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 		step: func(string) error { return nil },
 	}
 	s.signing = batcher.New(1<<12, deps.Sign)
-	s.storing = batcher.New(1<<9, s.handle)
+	s.checking, s.storing = s.batchATXs(deps.Intake.Check), s.batchATXs(deps.Intake.Handle)
 	s.stepping = batcher.New(1<<10, s.saveSteps)
 	s.emitting = batcher.New(1<<10, s.saveEvents)
 	s.registering = make(map[string]*batcher.Batcher[registrationRow, bool])
@@ -107,6 +108,14 @@ func New(cfg Config, deps Deps) (*Smesher, error) {
 	s.metrics = newMetrics(s)
 	s.supervisor = actor.NewSupervisor(actor.DefaultBackoff(), deps.Log, s.metrics.restarts)
 	return s, s.metrics.register(deps.Registry)
+}
+
+func (s *Smesher) batchATXs(
+	validate func(context.Context, []intake.Item, wire.EpochID) ([]atx.Outcome, error),
+) *batcher.Batcher[intake.Item, atx.Outcome] {
+	return batcher.New(1<<9, func(ctx context.Context, items []intake.Item) ([]atx.Outcome, error) {
+		return validate(ctx, items, s.calendar.EpochAt(s.deps.Clock.Now()))
+	})
 }
 
 // Coinbase returns the address for ATXs whose PoST proof is not stored yet.
@@ -182,7 +191,12 @@ func (s *Smesher) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	defer group.Stop()
 	group.Spawn(func() { s.watchSchedules(ctx) })
-	for {
+	for last := s.deps.Clock.Now(); ; {
+		now := s.deps.Clock.Now()
+		if now.UnixNano() < last.Add(-time.Second).UnixNano() { // by the wall clock
+			s.cancel(slices.Collect(maps.Keys(s.deps.Held()))) // they wait for times that have become distant
+		}
+		last = now
 		held := s.reconcile(ctx)
 		_ = actor.Sleep(ctx, max(reconcilePause, time.Duration(held)*reconcilePauseEach)) // select checks ctx
 		select {

@@ -107,20 +107,20 @@ func TestWorker_MissedDeadline(t *testing.T) {
 	}
 }
 
-// A refusal of the guard costs one epoch.
-func TestWorker_SlotSignedBefore(t *testing.T) {
+// A closed slot costs one epoch.
+func TestWorker_SlotClosed(t *testing.T) {
 	p := newSite(t, testNetwork(), 1, 300)
 	db := newDB(t)
 	id := p.keys[0].NodeID()
 	require.NoError(t, p.newGuard(t, db, nil).Generated(t.Context(), id))
 	var record signing.Record
-	record.Add(signing.Slot{Kind: signing.SlotATX, Major: 1}, wire.Hash32{1})
+	record.Close(signing.SlotATX, 1)
 	_, err := db.Exec(t.Context(), "UPDATE signing_records SET marks = $1", record.AppendMarks(nil))
 	require.NoError(t, err)
 	w := p.start(t, db, nil, nil)
 	w.drive(t, func() bool { return w.published(t) >= 1 })
 	require.Greater(t, w.atxs(t)[0].Publish, wire.EpochID(1))
-	require.Equal(t, 1, w.count(t, "audit WHERE event = 'refused'"))
+	require.Equal(t, 1, w.count(t, "audit WHERE event = 'closed'"))
 }
 
 var certifierKey = ed25519.NewKeyFromSeed(make([]byte, 32))

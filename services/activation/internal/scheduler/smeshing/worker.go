@@ -1,6 +1,7 @@
 package smeshing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,9 +26,16 @@ var (
 	errLost = errors.New("identity's lease lost")
 	// errInitialPost: the initial PoST proof is not valid any more.
 	errInitialPost = errors.New("initial PoST proof is not valid")
+	// errInactive: the guard may sign later.
+	errInactive = errors.New("the identity does not sign now")
 	// errPermanent: retries for this epoch are useless.
 	errPermanent = errors.New("no ATX can be published for this epoch")
 )
+
+// isFinal reports whether an error ends the work on a challenge.
+func isFinal(err error) bool {
+	return errors.Is(err, errPermanent) || errors.Is(err, atx.ErrChallengeExpired)
+}
 
 // worker publishes the ATXs of one identity. All its state is in rows, from which it can always be
 // restored.
@@ -94,7 +102,7 @@ func (w *worker) handleFailure(
 	}
 	retry := w.retryAt(pause)
 	w.log.Warn("ATX attempt failed; retrying", "err", err)
-	w.setMessage(ctx, err)
+	w.showFailure(ctx, err)
 	w.metrics.failures.WithLabelValues(reasonOf(err)).Inc()
 	switch {
 	case errors.Is(err, errCrash):
@@ -105,13 +113,25 @@ func (w *worker) handleFailure(
 		if w.resetDone(ctx, w.resetAll(ctx)) {
 			return w.prepare
 		}
-	case errors.Is(err, atx.ErrChallengeExpired), errors.Is(err, errPermanent):
+	case isFinal(err) && w.deps.Synced(): // with a clock that is ahead, a valid registration looks expired
 		w.resetDone(ctx, w.reset(ctx))
 		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 	default:
 		_ = w.deps.Clock.Sleep(ctx, retry)
 	}
 	return now
+}
+
+// showFailure stores why the identity does not advance. It is halted if the peers lack its last ATX, too.
+func (w *worker) showFailure(ctx context.Context, err error) {
+	switch {
+	case !errors.Is(err, errAwaited):
+		w.setMessage(ctx, err)
+	case w.deps.Listed():
+		w.writeStep(ctx, read.StepChainBroken, 0, time.Time{}, err.Error())
+	default:
+		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+	}
 }
 
 // errCrash is returned by hooks of tests.
@@ -143,69 +163,97 @@ const pollInterval = 2 * time.Second
 // waitSynced must precede each conclusion that the identity or the network has no ATX.
 func (w *worker) waitSynced(ctx context.Context) error { return w.waitSync(ctx, w.deps.Synced) }
 
-// waitListed must precede each ATX: the identity may have one in the present epoch that only peers know.
-func (w *worker) waitListed(ctx context.Context) error { return w.waitSync(ctx, w.deps.Listed) }
-
-func (w *worker) waitSync(ctx context.Context, reached func() bool) error {
-	for !reached() {
-		w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
-		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
-			return err
-		}
+func (w *worker) waitSync(ctx context.Context, reached func() bool) (err error) {
+	for err == nil && !reached() {
+		err = w.pauseForSync(ctx)
 	}
-	return nil
+	return err
+}
+
+func (w *worker) pauseForSync(ctx context.Context) error {
+	w.setStep(ctx, read.StepWaitSync, 0, time.Time{})
+	return w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval))
 }
 
 // attempt continues from the stored rows to a published ATX (spec 04 §5.5).
 func (w *worker) attempt(ctx context.Context) error {
 	synced := w.deps.Synced()
 	rows, err := w.progress(ctx)
-	if err != nil {
+	switch {
+	case err != nil:
 		return err
-	}
-	c := rows.challenge
-	if c == nil && !synced { // a stored challenge needs no peers until its ATX is signed
+	case w.isFuture(rows.latest()):
+		return w.rewind(ctx, rows)
+	case rows.challenge != nil: // it needs no peers until its ATX is signed
+		if err := w.followStored(ctx, rows.challenge, rows); err != nil {
+			return err
+		}
+	case !synced:
 		return w.waitSynced(ctx)
 	}
-	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
-		return err
+	if rows.backedUp != nil {
+		if err := w.publish(ctx, rows.backedUp, rows); !isFinal(err) { // the rows may be newer, and valid
+			return err
+		}
 	}
-	if c != nil && c.Publish < w.times().EpochAt(w.now()) {
-		return atx.ErrChallengeExpired
-	}
-	if c == nil {
-		c, err = w.challenge(ctx)
-	} else {
-		err = w.resume(ctx, c, rows)
+	a, err := w.pending(ctx, rows)
+	if err == nil && a == nil {
+		a, err = w.complete(ctx, rows)
 	}
 	if err != nil {
 		return err
 	}
-	end := w.times().PublishEnds(c.Publish)
-	ctx, cancel := w.deps.Clock.WithDeadline(ctx, end)
+	return w.publish(ctx, a, rows)
+}
+
+// complete returns the next ATX, without its signature.
+func (w *worker) complete(ctx context.Context, rows *rows) (_ *localATX, err error) {
+	if err := w.inTurn(ctx, "commitment", w.reportCommitment); err != nil {
+		return nil, err
+	}
+	listed := w.deps.Listed()
+	if rows.challenge == nil {
+		rows.challenge, err = w.challenge(ctx)
+	} else {
+		err = w.resume(ctx, rows, listed)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c := rows.challenge
+	working, cancel := w.deps.Clock.WithDeadline(ctx, w.times().PublishEnds(c.Publish))
 	defer cancel()
-	err = w.advance(ctx, c, rows)
-	if err != nil && errors.Is(context.Cause(ctx), context.DeadlineExceeded) {
-		return errors.Join(atx.ErrChallengeExpired, err)
+	group, working := actor.NewGroup(working)
+	defer group.Stop()
+	if !listed {
+		group.Go(func() error { return w.watchPrevious(working, c) })
 	}
-	return err
+	if err = w.advance(working, c, rows); err == nil {
+		return w.assemble(ctx, c, rows.nipost)
+	}
+	if errors.Is(context.Cause(working), context.DeadlineExceeded) {
+		return nil, errors.Join(atx.ErrChallengeExpired, err)
+	}
+	return nil, cmp.Or(context.Cause(working), err)
 }
 
-// resume prepares the work on a stored challenge.
-func (w *worker) resume(ctx context.Context, c *challenge, rows *rows) error {
-	if err := w.followStored(ctx, c, rows); err != nil {
-		return err
-	}
-	if len(w.poetNames(rows.registrations)) == 0 && c.Ref == nil && len(w.cfg.Schedules.Usable()) > 0 {
+// resume returns why the work on a stored challenge cannot continue.
+func (w *worker) resume(ctx context.Context, rows *rows, listed bool) error {
+	switch c := rows.challenge; {
+	case c.Publish < w.times().EpochAt(w.now()):
+		return atx.ErrChallengeExpired
+	case len(w.poetNames(rows.registrations)) == 0 && c.Ref == nil && len(w.cfg.Schedules.Usable()) > 0:
 		return fmt.Errorf("%w: schedule %s is not configured any more", atx.ErrChallengeExpired, w.schedule().Name)
+	case listed:
+		return w.checkPrevious(ctx, c)
 	}
-	return w.inTurn(ctx, "previous ATX", func(ctx context.Context) error { return w.checkPrevious(ctx, c) })
+	return nil
 }
 
-// advance does the steps that are missing.
+// advance does the steps that are missing up to the PoST proof.
 func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
-	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
+	progress := atx.Progress{ProofChosen: c.Ref != nil}
 	for rows.nipost == nil {
 		if err := w.backUpChallenge(c, rows.registrations); err != nil {
 			return err
@@ -230,7 +278,7 @@ func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 			return err
 		}
 	}
-	return w.publish(ctx, c, rows.nipost)
+	return nil
 }
 
 // registeredAt returns the addresses at which the identity need not register. Once the round has begun, a PoET that

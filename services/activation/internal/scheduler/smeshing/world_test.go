@@ -72,6 +72,8 @@ type site struct {
 	verifier intake.PostVerifier
 	// unlisted is set while the node lacks the lists of the present epoch.
 	unlisted atomic.Bool
+	// doubted is set while the peers contradict the clock.
+	doubted atomic.Bool
 	// behind is set while the node is not synced.
 	behind atomic.Bool
 	// slots are the registrations that a PoET gets at a time.
@@ -200,8 +202,9 @@ func (p *site) startWith(
 	w.Smesher, err = New(cfg, Deps{
 		DB: db, PostProvider: provider, PostVerifier: verify, Intake: in, PoETs: servers, Sign: g.Sign,
 		Held: g.Terms, Clock: p.clock.Clock(), Log: log, NotifyOutbox: func() {},
-		Synced: func() bool { return !p.behind.Load() },
-		Listed: func() bool { return !p.behind.Load() && !p.unlisted.Load() },
+		Synced:       func() bool { return !p.behind.Load() },
+		ClockDoubted: p.doubted.Load,
+		Listed:       func() bool { return !p.behind.Load() && !p.unlisted.Load() },
 	})
 	require.NoError(t, err)
 	if hook != nil {

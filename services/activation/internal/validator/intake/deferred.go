@@ -51,6 +51,8 @@ var good = checkResult{post: atx.PostFinding{Valid: true}}
 type deferredProofs struct {
 	memo    *memo
 	results map[key]checkResult // of this batch, with internal errors
+	// unsigned is set for local ATXs before their signatures, whose proofs are never skipped.
+	unsigned bool
 
 	posts     []atx.PostCheck
 	postKeys  []key

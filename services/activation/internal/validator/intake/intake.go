@@ -111,6 +111,10 @@ func (in *Intake) finish(ctx context.Context, entries []entry, current wire.Epoc
 	if err := in.handle(ctx, pending, current); err != nil {
 		return nil, err
 	}
+	return outcomesOf(entries), nil
+}
+
+func outcomesOf(entries []entry) []atx.Outcome {
 	out := make([]atx.Outcome, len(entries))
 	for i := range entries {
 		e := &entries[i]
@@ -119,7 +123,7 @@ func (in *Intake) finish(ctx context.Context, entries []entry, current wire.Epoc
 		}
 		out[i] = e.out
 	}
-	return out, nil
+	return out
 }
 
 func (in *Intake) handle(ctx context.Context, pending []*entry, current wire.EpochID) error {

@@ -56,7 +56,7 @@ func priorityOf(entries []*entry) verifying.Priority {
 // resolve verifies the deferred proofs, and reports whether all are valid.
 func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *deferredProofs) (bool, error) {
 	start := time.Now()
-	posts := in.posts(ctx, priority, q.posts)
+	posts := in.posts(ctx, priority, q)
 	middle := time.Now()
 	in.metrics.Waited(metrics.Post, middle.Sub(start))
 	nonces := make([]checkResult, len(q.nonces))
@@ -70,8 +70,9 @@ func (in *Intake) resolve(ctx context.Context, priority verifying.Priority, q *d
 	return q.store(q.nonceKeys, nonces) && all, nil
 }
 
-func (in *Intake) posts(ctx context.Context, priority verifying.Priority, checks []atx.PostCheck) []checkResult {
-	if in.skipPosts {
+func (in *Intake) posts(ctx context.Context, priority verifying.Priority, q *deferredProofs) []checkResult {
+	checks := q.posts
+	if in.skipPosts && !q.unsigned {
 		return slices.Repeat([]checkResult{{post: atx.PostFinding{Valid: true}}}, len(checks))
 	}
 	results := make([]checkResult, len(checks))

@@ -29,9 +29,11 @@ LEFT JOIN LATERAL (
 ) AS a ON true
 
 -- name: holders
+-- A halted identity has a lease only in order to register with PoETs.
 SELECT name, holder
 FROM activation.lease
 WHERE name LIKE 'identity/%' AND expires_at > clock_timestamp()
+	AND name NOT IN (SELECT 'identity/' || encode(node_id, 'hex') FROM activation.signing_records WHERE stopped)
 ORDER BY name
 
 -- name: members
@@ -96,7 +98,7 @@ WITH s AS (
 	)
 )
 SELECT s.node_id, s.name, s.step, s.publish_epoch, s.until,
-	CASE WHEN s.stopped THEN s.message
+	CASE WHEN s.stopped OR s.step = 'chain_broken' THEN s.message
 		WHEN p.node_id IS NULL AND d.trouble <> '' THEN d.trouble
 		WHEN coalesce(p.commitment, d.commitment) <> a.commitment THEN format(
 			'its PoST data has the commitment %s, but its ATXs have %s: bring the right data, or delete this data and initialize it again',

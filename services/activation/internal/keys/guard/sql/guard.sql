@@ -22,9 +22,13 @@ INSERT INTO signing_records (node_id) SELECT unnest($1::bytea[]) ON CONFLICT DO 
 
 -- name: last_atxs
 -- An identity that is married has its part in the ATXs of others, which it has not signed.
-SELECT node_id, $2::smallint, a.publish_epoch
-FROM unnest($1::bytea[]) AS n (node_id),
-	LATERAL (SELECT publish_epoch FROM atxs_of(n.node_id) ORDER BY publish_epoch DESC LIMIT 1) AS a
+SELECT node_id, a.publish_epoch, a.id
+FROM unnest($1::bytea[]) AS n (node_id), LATERAL (
+	(SELECT publish_epoch, id FROM atxs_of(n.node_id) ORDER BY publish_epoch DESC, received DESC LIMIT 1)
+	UNION ALL
+	SELECT publish_epoch, atx FROM awaited_atxs AS w WHERE w.node_id = n.node_id
+	ORDER BY publish_epoch DESC LIMIT 1
+) AS a
 
 -- name: lock_leases
 SELECT n.at, l.term
@@ -38,6 +42,9 @@ SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ANY ($
 
 -- name: place
 SELECT coalesce((SELECT place FROM signing_database), '')
+
+-- name: read_records
+SELECT node_id, reason, since, marks FROM signing_records WHERE node_id = ANY ($1::bytea[])
 
 -- name: store_place
 INSERT INTO signing_database (place) VALUES ($1) ON CONFLICT (one) DO UPDATE SET place = excluded.place

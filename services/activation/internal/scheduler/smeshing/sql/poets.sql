@@ -18,10 +18,10 @@ ON CONFLICT (node_id, certifier) DO UPDATE SET data = excluded.data, signature =
 	poets = CASE WHEN NOT $2 = ANY (c.poets) THEN c.poets || $2 ELSE c.poets END
 
 -- name: lock_holders
--- The positions of the identities whose leases still have these terms, and that have not stopped.
+-- The positions of the identities whose leases still have these terms, and that are not retired.
 SELECT n.at FROM unnest($1::bytea[], $2::text[], $3::bigint[]) WITH ORDINALITY AS n (node_id, name, term, at)
 JOIN lease AS l USING (name, term)
-WHERE NOT EXISTS (SELECT FROM signing_records AS r WHERE r.stopped AND r.node_id = n.node_id)
+WHERE NOT EXISTS (SELECT FROM signing_records AS r WHERE r.state = 'retired' AND r.node_id = n.node_id)
 ORDER BY name FOR SHARE OF l
 
 -- name: save_registrations

@@ -1,0 +1,112 @@
+package smeshing
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/codec"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+// localATX is an ATX of the identity. Blob lacks the signature until the ATX is released.
+type localATX struct {
+	Publish wire.EpochID `json:"publish_epoch"`
+	ID      wire.ATXID   `json:"id"`
+	Blob    []byte       `json:"blob"`
+}
+
+// pending returns the ATX that waits for its release in the identity's rows, or nil.
+func (w *worker) pending(ctx context.Context, rows *rows) (*localATX, error) {
+	switch c := rows.challenge; {
+	case c != nil && c.Withheld != nil:
+		m, err := atx.Decode(c.Withheld, w.cfg.Network.ATXVersions)
+		if err != nil {
+			return nil, fmt.Errorf("%w: previous ATX: %w", errPermanent, err)
+		}
+		return &localATX{m.PublishEpoch(), m.ID, c.Withheld}, nil
+	case rows.nipost != nil:
+		return w.assemble(ctx, c, rows.nipost)
+	}
+	return nil, nil
+}
+
+// signATX adds the signature. The backup has the ATX before, because the guard's journal may record a signature that
+// neither the database nor this process gets.
+func (w *worker) signATX(ctx context.Context, a *localATX) error {
+	m, err := atx.Decode(a.Blob, w.cfg.Network.ATXVersions)
+	if err == nil {
+		err = w.backUp(func(b *backup) { b.ATX = a })
+	}
+	if err != nil {
+		return err
+	}
+	if m.V1 != nil {
+		m.V1.Signature, err = w.sign(ctx, signing.SignATXv1{ATX: m.V1})
+		a.Blob = codec.MustEncode(m.V1)
+	} else {
+		m.V2.Signature, err = w.sign(ctx, signing.SignATXv2{ATX: m.V2})
+		a.Blob = codec.MustEncode(m.V2)
+	}
+	if err == nil {
+		err = w.step("after signature")
+	}
+	if err != nil {
+		return err
+	}
+	return w.backUp(func(b *backup) { b.ATX = a }) // release 0.1.0 expects the signature there
+}
+
+// assemble returns the same bytes for the same rows.
+func (w *worker) assemble(ctx context.Context, c *challenge, n *nipost) (*localATX, error) {
+	if w.cfg.Network.ATXVersionAt(c.Publish) == atx.Version1 {
+		return w.assembleV1(ctx, c, n)
+	}
+	a := w.v2(c, n)
+	return &localATX{c.Publish, a.ID(), codec.MustEncode(a)}, nil
+}
+
+func (w *worker) assembleV1(ctx context.Context, c *challenge, n *nipost) (*localATX, error) {
+	a := &wire.ActivationTxV1{SmesherID: w.id}
+	a.NIPostChallengeV1 = c.v1()
+	a.Coinbase, a.NumUnits = n.Coinbase, n.Units
+	a.NIPost = &wire.NIPostV1{
+		Membership: c.Membership, Post: &n.Post,
+		PostMetadata: &wire.PostMetadataV1{Challenge: c.Ref[:], LabelsPerUnit: n.LabelsPerUnit},
+	}
+	if c.Previous == nil {
+		a.NodeID, a.VRFNonce = &w.id, &n.VRFNonce
+	} else {
+		var nonce int64
+		err := w.deps.DB.QueryRow(ctx, `SELECT vrf_nonce FROM atxs WHERE id = $1`, c.Previous[:]).Scan(&nonce)
+		if store.NotFound(err) {
+			return nil, fmt.Errorf("%w: %v", errAwaited, *c.Previous)
+		} else if err != nil {
+			return nil, fmt.Errorf("read VRF nonce of previous ATX: %w", err)
+		}
+		if uint64(nonce) != n.VRFNonce {
+			a.VRFNonce = &n.VRFNonce
+		}
+	}
+	return &localATX{c.Publish, a.ID(), codec.MustEncode(a)}, nil
+}
+
+func (w *worker) v2(c *challenge, n *nipost) *wire.ActivationTxV2 {
+	a := &wire.ActivationTxV2{
+		PublishEpoch: c.Publish, PositioningATX: c.Positioning, Coinbase: n.Coinbase,
+		VRFNonce: n.VRFNonce, SmesherID: w.id,
+		NiPosts: []wire.NiPostsV2{{
+			Challenge: *c.Ref,
+			Posts:     []wire.SubPostV2{{MembershipLeafIndex: c.Membership.LeafIndex, Post: n.Post, NumUnits: n.Units}},
+		}},
+	}
+	a.NiPosts[0].Membership.Nodes = c.Membership.Nodes
+	if c.Previous != nil {
+		a.PreviousATXs = []wire.ATXID{*c.Previous}
+	} else {
+		a.Initial = &wire.InitialAtxPartsV2{CommitmentATX: *c.Commitment, Post: *c.Initial}
+	}
+	return a
+}

@@ -1,0 +1,62 @@
+package smeshing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/signing"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
+)
+
+// errAwaited: the identity has signed an ATX that is not stored here.
+var errAwaited = errors.New("the last ATX of the identity has not arrived")
+
+// previous returns the identity's last ATX, or nil. It fails while the signing record ends with one that is not
+// stored, because the guard signs no ATX with another predecessor.
+func (w *worker) previous(ctx context.Context) (*atx.Row, error) {
+	record, err := guard.Stored(ctx, w.deps.DB, w.id)
+	if err != nil {
+		return nil, err
+	}
+	last, err := w.lastATX(ctx)
+	if err != nil {
+		return nil, err
+	}
+	epoch, signed := record.LastATX()
+	if signed && epoch >= epochOf(last) && !record.EndsWith(w.prefix[:], linkOf(last)) {
+		return nil, fmt.Errorf("%w: it is of epoch %d, and an ATX on an older one would cancel the identity",
+			errAwaited, epoch)
+	}
+	return last, nil
+}
+
+func linkOf(a *atx.Row) signing.Link {
+	if a == nil {
+		return signing.Link{}
+	}
+	return signing.Link{Publish: a.PublishEpoch, ID: a.ID}
+}
+
+// checkPrevious fails if a challenge does not build on the identity's last ATX. The peers must have listed their ATXs.
+func (w *worker) checkPrevious(ctx context.Context, c *challenge) error {
+	return w.inTurn(ctx, "previous ATX", func(ctx context.Context) error {
+		last, err := w.previous(ctx)
+		if err == nil && c.previous() != linkOf(last).ID {
+			return fmt.Errorf("%w: the challenge does not build on the identity's last ATX", errPermanent)
+		}
+		return err
+	})
+}
+
+// watchPrevious calls checkPrevious once the peers have listed their ATXs. Without that, a useless challenge would be
+// noticed only after its PoET round.
+func (w *worker) watchPrevious(ctx context.Context, c *challenge) error {
+	for !w.deps.Listed() {
+		if err := w.deps.Clock.Sleep(ctx, w.now().Add(pollInterval)); err != nil {
+			return err
+		}
+	}
+	return w.checkPrevious(ctx, c)
+}

@@ -1,0 +1,47 @@
+package smeshing
+
+import (
+	"context"
+	"errors"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/smeshery/smeshery/internal/platform/schedule"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var errClock = errors.New("the peers have not confirmed the clock")
+
+// isFuture reports whether a challenge for a publish epoch cannot have been built yet, in any phase. A clock that was
+// ahead leaves such challenges.
+func (w *worker) isFuture(publish wire.EpochID) bool {
+	grace := w.cfg.Network.Poet.GracePeriod
+	for _, s := range w.cfg.Schedules.All {
+		grace = max(grace, s.GracePeriod)
+	}
+	return publish > w.calendar.EpochAt(w.now().Add(grace+w.cfg.Network.LayerDuration))+1
+}
+
+// rewind deletes progress that lies in the future. It waits for the sync, by which the peers confirm the clock.
+func (w *worker) rewind(ctx context.Context, rows *rows) error {
+	if !w.deps.Synced() {
+		return w.pauseForSync(ctx)
+	}
+	w.log.Warn("progress of identity is ahead of the clock; rewinding it", "publish_epoch", rows.latest())
+	return w.tx(ctx, "rewind", func(tx pgx.Tx) error {
+		_, err := tx.Exec(ctx, "UPDATE identity_schedules SET last_challenge = $2 WHERE node_id = $1",
+			w.id[:], schedule.Challenge{})
+		if err == nil && rows.challenge != nil && w.isFuture(rows.challenge.Publish) {
+			err = w.clear(ctx, tx)
+		}
+		return err
+	})
+}
+
+// latest returns the last publish epoch for which a challenge was built.
+func (r *rows) latest() wire.EpochID {
+	if r.challenge == nil {
+		return r.schedule.Last.Publish
+	}
+	return max(r.schedule.Last.Publish, r.challenge.Publish)
+}
