@@ -146,6 +146,22 @@ func TestChart_EachServiceHasOnlyItsLogins(t *testing.T) {
 	}
 }
 
+func TestChart_SignersShareNoVolume(t *testing.T) {
+	m := render(t, "smeshery", installations["split"]+" --set services.activation.replicas=3")
+	require.Equal(t, 1, m["Deployment/n-activation"].at("spec", "replicas"))
+	others := m["StatefulSet/n-activation-replica"]
+	require.Equal(t, 2, others.at("spec", "replicas"))
+	require.Len(t, others.list("spec", "volumeClaimTemplates"), 1)
+	pod := m.pods()["activation-replica"]
+	require.Nil(t, pod.at("affinity", "podAffinity"))
+	require.NotEmpty(t, pod.list("topologySpreadConstraints"))
+	require.Contains(t, secretFiles(pod), "key-transfer")
+	for _, c := range pod.list("initContainers") {
+		require.NotEqual(t, "keys", c["name"], "only the first replica generates keys")
+	}
+	require.NotNil(t, m["PodDisruptionBudget/n-activation"])
+}
+
 func TestChart_OperatorReachesOnlyThePrivateAPI(t *testing.T) {
 	m := render(t, "smeshery", installations["operator"])
 	operator, gateway := secretFiles(m.pods()["operator"]), secretFiles(m.pods()["api-gateway"])

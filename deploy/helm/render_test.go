@@ -71,7 +71,11 @@ func (m manifests) pods() map[string]object {
 			o = template
 		}
 		if o.at("spec", "containers") != nil {
-			out[o.at("metadata", "labels", component).(string)] = o["spec"].(object)
+			name := o.at("metadata", "labels", component).(string)
+			if o.at("metadata", "labels", "smeshery.io/keys") != nil {
+				name += "-replica"
+			}
+			out[name] = o["spec"].(object)
 		}
 	}
 	return out

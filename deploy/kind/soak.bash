@@ -112,6 +112,7 @@ scenario_restore() {
 	install_node node-0 "$tag" --set stopped=true
 	eventually "the services are gone" no_pods "$lasting, !smeshery.io/role, app.kubernetes.io/instance = node-0, app.kubernetes.io/component notin (postgres, nats, migrate)"
 	kubectl delete pvc node-0-keys
+	kubectl delete pvc -l app.kubernetes.io/instance=node-0,smeshery.io/keys=copy
 	toolbox --set stopped=true
 	kubectl exec -i node-0-postgres-0 -- pg_restore --clean --if-exists -d postgres <"$state/node-0.dump"
 	kubectl exec -i deploy/node-0-toolbox -- tar -C /data/node -x <"$state/keys.tar"

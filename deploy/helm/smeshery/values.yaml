@@ -72,8 +72,7 @@ services:
   consensus: {replicas: 2, resources: {requests: {cpu: 250m, memory: 3Gi}}}
   # One leader, and standbys.
   state: {replicas: 2, resources: {requests: {cpu: 50m, memory: 256Mi}}}
-  # Replicas share the identities and one volume with their keys. With ReadWriteOnce they run on
-  # one Kubernetes node, with ReadWriteMany on several.
+  # Replicas divide the identities. Each has a volume with all keys. accessMode is that of the first volume, RELEASE-keys.
   activation: {replicas: 2, storage: 1Gi, accessMode: ReadWriteOnce, resources: {requests: {cpu: 500m, memory: 2560Mi}}}
   # Without state.
   api-gateway: {replicas: 2, resources: {requests: {cpu: 20m, memory: 256Mi}}}

@@ -34,7 +34,7 @@
   {{- $_ := set $api "grpc-private-listener" ":9093" }}
   {{- $_ := merge $own (dict "private-api-auth" "mtls" "private-api-ca-cert" "/secrets/operators-ca.crt") }}
 {{- end }}
-{{- if and $v.operator.enabled (eq .w.service "activation") }}{{ $_ := set $own "key-transfer-secret-file" "/secrets/key-transfer" }}{{ end }}
+{{- if eq .w.service "activation" }}{{ $_ := set $own "key-transfer-secret-file" "/secrets/key-transfer" }}{{ end }}
 {{- if and $ports.p2p $v.p2p.keySecret }}{{ $_ := set $p2p "datadir" "/tmp" }}{{ end }}
 {{- if and $ports.p2p $v.p2p.serveBandwidth }}{{ $_ := set $own "serve-bandwidth" (int64 $v.p2p.serveBandwidth) }}{{ end }}
 {{- with .advertise }}{{ $_ := set $p2p "advertise-address" (list .) }}{{ end }}
@@ -83,7 +83,7 @@
 {{- end }}
 {{- include "smeshery.consoleSecrets" . }}
 {{- include "smeshery.webhookSecrets" . }}
-{{- if and $v.operator.enabled (eq .w.service "activation") }}
+{{- if eq .w.service "activation" }}
   {{- include "smeshery.secretFile" (list $generated "key-transfer" "key-transfer") }}
 {{- end }}
 {{- if and .w.ports.private (not $v.privateAPI.caSecret) }}

@@ -59,6 +59,9 @@ app.kubernetes.io/instance: {{ .root.Release.Name | quote }}
 {{- with .name }}
 app.kubernetes.io/component: {{ . }}
 {{- end }}
+{{- if .copy }}
+smeshery.io/keys: copy
+{{- end }}
 {{- end }}
 
 {{/* Ends within the labels, so that more can follow. */}}
@@ -128,7 +131,7 @@ resources: {{ (.w).resources | default (dict "requests" (dict "cpu" "10m" "memor
 
 {{/* The spec of a PersistentVolumeClaim. */}}
 {{- define "smeshery.claim" -}}
-accessModes: [{{ .w.accessMode | default "ReadWriteOnce" }}]
+accessModes: [{{ and (not .copy) .w.accessMode | default "ReadWriteOnce" }}]
 resources: {requests: {storage: {{ .w.storage }}}}
 {{- with .w.storageClass | default .root.Values.pods.storageClass }}
 storageClassName: {{ . }}
@@ -160,7 +163,9 @@ podAffinity:
     - topologyKey: kubernetes.io/hostname
       labelSelector:
         matchLabels: {{- include "smeshery.selector" (dict "root" .root) | nindent 10 }}
-        matchExpressions: [{key: app.kubernetes.io/component, operator: In, values: [activation, toolbox]}]
+        matchExpressions:
+          - {key: app.kubernetes.io/component, operator: In, values: [activation, toolbox]}
+          - {key: smeshery.io/keys, operator: DoesNotExist}
 {{- end }}
 
 {{/* The namespace of the Secrets of the operator's identities. */}}

@@ -2,8 +2,6 @@
 {{- range $name, $w := include "smeshery.workloads" . | fromYaml }}
 {{- $image := eq $w.service "all" | ternary "smeshery-full" (hasKey $w "openclProvider" | ternary "smeshery-opencl" "smeshery") }}
 {{- $c := dict "root" $ "name" $name "w" $w "image" $image }}
-{{- $stateful := and $w.storage (ne $name "activation") }}
-{{- $colocated := eq ($w.accessMode | default "") "ReadWriteOnce" }}
 {{- $graceful := has $w.service (list "all" "gossip" "consensus" "state" "activation") }}
 {{- $advertise := and $w.ports.p2p $v.p2p.advertise | default list }}
 {{- $peerKeys := and $w.ports.p2p $v.p2p.keySecret }}
@@ -17,12 +15,19 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 data: {{- toYaml $files | nindent 2 }}
+{{- /* The first replica of activation has the volume of the toolbox. Each other one has a volume with copies of the keys. */}}
+{{- $parts := dict "" (int $w.replicas) }}
+{{- if and (eq $name "activation") (gt (int $w.replicas) 1) }}{{ $parts = dict "" 1 "-replica" (sub $w.replicas 1) }}{{ end }}
+{{- range $suffix, $replicas := $parts }}
+{{- $c := dict "root" $ "name" $name "w" $w "image" $image "checksum" $c.checksum "suffix" $suffix "copy" (ne $suffix "") }}
+{{- $first := and (eq $name "activation") (not $c.copy) }}
+{{- $stateful := and $w.storage (not $first) }}
 ---
 apiVersion: apps/v1
 kind: {{ if $stateful }}StatefulSet{{ else }}Deployment{{ end }}
 metadata: {{- include "smeshery.metadata" $c | nindent 2 }}
 spec:
-  replicas: {{ ternary 0 (int $w.replicas) $v.stopped }}
+  replicas: {{ ternary 0 $replicas $v.stopped }}
   selector:
     matchLabels: {{- include "smeshery.selector" $c | nindent 6 }}
   {{- if eq $name "gossip" }}
@@ -40,16 +45,15 @@ spec:
       {{- /* A graceful shutdown is within a layer of mainnet. */}}
       terminationGracePeriodSeconds: {{ ternary 345 45 $graceful }}
       affinity:
-        {{- if $colocated }}
+        {{- if and $first (eq $w.accessMode "ReadWriteOnce") }}
         {{- include "smeshery.keysAffinity" $c | nindent 8 }}
-        {{- else }}
-        {{- include "smeshery.spread" $c | nindent 8 }}
         {{- end }}
-      {{- if not (or $stateful $colocated) }}
-      {{- include "smeshery.separate" $c | nindent 6 }}
+        {{- include "smeshery.spread" (omit $c "copy") | nindent 8 }}
+      {{- if or $c.copy (not $w.storage) }}
+      {{- include "smeshery.separate" (omit $c "copy") | nindent 6 }}
       {{- end }}
       initContainers:
-        {{- if has $w.service (list "all" "activation") }}
+        {{- if or $first (eq $w.service "all") }}
         - name: keys
           {{- include "smeshery.container" $c | nindent 10 }}
           args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node]
@@ -112,7 +116,7 @@ spec:
             sources: {{ include "smeshery.secrets" $c | fromYamlArray | toJson }}
         {{- if eq $w.service "all" }}
         - {name: shm, emptyDir: {medium: Memory}}
-        {{- else if eq $name "activation" }}
+        {{- else if $first }}
         - {name: data, persistentVolumeClaim: {claimName: {{ $release }}-keys}}
         {{- else if not $stateful }}
         - {name: data, emptyDir: {}}
@@ -120,8 +124,8 @@ spec:
         {{- if $peerKeys }}
         - {name: peer-keys, secret: {secretName: {{ $peerKeys }}, defaultMode: 0440}}
         {{- end }}
-{{- /* Pods that must share a Kubernetes node can only leave it together. */}}
-{{- if and (gt (int $w.replicas) 1) (not $colocated) }}
+{{- end }}
+{{- if gt (int $w.replicas) 1 }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

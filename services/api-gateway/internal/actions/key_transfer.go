@@ -83,7 +83,7 @@ func (k keyImport) dryRun(ctx context.Context) (contract.ImportKeyReply, error) 
 	return request(ctx, k.node, contract.ImportKey(k.replicas[0]), k.request)
 }
 
-// run has the first replica store the key, and the others load it from the directory that they share.
+// run has the first replica store the key, and those with the same directory load it. The others copy it later.
 func (k keyImport) run(ctx context.Context) error {
 	for _, replica := range k.replicas {
 		switch reply, err := request(ctx, k.node, contract.ImportKey(replica), k.request); {
@@ -93,9 +93,6 @@ func (k keyImport) run(ctx context.Context) error {
 			k.request.KeyTransfer = nil
 		case k.request.KeyTransfer != nil:
 			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the present one")
-		default:
-			return status.Errorf(codes.FailedPrecondition,
-				"%s lacks the key; all replicas of activation must share one volume", replica)
 		}
 	}
 	return nil
