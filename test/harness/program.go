@@ -2,6 +2,7 @@ package harness
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,6 +19,7 @@ import (
 const module = "github.com/smeshery/smeshery"
 
 var (
+	given   = flag.String("program", "", "`path` of the smeshery to test; by default the working tree is built")
 	program = sync.OnceValues(func() (string, error) { return build(module, "./cmd/smeshery") })
 	lab     = sync.OnceValues(func() (string, error) { return build(module+"/test", "./cmd/smeshery-lab") })
 )
@@ -26,6 +28,9 @@ var (
 // time.
 func Program(t testing.TB) string {
 	t.Helper()
+	if *given != "" {
+		return *given
+	}
 	path, err := program()
 	require.NoError(t, err)
 	return path

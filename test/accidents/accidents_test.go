@@ -1,0 +1,140 @@
+package accidents
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	pb "github.com/smeshery/smeshery/api/smeshery/v1"
+	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/pkg/wire"
+)
+
+var (
+	rounds = flag.Int("rounds", 2, "in how many rounds TestSequences draws; the network is restarted between them")
+	farms  = flag.Uint64("farms", 3, "how many farms run side by side")
+	each   = flag.Int("sequences", 2, "how many sequences each farm suffers in a round")
+	seed   = flag.Uint64("seed", 1, "the seed of the sequences")
+)
+
+// together has all farms do something side by side. Their nodes are stopped afterwards.
+func together(t *testing.T, name string, all []*farm, do func(*farm)) {
+	var running sync.WaitGroup
+	for i, f := range all {
+		running.Go(func() {
+			t.Run(fmt.Sprintf("%s/farm %d", name, i), func(t *testing.T) {
+				f.t = t
+				do(f)
+				f.stop()
+			})
+		})
+	}
+	if running.Wait(); t.Failed() {
+		t.FailNow()
+	}
+}
+
+// sequence draws up to three accidents.
+func (f *farm) sequence() {
+	// A backup from before a restart, or a key without a recent ATX, could be one of the cases that no node notices.
+	for f.backup == "" || f.dir == "" {
+		if f.settle(); f.dir != "" {
+			f.w.pass(f.anyMoment())
+			f.backUp()
+		}
+	}
+	for range 1 + f.rand.IntN(3) {
+		f.start()
+		f.w.pass(f.anyMoment())
+		accident := accidents[f.rand.IntN(len(accidents))]
+		f.note("%s", accident.name)
+		accident.happen(f)
+	}
+	f.settle()
+}
+
+// beforeRestart draws what an operator does with a stopped node of a network that has stopped.
+func (f *farm) beforeRestart() {
+	switch f.backup = ""; f.rand.IntN(3) {
+	case 0:
+		f.note("move")
+		f.move()
+	case 1:
+		f.note("lose the database")
+		f.loseDatabase()
+	}
+}
+
+func TestSequences(t *testing.T) {
+	t.Parallel()
+	w, random := newWorld(t, 8), rand.New(rand.NewPCG(*seed, 0))
+	var all []*farm
+	for i := range *farms {
+		all = append(all, w.newFarm(*seed, i+1))
+	}
+	for round := range *rounds {
+		if round > 0 {
+			state := w.snapshot(t)
+			if random.IntN(2) == 0 {
+				together(t, "after the founder's state", all, (*farm).settle)
+			}
+			together(t, "before the restart", all, (*farm).beforeRestart)
+			w.restart(state, random.IntN(2) == 0)
+		}
+		together(t, fmt.Sprint("round ", round), all, func(f *farm) {
+			for range *each {
+				f.sequence()
+			}
+		})
+		w.founder.RequireNoneMalicious()
+	}
+	w.observer.VerifyPosts(t, &w.params.Post)
+	w.requireNoProof(t)
+	counts := w.observer.Counts()
+	t.Logf("%d sequences; messages: %v", *rounds**each*len(all), counts)
+	for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicProposal, contract.TopicHare3} {
+		require.Positive(t, counts[topic], "a network without messages of the topic %s proves nothing", topic)
+	}
+}
+
+// Each of these has cancelled identities in release 0.1.0.
+func TestKnownFaults(t *testing.T) {
+	t.Parallel()
+	t.Run("a backup from before the ATX is restored in its epoch", func(t *testing.T) {
+		w := newWorld(t, 20) // long enough for a restore and a start
+		f := w.newFarm(1, 1)
+		f.await("register", func(_ wire.NodeID, i *pb.Identity) bool { return i.State == "waiting_for_poet" })
+		f.backUp()
+		f.await("publish", func(id wire.NodeID, _ *pb.Identity) bool { return w.observer.Last(id).PublishEpoch > 0 })
+		w.pass(3 * layer) // until peers no longer offer the ATXs by gossip
+		f.restore()
+		f.settle()
+	})
+	t.Run("the state of a restart lacks the last ATX", func(t *testing.T) {
+		w, f, state := withHistory(t)
+		f.settle()
+		f.move()
+		w.restart(state, false)
+		f.settle()
+	})
+	t.Run("a restart has a harder proof of work", func(t *testing.T) {
+		w, f, state := withHistory(t)
+		f.stop()
+		w.restart(state, true)
+		w.requireNoProof(t)
+	})
+}
+
+// withHistory returns a network that has paid rewards, and its state.
+func withHistory(t *testing.T) (*world, *farm, string) {
+	w := newWorld(t, 8)
+	f := w.newFarm(1, 1)
+	f.await("earn", func(_ wire.NodeID, i *pb.Identity) bool { return i.LastReward != nil })
+	w.pass(w.period - 4*time.Second)
+	return w, f, w.snapshot(t)
+}

@@ -1,0 +1,17 @@
+// Package accidents checks that no accident, and no procedure of the guides, cancels an identity.
+//
+// It runs the program itself, with its commands, its private Postgres and libp2p, in a network with epochs of 24
+// seconds. Several farms suffer drawn sequences of accidents side by side, each at a drawn moment, and their operators
+// follow the node's advice. Between rounds of sequences the network is restarted from a state that may be old. A
+// harness.Observer looks for proofs of malfeasance in all that was ever sent. After each sequence every identity must
+// publish again, or the node must say truthfully that the network lacks its last ATX.
+//
+// The sequences leave out the cases that docs/concepts/signing.md lists as unsafe in any design. A seed determines
+// the accidents and their moments, but not the timing of the processes.
+//
+//	go test ./test/accidents -timeout 0 -rounds 100 -farms 4 -seed 1
+//
+// With -program and the program of release 0.1.0, TestKnownFaults finds the three faults of that release.
+//
+// It has no files besides tests.
+package accidents

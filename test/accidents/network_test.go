@@ -1,0 +1,149 @@
+package accidents
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/testutil/porttest"
+	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/test/harness"
+)
+
+const layer = 3 * time.Second
+
+type settings = map[string]any
+
+// world is a network, with the node of its founder, which suffers no accident.
+type world struct {
+	t        *testing.T
+	observer harness.Observer
+	founder  *harness.Node
+	// files is the directory that network create has written, and config the file that members use.
+	files, config string
+	params        network.Params
+	// The addresses of the network's services.
+	bootnode, poet, bootstrap string
+	// period is the length of an epoch.
+	period time.Duration
+	// restarted is the last epoch before the last restart.
+	restarted wire.EpochID
+}
+
+func newWorld(t *testing.T, layers int) *world {
+	if testing.Short() {
+		t.Skip("it runs a network for minutes")
+	}
+	harness.Program(t)
+	w := &world{t: t, bootnode: porttest.Reserve(t), poet: porttest.Reserve(t), bootstrap: porttest.Reserve(t)}
+	w.period = time.Duration(layers) * layer
+	w.founder = harness.NewNode(t, filepath.Join(harness.DataDir(t), "founder"))
+	require.NoError(t, w.create(settings{
+		"preset": "fastnet", "beacon": settings{"beacon-rounds-number": 0},
+		"main":  settings{"atx-grade-delay": "500ms", "layer-duration": layer.String(), "layers-per-epoch": layers},
+		"hare3": settings{"preround-delay": "800ms", "round-duration": "200ms", "iterations-limit": 1},
+	}, "--genesis-time", "1s"))
+	w.start()
+	return w
+}
+
+// create writes the files of the network. PoET rounds end when an epoch begins.
+func (w *world) create(base settings, args ...string) error {
+	w.files = filepath.Join(w.t.TempDir(), "network")
+	gap := (w.period * 7 / 12).String()
+	out, err := harness.Command(w.t, append([]string{
+		"network", "create", "--yes", "--name", "accidents", "--out", w.files,
+		"--config", harness.ConfigFile(w.t, base),
+		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "10s", "--bootnode", w.bootnode,
+		"--bootstrap-url", "http://" + w.bootstrap, "--poet", "name=main,url=http://" + w.poet,
+	}, args...)...).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("%w: %s", err, out)
+	}
+	return nil
+}
+
+func (w *world) settings() (s settings) {
+	raw, err := os.ReadFile(filepath.Join(w.files, "config.json"))
+	require.NoError(w.t, err)
+	require.NoError(w.t, json.Unmarshal(raw, &s))
+	return s
+}
+
+// start starts the observer and the founder of the network that was created last.
+func (w *world) start(args ...string) {
+	cfg, _, err := config.Resolve(config.Input{Path: filepath.Join(w.files, "config.json")})
+	require.NoError(w.t, err)
+	w.params, err = cfg.Params()
+	require.NoError(w.t, err)
+	w.params.Restored = wire.LayerID(cfg.Recovery.Layer)
+	w.observer.VerifyPosts(w.t, &w.params.Post)
+
+	s := w.settings()
+	p2p := s["p2p"].(settings)
+	p2p["direct"], p2p["flood"], p2p["disable-dht"] = []string{w.observer.Listen(w.t, w.params)}, true, true
+	// As on mainnet, the regular sync lists an epoch only near its end.
+	s["syncer"] = settings{"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1s"}
+	w.config = harness.ConfigFile(w.t, s)
+	keys := filepath.Join(w.files, "keys")
+	w.founder.Args = slices.Concat(w.run(w.founder.Dir, w.bootnode), args, []string{
+		"--p2p-key-file", filepath.Join(keys, "bootnode-0.key"), "--bootstrap-listener", w.bootstrap,
+		"--poet-key-file", filepath.Join(keys, "poet-main.key"), "--poet-listener", w.poet,
+	})
+	w.founder.Start()
+}
+
+// run returns the command line of a member.
+func (w *world) run(dir, peer string) []string {
+	args := []string{
+		"run", "--config", w.config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
+		"--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
+	}
+	for _, listener := range []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "metrics", "console"} {
+		args = append(args, "--"+listener+"-listener", "127.0.0.1:0")
+	}
+	return args
+}
+
+func (w *world) epoch() wire.EpochID { return w.params.Epoch(w.params.Clock().LayerAt(time.Now())) }
+
+// pass lets the network run until the next time that is so far into an epoch.
+func (w *world) pass(moment time.Duration) {
+	time.Sleep((moment + w.period - time.Since(w.params.Genesis.Time)%w.period) % w.period)
+}
+
+// snapshot exports the founder's history.
+func (w *world) snapshot(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "state.sql")
+	harness.Stdout(t, "snapshot", "export", path, "--data-dir", w.founder.Dir, "--config", w.config)
+	return path
+}
+
+// restart follows docs/operations/networks.md. With harder, the founder first tries other parameters for PoST.
+func (w *world) restart(state string, harder bool) {
+	w.founder.Interrupt()
+	w.restarted = w.epoch()
+	old, changed := w.settings(), w.settings()
+	changed["post"].(settings)["post-pow-difficulty"] = "0fff" + strings.Repeat("f", 60)
+	args := []string{"--from-checkpoint", state, "--restart-time", "5s"}
+	if !harder || w.create(changed, args...) != nil {
+		require.NoError(w.t, w.create(old, args...))
+	}
+	w.founder.Dir += "+" // it has nothing but the state
+	w.start("--checkpoint-file", filepath.Join(w.files, "checkpoint.json"))
+}
+
+// requireNoProof ends the test if an identity can be cancelled.
+func (w *world) requireNoProof(t *testing.T) {
+	t.Helper()
+	require.Empty(t, w.observer.Proofs(), "identities can be cancelled")
+}

@@ -1,0 +1,105 @@
+package accidents
+
+import (
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/test/harness"
+)
+
+// accidents are what a sequence is drawn from. Each begins with a running node, and may leave it stopped.
+var accidents = []struct {
+	name   string
+	happen func(*farm)
+}{
+	{"crash", (*farm).crash},
+	{"back up", (*farm).backUp},
+	{"restore all", (*farm).restore},
+	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
+	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
+	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
+	{"lose the database", (*farm).loseDatabase},
+	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
+	{"start from a snapshot", (*farm).importSnapshot},
+	{"move", func(f *farm) { f.awaitActive(); f.move() }},
+	{"start a copy beside the node", (*farm).runCopy},
+}
+
+func (f *farm) anyMoment() time.Duration { return time.Duration(f.rand.Int64N(int64(f.w.period))) }
+
+func (f *farm) crash() {
+	f.node.Kill()
+	f.node = nil
+}
+
+func (f *farm) remove(parts ...string) {
+	f.stop()
+	for _, part := range parts {
+		require.NoError(f.t, os.RemoveAll(filepath.Join(f.dir, part)))
+	}
+}
+
+func (f *farm) loseDatabase() { f.remove("postgres", "nats") }
+
+// backUp and restore follow docs/operations/backups.md.
+func (f *farm) backUp() {
+	f.stop()
+	f.backup = filepath.Join(f.home, "backup")
+	require.NoError(f.t, os.RemoveAll(f.backup))
+	f.shell("cp", "-a", f.dir, f.backup)
+}
+
+func (f *farm) restore() {
+	f.restorePart("postgres", keyfile.Dir)
+	f.resume()
+}
+
+func (f *farm) restorePart(parts ...string) {
+	f.remove(append(parts, "nats")...)
+	for _, part := range parts {
+		f.shell("cp", "-a", filepath.Join(f.backup, part), f.dir)
+	}
+}
+
+func (f *farm) resume() {
+	f.stop()
+	f.command("identity", "resume", "--all", "--yes")
+}
+
+// importSnapshot follows docs/operations/snapshots.md.
+func (f *farm) importSnapshot() {
+	f.loseDatabase()
+	f.command("snapshot", "import", f.w.snapshot(f.t))
+}
+
+// move follows docs/operations/identities.md.
+func (f *farm) move() {
+	f.stop()
+	old, files := f.dir, f.t.TempDir()
+	for _, key := range f.keys {
+		f.command("identity", "export", key.Name, filepath.Join(files, key.Name))
+	}
+	f.dir = f.newDir()
+	harness.Stdout(f.t, "migrate", "--data-dir", f.dir)
+	for _, key := range f.keys {
+		require.NoError(f.t, keyfile.Store(filepath.Join(f.dir, keyfile.Dir), key))
+		f.command("identity", "import", filepath.Join(files, key.Name), "--yes")
+	}
+	f.shell("mv", filepath.Join(old, "post"), f.dir)
+	require.NoError(f.t, os.RemoveAll(old))
+}
+
+// runCopy starts the backup by mistake, while the node runs.
+func (f *farm) runCopy() {
+	dir := f.newDir()
+	f.shell("cp", "-a", f.backup, dir)
+	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
+	twin := f.launch(dir)
+	time.Sleep(f.w.period)
+	twin.Interrupt()
+	require.NoError(f.t, os.RemoveAll(dir))
+}
