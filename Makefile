@@ -27,7 +27,7 @@ ACTIONLINT := actionlint:actionlint=1.7.12
 
 # What the generators and the slices need beyond the packages of scripts/setup.
 PROTOC_PACKAGES := protobuf-compiler libprotobuf-dev
-TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus iproute2 nftables jq zstd
+TEST_PACKAGES := $(PROTOC_PACKAGES) ocl-icd-libopencl1 pocl-opencl-icd prometheus pgbouncer iproute2 nftables jq zstd
 
 # It also reads a clone that belongs to another user.
 GIT     := GIT_CEILING_DIRECTORIES=$(abspath $(CURDIR)/..) git -c safe.directory=$(CURDIR)
@@ -225,7 +225,7 @@ test-all: ## run all slices, or those in SLICES, and print a table; again to res
 	@scripts/checks all $(SLICES)
 
 # The packages that have a test with this in its name.
-with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
+with-tests = $$($(GIT) grep -lE '^func Test.*($(1))' -- '*_test.go' ':!services/operator' ':!test/tutorials' ':!test/replicas' ':!cmd' | sed 's|^|./|; s|/[^/]*$$||' | sort -u)
 slice-extended: setup vectors ## tests of whole programs, all simulations, and tests with root, tools or the largest objects
 	$(TEST) -count=1 ./cmd/... ./internal/testutil/simulation ./test/bench/... ./test/harness ./test/interop
 	$(TEST) -count=1 -run '_AsRoot|_WithTools' $(call with-tests,_AsRoot|_WithTools)
@@ -240,6 +240,10 @@ system-test-first:
 	$(TEST) -count=1 -run '$(HALF)' ./test
 system-test-second:
 	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)' ./test
+
+.PHONY: replicas-test
+replicas-test: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
+	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 
 slice-tutorials: setup build ## follow the tutorials that need no cluster
 	$(TEST) -count=1 ./test/tutorials

@@ -138,6 +138,9 @@ func databaseBoard() *dashboard.DashboardBuilder {
 		WithPanel(graph("Free disk space", units.BytesIEC,
 			query("min by (directory) (smeshery_process_disk_free_bytes)", "{{directory}}"),
 		)).
+		WithPanel(graph("Processes that cannot work", units.Short,
+			query("sum by (component, cause) (smeshery_process_unable)", "{{component}}: {{cause}}"),
+		)).
 		WithPanel(graph("Hit rate of the account cache", units.PercentUnit,
 			query(
 				orZero("sum(rate(smeshery_state_cache_hits_total"+rate+")) / "+

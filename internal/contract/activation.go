@@ -9,7 +9,7 @@ import (
 // have its name. A repeat is harmless: the guard returns the same signature for the same bytes.
 func Sign(replica string) Endpoint[SignRequest, SignReply] {
 	return Endpoint[SignRequest, SignReply]{
-		subject: "activation.sign." + replica, owner: ActivationService,
+		subject: "activation.sign." + replica, owner: ActivationService, urgent: true,
 		Request: message[SignRequest](), Reply: message[SignReply](),
 	}
 }
@@ -36,7 +36,7 @@ func ReportMalfeasance() Endpoint[wire.MalfeasanceProof, validation.Result] {
 // same bytes.
 func ProveVRF(replica string) Endpoint[VRFRequest, VRFReply] {
 	return Endpoint[VRFRequest, VRFReply]{
-		subject: "activation.vrf." + replica, owner: ActivationService,
+		subject: "activation.vrf." + replica, owner: ActivationService, urgent: true,
 		Request: message[VRFRequest](), Reply: message[VRFReply](),
 	}
 }

@@ -7,6 +7,7 @@ type Endpoint[Req, Rep any] struct {
 	subject string
 	owner   string
 	gossip  bool
+	urgent  bool
 
 	Request Form[Req]
 	Reply   Form[Rep]
@@ -14,6 +15,9 @@ type Endpoint[Req, Rep any] struct {
 
 // Subject returns the NATS subject.
 func (e Endpoint[Req, Rep]) Subject() string { return e.subject }
+
+// Urgent reports whether a lost request would cost a layer or a task, so that the bus repeats it until it has a reply.
+func (e Endpoint[Req, Rep]) Urgent() bool { return e.urgent }
 
 // Owner returns the name of the service that serves it.
 func (e Endpoint[Req, Rep]) Owner() string { return e.owner }

@@ -87,6 +87,7 @@ func ownerOf(h wire.Hint) string {
 func GossipIn(t GossipTopic) Endpoint[PeerMessage, validation.Result] {
 	return Endpoint[PeerMessage, validation.Result]{
 		subject: "gossip.in." + string(t), owner: t.Owner(), gossip: true,
+		urgent:  t.Owner() == ConsensusService,
 		Request: message[PeerMessage](), Reply: result(),
 	}
 }
@@ -149,6 +150,7 @@ func (o FetchOutcome) String() string {
 func Fetch(h wire.Hint) Endpoint[FetchRequest, FetchReply] {
 	return Endpoint[FetchRequest, FetchReply]{
 		subject: "fetch." + string(h), owner: GossipService,
+		urgent:  h != wire.HintATX && h != wire.HintActiveSet,
 		Request: message[FetchRequest](), Reply: message[FetchReply](),
 	}
 }

@@ -4,7 +4,7 @@ package contract
 // services poll it, and at once after GossipChanged.
 func GossipStatus() Endpoint[None, GossipReply] {
 	return Endpoint[None, GossipReply]{
-		subject: "gossip.status", owner: GossipService,
+		subject: "gossip.status", owner: GossipService, urgent: true,
 		Request: message[None](), Reply: message[GossipReply](),
 	}
 }

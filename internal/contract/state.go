@@ -10,7 +10,7 @@ import (
 // another block it is Conflict: call Revert first.
 func Execute() Endpoint[ExecuteRequest, ExecuteReply] {
 	return Endpoint[ExecuteRequest, ExecuteReply]{
-		subject: "state.execute", owner: StateService,
+		subject: "state.execute", owner: StateService, urgent: true,
 		Request: message[ExecuteRequest](), Reply: message[ExecuteReply](),
 	}
 }
@@ -21,7 +21,7 @@ func Execute() Endpoint[ExecuteRequest, ExecuteReply] {
 // the stored block.
 func ExecuteOptimistic() Endpoint[OptimisticRequest, OptimisticReply] {
 	return Endpoint[OptimisticRequest, OptimisticReply]{
-		subject: "state.execute_optimistic", owner: StateService,
+		subject: "state.execute_optimistic", owner: StateService, urgent: true,
 		Request: message[OptimisticRequest](), Reply: message[OptimisticReply](),
 	}
 }
@@ -31,7 +31,7 @@ func ExecuteOptimistic() Endpoint[OptimisticRequest, OptimisticReply] {
 // none. A repeat changes nothing.
 func LinkProposal() Endpoint[ProposedTransactions, SelectReply] {
 	return Endpoint[ProposedTransactions, SelectReply]{
-		subject: "state.link_proposal", owner: StateService,
+		subject: "state.link_proposal", owner: StateService, urgent: true,
 		Request: message[ProposedTransactions](), Reply: message[SelectReply](),
 	}
 }
@@ -39,7 +39,7 @@ func LinkProposal() Endpoint[ProposedTransactions, SelectReply] {
 // Revert undoes the layers after To. A repeat changes nothing.
 func Revert() Endpoint[RevertRequest, RevertReply] {
 	return Endpoint[RevertRequest, RevertReply]{
-		subject: "state.revert", owner: StateService,
+		subject: "state.revert", owner: StateService, urgent: true,
 		Request: message[RevertRequest](), Reply: message[RevertReply](),
 	}
 }
@@ -47,7 +47,7 @@ func Revert() Endpoint[RevertRequest, RevertReply] {
 // Select selects transactions of the mempool for one proposal. It is read-only.
 func Select() Endpoint[SelectRequest, SelectReply] {
 	return Endpoint[SelectRequest, SelectReply]{
-		subject: "state.select", owner: StateService,
+		subject: "state.select", owner: StateService, urgent: true,
 		Request: message[SelectRequest](), Reply: message[SelectReply](),
 	}
 }
@@ -64,7 +64,7 @@ func SubmitTransaction() Endpoint[[]byte, validation.Result] {
 // StoreBlock validates and stores a block that consensus made. A repeat is accepted.
 func StoreBlock() Endpoint[wire.Block, validation.Result] {
 	return Endpoint[wire.Block, validation.Result]{
-		subject: "state.store_block", owner: StateService,
+		subject: "state.store_block", owner: StateService, urgent: true,
 		Request: object[wire.Block](), Reply: result(),
 	}
 }

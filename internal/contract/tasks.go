@@ -42,7 +42,9 @@ func AcquireTasks() Endpoint[AcquireRequest, AcquireReply] {
 
 // HeartbeatTasks renews tasks. A repeat is harmless.
 func HeartbeatTasks() Endpoint[HeartbeatRequest, HeartbeatReply] {
-	return taskEndpoint[HeartbeatRequest, HeartbeatReply]("beat")
+	e := taskEndpoint[HeartbeatRequest, HeartbeatReply]("beat")
+	e.urgent = true
+	return e
 }
 
 // FinishTask ends an attempt. Conflict: the result is not needed, because the task was cancelled,

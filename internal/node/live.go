@@ -119,7 +119,7 @@ func (n *Node) serveAdmin(ctx, running context.Context, checked prometheus.Gathe
 	build := version.Get()
 	admin := telemetry.Admin{
 		Metrics: n.gatherer(checked, telemetry.NewProcessRegistry(build.Version, build.Commit)),
-		Ready:   make(map[string]func() error), Profiles: cfg.profiles, Log: n.log,
+		Ready:   make(map[string]func() error), Alive: n.alive, Profiles: cfg.profiles, Log: n.log,
 	}
 	admin.UntilGracefulShutdown = func() time.Duration { return n.cfg.Network.UntilGracefulShutdown(n.cfg.Now()) }
 	for _, m := range n.modules {
@@ -160,6 +160,9 @@ func (n *Node) ready(name string) error {
 		return err
 	}
 	if r.db != nil {
+		if n.cutOff.Load() {
+			return errCutOff
+		}
 		if err := r.db.Writable(); err != nil {
 			return err
 		}

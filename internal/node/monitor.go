@@ -92,11 +92,14 @@ func (n *Node) monitorDatabase(ctx context.Context) {
 		if done(); replaced {
 			n.log.Warn("postgres was restored or failed over; restarting services")
 		}
+		// One late ping is no outage, and neither is an error that the server has sent.
+		n.setCutOff(err != nil && !since.IsZero() && store.Code(err) == "")
 		switch {
 		case ctx.Err() != nil:
 			return
 		case err != nil && since.IsZero():
 			since = time.Now()
+			n.reader.Reset() // each idle connection would cost another timeout
 			n.log.Warn("postgres disconnected; services wait for it", "err", err)
 		case err == nil && !since.IsZero():
 			n.log.Info("postgres reconnected", "unavailable_s", time.Since(since).Seconds())

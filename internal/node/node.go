@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -83,6 +84,8 @@ type Node struct {
 	reader   *store.DB
 	watch    databaseWatch
 	client   *bus.Conn
+	// cutOff is set while Postgres does not reply.
+	cutOff atomic.Bool
 
 	cancel     context.CancelFunc
 	runs       actor.Group

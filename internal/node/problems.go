@@ -24,6 +24,7 @@ type selfCheck struct {
 	replica string
 	// process has the metrics of the process that the checks need.
 	process *prometheus.Registry
+	unable  *prometheus.GaugeVec
 	sampler *problems.Sampler
 	tracker *problems.Tracker
 	// reported are the services whose last report had problems.
@@ -37,9 +38,10 @@ func newSelfCheck(n *Node, dirs map[string]string) *selfCheck {
 		node: n, replica: cmp.Or(n.cfg.Settings.Smeshery.Name, host), process: prometheus.NewRegistry(),
 		sampler:  problems.NewSampler(),
 		tracker:  problems.NewTracker(problems.ProcessMetric),
+		unable:   telemetry.NewUnable(),
 		reported: make(map[string]bool),
 	}
-	c.process.MustRegister(c.tracker, telemetry.NewDisks(dirs))
+	c.process.MustRegister(c.tracker, c.unable, telemetry.NewDisks(dirs))
 	return c
 }
 
@@ -60,6 +62,7 @@ func (c *selfCheck) run(ctx context.Context) error {
 }
 
 func (c *selfCheck) check(now time.Time) {
+	c.node.measureHealth(c.unable)
 	families, err := c.node.gatherer(c.process).Gather()
 	if err != nil { // the other metrics are valid
 		c.node.log.Warn("gathering metrics failed", telemetry.KeyErr, err)
@@ -69,9 +72,7 @@ func (c *selfCheck) check(now time.Time) {
 
 // report sends each service's problems with that service's login.
 func (c *selfCheck) report(found []problems.Finding) {
-	c.node.mu.Lock()
-	services := maps.Clone(c.node.running)
-	c.node.mu.Unlock()
+	services := c.node.services()
 	for i, name := range slices.Sorted(maps.Keys(services)) {
 		r := contract.ProblemReport{Replica: c.replica}
 		for _, f := range found {

@@ -18,6 +18,9 @@ import (
 // pollReady is how often a starting service is polled for readiness.
 const pollReady = 5 * time.Millisecond
 
+// frozenAfter is the silence after which a replica loses the locks that another one waits for.
+const frozenAfter = 4 * time.Second
+
 // errExited is the error of a service whose Run returned nil before its context ended.
 var errExited = errors.New("service exited unexpectedly")
 
@@ -53,7 +56,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 		replaced = n.watch.next()
 		conns := store.Config{
 			URL: n.url, Schema: m.schema.Name, ReadOnly: m.schema.Name == "", MaxConns: 16,
-			Registry: w.registry, Service: m.name,
+			Registry: w.registry, Service: m.name, Replicated: n.cfg.DatabaseURL != "" && m.schema.Name != "",
 		}
 		if n.cfg.Settings != nil {
 			conns.MaxConns = liveConnections
@@ -62,6 +65,11 @@ func (n *Node) run(ctx context.Context, m module) error {
 			return err
 		}
 		defer w.db.Close()
+		if conns.Replicated {
+			watching, untilStopped := actor.NewGroup(context.WithoutCancel(ctx))
+			defer watching.Stop()
+			watching.Spawn(func() { w.db.TerminateFrozen(untilStopped, frozenAfter, w.log) })
+		}
 	}
 	w.bus, err = bus.Connect(n.cfg.bus(m.name, n.server), bus.Deps{Log: w.log, Registry: w.registry})
 	if err != nil {
@@ -91,6 +99,7 @@ func (n *Node) run(ctx context.Context, m module) error {
 	watch.Spawn(func() {
 		select {
 		case <-replaced:
+			w.db.Disconnect() // the former server may be frozen
 			stop(errReplaced)
 		case <-starting.Done():
 		}

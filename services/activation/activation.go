@@ -1,6 +1,7 @@
 package activation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -186,8 +187,11 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Degraded returns nil while this process holds the leases of its shard of the identities.
-func (s *Service) Degraded() error { return s.holder.Degraded() }
+// Degraded returns nil while this process can sign, and holds the leases of its shard of the identities.
+func (s *Service) Degraded() error { return cmp.Or(s.Writable(), s.holder.Degraded()) }
+
+// Writable returns nil while this process can write the signing records beside its keys.
+func (s *Service) Writable() error { return s.holder.Writable() }
 
 // Ready returns nil while the service validates and signs.
 func (s *Service) Ready() error {

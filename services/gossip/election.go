@@ -25,6 +25,7 @@ const leaseName = "syncer"
 func (s *Service) newElection() (*lease.Election, error) {
 	holder, err := lease.New(s.deps.DB, lease.Config{
 		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Able: s.deps.Bus.Ready,
 	}, s.deps.Log)
 	if err != nil {
 		return nil, err

@@ -16,11 +16,15 @@ var votes = map[contract.GossipTopic]bool{
 	contract.TopicBeaconProposal: true, contract.TopicBeaconFirstVotes: true, contract.TopicBeaconFollowVotes: true,
 }
 
+// ackWait is how long a frozen replica retains a message. A vote must reach another replica within its TTL, and a
+// message that is published twice does no harm.
+const ackWait = 2 * time.Second
+
 // relay publishes local messages of a topic until ctx ends.
 func (s *Service) relay(ctx context.Context, topic contract.GossipTopic) error {
 	err := bus.Consume(ctx, s.deps.Bus, contract.GossipOut(topic), bus.ConsumerConfig{
 		Durable: "gossip-" + string(topic), Workers: s.cfg.Workers,
-		MaxAckPending: 16 * s.cfg.Workers, RedeliveryDelay: s.cfg.RedeliveryDelay,
+		MaxAckPending: 16 * s.cfg.Workers, RedeliveryDelay: s.cfg.RedeliveryDelay, AckWait: ackWait,
 	}, func(_ context.Context, d bus.Delivery[[]byte]) error { return s.publish(topic, &d) })
 	if err != nil {
 		return fmt.Errorf("gossip %s: %w", topic, err)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/connlimit"
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -262,6 +263,25 @@ func (s *Service) Ready() error {
 	return nil
 }
 
+// Writable returns nil unless the directory of the rounds is read-only or hangs.
+func (s *Service) Writable() error {
+	if s.worker.Load() == nil {
+		return nil
+	}
+	_, err := diskwatch.Run(context.Background(), s.cfg.Dir, diskTimeout, func(context.Context) (any, error) {
+		defer diskwatch.Call(s.cfg.Dir)()
+		f, err := os.OpenFile(filepath.Join(s.cfg.Dir, "probe"), os.O_WRONLY|os.O_CREATE, 0o600)
+		if err != nil {
+			return nil, err
+		}
+		return nil, f.Close()
+	})
+	return err
+}
+
+// diskTimeout is how long opening a file may take.
+const diskTimeout = 10 * time.Second
+
 // Run serves requests and works on rounds until ctx ends. It returns when everything it
 // started has ended.
 func (s *Service) Run(ctx context.Context) error {
@@ -316,6 +336,7 @@ func (s *Service) work(ctx context.Context, group *actor.Group, identity db.Serv
 	}
 	holder, err := lease.New(s.deps.DB, lease.Config{
 		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Able: s.Writable,
 	}, s.deps.Log)
 	if err != nil {
 		return err

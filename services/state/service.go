@@ -74,6 +74,7 @@ func (s *Service) build() (err error) {
 	s.pool = pool.New(s.deps.DB, params.BlockGasLimit)
 	holder, err := lease.New(s.deps.DB, lease.Config{
 		ExclusiveID: s.cfg.ExclusiveID, Replica: s.cfg.Replica, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
+		Able: s.deps.Bus.Ready,
 	}, s.log)
 	if err != nil {
 		return err

@@ -5,6 +5,8 @@
 //   - NewStandalone and NewNode return a Node, which is one process. The test can kill, interrupt and restart it.
 //   - NewWithServers adds an external NATS and Postgres, and NewPoET an external PoET. The test can stop each of them.
 //   - StartSplit runs a process for each replica of each service. The test can kill and freeze each process.
+//   - StartRedundant is a Split without a single point of failure. The test can also cut each process from the
+//     servers, and fail its disk.
 //   - StartTestnet runs several nodes. The test can stop, kill, partition and add nodes.
 //
 // API has the checks of one node: that no identity is malicious, that ATXs and rewards are right, and that layers have

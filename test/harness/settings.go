@@ -64,3 +64,26 @@ func ConfigFile(t *testing.T, settings map[string]any) string {
 	require.NoError(t, atomicfile.Replace(path, raw, 0o600))
 	return path
 }
+
+// patient are the parameters of a Redundant node. Its layers are the shortest with mainnet's leases, and each step
+// towards an ATX has more than a layer. The PoET works for only six seconds of an epoch, which leaves the cores to
+// the other processes.
+var patient = map[string]any{
+	"main": map[string]any{
+		"layer-duration": RedundantLayer.String(), "layers-per-epoch": RedundantPerEpoch, "atx-grade-delay": "1s",
+		"tick-size": 1, // hare needs more weight than it has seats
+	},
+	"poet": map[string]any{
+		"phase-shift": "78s", "cycle-gap": "84s", "grace-period": "74s", "positioning-atx-selection-timeout": "10s",
+	},
+	"hare3":    map[string]any{"preround-delay": "14s", "round-duration": "500ms", "iterations-limit": 3},
+	"beacon":   map[string]any{"beacon-rounds-number": 0},
+	"smeshing": map[string]any{"smeshing-opts": map[string]any{"smeshing-opts-scrypt": map[string]any{"n": 2}}},
+}
+
+// The times and the size of a Redundant node.
+const (
+	RedundantLayer      = 30 * time.Second
+	RedundantPerEpoch   = 3
+	RedundantIdentities = 6
+)

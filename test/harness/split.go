@@ -3,6 +3,7 @@ package harness
 import (
 	"context"
 	"crypto/rand"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -36,53 +37,78 @@ var Replicas = []string{
 // the logins of its service, and a process for each server. A process that exits is restarted.
 type Split struct {
 	*API
-	// Dir is the data directory of all replicas.
+	// Dir is the data directory of all replicas, unless they are Redundant.
 	Dir string
 
 	programs map[string]*process.Process
 	// stops end the processes, in the order of their starts.
 	stops []func()
+	// stopOne ends the present supervisor of a program.
+	stopOne map[string]func()
 }
 
 // StartSplit starts a network with new identities of these names. args are flags of smeshery run.
 // It returns when the public API replies.
 func StartSplit(t *testing.T, identities []string, args ...string) *Split {
 	t.Helper()
-	s := &Split{
-		API:      &API{t: t, JSON: porttest.Reserve(t)},
-		Dir:      DataDir(t),
-		programs: make(map[string]*process.Process),
-	}
-	t.Cleanup(s.Stop)
-	require.NoError(t, os.Chmod(s.Dir, 0o711)) // Postgres may run as another user
-	for _, name := range identities {
-		var seed [32]byte
-		_, _ = rand.Read(seed[:]) // it never fails
-		identity := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
-		require.NoError(t, activation.RecordGenerated(t.Context(), filepath.Join(s.Dir, keyfile.Dir), identity))
-		require.NoError(t, keyfile.Store(filepath.Join(s.Dir, keyfile.Dir), identity))
-	}
+	s := newSplit(t)
+	s.createKeys(s.Dir, identities)
 	database, nats := s.startPostgres(), natstest.New(t, t.TempDir())
 	s.run("nats-server", "nats-server", nats.File)
 	args = append([]string{
 		"--nats", nats.URL, "--nats-credentials", nats.Credentials,
-		"--preset", "standalone", "--config", ConfigFile(t, Quick), "--data-dir", s.Dir,
+		"--config", ConfigFile(t, Quick), "--data-dir", s.Dir,
 		"--genesis-time", time.Now().Add(10 * time.Second).UTC().Format(time.RFC3339),
-		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
 		"--poet-listener", porttest.Reserve(t), "--grpc-json-listener", s.JSON,
-		"--grpc-public-listener", "127.0.0.1:0", "--grpc-private-listener", "127.0.0.1:0",
-		"--metrics-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
+		"--grpc-private-listener", "127.0.0.1:0", "--metrics-listener", "127.0.0.1:0",
 	}, args...)
 	for _, name := range Replicas {
-		service := strings.TrimRight(name, "-12")
-		own := []string{"run", "--target", service, "--name", name}
-		if service != "post-worker" {
-			own = append(own, "--database", database)
-		}
-		s.run(name, append(own, args...)...)
+		s.runReplica(name, database, args...)
 	}
 	s.AwaitAnswer()
 	return s
+}
+
+func newSplit(t *testing.T) *Split {
+	t.Helper()
+	s := &Split{
+		API:      &API{t: t, JSON: porttest.Reserve(t)},
+		Dir:      DataDir(t),
+		programs: make(map[string]*process.Process), stopOne: make(map[string]func()),
+	}
+	t.Cleanup(s.Stop)
+	require.NoError(t, os.Chmod(s.Dir, 0o711)) // Postgres may run as another user
+	return s
+}
+
+// createKeys stores new identities in a data directory.
+func (s *Split) createKeys(dir string, names []string) (created []keyfile.Identity) {
+	s.t.Helper()
+	for _, name := range names {
+		var seed [32]byte
+		_, _ = rand.Read(seed[:]) // it never fails
+		identity := keyfile.Identity{Name: name, Key: signing.NewKey(seed)}
+		require.NoError(s.t, activation.RecordGenerated(s.t.Context(), filepath.Join(dir, keyfile.Dir), identity))
+		require.NoError(s.t, keyfile.Store(filepath.Join(dir, keyfile.Dir), identity))
+		created = append(created, identity)
+	}
+	return created
+}
+
+// serviceOf returns the name of a process without its number.
+func serviceOf(name string) string { return strings.TrimRight(name, "-123") }
+
+func (s *Split) runReplica(name, database string, args ...string) {
+	s.t.Helper()
+	own := []string{
+		"run", "--target", serviceOf(name), "--name", name, "--preset", "standalone",
+		"--smeshing-start", "--coinbase", address.Text("standalone", wire.Address{23: 7}),
+		"--grpc-public-listener", "127.0.0.1:0", "--console-listener", "127.0.0.1:0",
+	}
+	if serviceOf(name) != "post-worker" {
+		own = append(own, "--database", database)
+	}
+	s.run(name, append(own, args...)...)
 }
 
 // startPostgres starts a migrated database, and returns its URL for services.
@@ -104,9 +130,14 @@ func (s *Split) startPostgres() string {
 func (s *Split) run(name string, args ...string) {
 	s.t.Helper()
 	args = append([]string{watchRaces(s.t), Program(s.t)}, args...)
-	p := &process.Process{Name: name, Path: "env", Args: args, Log: s.logFile(name)}
-	s.programs[name] = p
+	s.programs[name] = &process.Process{Name: name, Path: "env", Args: args, Log: s.logFile(name)}
+	s.supervise(name)
+}
+
+func (s *Split) supervise(name string) {
+	p := s.programs[name]
 	s.background(func(ctx context.Context) { p.Supervise(ctx, s.t.Logf) })
+	s.stopOne[name] = s.stops[len(s.stops)-1]
 }
 
 func (s *Split) background(run func(context.Context)) {
@@ -122,9 +153,10 @@ func (s *Split) Stop() {
 		stop()
 	}
 	if s.t.Failed() {
-		for _, name := range Replicas {
+		for _, name := range slices.Sorted(maps.Keys(s.programs)) {
 			logEnd(s.t, s.logFile(name), 3_000)
 		}
+		clear(s.programs)
 	}
 }
 

@@ -8,7 +8,7 @@ data:
     server_name: $SERVER_NAME
     http_port: 8222
     max_pending: 256MB
-    ping_interval: "5s"
+    ping_interval: "2s"
     ping_max: 2
     jetstream { store_dir: /data, max_file_store: 4GB, max_memory_store: 256MB }
     cluster {

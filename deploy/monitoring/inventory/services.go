@@ -61,7 +61,9 @@ func (w *wiring) build(ctx context.Context) (err error) {
 		return err
 	}
 	w.closers = append(w.closers, w.server.Stop)
-	w.registry.MustRegister(telemetry.NewProcessRegistry("version", "commit"),
+	unable := telemetry.NewUnable()
+	unable.WithLabelValues(contract.ActivationService, "disk")
+	w.registry.MustRegister(telemetry.NewProcessRegistry("version", "commit"), unable,
 		telemetry.NewDisks(map[string]string{"data": w.dir}), problems.NewTracker(problems.ProcessMetric))
 	certifier.New(certifier.Config{}, certifier.Deps{Registry: w.registry})
 	return errors.Join(

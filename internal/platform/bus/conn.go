@@ -42,14 +42,14 @@ type Config struct {
 	// responders waits for one until its deadline, unless its subject has had one.
 	Startup time.Duration
 	// Ping is the interval of pings; after three without a reply the client reconnects. 0 is
-	// 5 s.
+	// 2 s, or a minute with an embedded server.
 	Ping time.Duration
 }
 
 // Client and server detect dead connections with pings. With the defaults of NATS that would
 // take minutes, during which messages are lost.
 const (
-	pingInterval = 5 * time.Second
+	pingInterval = 2 * time.Second
 	maxPings     = 2 // outstanding
 )
 
@@ -146,6 +146,9 @@ func Unreachable(err error) bool {
 }
 
 func (c *Conn) options(cfg Config) []nats.Option {
+	if cfg.Server != nil { // there is no other server to turn to
+		cfg.Ping = cmp.Or(cfg.Ping, time.Minute)
+	}
 	opts := []nats.Option{
 		nats.Name(cfg.Service),
 		nats.CustomInboxPrefix(contract.InboxOf(cfg.Service)),
@@ -200,6 +203,15 @@ func (c natsTransport) ready() error {
 		return fmt.Errorf("nats is %s: %w", s, err)
 	}
 	return fmt.Errorf("nats is %s", s)
+}
+
+// Withdraw leaves all queue groups, so that other replicas get the requests, or joins them again.
+func (c *Conn) Withdraw(withdrawn bool) {
+	for _, s := range c.subscriptions() {
+		if i, ok := s.interest.(*natsInterest); ok && i.group != "" {
+			i.withdraw(withdrawn)
+		}
+	}
 }
 
 // Drain drains all subscriptions: see Subscription.Drain.

@@ -18,7 +18,8 @@
 //     validation result: after an error the caller has the zero Result, which is Unknown.
 //   - Bodies are the protobuf messages of api/bus/v1. Those that do not decode get BadRequest.
 //
-// Delivery. Requests are delivered at most once; callers may retry them after a timeout, so
+// Delivery. Requests on the path of a layer are repeated each second until they have a reply
+// (urgent.go). Others are delivered at most once; callers may retry them after a timeout. So all
 // handlers are idempotent. Stream messages (stream.go) are delivered at least once: the
 // outbox publishes them with the row's id as message id, and consumers acknowledge them after
 // their commit.

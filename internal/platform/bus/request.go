@@ -34,7 +34,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 	if m.Data, err = e.Request.Encode(&req); err != nil {
 		return rep, fmt.Errorf("request %s: %w", e.Subject(), err)
 	}
-	reply, err := c.exchange(ctx, e.Owner(), m)
+	reply, err := c.exchange(ctx, e.Owner(), m, e.Urgent())
 	if err != nil {
 		return rep, callError(e.Subject(), err)
 	}
@@ -46,7 +46,7 @@ func Request[Req, Rep any](ctx context.Context, c *Conn, e contract.Endpoint[Req
 }
 
 // exchange sends a request of any size, and returns the body of its reply.
-func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg) ([]byte, error) {
+func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg, urgent bool) ([]byte, error) {
 	if len(m.Data) > MaxInline {
 		withdraw, err := c.offerBody(owner, m, func() {})
 		if err != nil {
@@ -54,7 +54,11 @@ func (c *Conn) exchange(ctx context.Context, owner string, m *nats.Msg) ([]byte,
 		}
 		defer withdraw()
 	}
-	reply, err := c.request(ctx, m)
+	request := c.request
+	if urgent {
+		request = c.insist
+	}
+	reply, err := request(ctx, m)
 	if err != nil {
 		return nil, err
 	}

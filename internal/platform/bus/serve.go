@@ -101,6 +101,7 @@ func ServeBatch[Req, Rep any](
 	if err != nil {
 		return nil, err
 	}
+	s.urgent = e.Urgent()
 	s.process = func(ctx context.Context, batch []*inbound) {
 		calls := decodeCalls(s, e, batch)
 		defer settle(s, calls)

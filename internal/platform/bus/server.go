@@ -1,6 +1,7 @@
 package bus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -104,7 +105,7 @@ func RunServer(ctx context.Context, file string) error {
 	if err != nil {
 		return fmt.Errorf("configure nats: %w", err)
 	}
-	opts.NoSigs = true
+	opts.NoSigs, opts.MaxSubs = true, cmp.Or(opts.MaxSubs, maxSubscriptions)
 	ns, err := natsd.NewServer(opts)
 	if err != nil {
 		return fmt.Errorf("start nats: %w", err)
@@ -112,6 +113,13 @@ func RunServer(ctx context.Context, file string) error {
 	ns.ConfigureLogger()
 	ns.Start()
 	defer context.AfterFunc(ctx, ns.Shutdown)()
+	limits, limiting := actor.NewGroup(ctx)
+	defer limits.Stop()
+	for _, user := range opts.Nkeys {
+		if isWorker(user.Permissions) {
+			limits.Spawn(func() { limitWorkers(limiting, ns, user.Nkey) })
+		}
+	}
 	ns.WaitForShutdown()
 	return nil
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -55,26 +57,43 @@ type StreamMessage struct {
 func (c *Conn) Publish(ctx context.Context, messages []StreamMessage) []error {
 	ctx, cancel := c.deadline(ctx)
 	defer cancel()
-	errs := c.link.store(ctx, messages)
-	var lost []int
-	for i, err := range errs {
-		if errors.Is(err, Unavailable) {
-			lost = append(lost, i)
-		}
-	}
-	if len(lost) == 0 || !c.ensured.Load() {
+	errs := c.store(ctx, messages, copyInterval)
+	if !c.ensured.Load() || !errors.Is(errors.Join(errs...), Unavailable) {
 		return errs
 	}
 	if err := EnsureStreams(ctx, c); err != nil {
 		c.log.Warn("creating lost streams failed", telemetry.KeyErr, err)
 		return errs
 	}
-	again := make([]StreamMessage, len(lost))
-	for n, i := range lost {
-		again[n] = messages[i]
+	return c.storeAgain(ctx, messages, errs, Unavailable, copyInterval)
+}
+
+// store repeats the messages that are not acknowledged in time, with twice the time: the stream's leader may be
+// frozen. The stream drops duplicates.
+func (c *Conn) store(ctx context.Context, messages []StreamMessage, timeout time.Duration) []error {
+	attempt, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if slices.ContainsFunc(messages, func(m StreamMessage) bool { return len(m.Body) > MaxInline }) {
+		attempt = ctx // a repeat would begin with the first piece
 	}
-	for n, err := range c.link.store(ctx, again) {
-		errs[lost[n]] = err
+	return c.storeAgain(ctx, messages, c.link.store(attempt, messages), DeadlineExceeded, 2*timeout)
+}
+
+// storeAgain stores the messages whose errors have a code, and replaces those errors.
+func (c *Conn) storeAgain(
+	ctx context.Context, messages []StreamMessage, errs []error, code Code, timeout time.Duration,
+) []error {
+	var again []StreamMessage
+	var at []int
+	for i, err := range errs {
+		if errors.Is(err, code) {
+			again, at = append(again, messages[i]), append(at, i)
+		}
+	}
+	if len(again) > 0 && ctx.Err() == nil {
+		for n, err := range c.store(ctx, again, timeout) {
+			errs[at[n]] = err
+		}
 	}
 	return errs
 }

@@ -45,6 +45,9 @@ type Subscription struct {
 	// arriving is the size of the large requests that are not in the queue yet.
 	arriving atomic.Int64
 	drain    sync.Once
+	// unanswered has the ids of the requests that are queued or being handled, if the endpoint is urgent.
+	urgent     bool
+	unanswered sync.Map
 	// forbidden logs only the first message of a service that may not use the subject.
 	forbidden sync.Once
 }
@@ -106,6 +109,9 @@ func (s *Subscription) receive(m *nats.Msg) {
 			s.conn.log.Error("message dropped: its sender may not use the subject; further ones are only counted",
 				telemetry.KeySubject, s.subject, "reply", m.Reply)
 		})
+		return
+	}
+	if s.isCopy(m) {
 		return
 	}
 	in := &inbound{msg: m, arrived: time.Now()}
@@ -224,6 +230,9 @@ func (s *Subscription) reply(in *inbound, m *nats.Msg) {
 }
 
 func (s *Subscription) send(in *inbound, m *nats.Msg, code Code) {
+	if s.urgent {
+		defer s.unanswered.Delete(first(in.msg.Header, idHeader))
+	}
 	s.conn.metrics.handled(s.subject, code, time.Since(in.arrived))
 	if strings.HasSuffix(m.Subject, noReply) {
 		return

@@ -2,6 +2,7 @@ package bus
 
 import (
 	"context"
+	"sync"
 
 	"github.com/nats-io/nats.go"
 
@@ -48,15 +49,8 @@ func (c natsTransport) listen(subject string, receive func(*nats.Msg)) (func(), 
 }
 
 func (c natsTransport) subscribe(s *Subscription, group string) (interest, error) {
-	sub, err := c.nc.QueueSubscribe(s.subject, group, s.receive)
-	if err != nil {
-		return nil, err
-	}
-	i := &natsInterest{nc: c.nc, sub: sub, left: make(chan struct{})}
-	sub.SetClosedHandler(func(string) { close(i.left) })
-	// receive is fast, so that few messages are pending in the client. The limits are for
-	// bursts.
-	err = sub.SetPendingLimits(s.queue.Length+1024, s.queue.Bytes+maxPayload)
+	i := &natsInterest{nc: c.nc, of: s, group: group}
+	err := i.join()
 	if err == nil {
 		err = c.nc.FlushTimeout(c.timeout)
 	}
@@ -68,18 +62,57 @@ func (c natsTransport) subscribe(s *Subscription, group string) (interest, error
 }
 
 type natsInterest struct {
-	nc   *nats.Conn
-	sub  *nats.Subscription
-	left chan struct{} // closed when NATS delivers no more
+	nc    *nats.Conn
+	of    *Subscription
+	group string
+
+	mu sync.Mutex
+	// Once final is set, sub and left do not change.
+	final bool
+	sub   *nats.Subscription
+	left  chan struct{} // closed when NATS delivers no more
 }
 
-func (i *natsInterest) end() { _ = i.sub.Unsubscribe() }
+func (i *natsInterest) join() (err error) {
+	if i.sub, err = i.nc.QueueSubscribe(i.of.subject, i.group, i.of.receive); err != nil {
+		return err
+	}
+	left := make(chan struct{})
+	i.left = left
+	i.sub.SetClosedHandler(func(string) { close(left) })
+	// receive is fast, so that few messages are pending in the client. The limits are for
+	// bursts.
+	return i.sub.SetPendingLimits(i.of.queue.Length+1024, i.of.queue.Bytes+maxPayload)
+}
+
+// withdraw fails only if the connection is closed.
+func (i *natsInterest) withdraw(withdrawn bool) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	switch {
+	case i.final:
+	case withdrawn:
+		_ = i.sub.Unsubscribe()
+	case !i.sub.IsValid():
+		_ = i.join()
+	}
+}
+
+// last returns the subscription, which no other will follow.
+func (i *natsInterest) last() *nats.Subscription {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.final = true
+	return i.sub
+}
+
+func (i *natsInterest) end() { _ = i.last().Unsubscribe() }
 
 // leave reconnects if the client did so during the drain. Such a client subscribes again, and then
 // forgets the subscription: the server would send it requests for ever.
 func (i *natsInterest) leave(ctx context.Context) {
 	reconnects := i.nc.Stats().Reconnects
-	if !i.nc.IsConnected() || i.sub.Drain() != nil {
+	if !i.nc.IsConnected() || i.last().Drain() != nil {
 		i.end()
 		return
 	}

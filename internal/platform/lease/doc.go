@@ -35,6 +35,9 @@
 // the wall clock; the longer duration counts. A clock that jumps ahead ends the trust until
 // the next renewal; one that jumps back has no effect.
 //
+// A lease means that its holder can work. A process that is not Config.Able lets its leases expire, and retains their
+// terms if no other process is able either. A leader that fails repeatedly releases its lease for a moment.
+//
 // Failure: without Postgres the trust window ends. When Postgres is available again, the
 // lease is renewed under the same term, or, if another process acquired it, reported as lost
 // and requested again. If the reply to an acquisition was lost, the next attempt of the same

@@ -90,8 +90,13 @@ func (p permanent) Unwrap() error { return p.error }
 // Permanent marks an error of a leader that must not be retried: it ends the election.
 func Permanent(err error) error { return permanent{err} }
 
-// retryAfter is the pause after a leader failed.
-const retryAfter = time.Second
+const (
+	// retryAfter is the pause after a leader failed.
+	retryAfter = time.Second
+	// After maxFailures, each within failureWindow of the one before, a standby gets its chance.
+	maxFailures   = 5
+	failureWindow = 5 * time.Minute
+)
 
 // Run calls lead for each term of this process, until ctx ends. The context of lead ends with
 // the term or with ctx; the lease is renewed until lead returns, so that it can drain. If lead
@@ -118,6 +123,8 @@ func (e *Election) Run(ctx context.Context, lead func(context.Context, Leadershi
 
 // terms runs a leader whenever the lease is held.
 func (e *Election) terms(ctx context.Context, lead func(context.Context, Leadership) error) error {
+	var failures int
+	var failed time.Time
 	for ctx.Err() == nil {
 		changed := e.holder.changed()
 		term, contested := e.holder.holds(e.name)
@@ -136,10 +143,26 @@ func (e *Election) terms(ctx context.Context, lead func(context.Context, Leaders
 			e.log.Warn("leader failed; retrying", telemetry.KeyLease, e.name, telemetry.KeyTerm, term,
 				telemetry.KeyErr, err)
 			e.set("recovering: " + err.Error())
+			// Without Postgres every leader fails, and its lease expires anyway.
+			if _, trusted := e.holder.Term(e.name); !trusted || time.Since(failed) > failureWindow {
+				failures = 0
+			}
+			if failures, failed = failures+1, time.Now(); failures%maxFailures == 0 {
+				e.yield(ctx)
+			}
 			_ = actor.Sleep(ctx, retryAfter)
 		}
 	}
 	return nil
+}
+
+// yield releases the lease for as long as a standby needs to acquire it.
+func (e *Election) yield(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, 2*e.holder.cfg.RenewInterval)
+	defer cancel()
+	_ = e.holder.Resign(ctx) // after an error the lease expires, or is acquired again
+	<-ctx.Done()
+	e.holder.Request(e.name)
 }
 
 // term runs one leader until the lease is lost. The end of the trust window does not end it:

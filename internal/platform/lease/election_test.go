@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
@@ -103,4 +104,22 @@ func TestElection_FailingLeader(t *testing.T) {
 	})
 	require.ErrorIs(t, err, broken)
 	require.Equal(t, 2, calls)
+}
+
+func TestElection_FailingLeaderYields(t *testing.T) {
+	t.Parallel()
+	db := storetest.DB(t, schema)
+	h, err := lease.New(db, lease.Config{Replica: "a", TTL: time.Hour, RenewInterval: 200 * time.Millisecond}, nil)
+	require.NoError(t, err)
+	running, ctx := actor.NewGroup(t.Context())
+	defer running.Stop()
+	running.Go(func() error {
+		return lease.NewElection(h, "leader").Run(ctx, func(context.Context, lease.Leadership) error {
+			return errors.New("disk full")
+		})
+	})
+	require.Eventually(t, func() bool { return len(h.Held()) == 1 }, 10*time.Second, time.Millisecond)
+	standby := run(t, db, "b")
+	<-standby.terms
+	require.NoError(t, standby.stop())
 }

@@ -34,6 +34,9 @@ type Config struct {
 	RenewInterval time.Duration
 	// Max is the maximum number of held leases; 0 is no limit.
 	Max int
+	// Able returns why this process cannot do the work that its leases are for. Meanwhile they are neither renewed
+	// nor acquired; optional.
+	Able func() error
 	// Clock is SystemClock by default.
 	Clock Clock
 	// Changed is called for each change, from the goroutine of Run, Renew or Resign. It must
@@ -221,6 +224,11 @@ func (h *Holder) Renew(ctx context.Context) error {
 	h.renewing.Lock()
 	defer h.renewing.Unlock()
 	defer h.notify()
+	if h.cfg.Able != nil {
+		if err := h.cfg.Able(); err != nil {
+			return fmt.Errorf("this process cannot work: %w", err)
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.TTL-h.cfg.Margin)
 	defer cancel()
 	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
@@ -344,8 +352,10 @@ func (h *Holder) report(changes []Change) {
 		}
 		return 1
 	})
+	if len(changes) > 0 { // one takeover of many identities is no flapping
+		h.metrics.changes.WithLabelValues(string(changes[0].Event)).Inc()
+	}
 	for _, c := range changes {
-		h.metrics.changes.WithLabelValues(string(c.Event)).Inc()
 		log := h.log.With(telemetry.KeyLease, c.Name, telemetry.KeyTerm, c.Term)
 		switch c.Event {
 		case Acquired:

@@ -345,3 +345,22 @@ func TestNew_InvalidConfig(t *testing.T) {
 	_, err = lease.New(nil, lease.Config{}, nil)
 	require.ErrorContains(t, err, "Replica")
 }
+
+func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
+	t.Parallel()
+	c := newClocks()
+	var unable error
+	h, err := lease.New(storetest.DB(t, schema),
+		lease.Config{Replica: "a", TTL: ttl, Clock: c.read, Able: func() error { return unable }}, nil)
+	require.NoError(t, err)
+	h.Request("x")
+	require.NoError(t, h.Renew(t.Context()))
+	unable = errors.New("no NATS")
+	c.move(ttl, ttl)
+	h.Request("y")
+	require.ErrorIs(t, h.Renew(t.Context()), unable)
+	require.Empty(t, h.Held())
+	unable = nil
+	require.NoError(t, h.Renew(t.Context()))
+	require.Equal(t, map[string]lease.Term{"x": 1, "y": 1}, h.Held(), "without a successor the term continues")
+}

@@ -17,7 +17,7 @@ func (h *Holder) measure() error {
 	prefix := "smeshery_" + strings.ReplaceAll(h.db.Schema(), "-", "_") + "_lease_"
 	h.metrics = metrics{
 		changes: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: prefix + "changes_total", Help: "Leases acquired, lost and resigned.",
+			Name: prefix + "changes_total", Help: "Times that leases were acquired, lost and resigned.",
 		}, []string{"event"}),
 		failed: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: prefix + "renewals_failed_total", Help: "Renewals that failed, in whole or in part.",

@@ -8,6 +8,16 @@ var servicesProblems = []*Problem{
 	GossipUnavailable,
 	IdentityWithoutLease,
 	{
+		Name: "ProcessUnable", For: 10 * time.Second, Severity: Critical,
+		Check:   exceeds(metric("process_unable").by("component", "cause"), 0),
+		Summary: "A process cannot work: {subject}",
+		Meaning: "`disk`: activation cannot write the signing records beside its keys, or the PoET its rounds. " +
+			"`nats`: the process reaches no NATS server. Another replica does the work if there is one. Otherwise " +
+			"each layer costs all rewards.",
+		Diagnosis:  "The log of the process has the error; `dmesg` on its machine.",
+		Resolution: "Make the volume writable, or restore the connection. The process then resumes without a restart.",
+	},
+	{
 		Name: "LeaseFlapping", Severity: Critical,
 		Check:   rises(metric("*_lease_changes_total").where("event", "lost"), 2, 15*time.Minute),
 		Summary: "{service} lost leases {count} times in 15 minutes",

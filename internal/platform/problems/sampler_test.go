@@ -61,6 +61,7 @@ const (
 var checks = [][4]string{
 	{`state_lease_changes_total{event="acquired"} 9; state_lease_changes_total{event="lost"} %s`, "2", "3",
 		"LeaseFlapping: state lost leases 3 times in 15 minutes"},
+	{`process_unable{component="poet",cause="disk"} %s`, "0", "1", "ProcessUnable: A process cannot work: poet: disk"},
 	{"poet_lease_renewals_failed_total %s", "2", "3", "LeaseRenewalFailing: poet cannot"},
 	{"consensus_ballots_waiting_layers %s", "8", "9", "BallotsWaiting: Ballots have waited for a beacon for 9 layers"},
 	{"state_reverts_total %s", "0", "1", "StateReverted"},

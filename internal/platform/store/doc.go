@@ -24,6 +24,9 @@
 // login can take, nor LOCK TABLE: every login can hold ROW EXCLUSIVE on any table by preparing
 // a write (ADR 0037).
 //
+// Frozen parties. A replica that is frozen inside a transaction loses its sessions to the replica that it blocks
+// (TerminateFrozen). Disconnect leaves a server that is frozen. Neither limits the time of a statement (ADR 0069).
+//
 // Transactions. InTx commits or rolls back. If the reply to a commit is lost, the error is
 // ErrCommitUnknown: the rows may exist. RetryTx repeats the function after serialization
 // failures and deadlocks. Transactions must not send or publish messages: they add rows to

@@ -17,7 +17,7 @@ func shouldPing(_ context.Context, p pgxpool.ShouldPingParams) bool {
 // knownOpen reports whether the kernel knows that the other end is open. That requires a Unix socket, where an empty
 // write sends nothing, but fails after the other end was closed.
 func knownOpen(c net.Conn) bool {
-	if _, local := c.(*net.UnixConn); !local {
+	if c.RemoteAddr().Network() != "unix" {
 		return false
 	}
 	_, err := c.Write(nil)

@@ -3,8 +3,10 @@ package store
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -27,6 +29,8 @@ type Config struct {
 	ReadOnly bool
 	// AllowSuperuser is for commands of the database's owner, never for services.
 	AllowSuperuser bool
+	// Replicated states that the caller runs TerminateFrozen. Other replicas may then end this pool's sessions.
+	Replicated bool
 	// MaxConns is the maximum size of the pool; 0 is 8.
 	MaxConns int
 	// ConnectTimeout is for one attempt to connect; 0 is 5 s.
@@ -42,6 +46,7 @@ type DB struct {
 	*pgxpool.Pool
 	schema   string
 	failures *writeFailures
+	sockets  *sockets
 }
 
 // Open opens a pool and checks that it can connect with its role. The error is ErrSuperuser if
@@ -67,9 +72,11 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if cfg.ConnectTimeout > 0 {
 		pc.ConnConfig.ConnectTimeout = cfg.ConnectTimeout
 	}
-	detectDead(pc.ConnConfig)
-	pc.ShouldPing = shouldPing
-	cfg.setParams(role, pc.ConnConfig.RuntimeParams)
+	sockets := newSockets()
+	pc.BeforeConnect, pc.ShouldPing = sockets.beforeConnect, shouldPing
+	pc.AfterConnect = newSession(cfg.settings(role)).start
+	params := pc.ConnConfig.RuntimeParams
+	params["application_name"] = cfg.applicationName(params["application_name"])
 	failures := new(writeFailures)
 	failures.watch(&pc.ConnConfig.Config)
 	var measured *metrics
@@ -92,7 +99,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 			return nil, fmt.Errorf("database metrics: %w", err)
 		}
 	}
-	return &DB{pool, cfg.Schema, failures}, nil
+	return &DB{pool, cfg.Schema, failures, sockets}, nil
 }
 
 // Connect opens one connection with the role of the login.
@@ -101,23 +108,19 @@ func Connect(ctx context.Context, url string) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	detectDead(cfg)
-	return pgx.ConnectConfig(ctx, cfg)
+	cfg.DialFunc = dialer.New().DialContext
+	return connect(ctx, cfg)
 }
 
-// detectDead configures keepalives and timeouts on both sides, so that connections to dead
-// machines end within half a minute: with the defaults their locks would last for hours. The
-// URL may override the values. They have no effect on Unix sockets.
-func detectDead(cfg *pgx.ConnConfig) {
-	cfg.DialFunc = dialer.New().DialContext
-	for name, value := range map[string]string{
-		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
-		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
-	} {
-		if cfg.RuntimeParams[name] == "" {
-			cfg.RuntimeParams[name] = value
-		}
+func connect(ctx context.Context, cfg *pgx.ConnConfig) (*pgx.Conn, error) {
+	conn, err := pgx.ConnectConfig(ctx, cfg)
+	if err != nil {
+		return nil, err
 	}
+	if err := newSession(nil).start(ctx, conn); err != nil {
+		return nil, errors.Join(err, conn.Close(ctx))
+	}
+	return conn, nil
 }
 
 // role returns the role of the pool; empty for that of the login.
@@ -133,23 +136,28 @@ func (cfg Config) role() (string, error) {
 	return "", nil
 }
 
-// setParams sets the parameters of sessions. The role is one of them, so that RESET ALL does
-// not change it.
-func (cfg Config) setParams(role string, params map[string]string) {
-	if params["application_name"] == "" {
-		params["application_name"] = "smeshery"
-	}
-	params["timezone"] = "UTC"
+// settings returns those of the pool's sessions.
+func (cfg Config) settings(role string) map[string]string {
+	settings := map[string]string{"timezone": "UTC"}
 	if cfg.ReadOnly {
-		params["default_transaction_read_only"] = "on"
+		settings["default_transaction_read_only"] = "on"
 	}
 	if role != "" {
-		params["role"] = role
+		settings["role"] = role
 	}
 	if cfg.Schema != "" {
-		params["search_path"] = cfg.Schema
-		params["application_name"] += " " + cfg.Schema
+		settings["search_path"] = cfg.Schema
 	}
+	return settings
+}
+
+// applicationName extends the name from the URL. The statement terminate_frozen recognizes a pool by its random part.
+func (cfg Config) applicationName(given string) string {
+	name := cmp.Or(given, "smeshery")
+	if cfg.Replicated {
+		name = fmt.Sprintf("%.32s #%.8s", name, rand.Text()) // Postgres truncates it to 63 bytes
+	}
+	return strings.TrimSpace(name + " " + cfg.Schema)
 }
 
 // Schema returns Config.Schema.

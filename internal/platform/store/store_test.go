@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -279,13 +280,14 @@ func TestOpen_DeadConnections(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
 	for _, q := range []store.Querier{conn, storetest.Open(t, url, "alpha")} {
-		rows, err := q.Query(t.Context(), `SELECT reset_val FROM pg_settings WHERE name IN
+		// On a Unix socket their values read as 0.
+		rows, err := q.Query(t.Context(), `SELECT source FROM pg_settings WHERE name IN
 			('tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_user_timeout')
 			ORDER BY name`)
 		require.NoError(t, err)
 		got, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		require.NoError(t, err)
-		require.Equal(t, []string{"3", "10", "5", "25000"}, got)
+		require.Equal(t, slices.Repeat([]string{"session"}, 4), got)
 	}
 }
 

@@ -34,12 +34,21 @@ func NewProcessRegistry(version, commit string) *prometheus.Registry {
 	return r
 }
 
+// NewUnable returns the gauge of the services of a process that cannot work.
+func NewUnable() *prometheus.GaugeVec {
+	return prometheus.NewGaugeVec(prometheus.GaugeOpts{
+		Name: "smeshery_process_unable", Help: "1 while a service cannot work, by the cause: nats or disk.",
+	}, []string{"component", "cause"})
+}
+
 // Admin configures an admin server.
 type Admin struct {
 	// Metrics is a registry, or prometheus.Gatherers for several.
 	Metrics prometheus.Gatherer
 	// Ready has the readiness checks by name.
 	Ready map[string]func() error
+	// Alive returns why the process should be restarted; optional.
+	Alive func() error
 	// UntilGracefulShutdown returns the time until a stop costs least; optional.
 	UntilGracefulShutdown func() time.Duration
 	// Profiles enables /debug/pprof: clients can slow down the process and read parts of its
@@ -56,7 +65,7 @@ func (a Admin) Handler() http.Handler {
 		ErrorHandling: promhttp.ContinueOnError,
 		ErrorLog:      promLog{a.Log},
 	}))
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprintln(w, "ok") })
+	mux.HandleFunc("GET /healthz", a.alive)
 	mux.HandleFunc("GET /readyz", a.ready)
 	if a.UntilGracefulShutdown != nil {
 		mux.HandleFunc("GET /graceful-shutdown", a.awaitGracefulShutdown)
@@ -69,6 +78,16 @@ func (a Admin) Handler() http.Handler {
 		mux.HandleFunc("GET /debug/pprof/trace", pprof.Trace)
 	}
 	return mux
+}
+
+func (a Admin) alive(w http.ResponseWriter, _ *http.Request) {
+	if a.Alive != nil {
+		if err := a.Alive(); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			return
+		}
+	}
+	_, _ = fmt.Fprintln(w, "ok")
 }
 
 func (a Admin) ready(w http.ResponseWriter, _ *http.Request) {

@@ -4,7 +4,7 @@
 // no global ones. So several instances can run in one process.
 //
 //	GET /metrics        metrics in the text format of Prometheus
-//	GET /healthz        200 while the process runs
+//	GET /healthz        200, or 503 if the process should be restarted
 //	GET /readyz         200 if all parts are ready, otherwise 503 with the reasons
 //	GET /graceful-shutdown
 //	                    200 once it is the right moment to stop the process

@@ -12,7 +12,8 @@ config:
   merge:
     $include: ../nats-accounts/accounts.conf
     max_pending: << 256MB >>
-    ping_interval: 5s
+    max_subscriptions: 1024
+    ping_interval: 2s
     ping_max: 2
 podTemplate:
   topologySpreadConstraints:

@@ -30,7 +30,7 @@ spec:
               cat >>/config/nats.conf <<END
               http_port: 8222
               max_pending: 256MB
-              ping_interval: "5s"
+              ping_interval: "2s"
               ping_max: 2
               jetstream { store_dir: /data }
               END

@@ -10,8 +10,9 @@
 //
 // Invariants:
 //   - No lease is acquired before the guard has compared both copies of the identity's signing record.
-//   - An identity's worker has ended before its lease is resigned.
+//   - An identity's worker has ended before its lease is resigned, unless the disk hangs.
 //   - A key file is written after its record.
 //
-// Failure: while Postgres is unavailable, the trust windows of the leases end, and with them signing.
+// Failure: while Postgres is unavailable, the trust windows of the leases end, and with them signing. Without NATS
+// or a writable journal, the Holder leaves its identities to other replicas.
 package keys

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -30,9 +31,12 @@ type Scheduler interface {
 // and retires keys.
 type Holder struct {
 	*Keyring
-	scheduler Scheduler
-	member    *sharding.Member
-	shard     shard
+	scheduler  Scheduler
+	member     *sharding.Member
+	reconciled reconciled
+
+	moving sync.Mutex
+	shard  shard
 }
 
 // NewHolder returns the Holder of a Keyring; it does no I/O.
@@ -51,7 +55,8 @@ func (h *Holder) Start(ctx context.Context) error { return h.rebalance(ctx) }
 func (h *Holder) Run(ctx context.Context) error {
 	group, ctx := actor.NewGroup(ctx)
 	group.Go(func() error { return h.leases.Run(ctx) })
-	group.Go(func() error { return h.runRebalancing(ctx) })
+	group.Go(func() error { return h.runRebalancing(ctx, h.reconcile) })
+	group.Go(func() error { return h.runRebalancing(ctx, h.moveLeases) })
 	group.Go(func() error { return h.auditLeaseChanges(ctx) })
 	group.Go(func() error { return h.runCopying(ctx) })
 	return group.Wait()

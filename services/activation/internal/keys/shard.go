@@ -2,24 +2,22 @@ package keys
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"sync"
 	"time"
 
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/keys/guard"
 )
 
 // shard has the identities that this process should hold.
 type shard struct {
-	mu  sync.Mutex
 	ids map[wire.NodeID]struct{}
 }
 
 // set returns which identities were added and removed.
 func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	next := make(map[wire.NodeID]struct{}, len(ids))
 	for _, id := range ids {
 		next[id] = struct{}{}
@@ -36,27 +34,38 @@ func (s *shard) set(ids []wire.NodeID) (added, removed []wire.NodeID) {
 	return added, removed
 }
 
-// rebalance heartbeats, and acquires and resigns leases until this process holds its shard of the
-// identities.
+// rebalance compares the signing records, and then moves the leases.
 func (h *Holder) rebalance(ctx context.Context) error {
-	keys := h.All()
-	if h.cfg.Dir != "" {
-		if err := h.guard.Reconcile(ctx, h.deps.Listed()); err != nil {
-			return err
-		}
+	if err := h.reconcile(ctx); err != nil {
+		return err
 	}
-	mine, err := h.member.Heartbeat(ctx, keys)
+	return h.moveLeases(ctx)
+}
+
+// moveLeases heartbeats, and acquires and resigns leases until this process holds its shard of the identities.
+func (h *Holder) moveLeases(ctx context.Context) error {
+	h.moving.Lock()
+	defer h.moving.Unlock()
+	keys, broken := h.reconciled.result()
+	mine, err := h.member.Heartbeat(ctx, keys, broken == nil && h.deps.Bus.Ready() == nil)
 	if err != nil {
 		return err
 	}
+	// Requests that any replica may get use the journal too, and would lock the rows of the successor meanwhile.
+	h.deps.Bus.Withdraw(broken != nil && len(mine) == 0 && len(keys) > 0)
 	added, removed := h.shard.set(mine)
+	h.leases.Request(leaseNames(added)...)
 	if len(removed) > 0 {
-		h.scheduler.StopWorkers(removed)
+		if errors.Is(broken, diskwatch.ErrHung) {
+			// Transactions that wait for the disk have locked the leases. Workers end as after a lost lease.
+			h.deps.DB.Disconnect()
+		} else {
+			h.scheduler.StopWorkers(removed)
+		}
 		if err := h.leases.Resign(ctx, leaseNames(removed)...); err != nil {
 			return fmt.Errorf("resign leases of identities: %w", err)
 		}
 	}
-	h.leases.Request(leaseNames(added)...)
 	if len(added) > 0 {
 		return h.leases.Renew(ctx)
 	}
@@ -71,8 +80,9 @@ func leaseNames(ids []wire.NodeID) []string {
 	return names
 }
 
-// runRebalancing calls rebalance until ctx ends.
-func (h *Holder) runRebalancing(ctx context.Context) error {
+// runRebalancing repeats one step of rebalance until ctx ends. Each step has its own loop, so that a disk that hangs
+// does not stop the leases from moving.
+func (h *Holder) runRebalancing(ctx context.Context, step func(context.Context) error) error {
 	tick := time.NewTicker(h.cfg.LeaseTTL / 5)
 	defer tick.Stop()
 	for {
@@ -81,7 +91,7 @@ func (h *Holder) runRebalancing(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		if err := h.rebalance(ctx); err != nil && ctx.Err() == nil {
+		if err := step(ctx); err != nil && ctx.Err() == nil {
 			h.deps.Log.Warn("rebalancing identities failed; retrying", "err", err)
 		}
 	}

@@ -147,7 +147,7 @@ func (m *Monitor) services(now time.Time) (out []*pb.Service) {
 	add(Postgres, v.database == nil, nil, "Figures are the last known ones; history and explorer are missing.")
 	add(nats, v.bus == nil, nil, "Sync, peers and settings are the last known ones; actions fail.")
 	out[0].Error, out[1].Error = textOf(v.database), textOf(cmp.Or(v.bus, v.replication))
-	if v.bus == nil {
+	if v.bus == nil && (v.gossip == nil || v.database == nil) { // without Postgres, replicas accept no requests
 		add(contract.GossipService, v.gossip == nil, nil, "Sync and peers are unknown; nothing is published.")
 	}
 	if v.database != nil {

@@ -44,6 +44,8 @@ type Node interface {
 type Keys interface {
 	// Identities returns those that take part.
 	Identities() []wire.NodeID
+	// Holder returns the replica that signs for an identity.
+	Holder(wire.NodeID) string
 	// Sign and Prove return the result of an item at its index.
 	Sign(context.Context, []contract.SignItem) []contract.SignResult
 	Prove(context.Context, []contract.VRFItem) []contract.VRFResult

@@ -3,6 +3,7 @@ package hare_test
 import (
 	"context"
 	"crypto/ed25519"
+	"strconv"
 	"strings"
 	"time"
 
@@ -195,3 +196,5 @@ func (n *node) result(layer wire.LayerID) ([]wire.ProposalID, bool) {
 }
 
 var _ protocol.Oracle = (*lockedOracle)(nil)
+
+func (*node) Holder(id wire.NodeID) string { return strconv.Itoa(int(id[0] % 2)) }

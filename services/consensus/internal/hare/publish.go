@@ -41,12 +41,19 @@ type roundResult struct {
 
 // sign requests a round's signatures. Messages without one are not published.
 func (d *Driver) sign(v *version, e protocol.Sign) {
-	of := &roundResult{Sign: e, chunks: (len(e.Messages) + signChunk - 1) / signChunk}
-	for messages := range slices.Chunk(e.Messages, signChunk) {
-		d.spawn(func(ctx context.Context) {
-			signed, refusal := d.signatures(ctx, messages)
-			_ = d.post(ctx, func() { d.signed(v, of, signed, len(messages)-len(signed), refusal) })
-		})
+	of, byHolder := &roundResult{Sign: e}, make(map[string][]*wire.HareMessage)
+	for _, m := range e.Messages {
+		holder := d.deps.Keys.Holder(m.Sender)
+		byHolder[holder] = append(byHolder[holder], m)
+	}
+	for _, held := range byHolder {
+		for messages := range slices.Chunk(held, signChunk) {
+			of.chunks++
+			d.spawn(func(ctx context.Context) {
+				signed, refusal := d.signatures(ctx, messages)
+				_ = d.post(ctx, func() { d.signed(v, of, signed, len(messages)-len(signed), refusal) })
+			})
+		}
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 // ErrNoBeacon means that the epoch's beacon is not known, without which no identity can vote.
 var ErrNoBeacon = errors.New("the epoch has no beacon")
 
-// ErrNotSigned means that activation signed none of the proposals of a layer.
+// ErrNotSigned means that a replica of activation signed none of its proposals of a layer.
 var ErrNotSigned = errors.New("no proposal was signed")
 
 // Node is the part of consensus's state that building uses; *engine.Engine implements it.
@@ -45,6 +45,7 @@ type Node interface {
 // Signer signs for local identities; *signer.Signer implements it.
 type Signer interface {
 	Identities() []wire.NodeID
+	Holder(wire.NodeID) string
 	Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult
 	Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult
 }

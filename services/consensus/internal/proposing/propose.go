@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -47,7 +48,7 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		return 0, err
 	}
 	txs := b.transactions(ctx, layer, due)
-	works := make([]*work, len(due))
+	byHolder := make(map[string][]*work)
 	for i, m := range due {
 		d := proposal.Draft{
 			Layer: layer, Atx: m.atx, Smesher: m.node, Opinion: *opinion,
@@ -60,10 +61,32 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		}
 		w := &work{member: m, build: proposal.NewBuild(d)}
 		w.body = w.build.BallotBytes()
-		works[i] = w
+		holder := b.deps.Signer.Holder(m.node)
+		byHolder[holder] = append(byHolder[holder], w)
 	}
-	works = b.sign(ctx, signing.Ballot, works, func(w *work, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
-	works = b.sign(ctx, signing.Proposal, works, func(w *work, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
+	var holders actor.Group
+	var published atomic.Int64
+	for _, works := range byHolder {
+		holders.Go(func() error {
+			n, err := b.complete(ctx, layer, works)
+			published.Add(int64(n))
+			return err
+		})
+	}
+	if err = holders.Wait(); published.Load() > 0 {
+		b.deps.Metrics.build.Observe(b.deps.Now().Sub(began).Seconds())
+	}
+	return int(published.Load()), err
+}
+
+// complete signs and publishes the proposals of one holder, so that none waits for a frozen one.
+func (b *Builder) complete(ctx context.Context, layer wire.LayerID, due []*work) (int, error) {
+	// The rest of the time until the preround is for gossip.
+	until := time.Now().Add(b.clock.Start(layer).Add(b.params.Preround(layer) * 4 / 5).Sub(b.deps.Now()))
+	works := b.sign(ctx, until, signing.Ballot, due,
+		func(w *work, sig wire.EdSignature) { w.body = w.build.SignBallot(sig) })
+	works = b.sign(ctx, until, signing.Proposal, works,
+		func(w *work, sig wire.EdSignature) { w.proposal = w.build.Sign(sig) })
 	if len(works) == 0 {
 		return 0, fmt.Errorf("%w, of %d", ErrNotSigned, len(due))
 	}
@@ -74,7 +97,6 @@ func (b *Builder) propose(ctx context.Context, e *epoch, layer wire.LayerID, due
 		return 0, err
 	}
 	b.observe(layer, len(works))
-	b.deps.Metrics.build.Observe(b.deps.Now().Sub(began).Seconds())
 	return len(works), nil
 }
 
@@ -92,9 +114,13 @@ func (b *Builder) reserve(ctx context.Context, layer wire.LayerID, due []*member
 	return slices.DeleteFunc(due, func(m *member) bool { return !fresh[m.node] }), nil
 }
 
-// sign requests all signatures in one batch, and returns the works that were signed.
+// signPause is the pause before signatures are requested again.
+const signPause = 500 * time.Millisecond
+
+// sign requests all signatures in one batch, and returns the works that were signed. If it gets neither a signature
+// nor a refusal, the holder may soon have a successor, so it retries until a time.
 func (b *Builder) sign(
-	ctx context.Context, domain signing.Domain, works []*work, apply func(*work, wire.EdSignature),
+	ctx context.Context, until time.Time, domain signing.Domain, works []*work, apply func(*work, wire.EdSignature),
 ) []*work {
 	if len(works) == 0 {
 		return nil
@@ -103,8 +129,15 @@ func (b *Builder) sign(
 	for i, w := range works {
 		items[i] = contract.SignItem{NodeID: w.member.node, Domain: uint8(domain), Body: w.body}
 	}
+	decided := func(r contract.SignResult) bool {
+		return r.Outcome == contract.Signed || r.Outcome == contract.SignRefused
+	}
+	results := b.deps.Signer.Sign(ctx, items)
+	for !slices.ContainsFunc(results, decided) && time.Until(until) > signPause && actor.Sleep(ctx, signPause) == nil {
+		results = b.deps.Signer.Sign(ctx, items)
+	}
 	var signed []*work
-	for i, r := range b.deps.Signer.Sign(ctx, items) {
+	for i, r := range results {
 		if r.Outcome != contract.Signed {
 			b.deps.Log.Warn("proposal not signed", "domain", domain, telemetry.KeySmesher, works[i].member.node,
 				"outcome", r.Outcome, telemetry.KeyReason, r.Reason)
@@ -190,6 +223,8 @@ func (b *Builder) publish(ctx context.Context, layer wire.LayerID, works []*work
 // transactions selects the transactions of each proposal. While each of them can list the
 // whole mempool, one request is enough; if a request fails the proposal has none.
 func (b *Builder) transactions(ctx context.Context, layer wire.LayerID, due []*member) [][]wire.TransactionID {
+	ctx, cancel := context.WithTimeout(ctx, max(b.params.Preround(layer)/3, time.Second))
+	defer cancel()
 	out := make([][]wire.TransactionID, len(due))
 	count := func(m *member) uint32 { return uint32(len(m.schedule[layer]) * b.params.TxsPerProposal) }
 	least := count(due[0])

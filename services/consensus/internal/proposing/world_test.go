@@ -207,3 +207,5 @@ func (w *world) publish(proposals []*wire.Proposal) {
 	}
 	require.NoError(w.tb, db.Postgres(w.db, nil, nil).InsertBallots(w.tb.Context(), rows))
 }
+
+func (*world) Holder(wire.NodeID) string { return "" }

@@ -1,6 +1,7 @@
 package signer
 
 import (
+	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -8,9 +9,9 @@ import (
 
 func TestInParts_RequestsFitIntoMessages(t *testing.T) {
 	parts := func(items, size int) (lengths []int) {
-		inParts(func(int) int { return size }, func(_ string, at []int) {
+		inParts(func(int) int { return size }, func(_ context.Context, _ string, at []int) {
 			lengths = append(lengths, len(at))
-		})("", make([]int, items))
+		})(t.Context(), "", make([]int, items))
 		return lengths
 	}
 	require.Equal(t, []int{1000}, parts(1000, 400))

@@ -65,7 +65,7 @@ func (s *Signer) Identities() []wire.NodeID {
 func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract.SignResult {
 	results := make([]contract.SignResult, len(items))
 	s.follow(ctx, store.Column(items, func(i *contract.SignItem) wire.NodeID { return i.NodeID }),
-		inParts(func(i int) int { return len(items[i].Body) }, func(holder string, at []int) {
+		inParts(func(i int) int { return len(items[i].Body) }, func(ctx context.Context, holder string, at []int) {
 			reply, err := bus.Request(ctx, s.bus, contract.Sign(holder), contract.SignRequest{Items: pick(items, at)})
 			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 				return // the caller stopped waiting
@@ -85,7 +85,7 @@ func (s *Signer) Sign(ctx context.Context, items []contract.SignItem) []contract
 func (s *Signer) Prove(ctx context.Context, items []contract.VRFItem) []contract.VRFResult {
 	results := make([]contract.VRFResult, len(items))
 	s.follow(ctx, store.Column(items, func(i *contract.VRFItem) wire.NodeID { return i.NodeID }),
-		inParts(func(i int) int { return len(items[i].Message) }, func(holder string, at []int) {
+		inParts(func(i int) int { return len(items[i].Message) }, func(ctx context.Context, holder string, at []int) {
 			reply, err := bus.Request(ctx, s.bus, contract.ProveVRF(holder),
 				contract.VRFRequest{Items: pick(items, at)})
 			if err != nil && errors.Is(ctx.Err(), context.Canceled) {
@@ -108,8 +108,7 @@ const refreshTimeout = 250 * time.Millisecond
 // follow calls request for the holders of the items' identities. If items fail because their
 // identities have moved, it does so once more for their new holders.
 func (s *Signer) follow(
-	ctx context.Context, nodes []wire.NodeID, request func(holder string, at []int),
-	outcome func(i int) *contract.SignOutcome,
+	ctx context.Context, nodes []wire.NodeID, request request, outcome func(i int) *contract.SignOutcome,
 ) {
 	before, by := s.snapshot(), make(map[string][]int)
 	for i, id := range nodes {
@@ -119,16 +118,16 @@ func (s *Signer) follow(
 			*outcome(i) = contract.SignNotHeld
 		}
 	}
-	forEachHolder(by, request)
+	s.forEachHolder(ctx, nodes, by, request)
 	var failed []int
 	for i := range nodes {
 		if o := *outcome(i); o == contract.SignNotHeld || o == contract.SignUnknown {
 			failed = append(failed, i)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, refreshTimeout)
+	refreshing, cancel := context.WithTimeout(ctx, refreshTimeout)
 	defer cancel()
-	if len(failed) == 0 || s.Refresh(ctx) != nil {
+	if len(failed) == 0 || s.Refresh(refreshing) != nil {
 		return
 	}
 	clear(by)
@@ -138,7 +137,7 @@ func (s *Signer) follow(
 			by[holder], *outcome(i) = append(by[holder], i), contract.SignUnknown
 		}
 	}
-	forEachHolder(by, request)
+	s.forEachHolder(ctx, nodes, by, request)
 }
 
 // snapshot returns the holders. Refresh replaces the map, and never changes it.
@@ -149,13 +148,42 @@ func (s *Signer) snapshot() map[wire.NodeID]string {
 }
 
 // forEachHolder calls request for all holders in parallel, with the indices of their items.
-func forEachHolder(by map[string][]int, request func(holder string, at []int)) {
+func (s *Signer) forEachHolder(ctx context.Context, nodes []wire.NodeID, by map[string][]int, request request) {
 	var group actor.Group
 	for holder, at := range by {
-		group.Spawn(func() { request(holder, at) })
+		ctx, cancel := context.WithCancel(ctx)
+		group.Spawn(func() {
+			defer cancel()
+			request(ctx, holder, at)
+		})
+		group.Spawn(func() {
+			defer cancel()
+			s.awaitSuccessors(ctx, holder, pick(nodes, at))
+		})
 	}
 	group.Join()
 }
+
+// successorPoll is how often the leases are read while a holder does not reply.
+const successorPoll = time.Second
+
+// awaitSuccessors returns when other replicas hold all of some identities, or ctx ends. A holder that is only slow
+// retains them.
+func (s *Signer) awaitSuccessors(ctx context.Context, holder string, nodes []wire.NodeID) {
+	for actor.Sleep(ctx, successorPoll) == nil {
+		rows, _ := s.db.HeldIdentities(ctx) // after an error none has moved
+		moved := make(map[wire.NodeID]bool, len(rows))
+		for _, r := range rows {
+			moved[r.Node] = r.Replica != holder
+		}
+		if !slices.ContainsFunc(nodes, func(id wire.NodeID) bool { return !moved[id] }) {
+			return
+		}
+	}
+}
+
+// Holder returns the replica that signs for an identity; empty if none does.
+func (s *Signer) Holder(id wire.NodeID) string { return s.snapshot()[id] }
 
 func pick[T any](items []T, at []int) []T {
 	if len(at) == len(items) {

@@ -27,26 +27,33 @@ func New(db *store.DB, instance string, ttl time.Duration, wait func() time.Dura
 	return &Member{db: db, instance: instance, ttl: ttl, wait: wait}
 }
 
+// rankSQL is 0 for a member that works, 1 for one that has just joined or returned, and 2 for one that cannot work.
+// The lowest rank wins.
+const rankSQL = `(waits_until > now())::int + (waits_until = 'infinity')::int`
+
 // Heartbeat renews the membership with the identities whose keys the process has, and returns those
-// that it should hold.
-func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.NodeID, error) {
+// that it should hold. A process that is not able to work gets only those that no able one has.
+func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID, able bool) ([]wire.NodeID, error) {
 	flat := make([]byte, 0, 32*len(keys))
 	for i := range keys {
 		flat = append(flat, keys[i][:]...)
 	}
 	var others []other
-	var waits bool
+	var rank int
 	stopped := make(map[wire.NodeID]bool)
 	b := new(pgx.Batch)
-	b.Queue(`INSERT INTO members (instance, identities, expires_at, waits_until)
-		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3), now() + make_interval(secs => $4))
-		ON CONFLICT (instance) DO UPDATE SET identities = excluded.identities, expires_at = excluded.expires_at
-		RETURNING waits_until > now()`,
-		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds()).QueryRow(func(row pgx.Row) error {
-		return row.Scan(&waits)
+	b.Queue(`INSERT INTO members AS m (instance, identities, expires_at, waits_until)
+		VALUES ($1, $2, clock_timestamp() + make_interval(secs => $3),
+			CASE WHEN $5 THEN now() + make_interval(secs => $4) ELSE 'infinity' END)
+		ON CONFLICT (instance) DO UPDATE SET identities = excluded.identities, expires_at = excluded.expires_at,
+			waits_until = CASE WHEN $5 AND m.waits_until < 'infinity' AND m.expires_at > now() THEN m.waits_until
+				ELSE excluded.waits_until END
+		RETURNING `+rankSQL,
+		m.instance, flat, m.ttl.Seconds(), m.wait().Seconds(), able).QueryRow(func(row pgx.Row) error {
+		return row.Scan(&rank)
 	})
 	b.Queue(`DELETE FROM members WHERE expires_at < clock_timestamp() - interval '1 day'`)
-	b.Queue(`SELECT instance, identities, waits_until > now() FROM members WHERE expires_at > clock_timestamp()
+	b.Queue(`SELECT instance, identities, `+rankSQL+` FROM members WHERE expires_at > clock_timestamp()
 		AND instance <> $1`, m.instance).
 		Query(func(rows pgx.Rows) (err error) {
 			others, err = pgx.CollectRows(rows, scanOther)
@@ -60,19 +67,19 @@ func (m *Member) Heartbeat(ctx context.Context, keys []wire.NodeID) ([]wire.Node
 	if err := m.db.SendBatch(ctx, b).Close(); err != nil {
 		return nil, fmt.Errorf("share identities: %w", err)
 	}
-	return m.shard(keys, waits, others, stopped), nil
+	return m.shard(keys, rank, others, stopped), nil
 }
 
 // other is another member whose heartbeat has not expired.
 type other struct {
 	instance string
-	waits    bool
+	rank     int
 	keys     map[wire.NodeID]struct{}
 }
 
 func scanOther(row pgx.CollectableRow) (o other, err error) {
 	var flat []byte
-	if err = row.Scan(&o.instance, &flat, &o.waits); err != nil {
+	if err = row.Scan(&o.instance, &flat, &o.rank); err != nil {
 		return o, err
 	}
 	o.keys = make(map[wire.NodeID]struct{}, len(flat)/32)
@@ -82,23 +89,23 @@ func scanOther(row pgx.CollectableRow) (o other, err error) {
 	return o, nil
 }
 
-func (m *Member) shard(keys []wire.NodeID, waits bool, others []other, stopped map[wire.NodeID]bool) []wire.NodeID {
+func (m *Member) shard(keys []wire.NodeID, rank int, others []other, stopped map[wire.NodeID]bool) []wire.NodeID {
 	mine := make([]wire.NodeID, 0, len(keys))
 	for _, id := range keys {
-		if !stopped[id] && m.wins(id, waits, others) {
+		if !stopped[id] && m.wins(id, rank, others) {
 			mine = append(mine, id)
 		}
 	}
 	return mine
 }
 
-func (m *Member) wins(id wire.NodeID, waits bool, others []other) bool {
+func (m *Member) wins(id wire.NodeID, rank int, others []other) bool {
 	mine := weight(m.instance, id)
 	for i := range others {
-		if _, ok := others[i].keys[id]; !ok || others[i].waits && !waits {
+		if _, ok := others[i].keys[id]; !ok || others[i].rank > rank {
 			continue
 		}
-		if waits && !others[i].waits {
+		if others[i].rank < rank {
 			return false
 		}
 		if w := weight(others[i].instance, id); bytes.Compare(w[:], mine[:]) > 0 {

@@ -24,13 +24,13 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	for i := range 4 {
 		members = append(members,
 			New(database, fmt.Sprint("process ", i), time.Hour, func() time.Duration { return 0 }))
-		_, err := members[i].Heartbeat(t.Context(), keys)
+		_, err := members[i].Heartbeat(t.Context(), keys, true)
 		require.NoError(t, err)
 	}
 	owners := func(of []*Member) map[wire.NodeID]*Member {
 		got := make(map[wire.NodeID]*Member)
 		for _, m := range of {
-			share, err := m.Heartbeat(t.Context(), keys)
+			share, err := m.Heartbeat(t.Context(), keys, true)
 			require.NoError(t, err)
 			require.Greater(t, len(share), len(keys)/len(of)*3/4, "shares are about equal")
 			for _, id := range share {
@@ -52,17 +52,17 @@ func TestMember_EachIdentityHasOneOwner(t *testing.T) {
 	_, err := database.Exec(t.Context(),
 		"UPDATE members SET expires_at = now() - interval '1 s' WHERE instance <> 'process 0'")
 	require.NoError(t, err)
-	share, err := members[0].Heartbeat(t.Context(), keys)
+	share, err := members[0].Heartbeat(t.Context(), keys, true)
 	require.NoError(t, err)
 	require.Len(t, share, len(keys))
 	// Members get neither exported identities nor those without a key.
 	_, err = database.Exec(t.Context(), "INSERT INTO signing_records VALUES ($1, 'retired')", keys[7][:])
 	require.NoError(t, err)
-	_, err = members[1].Heartbeat(t.Context(), keys[:10])
+	_, err = members[1].Heartbeat(t.Context(), keys[:10], true)
 	require.NoError(t, err)
-	first, err := members[0].Heartbeat(t.Context(), keys)
+	first, err := members[0].Heartbeat(t.Context(), keys, true)
 	require.NoError(t, err)
-	second, err := members[1].Heartbeat(t.Context(), keys[:10])
+	second, err := members[1].Heartbeat(t.Context(), keys[:10], true)
 	require.NoError(t, err)
 	require.Len(t, append(first, second...), len(keys)-1)
 	require.NotContains(t, append(first, second...), keys[7])
@@ -75,7 +75,7 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 		keys[i][0] = byte(i)
 	}
 	share := func(m *Member) int {
-		ids, err := m.Heartbeat(t.Context(), keys)
+		ids, err := m.Heartbeat(t.Context(), keys, true)
 		require.NoError(t, err)
 		return len(ids)
 	}
@@ -89,4 +89,16 @@ func TestMember_WaitsForGracefulShutdown(t *testing.T) {
 	require.NoError(t, err)
 	require.InDelta(t, 50, share(next), 20)
 	require.Equal(t, 100, share(old)+share(next))
+
+	unable := func(m *Member) int {
+		ids, err := m.Heartbeat(t.Context(), keys, false)
+		require.NoError(t, err)
+		return len(ids)
+	}
+	require.Zero(t, unable(next))
+	require.Equal(t, 100, share(old))
+	require.Equal(t, 100, unable(old)+unable(next), "without an able member, all retain their shares")
+	require.Equal(t, 100, share(next), "a member that waits is better than one that cannot work")
+	require.Equal(t, 100, share(old))
+	require.Zero(t, share(next), "a member that returns waits again")
 }

@@ -5,7 +5,9 @@ SELECT * FROM unnest($1::bytea[], $2::text[], $3::smallint[], $4::bigint[], $5::
 -- name: begin
 -- The commit waits for the disk, and for the synchronous standby where there is one,
 -- whatever the server's default. Plans depend on how many identities are asked for.
-SELECT set_config('synchronous_commit', 'on', true), set_config('plan_cache_mode', 'force_custom_plan', true)
+-- A process whose journal hangs must not retain the rows that its successor needs.
+SELECT set_config('synchronous_commit', 'on', true), set_config('plan_cache_mode', 'force_custom_plan', true),
+	set_config('idle_in_transaction_session_timeout', '10s', true)
 
 -- name: cancel
 WITH r AS (

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/smeshery/smeshery/internal/platform/diskwatch"
+)
+
+var errCutOff = errors.New("postgres does not reply")
+
+// services returns those that run.
+func (n *Node) services() map[string]running {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return maps.Clone(n.running)
+}
+
+// setCutOff leaves requests to other replicas while Postgres does not reply. A leader cannot learn in that time that it
+// has a successor, and would go on receiving its requests.
+func (n *Node) setCutOff(cutOff bool) {
+	if was := n.cutOff.Swap(cutOff); n.server != nil || !was && !cutOff {
+		return
+	}
+	for _, r := range n.services() {
+		r.bus.Withdraw(cutOff && r.db != nil)
+	}
+}
+
+// writable returns why a service cannot write its files. That is not known while it waits for Postgres.
+func (n *Node) writable(r running) error {
+	if s, ok := r.service.(interface{ Writable() error }); ok && !n.cutOff.Load() {
+		return s.Writable()
+	}
+	return nil
+}
+
+// alive returns an error only if a restart may help: a system call that hangs can outlast the repair of its disk.
+// A restart brings back no server and makes no volume writable, and it would end the report of the problem.
+func (n *Node) alive() error {
+	for name, r := range n.services() {
+		if err := n.writable(r); errors.Is(err, diskwatch.ErrHung) {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// measureHealth exports what keeps services from working. The metrics of their pools do so for Postgres.
+func (n *Node) measureHealth(unable *prometheus.GaugeVec) {
+	for name, r := range n.services() {
+		disconnected := r.bus.Ready()
+		if disconnected != nil && (n.server != nil || r.service.Ready() == nil) { // it restarts, or needs no NATS
+			disconnected = nil
+		}
+		for cause, err := range map[string]error{"nats": disconnected, "disk": n.writable(r)} {
+			if gauge := unable.WithLabelValues(name, cause); err != nil && !n.cutOff.Load() {
+				gauge.Set(1)
+			} else {
+				gauge.Set(0)
+			}
+		}
+	}
+}

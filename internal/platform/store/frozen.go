@@ -1,0 +1,43 @@
+package store
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/smeshery/smeshery/internal/platform/actor"
+	"github.com/smeshery/smeshery/internal/platform/telemetry"
+)
+
+// TerminateFrozen ends the sessions of other replicas that block this pool and have sent no statement for the time of
+// silence, until ctx ends. Its own statements show that this process runs. So a transaction of a running process may
+// take any time. It needs Config.Replicated, and has a connection of its own, because all others may be waiting.
+func (db *DB) TerminateFrozen(ctx context.Context, silence time.Duration, log *slog.Logger) {
+	for ctx.Err() == nil {
+		err := db.terminateFrozen(ctx, silence, log)
+		if actor.Sleep(ctx, silence/4) == nil && Permanent(err) { // services report an unavailable server
+			log.Warn("terminating sessions of frozen replicas failed", telemetry.KeyErr, err)
+		}
+	}
+}
+
+func (db *DB) terminateFrozen(ctx context.Context, silence time.Duration, log *slog.Logger) error {
+	cfg := db.Config().ConnConfig
+	cfg.Tracer = nil
+	_ = db.sockets.beforeConnect(ctx, cfg) // it never fails
+	conn, err := connect(ctx, cfg)         // only the login, and not its role, may end its sessions
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(ctx) }()
+	for actor.Sleep(ctx, silence/4) == nil {
+		terminated, err := conn.Exec(ctx, statement("terminate_frozen"), silence.Seconds())
+		if err != nil {
+			return err
+		}
+		if n := terminated.RowsAffected(); n > 0 {
+			log.Warn("sessions of a frozen replica terminated", "count", n)
+		}
+	}
+	return nil
+}

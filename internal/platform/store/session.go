@@ -1,0 +1,68 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// ErrPooler is returned for a connection pooler that does not give each client a session of its own.
+var ErrPooler = errors.New("the connection pooler shares sessions among clients, but roles, settings and prepared " +
+	"statements belong to a session; set its pool_mode to session, or connect to Postgres directly")
+
+// session configures new connections with a statement. Poolers refuse most settings as parameters of a login, and
+// target_session_attrs=read-write would refuse a login that is read-only.
+type session struct {
+	settings map[string]string
+	// checked is set once a pooler is known to be in session mode.
+	checked atomic.Bool
+}
+
+func newSession(settings map[string]string) *session { return &session{settings: settings} }
+
+// start also has the server end connections to dead machines within half a minute, unless the URL has other values.
+// With the defaults, their locks would last for hours.
+func (s *session) start(ctx context.Context, conn *pgx.Conn) error {
+	settings, cfg := map[string]string{
+		"tcp_keepalives_idle": "10", "tcp_keepalives_interval": "5",
+		"tcp_keepalives_count": "3", "tcp_user_timeout": "25000",
+	}, conn.Config()
+	maps.DeleteFunc(settings, func(name, _ string) bool { return cfg.RuntimeParams[name] != "" })
+	maps.Copy(settings, s.settings)
+	names := slices.Collect(maps.Keys(settings))
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second) // a pool connects without a deadline
+	defer cancel()
+	var backend uint32
+	err := conn.QueryRow(ctx, statement("configure"), pgx.QueryExecModeExec, names,
+		Column(names, func(name *string) string { return settings[*name] })).Scan(&backend, nil)
+	if err != nil || backend == conn.PgConn().PID() || s.checked.Load() { // a pooler makes up a process id
+		return err
+	}
+	err = requireSessionMode(ctx, conn, backend)
+	s.checked.Store(err == nil)
+	return err
+}
+
+// requireSessionMode checks that a connection stays with its backend, and that a second one never gets that backend.
+func requireSessionMode(ctx context.Context, conn *pgx.Conn, backend uint32) error {
+	second, err := pgx.ConnectConfig(ctx, conn.Config())
+	if err != nil {
+		return err
+	}
+	defer func() { _ = second.Close(ctx) }()
+	for _, c := range slices.Repeat([]*pgx.Conn{second, conn}, 4) {
+		var now uint32
+		if err := c.QueryRow(ctx, "SELECT pg_backend_pid()", pgx.QueryExecModeExec).Scan(&now); err != nil {
+			return err
+		}
+		if (now == backend) != (c == conn) {
+			return ErrPooler
+		}
+	}
+	return nil
+}
