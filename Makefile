@@ -241,7 +241,10 @@ system-test-first:
 system-test-second:
 	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)' ./test
 
-.PHONY: replicas-test
+.PHONY: replicas-test accidents-test
+accidents-test: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of six sequences
+	$(TEST) -count=1 -timeout 0 -v ./test/accidents -rounds $(or $(ROUNDS),2)
+
 replicas-test: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 
