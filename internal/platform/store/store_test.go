@@ -8,7 +8,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -272,22 +271,30 @@ func TestRequireDurable(t *testing.T) {
 	}))
 }
 
-// Sessions of a machine that lost power must end, to release their locks.
+// The server ends connections to dead machines. It shows these settings only on a TCP connection.
 func TestOpen_DeadConnections(t *testing.T) {
 	t.Parallel()
-	url := storetest.URL(t, alpha)
+	dir, pid := t.TempDir(), os.Getpid()
+	host := fmt.Sprintf("127.%d.%d.%d", 64+pid>>16, pid>>8&255, pid&255)
+	settings := map[string]string{"listen_addresses": host, "fsync": "off"}
+	server := storetest.Server(t, dir, settings)
+	require.NoError(t, store.Migrate(t.Context(), server.URL(server.Database()), alpha))
+	server.Stop(t.Context())
+	rules := []byte("local all all trust\nhost all all 127.0.0.0/8 trust\n")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "data", "pg_hba.conf"), rules, 0o600))
+	server = storetest.Server(t, dir, settings)
+	url := "postgres:///" + server.Database() + "?sslmode=disable&user=smeshery&host=" + host
 	conn, err := store.Connect(t.Context(), url)
 	require.NoError(t, err)
 	defer func() { _ = conn.Close(context.WithoutCancel(t.Context())) }()
 	for _, q := range []store.Querier{conn, storetest.Open(t, url, "alpha")} {
-		// On a Unix socket their values read as 0.
-		rows, err := q.Query(t.Context(), `SELECT source FROM pg_settings WHERE name IN
+		rows, err := q.Query(t.Context(), `SELECT setting FROM pg_settings WHERE name IN
 			('tcp_keepalives_count', 'tcp_keepalives_idle', 'tcp_keepalives_interval', 'tcp_user_timeout')
 			ORDER BY name`)
 		require.NoError(t, err)
 		got, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		require.NoError(t, err)
-		require.Equal(t, slices.Repeat([]string{"session"}, 4), got)
+		require.Equal(t, []string{"3", "10", "5", "25000"}, got)
 	}
 }
 
