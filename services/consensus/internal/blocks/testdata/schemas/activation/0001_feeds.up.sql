@@ -6,3 +6,4 @@ CREATE TABLE atxs (
 );
 CREATE TABLE malicious (seq bigint NOT NULL UNIQUE, node_id bytea PRIMARY KEY, received bigint NOT NULL);
 CREATE TABLE lease (name text PRIMARY KEY, term bigint NOT NULL, holder text NOT NULL, expires_at timestamptz NOT NULL);
+CREATE TABLE signing_records (node_id bytea PRIMARY KEY, stopped boolean NOT NULL);
