@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/config"
+	"github.com/smeshery/smeshery/internal/platform/clock"
 	"github.com/smeshery/smeshery/internal/testutil/porttest"
 	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -118,7 +119,11 @@ func (w *world) epoch() wire.EpochID { return w.params.Epoch(w.params.Clock().La
 
 // pass lets the network run until the next time that is so far into an epoch.
 func (w *world) pass(moment time.Duration) {
-	time.Sleep((moment + w.period - time.Since(w.params.Genesis.Time)%w.period) % w.period)
+	at := w.params.Clock().Start(w.params.FirstLayer(w.epoch())).Add(moment)
+	if at.Before(time.Now()) {
+		at = at.Add(w.period)
+	}
+	_ = clock.Clock{Now: time.Now}.Sleep(w.t.Context(), at) // it fails only after the test
 }
 
 // snapshot exports the founder's history.

@@ -99,7 +99,8 @@ func (f *farm) runCopy() {
 	f.shell("cp", "-a", f.backup, dir)
 	require.NoError(f.t, os.RemoveAll(filepath.Join(dir, "p2p")))
 	twin := f.launch(dir)
-	time.Sleep(f.w.period)
+	f.w.pass(0)
+	f.w.pass(f.w.period - layer) // it had its chance to publish, register and vote
 	twin.Interrupt()
 	require.NoError(f.t, os.RemoveAll(dir))
 }

@@ -18,13 +18,14 @@ import (
 const (
 	// requestKeys takes the answer to the last request, and leaves one for the identities $2 that are not retired.
 	// Its answer is read from before the change.
-	requestKeys = `WITH expired AS (
-		DELETE FROM key_requests WHERE created < now() - interval '1 hour' AND recipient <> $1
+	requestKeys = `WITH abandoned AS (
+		DELETE FROM key_requests
+		WHERE recipient <> $1 AND (instance = $3 OR instance NOT IN (SELECT instance FROM members))
 	), requested AS (
-		INSERT INTO key_requests (recipient, identities)
-		SELECT $1, string_agg(node_id, '') FROM signing_records
+		INSERT INTO key_requests (recipient, instance, identities)
+		SELECT $1, $3, string_agg(node_id, '') FROM signing_records
 		WHERE node_id = ANY ($2::bytea[]) AND state <> 'retired' HAVING count(*) > 0
-		ON CONFLICT (recipient) DO UPDATE SET identities = excluded.identities, sealed = NULL, created = now()
+		ON CONFLICT (recipient) DO UPDATE SET identities = excluded.identities, sealed = NULL
 	) SELECT (SELECT sealed FROM key_requests WHERE recipient = $1)`
 	openRequests  = `SELECT recipient, identities FROM key_requests WHERE sealed IS NULL AND recipient <> $1`
 	answerRequest = `UPDATE key_requests SET sealed = $2 WHERE recipient = $1`
@@ -105,7 +106,8 @@ func (h *Holder) filesOf(ids []byte) (files []keyfile.Identity) {
 // receiveKeys requests keys, and stores those that have arrived.
 func (h *Holder) receiveKeys(ctx context.Context, recipient keyfile.Recipient, missing [][]byte) error {
 	var sealed []byte
-	if err := h.deps.DB.QueryRow(ctx, requestKeys, recipient.Public(), missing).Scan(&sealed); sealed == nil {
+	err := h.deps.DB.QueryRow(ctx, requestKeys, recipient.Public(), missing, h.cfg.Replica).Scan(&sealed)
+	if sealed == nil {
 		return err
 	}
 	files, err := recipient.Open(h.cfg.TransferSecret, sealed)
