@@ -91,7 +91,7 @@ func (o *Observer) examine(topic contract.GossipTopic, body []byte) error {
 }
 
 func (o *Observer) note(id wire.NodeID, signed []byte, format string, args ...any) {
-	key, hash := once{id, fmt.Sprintf(format, args...)}, wire.Hash32(wire.Sum(signed))
+	key, hash := once{id, fmt.Sprintf(format, args...)}, wire.Sum(signed)
 	if first, found := o.first[key]; !found {
 		o.first[key] = hash
 	} else if first != hash {
