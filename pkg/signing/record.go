@@ -39,12 +39,20 @@ func (r *Record) Check(s Slot, hash wire.Hash32) Verdict {
 	if s.Kind == SlotATX && r.closedATXs.check(Mark{Major: s.Major}) == Closed {
 		return Closed
 	}
-	return r.kinds[s.Kind-1].check(Mark{s.Major, s.Minor, hash})
+	return r.kinds[s.Kind-1].check(markOf(s, hash))
+}
+
+// markOf ignores the round of an ATX, which has none.
+func markOf(s Slot, hash wire.Hash32) Mark {
+	if s.Kind == SlotATX && s.Minor != AllRounds {
+		s.Minor = 0
+	}
+	return Mark{s.Major, s.Minor, hash}
 }
 
 // Add records a signature in a guarded slot. The hash is zero if the signed bytes are not known.
 func (r *Record) Add(s Slot, hash wire.Hash32) {
-	r.marksOf(s.Kind, s.Minor).add(Mark{s.Major, s.Minor, hash}, depth(s.Kind))
+	r.marksOf(s.Kind, s.Minor).add(markOf(s, hash), depth(s.Kind))
 	r.normalize()
 }
 
@@ -55,9 +63,17 @@ func (r *Record) marksOf(kind SlotKind, minor uint32) *marks {
 	return &r.kinds[kind-1]
 }
 
-// normalize drops closed epochs that the last ATX has passed.
+// normalize drops closed epochs that the last ATX has reached. If its own epoch was closed, another ATX may have been
+// signed in it, so its bytes count as unknown, and are not signed again.
 func (r *Record) normalize() {
-	if last, signed := r.LastATX(); signed && r.closedATXs.lowest() <= uint32(last) {
+	last, signed := r.LastATX()
+	if !signed || r.closedATXs.n == 0 {
+		return
+	}
+	if r.closedATXs.lowest() >= uint32(last) {
+		r.kinds[SlotATX-1].list[0].Hash = wire.Hash32{}
+	}
+	if r.closedATXs.lowest() <= uint32(last) {
 		r.closedATXs = marks{}
 	}
 }

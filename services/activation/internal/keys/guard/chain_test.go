@@ -40,6 +40,9 @@ func TestSign_ATXOnlyOnTheLastOne(t *testing.T) {
 		require.Equal(t, []Outcome{Refused, Refused, Refused},
 			n.sign(g, atx(6, 1), after(first, 6, 1), after(after(first, 2, 2), 6, 1)))
 	}
+	n.storeATX(2)
+	_, err := n.db.Exec(t.Context(), "UPDATE atxs SET id = $1", new(second.ATX.ID())[:])
+	require.NoError(t, err)
 	v2 := &wire.ActivationTxV2{PublishEpoch: 6, PreviousATXs: []wire.ATXID{second.ATX.ID()}}
 	merged, next := *v2, *v2
 	merged.PreviousATXs = append(merged.PreviousATXs, wire.ATXID{1})
