@@ -118,7 +118,7 @@ func (f *farm) awaitActive() {
 }
 
 // settle waits until each identity has published in a later epoch. If one cannot, because a restart has lost its last
-// ATX, the farm gives up its identities.
+// ATX, the farm replaces its identities.
 func (f *farm) settle() {
 	f.t.Helper()
 	since, broken := f.w.epoch(), false

@@ -73,7 +73,7 @@ func (c Clock) WithDeadline(ctx context.Context, at time.Time) (context.Context,
 	return ctx, func() { cancel(context.Canceled) }
 }
 
-// Mark is a time of a wall clock that goes on with the machine's monotonic clock, which cannot be set.
+// Mark is a time of a wall clock that advances with the machine's monotonic clock, which cannot be set.
 type Mark struct{ wall, monotonic time.Time }
 
 // MarkAt returns the mark of a time that was read just now.

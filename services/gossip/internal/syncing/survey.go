@@ -132,7 +132,7 @@ func (v *survey) next() []peer.ID {
 }
 
 // over reports whether waiting longer is useless. A peer that stalls looks like an honest one that is busy, so the
-// survey goes on without it only after a time in which nothing has arrived, and the node itself was not the cause.
+// survey ends without it only after a time in which nothing has arrived, and the node itself was not the cause.
 func (v *survey) over() bool {
 	if overdue, _ := v.deps.Peers.Backlog(); v.fetched.Swap(false) || overdue > 0 || !v.heard {
 		v.advanced = time.Now()

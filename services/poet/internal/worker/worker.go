@@ -32,7 +32,7 @@ type Config struct {
 	Provers int
 	// Nice lowers the priority of the working thread, 0 to 19.
 	Nice int
-	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work goes on.
+	// Paused reports whether the clock may be wrong. Then no round is closed, skipped or ended, but work continues.
 	Paused func() bool
 }
 

@@ -253,7 +253,7 @@ func (w *worker) resume(ctx context.Context, rows *rows, listed bool) error {
 // advance does the steps that are missing up to the PoST proof.
 func (w *worker) advance(ctx context.Context, c *challenge, rows *rows) error {
 	hash := c.hash(w.cfg.Network.ATXVersionAt(c.Publish))
-	progress := atx.Progress{ProofChosen: c.Ref != nil}
+	progress := atx.Progress{ProofChosen: c.Ref != nil, PostDone: rows.nipost != nil}
 	for rows.nipost == nil {
 		if err := w.backUpChallenge(c, rows.registrations); err != nil {
 			return err
