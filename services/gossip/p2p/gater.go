@@ -3,7 +3,6 @@ package p2p
 import (
 	"net/netip"
 	"sync"
-	"sync/atomic"
 
 	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/control"
@@ -23,28 +22,28 @@ type gater struct {
 	bans    bans
 	// networks are not dialled.
 	networks []netip.Prefix
+	// listening is closed when the host has opened its ports, or has failed to.
+	listening chan struct{}
 	// ready is closed when the host serves its peers. Connections are accepted then.
 	ready  chan struct{}
 	opened sync.Once
-	// network counts the peers; it exists only after the gater.
-	network atomic.Pointer[network.Network]
+	// network counts the peers; it is set before listening is closed.
+	network network.Network
 }
 
 var _ connmgr.ConnectionGater = (*gater)(nil)
 
-func (g *gater) peers() int {
-	if n := g.network.Load(); n != nil {
-		return len((*n).Peers())
-	}
-	return 0
-}
+func (g *gater) peers() int { return len(g.network.Peers()) }
 
 // admits reports whether connections to a peer are allowed.
 func (g *gater) admits(p libpeer.ID) bool {
 	return !g.blocked.contains(p) && !g.floods.excludes(p, g.floods.now()) && !g.bans.contains(p, g.floods.now())
 }
 
+// InterceptPeerDial waits for the ports, because libp2p dials static relays as soon as it exists. From a connection
+// with another port, a host behind a NAT would never learn its public address, and so could punch no hole.
 func (g *gater) InterceptPeerDial(p libpeer.ID) bool {
+	<-g.listening
 	return g.admits(p) && g.limits.MayDial(g.peers(), g.direct[p])
 }
 

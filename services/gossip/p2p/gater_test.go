@@ -3,6 +3,7 @@ package p2p
 import (
 	"net/netip"
 	"testing"
+	"testing/synctest"
 
 	"github.com/multiformats/go-multiaddr"
 	"github.com/stretchr/testify/require"
@@ -24,4 +25,17 @@ func TestGater_BlockedNetworks(t *testing.T) {
 			require.True(t, h.gate.InterceptAddrDial(h.direct[0].ID, a))
 		}
 	}
+}
+
+func TestGater_NoDialBeforeThePortsAreOpen(t *testing.T) {
+	g := listen(t, localConfig(t)).gate
+	synctest.Test(t, func(t *testing.T) {
+		g.listening = make(chan struct{})
+		allowed := make(chan bool, 1)
+		go func() { allowed <- g.InterceptPeerDial("relay") }()
+		synctest.Wait()
+		require.Empty(t, allowed)
+		close(g.listening)
+		require.True(t, <-allowed)
+	})
 }

@@ -91,11 +91,12 @@ func (h *Host) listen() error {
 		return err
 	}
 	h.gate = &gater{
-		limits:  peer.NewConnectionLimits(h.cfg.HighPeers, h.cfg.InboundFraction, h.cfg.OutboundFraction),
-		direct:  make(map[libpeer.ID]bool),
-		blocked: newBlocklist(h.cfg.Dir, h.log),
-		floods:  newFloods(),
-		ready:   make(chan struct{}),
+		limits:    peer.NewConnectionLimits(h.cfg.HighPeers, h.cfg.InboundFraction, h.cfg.OutboundFraction),
+		direct:    make(map[libpeer.ID]bool),
+		blocked:   newBlocklist(h.cfg.Dir, h.log),
+		floods:    newFloods(),
+		listening: make(chan struct{}),
+		ready:     make(chan struct{}),
 	}
 	if !h.cfg.PrivateNetwork {
 		h.gate.networks = h.cfg.Blocklist
@@ -118,13 +119,11 @@ func (h *Host) listen() error {
 	if h.cfg.Relay.HolePunching { // also without relays: go-spacemesh offers the protocol then (spec 08 §2.7)
 		options = append(options, libp2p.EnableHolePunching(holepunch.WithTracer(h.activity)))
 	}
-	options = append(options, relays, libp2p.Identity(key), libp2p.ConnectionGater(h.gate),
+	options = append(options, relays, libp2p.Identity(key),
 		libp2p.BandwidthReporter(h.activity), libp2p.SwarmOpts(swarm.WithMetricsTracer(dials{h.metrics})))
-	if h.libp2p, err = newHost(h.cfg.AcceptQueue, addresses, options...); err != nil {
+	if h.libp2p, err = newHost(h.gate, h.cfg.AcceptQueue, addresses, options...); err != nil {
 		return err
 	}
-	connected := h.libp2p.Network()
-	h.gate.network.Store(&connected)
 	for _, p := range h.direct {
 		h.libp2p.ConnManager().Protect(p.ID, "direct")
 	}
@@ -135,16 +134,19 @@ func (h *Host) listen() error {
 var acceptQueue sync.Mutex
 
 // newHost returns a host that accepts no further connections while so many wait to be handled.
-func newHost(queue int, addresses []multiaddr.Multiaddr, options ...libp2p.Option) (host.Host, error) {
+func newHost(g *gater, queue int, addresses []multiaddr.Multiaddr, options ...libp2p.Option) (host.Host, error) {
 	acceptQueue.Lock()
 	defer acceptQueue.Unlock()
 	upgrader.AcceptQueueLength = queue
 	// If libp2p.New itself cannot listen, it leaves its goroutines running.
-	h, err := libp2p.New(append(options, libp2p.NoListenAddrs)...)
+	h, err := libp2p.New(append(options, libp2p.ConnectionGater(g), libp2p.NoListenAddrs)...)
 	if err != nil {
 		return nil, err
 	}
-	if err := h.Network().Listen(addresses...); err != nil {
+	g.network = h.Network()
+	err = g.network.Listen(addresses...)
+	close(g.listening)
+	if err != nil {
 		return nil, errors.Join(err, h.Close())
 	}
 	return h, nil

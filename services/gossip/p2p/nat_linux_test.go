@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -81,7 +82,10 @@ func TestNAT_Host(t *testing.T) {
 	if !n.Server {
 		c.Relay.Static, c.Reachability = []string{n.Relay}, peer.ReachabilityPrivate
 	}
-	h := listen(t, c)
+	c.LibraryLog = slog.LevelDebug
+	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{Level: c.LibraryLog}))})
+	require.NoError(t, err)
+	defer h.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
 		defer cancel()
@@ -103,12 +107,16 @@ func (n natHost) start(t *testing.T, namespace string) func() contract.HostReply
 	require.NoError(t, err)
 	host := exec.Command("ip", "netns", "exec", namespace, os.Args[0], "-test.run=^TestNAT_Host$")
 	host.Env = append(os.Environ(), natVariable+"="+string(settings))
+	var log strings.Builder
+	host.Stdout, host.Stderr = &log, &log
 	input, err := host.StdinPipe()
 	require.NoError(t, err)
 	require.NoError(t, host.Start())
 	t.Cleanup(func() {
 		_ = input.Close()
-		_ = host.Wait()
+		if _ = host.Wait(); t.Failed() {
+			t.Logf("the log in %s:\n%s", namespace, &log)
+		}
 	})
 	return func() (out contract.HostReply) {
 		if raw, err := os.ReadFile(filepath.Join(n.Dir, "description")); err == nil {
