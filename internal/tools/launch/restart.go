@@ -120,7 +120,7 @@ func (n *Network) restart(ctx context.Context, o *Options) error {
 	}
 	n.cfg.Recovery.URI, n.cfg.Recovery.Layer = n.services.CheckpointURL, uint32(n.Params.FirstLayer(publish+1))
 	n.notef("The checkpoint must be the newest state of the network. An identity whose last ATX it lacks must retain " +
-		"its data directory: otherwise it signs a second ATX after the same one, and can be cancelled.")
+		"its data directory: without that ATX, any further one would allow others to cancel it.")
 	return n.resolve()
 }
 
