@@ -25,6 +25,8 @@ import (
 type backup struct {
 	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
 	Restored wire.LayerID `json:"restored,omitempty"`
+	// PostRules are those of the identity's ATXs. Unlike the node's own copies, they move with the identity.
+	PostRules string `json:"post_rules,omitempty"`
 	// ATX is the last one that may have been signed.
 	ATX *localATX `json:"atx,omitempty"`
 	// Challenge is without its PoET proof, which is fetched again.
@@ -33,6 +35,10 @@ type backup struct {
 	// Schedule is written before a challenge leaves the node, so that no other one is built for its epoch.
 	Schedule schedule.State `json:"schedule,omitzero"`
 }
+
+// errOtherPost: the node would take a proof for valid that is malfeasance in the identity's network.
+var errOtherPost = errors.New("the identity has signed ATXs with other PoST parameters, and a proof with these " +
+	"could cancel it; configure those of the network")
 
 func (w *worker) backupPath() string { return journal.ProgressFile(w.cfg.Keys, w.id) }
 
@@ -43,7 +49,7 @@ func (w *worker) readBackup() (b backup, err error) {
 		return b, fmt.Errorf("read backup of progress: %w", err)
 	}
 	if json.Unmarshal(raw, &b) != nil || b.Restored != w.cfg.Network.Restored {
-		b = backup{Restored: w.cfg.Network.Restored}
+		b = backup{Restored: w.cfg.Network.Restored, PostRules: b.PostRules}
 	}
 	if b.Schedule.Check() != nil {
 		b.Schedule = schedule.State{}
@@ -85,6 +91,10 @@ func (w *worker) backUp(change func(*backup)) error {
 	return nil
 }
 
+func (w *worker) backUpATX(a *localATX) error {
+	return w.backUp(func(b *backup) { b.ATX, b.PostRules = a, atx.PostRules(&w.cfg.Network) })
+}
+
 // backUpChallenge retains a challenge, or none.
 func (w *worker) backUpChallenge(c *challenge, registered []registration) error {
 	return w.backUp(func(b *backup) {
@@ -110,6 +120,10 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 		return nil, err
 	}
 	b, err := w.readBackup()
+	if rules := atx.PostRules(&w.cfg.Network); b.PostRules != "" && b.PostRules != rules {
+		return nil, fmt.Errorf("%w: %s has %s, but the configuration has %s",
+			errOtherPost, w.backupPath(), b.PostRules, rules)
+	}
 	for err == nil {
 		var rows *rows
 		var last *atx.Row

@@ -77,6 +77,17 @@ func TestChain_InvalidProofIsNotSigned(t *testing.T) {
 	require.Greater(t, w.atxs(t)[0].Publish, wire.EpochID(1))
 }
 
+// The identity has moved, or has lost its database, so that the node knows no earlier parameters.
+func TestChain_NothingIsSignedWithOtherPostParameters(t *testing.T) {
+	t.Parallel()
+	p := newSite(t, testNetwork(), 1, 300)
+	db := p.startUntil(t, "after publish", 1)
+	p.network.Post.K1 *= 2
+	w := p.start(t, db, nil, nil)
+	w.drive(t, func() bool { return len(w.atxs(t)) > 1 || w.count(t, "steps WHERE message LIKE '%other PoST%'") > 0 })
+	require.Len(t, w.atxs(t), 1)
+}
+
 // The identity is halted from the end of one PoET round until after the start of the next one.
 func TestHalted_RegistersOnItsUnsignedATX(t *testing.T) {
 	t.Parallel()
