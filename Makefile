@@ -241,11 +241,12 @@ system-test-first:
 system-test-second:
 	$(TEST) -count=1 -skip '$(HALF)|$(LIVE)' ./test
 
-.PHONY: replicas-test accidents-test
-accidents-test: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of six sequences
-	$(TEST) -count=1 -timeout 0 -v ./test/accidents -rounds $(or $(ROUNDS),2)
+# Each commit draws other sequences.
+slice-accidents: SEED ?= 0x$(shell $(GIT) rev-parse --short=8 HEAD 2>/dev/null || echo 1)
+slice-accidents: run-setup ## draw accidents for whole nodes, and look for proofs of malfeasance; ROUNDS of ten sequences
+	$(TEST) -count=1 -timeout 0 -v ./test/accidents -rounds $(or $(ROUNDS),2) -seed $(SEED)
 
-replicas-test: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
+slice-replicas: setup ## kill, freeze and disconnect each component of a node with replicas; CELLS selects some
 	$(TEST) -count=1 -v -parallel 3 -exec 'unshare --net --mount' -run 'TestMatrix/$(CELLS)' ./test/replicas
 
 slice-tutorials: setup build ## follow the tutorials that need no cluster

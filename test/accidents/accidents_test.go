@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ import (
 var (
 	rounds = flag.Int("rounds", 2, "in how many rounds TestSequences draws; the network is restarted between them")
 	farms  = flag.Uint64("farms", 3, "how many farms run side by side")
-	each   = flag.Int("sequences", 2, "how many sequences each farm suffers in a round")
+	each   = flag.Int64("sequences", 10, "how many sequences the farms share in a round")
 	seed   = flag.Uint64("seed", 1, "the seed of the sequences")
 )
 
@@ -72,7 +73,7 @@ func (f *farm) beforeRestart() {
 
 func TestSequences(t *testing.T) {
 	t.Parallel()
-	w, random := newWorld(t, 8), rand.New(rand.NewPCG(*seed, 0))
+	w, random := newWorld(t, 6), rand.New(rand.NewPCG(*seed, 0))
 	var all []*farm
 	for i := range *farms {
 		all = append(all, w.newFarm(*seed, i+1))
@@ -86,9 +87,11 @@ func TestSequences(t *testing.T) {
 			together(t, "before the restart", all, (*farm).beforeRestart)
 			w.restart(state, random.IntN(2) == 0)
 		}
+		var begun atomic.Int64
 		together(t, fmt.Sprint("round ", round), all, func(f *farm) {
-			for range *each {
+			for begun.Add(1) <= *each {
 				f.sequence()
+				f.note("sequence passed")
 			}
 		})
 		w.founder.RequireNoneMalicious()
@@ -96,7 +99,7 @@ func TestSequences(t *testing.T) {
 	w.observer.VerifyPosts(t, &w.params.Post)
 	w.requireNoProof(t)
 	counts := w.observer.Counts()
-	t.Logf("%d sequences; messages: %v", *rounds**each*len(all), counts)
+	t.Logf("%d sequences; messages: %v", int64(*rounds)**each, counts)
 	for _, topic := range []contract.GossipTopic{contract.TopicATX, contract.TopicProposal, contract.TopicHare3} {
 		require.Positive(t, counts[topic], "a network without messages of the topic %s proves nothing", topic)
 	}
@@ -106,12 +109,12 @@ func TestSequences(t *testing.T) {
 func TestKnownFaults(t *testing.T) {
 	t.Parallel()
 	t.Run("a backup from before the ATX is restored in its epoch", func(t *testing.T) {
-		w := newWorld(t, 20) // long enough for a restore and a start
+		w := newWorld(t, 30) // long enough for a restore and a start
 		f := w.newFarm(1, 1)
 		f.await("register", func(_ wire.NodeID, i *pb.Identity) bool { return i.State == "waiting_for_poet" })
 		f.backUp()
 		f.await("publish", func(id wire.NodeID, _ *pb.Identity) bool { return w.observer.Last(id).PublishEpoch > 0 })
-		w.pass(3 * layer) // until peers no longer offer the ATXs by gossip
+		w.pass(9 * time.Second) // until peers no longer offer the ATXs by gossip
 		f.restore()
 		f.settle()
 	})
@@ -132,7 +135,7 @@ func TestKnownFaults(t *testing.T) {
 
 // withHistory returns a network that has paid rewards, and its state.
 func withHistory(t *testing.T) (*world, *farm, string) {
-	w := newWorld(t, 8)
+	w := newWorld(t, 12)
 	f := w.newFarm(1, 1)
 	f.await("earn", func(_ wire.NodeID, i *pb.Identity) bool { return i.LastReward != nil })
 	w.pass(w.period - 4*time.Second)

@@ -1,6 +1,6 @@
 // Package accidents checks that no accident, and no procedure of the guides, cancels an identity.
 //
-// It runs the program itself, with its commands, its private Postgres and libp2p, in a network with epochs of 24
+// It runs the program itself, with its commands, its private Postgres and libp2p, in a network with epochs of 12
 // seconds. Several farms suffer drawn sequences of accidents side by side, each at a drawn moment, and their operators
 // follow the node's advice. Between rounds of sequences the network is restarted from a state that may be old. A
 // harness.Observer looks for proofs of malfeasance in all that was ever sent. After each sequence every identity must

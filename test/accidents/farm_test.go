@@ -51,12 +51,14 @@ func (f *farm) command(args ...string) {
 }
 
 // launch starts a node. Each start has another coinbase, so that an ATX which is built twice differs.
-func (f *farm) launch(dir string) *harness.Node {
+func (f *farm) launch(dir string, args ...string) *harness.Node {
 	var coinbase wire.Address
 	copy(coinbase[4:], fmt.Sprint(f.rand.Uint64()))
 	n := harness.NewNode(f.t, dir)
 	n.Args = append(f.w.run(dir, "127.0.0.1:0"), "--identities", "2",
+		"--smeshing-opts-verifying-disable", // for the ATXs of others, which the founder and the observer verify
 		"--coinbase", address.Text(f.w.params.HRP, coinbase))
+	n.Args = append(n.Args, args...)
 	n.Start()
 	return n
 }
@@ -85,8 +87,8 @@ func (f *farm) stop() {
 func (f *farm) await(what string, reached func(wire.NodeID, *pb.Identity) bool) {
 	f.t.Helper()
 	f.start()
-	api, deadline := pb.NewNodeServiceClient(f.node.Operator()), time.Now().Add(8*f.w.period)
-	for range time.Tick(500 * time.Millisecond) {
+	api, deadline := pb.NewNodeServiceClient(f.node.Operator()), time.Now().Add(max(8*f.w.period, 3*time.Minute))
+	for range time.Tick(layer) {
 		f.w.requireNoProof(f.t)
 		list, err := api.ListIdentities(f.t.Context(), &pb.ListIdentitiesRequest{})
 		require.False(f.t, time.Now().After(deadline), "expected that identities %s, got %v, %v", what, list, err)

@@ -20,7 +20,7 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-const layer = 3 * time.Second
+const layer = 2 * time.Second
 
 type settings = map[string]any
 
@@ -50,21 +50,25 @@ func newWorld(t *testing.T, layers int) *world {
 	w.founder = harness.NewNode(t, filepath.Join(harness.DataDir(t), "founder"))
 	require.NoError(t, w.create(settings{
 		"preset": "fastnet", "beacon": settings{"beacon-rounds-number": 0},
-		"main":  settings{"atx-grade-delay": "500ms", "layer-duration": layer.String(), "layers-per-epoch": layers},
-		"hare3": settings{"preround-delay": "800ms", "round-duration": "200ms", "iterations-limit": 1},
+		"main": settings{
+			"atx-grade-delay": "500ms", "layer-duration": layer.String(), "layers-per-epoch": layers,
+			"layer-average-size": 10,
+		},
+		"hare3": settings{"preround-delay": "500ms", "round-duration": "150ms", "iterations-limit": 1},
+		"post":  settings{"post-min-numunits": 1},
 	}, "--genesis-time", "1s"))
 	w.start()
 	return w
 }
 
-// create writes the files of the network. PoET rounds end when an epoch begins.
+// create writes the files of the network. PoET rounds take the last second of an epoch.
 func (w *world) create(base settings, args ...string) error {
 	w.files = filepath.Join(w.t.TempDir(), "network")
-	gap := (w.period * 7 / 12).String()
+	gap := (w.period - time.Second).String()
 	out, err := harness.Command(w.t, append([]string{
 		"network", "create", "--yes", "--name", "accidents", "--out", w.files,
 		"--config", harness.ConfigFile(w.t, base),
-		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "10s", "--bootnode", w.bootnode,
+		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "8s", "--bootnode", w.bootnode,
 		"--bootstrap-url", "http://" + w.bootstrap, "--poet", "name=main,url=http://" + w.poet,
 	}, args...)...).CombinedOutput()
 	if err != nil {
@@ -93,7 +97,10 @@ func (w *world) start(args ...string) {
 	p2p := s["p2p"].(settings)
 	p2p["direct"], p2p["flood"], p2p["disable-dht"] = []string{w.observer.Listen(w.t, w.params)}, true, true
 	// As on mainnet, the regular sync lists an epoch only near its end.
-	s["syncer"] = settings{"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1s"}
+	s["syncer"] = settings{
+		"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1s", "disable-mesh-agreement": true,
+		"atx-sync": settings{"epoch-info-request-interval": "4h"},
+	}
 	w.config = harness.ConfigFile(w.t, s)
 	keys := filepath.Join(w.files, "keys")
 	w.founder.Args = slices.Concat(w.run(w.founder.Dir, w.bootnode), args, []string{
@@ -107,7 +114,7 @@ func (w *world) start(args ...string) {
 func (w *world) run(dir, peer string) []string {
 	args := []string{
 		"run", "--config", w.config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
-		"--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
+		"--smeshing-opts-numunits", "1", "--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
 	}
 	for _, listener := range []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "metrics", "console"} {
 		args = append(args, "--"+listener+"-listener", "127.0.0.1:0")

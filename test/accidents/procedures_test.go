@@ -25,6 +25,7 @@ var accidents = []struct {
 	{"lose the database", (*farm).loseDatabase},
 	{"lose all but the key files", func(f *farm) { f.remove("postgres", "nats", "identities/signing") }},
 	{"start from a snapshot", (*farm).importSnapshot},
+	{"prune", (*farm).prune},
 	{"move", func(f *farm) { f.awaitActive(); f.move() }},
 	{"start a copy beside the node", (*farm).runCopy},
 }
@@ -103,4 +104,10 @@ func (f *farm) runCopy() {
 	f.w.pass(f.w.period - layer) // it had its chance to publish, register and vote
 	twin.Interrupt()
 	require.NoError(f.t, os.RemoveAll(dir))
+}
+
+// prune restarts the node with the shortest history that it allows.
+func (f *farm) prune() {
+	f.stop()
+	f.node = f.launch(f.dir, "--retain-epochs", "2", "--db-prune-interval", layer.String())
 }
