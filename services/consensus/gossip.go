@@ -76,3 +76,18 @@ func (t *leadership) awaitLayer(ctx context.Context, raw []byte) {
 		_ = t.clock.Sleep(ctx, start) // a proposal is too early if ctx ends first
 	}
 }
+
+// fullListAttempts is enough to reach the one among a few replicas of gossip that is connected to a peer.
+const fullListAttempts = 16
+
+// requestFullList requests the list of a compact hare message from the peer that sent it.
+func (t *leadership) requestFullList(ctx context.Context, peer string, message wire.Hash32) (list []byte, err error) {
+	request := contract.PeerMessage{Peer: peer, Body: message[:]}
+	for range fullListAttempts {
+		list, err = bus.Request(ctx, t.deps.Bus, contract.RequestFullList(), request)
+		if !errors.Is(err, bus.NotFound) {
+			break
+		}
+	}
+	return list, err
+}

@@ -119,11 +119,8 @@ func (l *candidate) assemble(ctx context.Context, term Term) (*leadership, error
 	t.driver, err = hare.New(l.cfg.Network, hare.Deps{
 		Node: e, Oracle: e.Oracle(), Keys: t.signer, Publisher: l.deps.Bus, Results: t.worker,
 		Proposals: t.proposals, HareLayers: t.hareLayers, Log: l.deps.Log, Now: t.clock.Now, Timer: t.clock.Timer,
-		Metrics: l.metrics.hare,
-		Exchange: func(ctx context.Context, peer string, message wire.Hash32) ([]byte, error) {
-			return bus.Request(ctx, l.deps.Bus, contract.RequestFullList(),
-				contract.PeerMessage{Peer: peer, Body: message[:]})
-		},
+		Metrics:  l.metrics.hare,
+		Exchange: t.requestFullList,
 	})
 	if err != nil {
 		return nil, err

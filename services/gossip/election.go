@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/smeshery/smeshery/internal/contract"
+	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/bus"
 	"github.com/smeshery/smeshery/internal/platform/lease"
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -25,12 +26,23 @@ const leaseName = "syncer"
 func (s *Service) newElection() (*lease.Election, error) {
 	holder, err := lease.New(s.deps.DB, lease.Config{
 		Replica: s.cfg.Replica, ExclusiveID: s.cfg.ExclusiveID, TTL: s.cfg.LeaseTTL, Registry: s.deps.Registry,
-		Able: s.deps.Bus.Ready,
+		Able:     s.deps.Bus.Ready,
+		Impaired: func() bool { return len(s.deps.Network.Peers()) == 0 || s.deps.Network.Clock().Doubted },
 	}, s.deps.Log)
 	if err != nil {
 		return nil, err
 	}
 	return lease.NewElection(holder, leaseName), nil
+}
+
+// withdrawWhileAlone has a standby without peers leave all requests to the others, until ctx ends.
+func (s *Service) withdrawWhileAlone(ctx context.Context) {
+	for was := false; actor.Sleep(ctx, s.cfg.LeaseTTL/5) == nil; {
+		if alone := s.election.Standby() && len(s.deps.Network.Peers()) == 0; alone || was {
+			s.deps.Bus.Withdraw(alone)
+			was = alone
+		}
+	}
 }
 
 // Tables are what the syncer reads and writes, as in syncing.Deps.

@@ -174,6 +174,9 @@ func (s *Service) run(ctx context.Context, sync task, relayed []contract.GossipT
 		return fmt.Errorf("gossip: %w", err)
 	}
 	group.Go(func() error { return s.fetcher.Run(ctx) })
+	if s.election != nil {
+		group.Spawn(func() { s.withdrawWhileAlone(ctx) })
+	}
 	if sync != nil {
 		group.Go(func() error { return sync(ctx) })
 	} else if err := s.serveStatus(ctx, s.followConsensus(ctx)); err != nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/contract"
@@ -80,7 +81,7 @@ func TestReplicas(t *testing.T) {
 	require.Eventually(t, func() bool { return len(peer.Peers()) == 2 }, patience, tick)
 
 	const messages = 200
-	activation := connect(contract.ActivationService)
+	activation, gateway := connect(contract.ActivationService), connect(contract.APIService)
 	for i := range messages {
 		id := strconv.Itoa(i)
 		m, err := contract.GossipOut(contract.TopicATX).Outgoing([]byte(id))
@@ -96,6 +97,21 @@ func TestReplicas(t *testing.T) {
 		return err == nil
 	}
 	require.Eventually(t, replies, patience, tick)
-	stops["one"]()
+
+	// The leader's machine loses its way to all peers.
+	peer.Ban("one", "")
+	hub.Join("two").Ban("one", "")
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		status, err := bus.Request(t.Context(), activation, contract.GossipStatus(), contract.None{})
+		require.NoError(c, err)
+		require.EqualValues(c, 1, status.Peers)
+		for range 20 {
+			host, err := bus.Request(t.Context(), gateway, contract.Host(), contract.None{})
+			require.NoError(c, err)
+			require.Equal(c, "two", host.ID)
+		}
+	}, patience, tick)
+
+	stops["two"]()
 	require.Eventually(t, replies, patience, tick)
 }

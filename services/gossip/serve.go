@@ -65,6 +65,9 @@ func (s *Service) requestFullList(ctx context.Context, m contract.PeerMessage) (
 		list, err = io.ReadAll(io.LimitReader(response, maxFullList))
 		return err
 	})
+	if errors.Is(err, ErrNotConnected) {
+		return nil, bus.Errorf(bus.NotFound, "%v", err)
+	}
 	return list, err
 }
 

@@ -50,6 +50,12 @@ func (e *Election) Ready() error {
 	return nil
 }
 
+// Standby reports whether another process had the lease at the last attempt to acquire it.
+func (e *Election) Standby() bool {
+	term, contested := e.holder.holds(e.name)
+	return term == 0 && contested
+}
+
 // Leadership is one term of the leader.
 type Leadership struct {
 	Term     Term
@@ -69,7 +75,8 @@ func (l Leadership) Trusted() bool {
 }
 
 // Fence returns ErrLost if another process may be the leader. Each transaction of the leader
-// must call it before its writes. The search_path must have the lease's schema.
+// must call it. The lease cannot be renewed from then until the commit, so a long transaction calls it last. The
+// search_path must have the lease's schema.
 func (l Leadership) Fence(ctx context.Context, tx pgx.Tx) error {
 	held, err := tx.Exec(ctx, "SELECT FROM lease WHERE name = $1 AND term = $2 FOR SHARE", l.election.name,
 		int64(l.Term))

@@ -37,6 +37,9 @@ type Config struct {
 	// Able returns why this process cannot do the work that its leases are for. Meanwhile they are neither renewed
 	// nor acquired; optional.
 	Able func() error
+	// Impaired reports that this process should have its leases only if all others are impaired too. Any other one may
+	// take them at once, so they are not trusted meanwhile; optional.
+	Impaired func() bool
 	// Clock is SystemClock by default.
 	Clock Clock
 	// Changed is called for each change, from the goroutine of Run, Renew or Resign. It must
@@ -234,13 +237,22 @@ func (h *Holder) Renew(ctx context.Context) error {
 	return errors.Join(h.renewHeld(ctx), h.acquireRequested(ctx))
 }
 
+// begin returns the start of a trust window, and by how much the holder lags behind the database's clock. So the leases
+// of an impaired holder have expired for all others, except for those that lag too.
+func (h *Holder) begin() (start instant, lag time.Duration) {
+	if h.cfg.Impaired != nil && h.cfg.Impaired() {
+		return instant{}, h.cfg.TTL
+	}
+	return h.cfg.Clock.read(), 0
+}
+
 func (h *Holder) renewHeld(ctx context.Context) error {
 	held := h.terms()
 	if len(held) == 0 {
 		return nil
 	}
-	start := h.cfg.Clock.read()
-	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL)
+	start, lag := h.begin()
+	renewed, err := renew(ctx, h.db, held, h.id, h.cfg.TTL-lag)
 	if err != nil {
 		return fmt.Errorf("renew leases: %w", err)
 	}
@@ -264,8 +276,8 @@ func (h *Holder) acquireRequested(ctx context.Context) error {
 	if len(names) == 0 {
 		return nil
 	}
-	start := h.cfg.Clock.read()
-	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL)
+	start, lag := h.begin()
+	acquired, err := acquire(ctx, h.db, names, h.id, h.cfg.TTL-lag, lag)
 	if err != nil {
 		return fmt.Errorf("acquire leases: %w", err)
 	}

@@ -364,3 +364,32 @@ func TestHolder_RenewsOnlyWhileItCanWork(t *testing.T) {
 	require.NoError(t, h.Renew(t.Context()))
 	require.Equal(t, map[string]lease.Term{"x": 1, "y": 1}, h.Held(), "without a successor the term continues")
 }
+
+func TestHolder_ImpairedYieldsOnlyToOneThatIsNot(t *testing.T) {
+	t.Parallel()
+	db, impaired := storetest.DB(t, schema), map[string]bool{"a": true, "b": true}
+	var changes []string
+	var holders []*lease.Holder
+	for _, name := range []string{"a", "b"} {
+		h, err := lease.New(db, lease.Config{
+			Replica: name, TTL: time.Hour, Impaired: func() bool { return impaired[name] },
+			Changed: func(c lease.Change) { changes = append(changes, name+" "+string(c.Event)) },
+		}, nil)
+		require.NoError(t, err)
+		h.Request("x")
+		holders = append(holders, h)
+	}
+	renew := func() []string {
+		changes = nil
+		for i := range 4 {
+			require.NoError(t, holders[i%2].Renew(t.Context()))
+		}
+		return changes
+	}
+	require.Equal(t, []string{"a acquired"}, renew())
+	require.Empty(t, holders[0].Held(), "it may be taken at any moment")
+	impaired["b"] = false
+	require.Equal(t, []string{"b acquired", "a lost"}, renew())
+	impaired["a"] = false
+	require.Empty(t, renew())
+}

@@ -27,10 +27,10 @@ func Part() store.Part {
 // Term is the fencing token of a lease, incremented with each acquisition; 0 is none.
 type Term int64
 
-// acquire acquires the leases that are free, or held by this process after a lost reply. The
+// acquire acquires the leases that have been free for lag, or are held by this process after a lost reply. The
 // statement sorts the names, so that concurrent acquisitions do not deadlock.
 func acquire(
-	ctx context.Context, db store.Querier, names []string, holder string, ttl time.Duration,
+	ctx context.Context, db store.Querier, names []string, holder string, ttl, lag time.Duration,
 ) (map[string]Term, error) {
 	return terms(db.Query(ctx, `
 		INSERT INTO lease AS l (name, term, holder, expires_at)
@@ -38,8 +38,8 @@ func acquire(
 		FROM unnest($1::text[]) AS name ORDER BY name
 		ON CONFLICT (name) DO UPDATE
 		SET term = l.term + 1, holder = excluded.holder, expires_at = excluded.expires_at
-		WHERE l.expires_at <= clock_timestamp() OR l.holder = excluded.holder
-		RETURNING name, term`, names, holder, ttl.Seconds()))
+		WHERE l.expires_at <= clock_timestamp() - make_interval(secs => $4) OR l.holder = excluded.holder
+		RETURNING name, term`, names, holder, ttl.Seconds(), lag.Seconds()))
 }
 
 // renew extends the leases that are still held under the same term, also if they expired.
