@@ -134,6 +134,18 @@ func (t *leadership) prepare(ctx context.Context, epoch wire.EpochID) {
 	}
 }
 
+// awaitTrust waits for a late renewal of the lease, for as long as proposals are still in time.
+func (t *leadership) awaitTrust(ctx context.Context, layer wire.LayerID) bool {
+	last := t.calendar.Start(layer).Add(t.cfg.Network.Preround(layer))
+	for !t.term.Trusted() {
+		again := t.clock.Now().Add(100 * time.Millisecond)
+		if again.After(last) || t.clock.Until(ctx, again, nil) != nil {
+			return false
+		}
+	}
+	return true
+}
+
 // layer does a layer's duties in their order. The failure of one does not stop those
 // after it.
 func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
@@ -141,7 +153,7 @@ func (t *leadership) layer(ctx context.Context, layer wire.LayerID) {
 		t.deps.Log.Warn("publishing layer tick failed", telemetry.KeyLayer, layer, telemetry.KeyErr, err)
 	}
 	t.metrics.duties.layer.Set(float64(layer))
-	if !t.term.Trusted() {
+	if !t.awaitTrust(ctx, layer) {
 		t.deps.Log.Warn("layer skipped: leadership lease not trusted", telemetry.KeyLayer, layer)
 		t.metrics.duties.failed.WithLabelValues("lease").Inc()
 		return

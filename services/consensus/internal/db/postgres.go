@@ -48,13 +48,11 @@ func (queries) Emit(context.Context, ...contract.Outgoing) error { return errNoT
 func (p *postgres) Write(ctx context.Context, f func(Queries) error) error {
 	t := &transaction{outbox: p.notify != nil}
 	err := store.RetryTx(ctx, p.pool, func(tx pgx.Tx) error {
-		if p.fence != nil {
-			if err := p.fence(ctx, tx); err != nil {
-				return err
-			}
-		}
 		t.queries, t.tx = queries{tx}, tx
-		return f(t)
+		if err := f(t); err != nil || p.fence == nil {
+			return err
+		}
+		return p.fence(ctx, tx)
 	})
 	if t.emitted { // also after an error: a commit may succeed without a reply
 		p.notify()

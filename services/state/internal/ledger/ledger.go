@@ -228,9 +228,6 @@ func (l *Ledger) write(ctx context.Context, tip db.Layer, f func(tx pgx.Tx) erro
 		if err := db.LockLayersTx(ctx, tx); err != nil {
 			return err
 		}
-		if err := l.fence(ctx, tx); err != nil {
-			return err
-		}
 		current, err := db.Tip(ctx, tx)
 		if err != nil {
 			return err
@@ -238,6 +235,9 @@ func (l *Ledger) write(ctx context.Context, tip db.Layer, f func(tx pgx.Tx) erro
 		if current.Seq != tip.Seq {
 			return fmt.Errorf("%w: its tip is layer %v", errTipChanged, current.ID)
 		}
-		return f(tx)
+		if err := f(tx); err != nil {
+			return err
+		}
+		return l.fence(ctx, tx)
 	})
 }
