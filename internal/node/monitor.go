@@ -44,9 +44,9 @@ var errReplaced = errors.New("the database was replaced")
 // databaseWatch ends the services that have read from a database when that is replaced. What they have in memory may
 // be ahead of the rows: a cursor would skip new ATXs, and sync would not fetch the lost ones.
 type databaseWatch struct {
-	mu    sync.Mutex
-	place string
-	// replaced is closed at the next change of the place.
+	mu   sync.Mutex
+	last store.Position
+	// replaced is closed when the database next loses commits.
 	replaced chan struct{}
 }
 
@@ -61,17 +61,17 @@ func (w *databaseWatch) next() <-chan struct{} {
 
 // check reports whether the database is another one than at the last check.
 func (w *databaseWatch) check(ctx context.Context, db store.Querier) (replaced bool, err error) {
-	place, err := store.Place(ctx, db)
+	now, err := store.ReadPosition(ctx, db)
 	if err != nil {
 		return false, err
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if replaced = w.place != "" && w.place != place; replaced && w.replaced != nil {
+	if replaced = !now.Continues(w.last); replaced && w.replaced != nil {
 		close(w.replaced)
 		w.replaced = nil
 	}
-	w.place = place
+	w.last = now
 	return replaced, nil
 }
 

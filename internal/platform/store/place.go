@@ -22,3 +22,25 @@ func Incarnation(ctx context.Context, q Querier) (text string, err error) {
 	}
 	return text, nil
 }
+
+// Position is how far a database has come.
+type Position struct {
+	place string
+	// flushed is the end of the write-ahead log on the disk, in bytes.
+	flushed int64
+}
+
+// ReadPosition returns the present one.
+func ReadPosition(ctx context.Context, q Querier) (p Position, err error) {
+	const flushed = ", CASE WHEN pg_is_in_recovery() THEN 0 ELSE pg_current_wal_flush_lsn() - '0/0' END::bigint"
+	if err := q.QueryRow(ctx, statement("place")+flushed).Scan(&p.place, &p.flushed); err != nil {
+		return p, fmt.Errorf("read position of database: %w", err)
+	}
+	return p, nil
+}
+
+// Continues reports whether the database has all commits of a position that was read just before, or of the zero one.
+// Unlike Place, it notices a snapshot of the server's disk.
+func (p Position) Continues(before Position) bool {
+	return before == Position{} || p.place == before.place && p.flushed >= before.flushed
+}
