@@ -10,6 +10,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
 )
 
 // Options configure an import.
@@ -23,6 +24,8 @@ type Options struct {
 	Network network.Params
 	// Sample is the number of ATXs, and of ballots, whose signatures are verified.
 	Sample int
+	// Pow verifies proofs of work; nil is a new RandomX.
+	Pow post.PowHasher
 	// Progress may be nil.
 	Progress Progress
 }
@@ -84,6 +87,9 @@ func (s *session) importFile(ctx context.Context, path string, o *Options) (*Rep
 	}
 	sampled, err := checkSample(ctx, src, o.Sample, o.Progress)
 	if err != nil {
+		return nil, err
+	}
+	if err := checkProofs(ctx, src, o.Pow, o.Sample/proofCost); err != nil {
 		return nil, err
 	}
 	if err := s.checkSpace(ctx, path, o.DatabaseDir); err != nil {

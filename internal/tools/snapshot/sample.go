@@ -7,9 +7,11 @@ import (
 	"iter"
 	"maps"
 
+	"github.com/smeshery/smeshery/internal/tools/oldproofs"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/pkg/atx"
 	"github.com/smeshery/smeshery/pkg/network"
+	"github.com/smeshery/smeshery/pkg/post"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/vm"
 	"github.com/smeshery/smeshery/pkg/wire"
@@ -39,6 +41,33 @@ func checkAccounts(ctx context.Context, src source.Rows) error {
 		return fmt.Errorf("%w: it has other genesis accounts; use the configuration of its network", ErrGenesis)
 	}
 	return nil
+}
+
+// proofCost is how many times fewer proofs are verified than signatures.
+const proofCost = 10
+
+// checkProofs fails if the first n ATXs were made with other PoST parameters. The node would take them for malfeasance.
+func checkProofs(ctx context.Context, src *source.Snapshot, pow post.PowHasher, n int) error {
+	params := src.Params()
+	if published, err := oldproofs.Published(&params); published || n == 0 {
+		return err
+	}
+	if pow == nil {
+		own := oldproofs.NewPow()
+		defer own.Close()
+		pow = own
+	}
+	_, err := oldproofs.Check(ctx, &params, pow, func(yield func(source.ATX, error) bool) {
+		for a, err := range src.HonestATXs(ctx) {
+			if len(a.Blob) > 0 {
+				n--
+			}
+			if n < 0 || !yield(a, err) {
+				return
+			}
+		}
+	})
+	return err
 }
 
 // sampler verifies random objects. A signature covers the genesis id, so a valid one proves the network.

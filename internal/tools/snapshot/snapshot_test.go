@@ -23,6 +23,7 @@ import (
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/bulk"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/tools/oldproofs"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 )
@@ -109,6 +110,9 @@ func TestImport_RejectsBeforeAnyChange(t *testing.T) {
 	}
 	_, err := Import(t.Context(), w.file+".mistyped", w.o)
 	require.ErrorIs(t, err, fs.ErrNotExist)
+	w.o.Network.Post.PowDifficulty[0] = 0
+	_, err = Import(t.Context(), w.file, w.o)
+	require.ErrorIs(t, err, oldproofs.ErrChanged)
 	w.o.Network.Genesis.ExtraData = "other"
 	_, err = Import(t.Context(), w.file, w.o)
 	require.ErrorIs(t, err, ErrGenesis)

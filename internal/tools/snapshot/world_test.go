@@ -15,6 +15,7 @@ import (
 	"github.com/smeshery/smeshery/internal/node"
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/internal/platform/store/storetest"
+	"github.com/smeshery/smeshery/internal/testutil/powtest"
 	"github.com/smeshery/smeshery/internal/tools/source"
 	"github.com/smeshery/smeshery/internal/tools/source/sourcetest"
 )
@@ -39,6 +40,7 @@ func newWorld(t *testing.T) *world {
 	require.NoError(t, err)
 	w := &world{T: t, file: filepath.Join(dir, source.StateFile)}
 	w.o = Options{Database: storetest.URL(t, node.Schemas()...), WorkDir: t.TempDir(), Network: params}
+	w.o.Pow = powtest.Shared
 	w.admin = storetest.Open(t, w.o.Database, "")
 	sourcetest.Exec(t, w.file, "PRAGMA journal_mode = DELETE") // one file has all rows
 	return w
