@@ -27,6 +27,7 @@ var identitiesProblems = []*Problem{
 	},
 	KeyMissing,
 	IdleKeyMissing,
+	KeyNotCopied,
 	{
 		Name: "SigningWithoutLease", For: time.Minute, Severity: Warning,
 		Check:      rises(metric("activation_signatures_total").where("outcome", "not_held"), 5, 10*time.Minute),
@@ -102,7 +103,8 @@ var (
 			"checkpoint lacks it. An ATX on an older predecessor would let anybody who has the lost ATX cancel the " +
 			"identity, so it publishes none. `smeshery identity resume` does not change that.",
 		Diagnosis: "`smeshery identity list --state halted` names the epoch of the ATX; logs with `preserved`.",
-		Resolution: "Bring the ATX back: import the identity's go-spacemesh directory again, connect to a peer that " +
+		Resolution: "Bring the ATX back: import the identity's go-spacemesh directory again with " +
+			"`--rename-keys`, connect to a peer that " +
 			"has the ATX, or restore a database that has it and recover with `recovery.preserve-own-atx`. The " +
 			"identity then continues by itself. See `docs/concepts/signing.md`.",
 	}
@@ -128,6 +130,15 @@ var (
 		Diagnosis: "As for KeyMissing.",
 		Resolution: "Restore the key files, and restart activation. To give an identity up, export it before its key " +
 			"is removed.",
+	}
+	KeyNotCopied = &Problem{
+		Name: "KeyNotCopied", For: 10 * time.Minute, Severity: Warning,
+		Summary: "A replica of activation lacks the keys of {count} identities",
+		Meaning: "That replica cannot take over these identities, and a backup of its directory lacks their keys.",
+		Diagnosis: "Logs `copying keys between replicas failed`; whether all replicas have the same " +
+			"`key-transfer-secret-file`.",
+		Resolution: "If two different keys have the same file name, rename one of them. Delete no directory of keys " +
+			"while this problem lasts.",
 	}
 	SmeshingStopped = &Problem{
 		Name: "SmeshingStopped", For: 10 * time.Minute, Severity: Warning,

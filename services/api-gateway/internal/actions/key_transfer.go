@@ -85,12 +85,14 @@ func (k keyImport) dryRun(ctx context.Context) (contract.ImportKeyReply, error) 
 
 // run has the first replica store the key, and those with the same directory load it. The others copy it later.
 func (k keyImport) run(ctx context.Context) error {
+	imported := false
 	for _, replica := range k.replicas {
 		switch reply, err := request(ctx, k.node, contract.ImportKey(replica), k.request); {
+		case err != nil && imported: // it copies the key when it works again
 		case err != nil:
 			return err
 		case reply.Imported:
-			k.request.KeyTransfer = nil
+			k.request.KeyTransfer, imported = nil, true
 		case k.request.KeyTransfer != nil:
 			return status.Error(codes.FailedPrecondition, "the ticket is not valid any more; request the present one")
 		}

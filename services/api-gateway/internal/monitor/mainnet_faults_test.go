@@ -99,6 +99,7 @@ var mainnetFaults = []struct {
 		f.keys[wire.NodeID{}], f.earnings.weights = false, map[wire.NodeID]uint64{{}: 1}
 	}},
 	{problems.IdleKeyMissing, midRound, soon, func(f *farm) { f.keys[wire.NodeID{}] = false }},
+	{problems.KeyNotCopied, midRound, soon, func(f *farm) { f.copies.Replicas = 2 }},
 	{problems.SmeshingStopped, midRound, soon, func(f *farm) { f.vitals.settings.Smeshing = false }},
 	{problems.WrongCommitment, midRound, soon, func(f *farm) { f.steps[0].WrongCommitment = true }},
 	{problems.ScheduleUnknown, midRound, soon, func(f *farm) {

@@ -23,6 +23,7 @@ var causes = []*problems.Problem{
 	problems.NoRoomForData,
 	problems.ProofsLate, problems.ATXMissed, problems.IdleKeyMissing, problems.TaskFailed, problems.TaskStalled,
 	problems.StepFailing, problems.ScheduleUnknown, problems.ATXMissedEarlier, problems.EligibilitiesLost,
+	problems.KeyNotCopied,
 }
 
 // finding is the problem of one identity.
@@ -120,6 +121,9 @@ func (v *Inventory) checkStep(all findings, s *activation.IdentityStep, i *pb.Id
 		}
 	}
 	v.checkSchedule(all, s.Node, i)
+	if f.copies.Loaded[s.Node] < f.copies.Replicas {
+		all.add(problems.KeyNotCopied, finding{identity: i, note: "a replica of activation lacks its key"})
+	}
 	if l, ok := f.earnings.recentLosses[s.Node]; ok {
 		note := fmt.Sprintf("no reward in layer %d: %s", l.layer, strings.ReplaceAll(string(l.reason), "_", " "))
 		all.add(problems.EligibilitiesLost, finding{identity: i, note: note})

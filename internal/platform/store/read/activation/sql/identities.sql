@@ -48,10 +48,11 @@ SELECT a.id FROM unnest($1::bytea[]) AS n (node), activation.atxs_of(n.node) AS 
 SELECT marks FROM activation.signing_records WHERE node_id = $1
 
 -- name: replicas
+-- Those that cannot work come last.
 SELECT instance
 FROM activation.members
 WHERE expires_at > clock_timestamp()
-ORDER BY instance
+ORDER BY waits_until = 'infinity', instance
 
 -- name: without_key
 -- The keys are split once and hashed: a search in their bytes for each identity would take quadratic time.
