@@ -83,6 +83,7 @@ func restoreRecording(t *testing.T, name string) {
 	require.Contains(t, local.ATXs, newest.ID)
 	require.Less(t, len(snapshot.ATXs)+len(local.ATXs), len(before))
 
+	w.clock.Set(params.Genesis.Time) // a clock that is behind must not cost them
 	// The second start finds them stored, as after a crash before they were deleted.
 	for range 2 {
 		w = start(t, params, func(s *setup) {

@@ -25,14 +25,18 @@ func (v *Validator) Recover(ctx context.Context) error {
 		if err != nil || len(rows) == 0 {
 			return err
 		}
-		items := make([]intake.Item, len(rows))
+		items, epoch := make([]intake.Item, len(rows)), v.calendar.EpochAt(v.deps.Now())
 		for i := range rows {
+			// No peer has confirmed the clock yet. One that is behind would have the only copy of an ATX deleted.
+			if m, err := atx.Decode(rows[i].Blob, v.cfg.Network.ATXVersions); err == nil {
+				epoch = max(epoch, m.PublishEpoch())
+			}
 			items[i] = intake.Item{
 				Blob: rows[i].Blob, Source: atx.Source{Sync: true, Expected: wire.Hash32(rows[i].ID)},
 				Received: time.Unix(0, rows[i].Received),
 			}
 		}
-		results, err := v.intake.Handle(ctx, items, v.calendar.EpochAt(v.deps.Now()))
+		results, err := v.intake.Handle(ctx, items, epoch)
 		if err != nil {
 			return err
 		}

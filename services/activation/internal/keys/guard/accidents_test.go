@@ -149,6 +149,17 @@ func TestListening_FindsStoredATX(t *testing.T) {
 	require.Equal(t, signing.OtherSigner, n.reason())
 }
 
+func TestListening_FindsStoredATXAfterAWrongClock(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, storetest.DB(t, schema), new(layerClock))
+	n.clock.layer.Store(200)
+	n.storeATX(4)
+	n.start()
+	n.clock.layer.Store(20)
+	n.pass(n.start(), 3)
+	require.Equal(t, signing.OtherSigner, n.reason())
+}
+
 func TestSign_LooksForAnATXThatWitnessMissed(t *testing.T) {
 	t.Parallel()
 	n, g := generated(t)

@@ -3,6 +3,7 @@ package guard
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -90,12 +91,27 @@ func (g *Guard) witnessStored(ctx context.Context, ids []wire.NodeID) (map[wire.
 	if err != nil {
 		return nil, err
 	}
-	seen := make([]Sighting, 0, len(stored))
+	return stored, g.Witness(ctx, sightingsOf(stored)...)
+}
+
+func sightingsOf(stored map[wire.NodeID]signing.Link) (seen []Sighting) {
 	for id, last := range stored {
 		slot := signing.Slot{Kind: signing.SlotATX, Major: uint32(last.Publish)}
 		seen = append(seen, Sighting{NodeID: id, Slot: slot})
 	}
-	return stored, g.Witness(ctx, seen...)
+	return seen
+}
+
+// witnessListeners is witnessStored, but it takes no ATX for old before the peers have confirmed the clock. The record
+// would explain that ATX from then on, and the identity would not halt for it.
+func (g *Guard) witnessListeners(ctx context.Context, ids []wire.NodeID, synced bool) error {
+	stored, err := g.storedATXs(ctx, ids)
+	if err != nil {
+		return err
+	}
+	_, epoch := g.layer()
+	maps.DeleteFunc(stored, func(_ wire.NodeID, last signing.Link) bool { return !synced && last.Publish+1 < epoch })
+	return g.Witness(ctx, sightingsOf(stored)...)
 }
 
 // listener is an identity that listens.
@@ -130,7 +146,7 @@ func (g *Guard) listen(ctx context.Context, records []summary, synced bool) erro
 		}
 		next[r.id] = l
 	}
-	if _, err := g.witnessStored(ctx, slices.Concat(fresh, done)); err != nil {
+	if err := g.witnessListeners(ctx, slices.Concat(fresh, done), synced); err != nil {
 		return err
 	}
 	if g.listening = next; len(done) == 0 {
