@@ -103,13 +103,14 @@ func (m *moveFlags) run(ctx context.Context, e *env) (int, error) {
 		return exitError, err
 	}
 	params := options.Network
-	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
-		return m.read(ctx, dir, cfg, options)
-	})
+	keys, err := importer.OpenKeys(m.keys())
 	if err != nil {
 		return exitError, err
 	}
-	keys, err := importer.OpenKeys(m.keys())
+	options.Renamed = func(id wire.NodeID) bool { return m.rename && keys.Has(id) } // a repeat brings a lost ATX back
+	plans, err := readPlans(ctx, m.rest, func(dir string) (*importer.Plan, error) {
+		return m.read(ctx, dir, cfg, options)
+	})
 	if err != nil {
 		return exitError, err
 	}

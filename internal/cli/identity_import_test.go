@@ -117,6 +117,7 @@ func TestIdentityImport_FromGoSpacemesh(t *testing.T) {
 	require.True(t, linked)
 	require.Equal(t, postDir, located)
 	require.Contains(t, identity(exitError, "import", old), "they were imported already")
+	require.Contains(t, identity(exitOK, "import", old, "--rename-keys", "--dry-run"), "keys were renamed before")
 
 	file := filepath.Join(t.TempDir(), "records.json")
 	require.Contains(t, identity(exitError, "export", key.NodeID().String(), file), "its signing history was imported")

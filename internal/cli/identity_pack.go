@@ -105,7 +105,7 @@ func (p *packFlags) run(ctx context.Context, e *env, dirs []string) error {
 	if err != nil {
 		return err
 	}
-	options.Renamed = true
+	options.Renamed = func(wire.NodeID) bool { return true }
 	plans, err := readPlans(ctx, dirs, func(dir string) (*importer.Plan, error) {
 		options.Dir = dir
 		return importer.Read(ctx, options)

@@ -37,9 +37,6 @@ for no earlier layer. See docs/concepts/signing.md.`).withDatabase()
 		if err == nil {
 			err = f.resume(ctx, e, args, *yes)
 		}
-		if err == nil {
-			fmt.Fprintln(e.stdout, "confirmed; "+listensFirst)
-		}
 		return exitOK, err
 	})
 }
@@ -64,6 +61,12 @@ func (f *identityFlags) resume(ctx context.Context, e *env, names []string, yes 
 		if err := confirm(e, yes, soleSigner); err != nil {
 			return err
 		}
-		return t.Resume(ctx, ids...)
+		resumed, err := t.Resume(ctx, ids...)
+		if err == nil && resumed == 0 {
+			fmt.Fprintln(e.stdout, "no identity was waiting for a confirmation; nothing was changed")
+		} else if err == nil {
+			fmt.Fprintf(e.stdout, "confirmed for %d identities; %s\n", resumed, listensFirst)
+		}
+		return err
 	})
 }

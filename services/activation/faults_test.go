@@ -75,7 +75,7 @@ func TestKeyImport_StoresNoKeyWithoutItsRecords(t *testing.T) {
 			Identity: o.key.NodeID(), LastATX: &records.LastATX{ID: wire.ATXID{1}, PublishEpoch: 1}, Chain: &chain,
 			Progress: &records.Progress{Data: &records.Data{Commitment: make([]byte, 32), Units: 2}},
 		}
-		raw, err := doc.Encode(o.cfg.Network.Genesis.ID(), o.clock.Now())
+		raw, err := doc.Encode(&o.cfg.Network, o.clock.Now())
 		require.NoError(t, err)
 		return o.transfer(raw, false)
 	}

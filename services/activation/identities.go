@@ -25,7 +25,7 @@ func NewTransfer(cfg *Config, db *store.DB, now func() time.Time) Transfer {
 	unregistered, _ := metrics.New(nil) // only a registry can fail
 	g := guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Identities, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{DB: db, Log: slog.New(slog.DiscardHandler), Metrics: unregistered, Now: now})
-	return Transfer{DB: db, Guard: g, Genesis: cfg.Network.Genesis.ID(), Keys: cfg.Identities}
+	return Transfer{DB: db, Guard: g, Network: &cfg.Network, Keys: cfg.Identities}
 }
 
 // RecordGenerated notes in a directory of keys that keys have just been generated; call it before their files are

@@ -132,7 +132,9 @@ func TestWitness_VerifiesSignatures(t *testing.T) {
 	require.NoError(t, w.holder.Start(t.Context()))
 	holds(t, w, 1) // it registers with PoETs
 
-	require.NoError(t, NewTransfer(&w.cfg, w.db, w.clock.Now).Resume(t.Context()))
+	resumed, err := NewTransfer(&w.cfg, w.db, w.clock.Now).Resume(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, 1, resumed)
 	w.listen(t, id)
 	holds(t, w, 1)
 }

@@ -66,7 +66,7 @@ func (i *Identity) Pack(old *OldSettings, now time.Time) (p Packed, err error) {
 	// A PoET proof has 140 kB, and would be in each identity's Secret. The node downloads it again.
 	doc, progress := *i.Records, *i.Records.Progress
 	doc.Progress, progress.PoetProof = &progress, nil
-	p.Records, err = doc.Encode(old.Network.Genesis.ID(), now)
+	p.Records, err = doc.Encode(old.Network, now)
 	return p, err
 }
 

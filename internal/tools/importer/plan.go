@@ -34,8 +34,8 @@ type Options struct {
 	Older bool
 	// PostDirs may contain PoST data, directly or in subdirectories.
 	PostDirs []string
-	// Renamed also reads the keys that Identity.RenameKey has renamed.
-	Renamed bool
+	// Renamed selects the keys that are read although Identity.RenameKey has renamed them; nil selects none.
+	Renamed func(wire.NodeID) bool
 }
 
 // Plan describes an import.
@@ -91,6 +91,28 @@ var ErrOtherNetwork = errors.New("the directory belongs to another network")
 // clockOffset is the most by which the clock of a running node is off (spec 08 §11.2).
 const clockOffset = 10 * time.Second
 
+// maxUnrecorded is by how many layers a node may be behind and still vote (spec 08 §8.1).
+const maxUnrecorded = 36
+
+// ErrFuture is returned for a directory whose layers are far ahead of the clock.
+var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if that of " +
+	"the old node was ahead, delete the future rows of the table layers in its state.sql")
+
+// lastVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and no
+// peer has confirmed either clock, so neither of them closes the distant future alone.
+func (o *Options) lastVote(recorded wire.LayerID) (wire.LayerID, error) {
+	clock := o.Network.Clock()
+	if recorded > max(clock.LayerAt(o.Now.Add(24*time.Hour)), o.Network.EffectiveGenesis()) {
+		return 0, fmt.Errorf("%s has layer %d of %s: %w", o.Dir, recorded, clock.Start(recorded).Format(time.DateOnly),
+			ErrFuture)
+	}
+	now := clock.LayerAt(o.Now.Add(clockOffset))
+	if !o.Older {
+		now = min(now, recorded+maxUnrecorded)
+	}
+	return max(recorded, now), nil
+}
+
 // reader reads one directory.
 type reader struct {
 	Options
@@ -130,8 +152,9 @@ func Read(ctx context.Context, o Options) (*Plan, error) {
 	if p.Recorded, err = old.LastLayer(ctx); err != nil {
 		return nil, err
 	}
-	// This machine's clock may be behind that of the old node.
-	p.Layer = max(p.Recorded, clock.LayerAt(o.Now.Add(clockOffset)))
+	if p.Layer, err = o.lastVote(p.Recorded); err != nil {
+		return nil, err
+	}
 	p.Epoch = o.Network.Epoch(p.Layer)
 	r := &reader{
 		Options: o, node: old, epoch: o.Network.Epoch(clock.LayerAt(o.Now)),

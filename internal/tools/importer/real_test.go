@@ -46,6 +46,10 @@ func TestRead_DirectoryOfARealNode(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, 126, p.Layer, "a clock that is behind must not open the layers of hare")
 
+	ahead, err := o.read(1000*time.Hour, false)
+	require.NoError(t, err)
+	require.EqualValues(t, 126+36, ahead.Layer, "a clock that is ahead must not close the future")
+
 	pow := oldproofs.NewPow()
 	defer pow.Close()
 	require.NoError(t, p.VerifyProofs(t.Context(), pow))

@@ -18,40 +18,52 @@ import (
 const movedSuffix = ".moved"
 
 // keys reads those of the old directory, with the names that they had there.
-func (o *Options) keys() (keys []keyfile.Identity, notes []string, err error) {
+func (o *Options) keys() (keys []keyfile.Identity, notes []string, _ error) {
 	dir := filepath.Join(o.Dir, keyfile.Dir)
-	keys, err = keyfile.Load(dir)
-	entries, _ := os.ReadDir(dir) // Load has the same error
-	entries = slices.DeleteFunc(entries, func(e fs.DirEntry) bool {
-		return !strings.HasSuffix(e.Name(), ".key"+movedSuffix)
+	keys, none := keyfile.Load(dir)
+	if none != nil && !errors.Is(none, keyfile.ErrNoKeys) {
+		return nil, nil, none
+	}
+	renamed, err := renamedKeys(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if none != nil && len(renamed) > 0 {
+		none = fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", none, movedSuffix)
+	}
+	renamed = slices.DeleteFunc(renamed, func(k keyfile.Identity) bool {
+		return o.Renamed == nil || !o.Renamed(k.Key.NodeID())
 	})
-	switch {
-	case len(entries) == 0, err != nil && !errors.Is(err, keyfile.ErrNoKeys), err == nil && !o.Renamed:
-		return keys, nil, err
-	case !o.Renamed:
-		return nil, nil, fmt.Errorf("%w: they were imported already, and were renamed to *.key%s", err, movedSuffix)
+	if len(renamed) == 0 {
+		return keys, nil, none
 	}
 	notes = []string{fmt.Sprintf("%d keys were renamed before. If another node has signed with them since, these "+
-		"records are outdated: export the identities there", len(entries))}
+		"records are outdated: export the identities there", len(renamed))}
 	byName := make(map[string]keyfile.Identity, len(keys))
-	for _, k := range keys {
-		byName[k.Name] = k
-	}
-	for _, e := range entries {
-		k, err := keyfile.Read(dir, e.Name())
-		if err != nil {
-			return nil, nil, err
-		}
-		k.Name = strings.TrimSuffix(k.Name, movedSuffix)
+	for _, k := range slices.Concat(keys, renamed) {
 		// A node that finds no key generates one.
 		if other, found := byName[k.Name]; found && other.Key.NodeID() != k.Key.NodeID() {
-			notes = append(notes, fmt.Sprintf("%s is left out: it is a new key beside %s", k.Name, e.Name()))
+			notes = append(notes, fmt.Sprintf("%s is left out: it is a new key beside %[1]s%s", k.Name, movedSuffix))
 		}
 		byName[k.Name] = k
 	}
 	return slices.SortedFunc(maps.Values(byName), func(a, b keyfile.Identity) int {
 		return strings.Compare(a.Name, b.Name)
 	}), notes, nil
+}
+
+func renamedKeys(dir string) (keys []keyfile.Identity, _ error) {
+	entries, _ := os.ReadDir(dir) // keyfile.Load has the same error
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), ".key"+movedSuffix) {
+			k, err := keyfile.Read(dir, e.Name())
+			if err != nil {
+				return nil, err
+			}
+			keys = append(keys, keyfile.Identity{Name: strings.TrimSuffix(k.Name, movedSuffix), Key: k.Key})
+		}
+	}
+	return keys, nil
 }
 
 // RenameKey renames the key in the old directories, so that no old node can use it by

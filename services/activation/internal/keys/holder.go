@@ -21,8 +21,8 @@ type Scheduler interface {
 	SaveOptions(ctx context.Context, id wire.NodeID, keyFile string, o *contract.IdentityOptions) error
 	// NotifyLeases reports that leases were acquired or have ended. It does not block.
 	NotifyLeases()
-	// StopWorkers returns when the workers of identities have ended.
-	StopWorkers([]wire.NodeID)
+	// StopWorkers returns when the workers of identities have ended, or when ctx has.
+	StopWorkers(context.Context, []wire.NodeID)
 	// CancelTasks cancels the PoST tasks of an identity that has left the node.
 	CancelTasks(context.Context, wire.NodeID) error
 }

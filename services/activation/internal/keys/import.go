@@ -142,7 +142,7 @@ func (h *Holder) applyStatement(
 	case s.Generated && *record == signing.Record{}:
 		return h.guard.Generated(ctx, id)
 	case len(s.Records) == 0:
-		return h.transfer.Resume(ctx, id)
+		return h.guard.Resume(ctx, id)
 	}
 	doc, err := h.transfer.Parse(s.Records)
 	if err != nil {
@@ -151,7 +151,8 @@ func (h *Holder) applyStatement(
 	if doc.Identity != id {
 		return bus.Errorf(bus.BadRequest, "the records are of %s, expected %s", doc.Identity, id)
 	}
-	defer h.scheduler.StopWorkers([]wire.NodeID{id}) // that of a halted identity restarts with the imported progress
+	// The worker of a halted identity restarts with the imported progress.
+	defer h.scheduler.StopWorkers(ctx, []wire.NodeID{id})
 	return h.transfer.Import(ctx, doc)
 }
 

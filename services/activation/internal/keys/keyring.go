@@ -77,7 +77,7 @@ func NewKeyring(cfg Config, deps Deps) (*Keyring, error) {
 	}
 	k.guard = guard.New(guard.Config{Network: cfg.Network, Keys: cfg.Dir, DatabaseDir: cfg.DatabaseDir},
 		guard.Deps{DB: deps.DB, Terms: k.leases, Log: deps.Log, Metrics: deps.Metrics, Now: deps.Now})
-	k.transfer = records.Transfer{DB: deps.DB, Guard: k.guard, Genesis: cfg.Network.Genesis.ID(), Keys: cfg.Dir}
+	k.transfer = records.Transfer{DB: deps.DB, Guard: k.guard, Network: &cfg.Network, Keys: cfg.Dir}
 	return k, nil
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
-// hangAfter is the time after which a comparison of the signing records counts as hung. It is not cancelled.
+// hangAfter is the time after which an access to the journal counts as hung. It is not cancelled.
 const hangAfter = 10 * time.Second
 
 // reconciled is what the comparisons of the signing records have shown. Each opens the journal for writing, and
@@ -22,9 +22,7 @@ type reconciled struct {
 	mu sync.Mutex
 	// keys are those of the last comparison that succeeded.
 	keys []wire.NodeID
-	// began is zero between comparisons.
-	began time.Time
-	err   error
+	err  error
 }
 
 func (h *Holder) reconcile(ctx context.Context) (err error) {
@@ -32,9 +30,6 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	r.turn.Lock()
 	defer r.turn.Unlock()
 	keys := h.All()
-	r.mu.Lock()
-	r.began = time.Now()
-	r.mu.Unlock()
 	if h.cfg.Dir != "" {
 		err = h.guard.Reconcile(ctx, h.deps.Listed())
 	}
@@ -42,7 +37,7 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	local := err != nil && h.deps.DB.Ping(ctx) == nil
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.began = (time.Time{}); err == nil {
+	if err == nil {
 		r.keys, r.err = keys, nil
 	} else if local {
 		r.err = err
@@ -50,10 +45,12 @@ func (h *Holder) reconcile(ctx context.Context) (err error) {
 	return err
 }
 
-func (r *reconciled) result() ([]wire.NodeID, error) {
+// usable returns the keys whose records were compared, and why this process cannot sign with them.
+func (h *Holder) usable() ([]wire.NodeID, error) {
+	r := &h.reconciled
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.began.IsZero() && time.Since(r.began) > hangAfter {
+	if h.guard.DiskWait() > hangAfter {
 		return r.keys, fmt.Errorf("reconcile signing records: %w", diskwatch.ErrHung)
 	}
 	return r.keys, r.err
@@ -61,6 +58,6 @@ func (r *reconciled) result() ([]wire.NodeID, error) {
 
 // Writable returns nil while this process can write the signing records.
 func (h *Holder) Writable() error {
-	_, err := h.reconciled.result()
+	_, err := h.usable()
 	return err
 }

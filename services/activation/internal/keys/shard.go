@@ -46,7 +46,7 @@ func (h *Holder) rebalance(ctx context.Context) error {
 func (h *Holder) moveLeases(ctx context.Context) error {
 	h.moving.Lock()
 	defer h.moving.Unlock()
-	keys, broken := h.reconciled.result()
+	keys, broken := h.usable()
 	mine, err := h.member.Heartbeat(ctx, keys, broken == nil && h.deps.Bus.Ready() == nil)
 	if err != nil {
 		return err
@@ -60,7 +60,9 @@ func (h *Holder) moveLeases(ctx context.Context) error {
 			// Transactions that wait for the disk have locked the leases. Workers end as after a lost lease.
 			h.deps.DB.Disconnect()
 		} else {
-			h.scheduler.StopWorkers(removed)
+			stopping, cancel := context.WithTimeout(ctx, hangAfter) // the disk may hang from now on
+			defer cancel()
+			h.scheduler.StopWorkers(stopping, removed)
 		}
 		if err := h.leases.Resign(ctx, leaseNames(removed)...); err != nil {
 			return fmt.Errorf("resign leases of identities: %w", err)

@@ -47,7 +47,7 @@ func (s *Scheduler) SaveOptions(
 	}
 	restart, err := settings.SaveIdentity(ctx, s.deps.DB, id, keyFile, o)
 	if restart {
-		s.StopWorkers([]wire.NodeID{id}) // its lease is held, so another worker starts
+		s.StopWorkers(ctx, []wire.NodeID{id}) // its lease is held, so another worker starts
 	}
 	if err != nil {
 		return err

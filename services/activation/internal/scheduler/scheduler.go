@@ -203,9 +203,9 @@ func (s *Scheduler) NotifyLeases() {
 }
 
 // StopWorkers implements keys.Scheduler.
-func (s *Scheduler) StopWorkers(ids []wire.NodeID) {
+func (s *Scheduler) StopWorkers(ctx context.Context, ids []wire.NodeID) {
 	if s.smesher != nil {
-		s.smesher.End(ids)
+		s.smesher.End(ctx, ids)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
@@ -137,4 +138,18 @@ func TestClone_OfAMachineWithItsDatabaseHalts(t *testing.T) {
 	g.cfg.DatabaseDir = t.TempDir()
 	require.Equal(t, []Outcome{Inactive}, n.sign(g, ballot(2, 1)))
 	require.Equal(t, signing.Copied, n.reason())
+}
+
+func TestDiskWait_CountsOnlyTheJournal(t *testing.T) {
+	t.Parallel()
+	n, g := generated(t)
+	require.NoError(t, g.journal.Update(t.Context(), func(*journal.Tx) error {
+		require.Positive(t, g.DiskWait())
+		return nil
+	}))
+	require.NoError(t, g.Import(t.Context(), map[wire.NodeID]*signing.Record{a: {}}, func(pgx.Tx) error {
+		require.Zero(t, g.DiskWait(), "it waits for Postgres")
+		return nil
+	}))
+	require.Equal(t, signing.Imported, n.reason())
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/store"
 	"github.com/smeshery/smeshery/pkg/signing"
@@ -37,6 +38,9 @@ func (g *Guard) Reconcile(ctx context.Context, synced bool) error {
 	}
 	return nil
 }
+
+// DiskWait returns for how long the guard has been waiting for its disk. A wait for Postgres does not count.
+func (g *Guard) DiskWait() time.Duration { return g.journal.Busy() }
 
 // summary is a record with a digest in place of its marks.
 type summary struct {

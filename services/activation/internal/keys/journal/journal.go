@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/smeshery/smeshery/internal/platform/actor"
@@ -24,16 +25,13 @@ const (
 	File = "records"
 )
 
-// ProgressFile returns the file in a directory of keys in which an identity's worker backs up its progress.
-func ProgressFile(keys string, id wire.NodeID) string {
-	return filepath.Join(keys, Dir, id.String()+".json")
-}
-
 // Journal is one process's access to the file. It is safe for concurrent use.
 type Journal struct {
 	dir string
 	// turn is held together with the lock on the directory.
 	turn chan struct{}
+	// began is when the present turn did; nil between turns.
+	began atomic.Pointer[time.Time]
 
 	known   records
 	header  header
@@ -76,6 +74,14 @@ func (j *Journal) Update(ctx context.Context, f func(*Tx) error) error {
 	return nil
 }
 
+// Busy returns for how long the present Update has been using the disk; 0 if there is none.
+func (j *Journal) Busy() time.Duration {
+	if began := j.began.Load(); began != nil {
+		return time.Since(*began)
+	}
+	return 0
+}
+
 func (j *Journal) failed(err error) error {
 	return fmt.Errorf("signing records in %s, which must be writable: %w", j.dir, err)
 }
@@ -88,7 +94,8 @@ func (j *Journal) lock(ctx context.Context) (unlock func(), err error) {
 		return nil, ctx.Err()
 	}
 	var f *os.File
-	unlock = func() { _ = f.Close(); <-j.turn }
+	j.began.Store(new(time.Now()))
+	unlock = func() { _ = f.Close(); j.began.Store(nil); <-j.turn }
 	if err = os.MkdirAll(j.dir, 0o700); err == nil {
 		f, err = os.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	}

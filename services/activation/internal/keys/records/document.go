@@ -10,8 +10,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/smeshery/smeshery/pkg/atx"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
+	"github.com/smeshery/smeshery/services/activation/internal/keys/journal"
 )
 
 // Document has the slots that an identity signed in, and its progress to the next ATX.
@@ -115,11 +118,12 @@ func (doc *Document) record() *signing.Record {
 
 // Encode returns the file of a document that another program's records were collected in. Like that of an export, it
 // has only the highest slots.
-func (doc *Document) Encode(genesis [20]byte, exported time.Time) ([]byte, error) {
+func (doc *Document) Encode(n *network.Params, exported time.Time) ([]byte, error) {
 	if err := doc.Check(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDocument, err)
 	}
-	out := *doc
+	out, genesis := *doc, n.Genesis.ID()
+	out.Backup, _ = json.Marshal(journal.Rules{PostRules: atx.PostRules(n)}) // it has only text
 	out.Version, out.Network, out.Exported = version, hex.EncodeToString(genesis[:]), exported.UTC()
 	out.Signed, out.Closed = slotsOf(doc.record())
 	return json.Marshal(&out)
@@ -141,7 +145,7 @@ func kindOf(name string) (signing.SlotKind, bool) {
 
 // parse decodes a document and requires that all of it is known: a record that was skipped would
 // leave a slot unguarded.
-func parse(raw, network []byte) (*Document, error) {
+func parse(raw, genesis []byte) (*Document, error) {
 	var doc Document
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
@@ -151,7 +155,7 @@ func parse(raw, network []byte) (*Document, error) {
 	if doc.Version != version {
 		return nil, fmt.Errorf("%w: version %d, expected %d", ErrDocument, doc.Version, version)
 	}
-	if doc.Network != hex.EncodeToString(network) {
+	if doc.Network != hex.EncodeToString(genesis) {
 		return nil, fmt.Errorf("%w: %q", ErrNetwork, doc.Network)
 	}
 	if err := doc.Check(); err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/wire"
 )
 
@@ -63,6 +64,17 @@ func TestParse(t *testing.T) {
 	}
 	_, err = parse([]byte(`{"version":1,"network":"010203","more":1}`), genesis)
 	require.ErrorIs(t, err, ErrDocument)
+}
+
+func TestParse_RefusesOtherPostParameters(t *testing.T) {
+	n, doc := network.Fastnet(), document()
+	raw, err := doc.Encode(&n, time.Now())
+	require.NoError(t, err)
+	_, err = Transfer{Network: &n}.Parse(raw)
+	require.NoError(t, err)
+	n.Post.PowDifficulty[0]--
+	_, err = Transfer{Network: &n}.Parse(raw)
+	require.ErrorIs(t, err, ErrNetwork)
 }
 
 func FuzzParse(f *testing.F) {

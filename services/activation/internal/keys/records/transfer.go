@@ -14,6 +14,7 @@ import (
 
 	"github.com/smeshery/smeshery/internal/platform/atomicfile"
 	"github.com/smeshery/smeshery/internal/platform/store"
+	"github.com/smeshery/smeshery/pkg/network"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/pkg/wire"
 	"github.com/smeshery/smeshery/services/activation/internal/db"
@@ -26,7 +27,7 @@ import (
 type Transfer struct {
 	DB      *store.DB
 	Guard   *guard.Guard
-	Genesis [20]byte
+	Network *network.Params
 	// Keys is the directory of the keys.
 	Keys string
 }
@@ -38,8 +39,9 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 	if err != nil {
 		return nil, time.Time{}, err
 	}
+	genesis := t.Network.Genesis.ID()
 	doc := Document{
-		Version: version, Network: hex.EncodeToString(t.Genesis[:]), Identity: id,
+		Version: version, Network: hex.EncodeToString(genesis[:]), Identity: id,
 		Exported: time.UnixMicro(r.Since).UTC(),
 	}
 	doc.Signed, doc.Closed = slotsOf(&r)
@@ -57,7 +59,19 @@ func (t Transfer) Export(ctx context.Context, id wire.NodeID) ([]byte, time.Time
 }
 
 // Parse decodes a document of the node's network.
-func (t Transfer) Parse(raw []byte) (*Document, error) { return parse(raw, t.Genesis[:]) }
+func (t Transfer) Parse(raw []byte) (*Document, error) {
+	genesis := t.Network.Genesis.ID()
+	doc, err := parse(raw, genesis[:])
+	if err != nil {
+		return nil, err
+	}
+	var rules journal.Rules
+	_ = json.Unmarshal(doc.Backup, &rules) // release 0.1.0 wrote none
+	if err := rules.Check(t.Network); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNetwork, err)
+	}
+	return doc, nil
+}
 
 // Import adds documents, all or none. Their identities then listen, and sign. The operator has confirmed that no
 // other node does. It fails with guard.ErrOutdated if the node knows a signature that the documents lack.
@@ -104,14 +118,19 @@ func (t Transfer) replaceBackup(doc *Document) error {
 }
 
 // Resume has identities listen, and then sign, without a document: the operator has confirmed that no other node
-// signs for them. Without identities it resumes all that are halted.
-func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (err error) {
+// signs for them. Without identities it resumes all that are halted. It returns how many of them listen.
+func (t Transfer) Resume(ctx context.Context, ids ...wire.NodeID) (listening int, err error) {
 	if len(ids) == 0 {
 		if ids, err = t.Guard.Halted(ctx); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	return t.Guard.Resume(ctx, ids...)
+	if err := t.Guard.Resume(ctx, ids...); err != nil {
+		return 0, err
+	}
+	err = t.DB.QueryRow(ctx, "SELECT count(*) FROM signing_records WHERE node_id = ANY ($1) AND state = 'listening'",
+		store.Column(ids, func(id *wire.NodeID) []byte { return id[:] })).Scan(&listening)
+	return listening, err
 }
 
 func importTx(ctx context.Context, tx pgx.Tx, doc *Document) error {

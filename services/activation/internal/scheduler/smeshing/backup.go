@@ -23,10 +23,9 @@ import (
 // was restored may lack it: the PoET would prove a challenge that the node has lost, and the identity could not
 // continue its chain if no peer has its last ATX.
 type backup struct {
+	journal.Rules
 	// Restored is that of the network's parameters. A checkpoint replaces all ATXs, so an older backup is void.
 	Restored wire.LayerID `json:"restored,omitempty"`
-	// PostRules are those of the identity's ATXs. Unlike the node's own copies, they move with the identity.
-	PostRules string `json:"post_rules,omitempty"`
 	// ATX is the last one that may have been signed.
 	ATX *localATX `json:"atx,omitempty"`
 	// Challenge is without its PoET proof, which is fetched again.
@@ -35,10 +34,6 @@ type backup struct {
 	// Schedule is written before a challenge leaves the node, so that no other one is built for its epoch.
 	Schedule schedule.State `json:"schedule,omitzero"`
 }
-
-// errOtherPost: the node would take a proof for valid that is malfeasance in the identity's network.
-var errOtherPost = errors.New("the identity has signed ATXs with other PoST parameters, and a proof with these " +
-	"could cancel it; configure those of the network")
 
 func (w *worker) backupPath() string { return journal.ProgressFile(w.cfg.Keys, w.id) }
 
@@ -49,15 +44,15 @@ func (w *worker) readBackup() (b backup, err error) {
 		return b, fmt.Errorf("read backup of progress: %w", err)
 	}
 	if json.Unmarshal(raw, &b) != nil || b.Restored != w.cfg.Network.Restored {
-		b = backup{Restored: w.cfg.Network.Restored, PostRules: b.PostRules}
+		b = backup{Restored: w.cfg.Network.Restored, Rules: b.Rules}
 	}
 	if b.Schedule.Check() != nil {
 		b.Schedule = schedule.State{}
 	}
-	if w.isFuture(b.Schedule.Last.Publish) {
+	if w.isFuture(b.Schedule.Last.Publish) && w.clockConfirmed() {
 		b.Schedule.Last = schedule.Challenge{}
 	}
-	if b.Challenge != nil && w.isFuture(b.Challenge.Publish) {
+	if b.Challenge != nil && w.isFuture(b.Challenge.Publish) && w.clockConfirmed() {
 		b.Challenge, b.Registrations = nil, nil
 	}
 	return b, nil
@@ -120,9 +115,8 @@ func (w *worker) progress(ctx context.Context) (*rows, error) {
 		return nil, err
 	}
 	b, err := w.readBackup()
-	if rules := atx.PostRules(&w.cfg.Network); b.PostRules != "" && b.PostRules != rules {
-		return nil, fmt.Errorf("%w: %s has %s, but the configuration has %s",
-			errOtherPost, w.backupPath(), b.PostRules, rules)
+	if err := b.Check(&w.cfg.Network); err != nil {
+		return nil, fmt.Errorf("%s: %w", w.backupPath(), err)
 	}
 	for err == nil {
 		var rows *rows

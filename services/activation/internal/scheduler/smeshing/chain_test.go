@@ -153,3 +153,24 @@ func TestClock_AheadReplacesNoProof(t *testing.T) {
 	w.awaitRows(t, "steps WHERE message LIKE '%confirmed the clock'")
 	require.Equal(t, 1, w.count(t, "niposts"))
 }
+
+func TestClock_BehindDropsNoRegistration(t *testing.T) {
+	t.Parallel()
+	p := newSite(t, testNetwork(), 1, 300)
+	wrong := p.clock.Now()
+	p.clock.Set(wrong.Add(time.Hour))
+	db := p.startUntil(t, "after nipost", 1)
+	file := journal.ProgressFile(p.homes[db], p.keys[0].NodeID())
+	before, err := os.ReadFile(file)
+	require.NoError(t, err)
+	mustExec(t, db, "DELETE FROM steps")
+	p.doubted.Store(true) // the node has no peer, and takes itself for the first one
+	p.clock.Set(wrong)
+	w := p.start(t, db, nil, nil)
+	w.awaitRows(t, fmt.Sprintf("steps WHERE step = '%s'", read.StepWaitSync))
+	w.stop()
+	require.Equal(t, 1, w.count(t, "registrations"))
+	after, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.JSONEq(t, string(before), string(after))
+}

@@ -125,7 +125,7 @@ func (p *site) startUntil(t *testing.T, place string, nth int) *store.DB {
 func (p *site) move(t *testing.T, from, to *store.DB) {
 	transfer := func(db *store.DB) records.Transfer {
 		g := p.newGuard(t, db, nil)
-		return records.Transfer{DB: db, Guard: g, Genesis: p.network.Genesis.ID(), Keys: p.homes[db]}
+		return records.Transfer{DB: db, Guard: g, Network: &p.network, Keys: p.homes[db]}
 	}
 	home, now := transfer(to), p.clock.Now()
 	for range 2 {

@@ -22,9 +22,12 @@ func (w *worker) isFuture(publish wire.EpochID) bool {
 	return publish > w.calendar.EpochAt(w.now().Add(grace+w.cfg.Network.LayerDuration))+1
 }
 
-// rewind deletes progress that lies in the future. It waits for the sync, by which the peers confirm the clock.
+// clockConfirmed must precede each deletion by the time. The first node of a network is synced without any peer.
+func (w *worker) clockConfirmed() bool { return w.deps.Synced() && !w.deps.ClockDoubted() }
+
+// rewind deletes progress that lies in the future, once the peers have confirmed the clock.
 func (w *worker) rewind(ctx context.Context, rows *rows) error {
-	if !w.deps.Synced() {
+	if !w.clockConfirmed() {
 		return w.pauseForSync(ctx)
 	}
 	w.log.Warn("progress of identity is ahead of the clock; rewinding it", "publish_epoch", rows.latest())

@@ -176,7 +176,7 @@ func (s *Smesher) Stop() []wire.NodeID {
 	s.mu.Lock()
 	ids := slices.Collect(maps.Keys(s.workers))
 	s.mu.Unlock()
-	s.End(ids)
+	s.End(context.Background(), ids)
 	return ids
 }
 
@@ -255,10 +255,13 @@ func (s *Smesher) reconcile(ctx context.Context) int {
 	return len(held)
 }
 
-// End stops the workers of identities whose leases are about to be released, and waits for them.
-func (s *Smesher) End(ids []wire.NodeID) {
+// End stops the workers of identities whose leases are about to be released, and waits for them until ctx ends.
+func (s *Smesher) End(ctx context.Context, ids []wire.NodeID) {
 	for _, r := range s.cancel(ids) {
-		<-r.done
+		select {
+		case <-r.done:
+		case <-ctx.Done():
+		}
 	}
 }
 
