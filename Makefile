@@ -177,7 +177,7 @@ kind-test: $(if $(UPGRADE),last-release-programs) kind ## upgrade nodes from the
 	@deploy/kind/test $(filter upgrade,$(SCENARIOS)) $(filter-out upgrade,$(SCENARIOS))
 
 kind-soak: kind ## take its Kubernetes nodes and servers away, and connect from outside
-	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore post-service peers
+	@deploy/kind/test isolation resources drain kubernetes-node servers restore-database restore keys-volume post-service peers
 
 kind-datacenter: build image-programs ## in a new cluster, follow an Identity of a node with external servers
 	@scripts/setup jq
@@ -276,7 +276,7 @@ slice-kind-upgrade: ## in kind: upgrade from the last release, import a director
 	@$(WITH_DOCKER) kind-test SCENARIOS='upgrade addresses import tutorial'
 
 slice-kind-pods: ## in kind: place, isolate, kill, drain and reinstall pods, and connect from outside
-	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers reinstall'
+	@$(WITH_DOCKER) kind-test SCENARIOS='values isolation placement resources drain kill post-service peers keys-volume reinstall'
 
 slice-kind-servers: ## in kind: lose a Kubernetes node and the servers, and restore backups
 	@$(WITH_DOCKER) kind-test SCENARIOS='kubernetes-node restore-database servers restore'

@@ -123,6 +123,22 @@ scenario_restore() {
 	recovers
 }
 
+# The first replica of activation gets an empty volume. The same keys must come back, and no new one may be created.
+scenario_keys-volume() {
+	local before
+	keys() { kubectl exec deploy/node-0-toolbox -- sh -c 'sha256sum /data/node/identities/*.key'; }
+	returned() { [[ $(keys) == "$before" ]]; }
+	toolbox
+	before=$(keys)
+	kubectl delete deployment node-0-activation node-0-toolbox
+	kubectl delete pvc node-0-keys
+	toolbox
+	eventually "the keys are back" returned
+	install_node node-0 "$tag"
+	original=$({ grep -v node-0-keys <<<"$original" && files | grep node-0-keys; } | sort)
+	recovers
+}
+
 # logged POD TEXT [FLAG...]
 logged() { [[ $(kubectl logs "$1" --all-containers "${@:3}" 2>/dev/null) == *"$2"* ]]; }
 

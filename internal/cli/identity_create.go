@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,6 +21,8 @@ import (
 	"github.com/smeshery/smeshery/internal/node/datadir"
 	"github.com/smeshery/smeshery/internal/platform/actor"
 	"github.com/smeshery/smeshery/internal/platform/keyfile"
+	"github.com/smeshery/smeshery/internal/platform/store"
+	read "github.com/smeshery/smeshery/internal/platform/store/read/activation"
 	"github.com/smeshery/smeshery/pkg/signing"
 	"github.com/smeshery/smeshery/services/activation"
 )
@@ -42,6 +45,8 @@ written to the data directory for the next start.`)
 		"running node: `name` of a storage worker or a disk for their PoST data, or WORKER:DISK; default any disk")
 	f.set.StringVar(&r.Schedule, "schedule", "", "running node: `name` of their PoET schedule, or auto")
 	total := f.set.Bool("total", false, "before a start: --count includes existing key files; create the missing ones")
+	database := f.set.String("database", "",
+		"with --total: `URL` of the node's Postgres; create no key in place of one that the node has lost")
 	return e.withRun(f.command, func(ctx context.Context, args []string) (int, error) {
 		if err := f.parse(args, 0, -1); err != nil {
 			return exitError, err
@@ -55,6 +60,14 @@ written to the data directory for the next start.`)
 			r.Names, r.Prefix = args, cmp.Or(r.Prefix, "identity")
 			if err := addIdentities(ctx, n, r); needsNode || !errors.Is(err, errNoNode) {
 				return exitOK, err
+			}
+		}
+		if *total && *database != "" {
+			if lost, err := f.lostKey(ctx, *database, int(r.Count)); err != nil {
+				return exitError, err
+			} else if lost != "" {
+				fmt.Fprintf(e.stdout, "created nothing: %s must come back from a replica or a backup first\n", lost)
+				return exitOK, nil
 			}
 		}
 		return exitOK, f.createKeyFiles(ctx, e, int(r.Count), *total)
@@ -90,6 +103,27 @@ func awaitListed(ctx context.Context, client pb.NodeServiceClient, name string) 
 			return h.GetIdentity().GetId(), err
 		}
 	}
+}
+
+// lostKey returns a name that --total would give to a new key although an identity of the node has it, as after the
+// loss of a volume. The real key could then not be copied back, and a backup would replace it.
+func (f *identityFlags) lostKey(ctx context.Context, url string, count int) (string, error) {
+	names, err := f.newNames(count, true)
+	if err != nil || len(names) == 0 {
+		return "", err
+	}
+	db, err := store.Open(ctx, store.Config{URL: url, ReadOnly: true, MaxConns: 1})
+	if err != nil {
+		return "", err
+	}
+	defer db.Close()
+	steps, err := read.Steps(ctx, db)
+	for _, s := range steps {
+		if s.Step != read.StepRetired && slices.Contains(names, s.Name) {
+			return s.Name, nil
+		}
+	}
+	return "", err
 }
 
 // newNames returns the names of the key files to create.

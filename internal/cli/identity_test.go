@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -92,6 +93,19 @@ func TestIdentity_NeitherMigratesNorJoinsARunningNode(t *testing.T) {
 	refused("DELETE FROM activation.members; DROP SCHEMA poet CASCADE", "run smeshery migrate")
 	command(exitOK, "migrate")
 	command(exitOK, "identity", "resume", "local", "--yes")
+}
+
+func TestIdentityCreate_ReplacesNoLostKey(t *testing.T) {
+	url := storetest.URL(t, node.Schemas()...)
+	create := func() string {
+		return commandsOf(t, "--data-dir", place(t), "--database", storetest.Services(t, url))(
+			exitOK, "identity", "create", "--total")
+	}
+	name, _, _ := strings.Cut(create(), " ")
+	_, err := storetest.Open(t, url, "").Exec(t.Context(),
+		"INSERT INTO activation.steps (node_id, name, step) VALUES (sha256(''), $1, 'published')", name)
+	require.NoError(t, err)
+	require.Contains(t, create(), "created nothing: "+name)
 }
 
 // The identity would be retired before its records are written.

@@ -53,11 +53,16 @@ spec:
       {{- include "smeshery.separate" (omit $c "copy") | nindent 6 }}
       {{- end }}
       initContainers:
+        {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
+        {{- include "smeshery.wait" $c | nindent 8 }}
+        {{- end }}
         {{- if or $first (eq $w.service "all") }}
         - name: keys
           {{- include "smeshery.container" $c | nindent 10 }}
-          args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node]
+          args: [identity, create, --total, --count={{ int $v.identities.count }}, --data-dir=/data/node
+            {{- if $first }}, {{ print "--database=" (include "smeshery.database" $c.root) | quote }}{{ end }}]
           volumeMounts:
+            - {name: secrets, mountPath: /secrets, readOnly: true}
             - {name: data, mountPath: /data}
         {{- end }}
         {{- if and (eq $w.service "all") $v.snapshot.url }}
@@ -69,9 +74,6 @@ spec:
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
             - {name: shm, mountPath: /dev/shm}
-        {{- end }}
-        {{- if and (eq $v.mode "split") (not (and (eq $w.service "post-worker") $v.nats.url)) }}
-        {{- include "smeshery.wait" $c | nindent 8 }}
         {{- end }}
       containers:
         - name: smeshery
