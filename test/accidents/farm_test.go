@@ -55,7 +55,7 @@ func (f *farm) launch(dir string, args ...string) *harness.Node {
 	var coinbase wire.Address
 	copy(coinbase[4:], fmt.Sprint(f.rand.Uint64()))
 	n := harness.NewNode(f.t, dir)
-	n.Args = append(f.w.run(dir, "127.0.0.1:0"), "--identities", "2",
+	n.Args = append(f.w.run(dir, "127.0.0.1:0"), "--identities", "2", "--smeshing-opts-numunits", "1",
 		"--smeshing-opts-verifying-disable", // for the ATXs of others, which the founder and the observer verify
 		"--coinbase", address.Text(f.w.params.HRP, coinbase))
 	n.Args = append(n.Args, args...)

@@ -40,6 +40,9 @@ type world struct {
 	restarted wire.EpochID
 }
 
+// founderUnits is twice the size of all farms. Without a majority that is up, no layer would be applied.
+func founderUnits() uint64 { return 4 * *farms }
+
 func newWorld(t *testing.T, layers int) *world {
 	if testing.Short() {
 		t.Skip("it runs a network for minutes")
@@ -52,10 +55,10 @@ func newWorld(t *testing.T, layers int) *world {
 		"preset": "fastnet", "beacon": settings{"beacon-rounds-number": 0},
 		"main": settings{
 			"atx-grade-delay": "500ms", "layer-duration": layer.String(), "layers-per-epoch": layers,
-			"layer-average-size": 10,
+			"layer-average-size": 20,
 		},
 		"hare3": settings{"preround-delay": "500ms", "round-duration": "150ms", "iterations-limit": 1},
-		"post":  settings{"post-min-numunits": 1},
+		"post":  settings{"post-min-numunits": 1, "post-max-numunits": founderUnits()},
 	}, "--genesis-time", "1s"))
 	w.start()
 	return w
@@ -106,6 +109,7 @@ func (w *world) start(args ...string) {
 	w.founder.Args = slices.Concat(w.run(w.founder.Dir, w.bootnode), args, []string{
 		"--p2p-key-file", filepath.Join(keys, "bootnode-0.key"), "--bootstrap-listener", w.bootstrap,
 		"--poet-key-file", filepath.Join(keys, "poet-main.key"), "--poet-listener", w.poet,
+		"--smeshing-opts-numunits", fmt.Sprint(founderUnits()),
 	})
 	w.founder.Start()
 }
@@ -114,7 +118,7 @@ func (w *world) start(args ...string) {
 func (w *world) run(dir, peer string) []string {
 	args := []string{
 		"run", "--config", w.config, "--data-dir", dir, "--smeshing-start", "--post-init-keys", "*",
-		"--smeshing-opts-numunits", "1", "--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
+		"--listen", "/ip4/" + strings.Replace(peer, ":", "/tcp/", 1),
 	}
 	for _, listener := range []string{"grpc-public", "grpc-private", "grpc-json", "grpc-post", "metrics", "console"} {
 		args = append(args, "--"+listener+"-listener", "127.0.0.1:0")
