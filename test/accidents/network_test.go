@@ -147,10 +147,13 @@ func (w *world) snapshot(t *testing.T) string {
 // restart follows docs/operations/networks.md. With harder, the founder first tries other parameters for PoST.
 func (w *world) restart(state string, harder bool) {
 	w.founder.Interrupt()
-	w.restarted = w.epoch()
 	old, changed := w.settings(), w.settings()
 	changed["post"].(settings)["post-pow-difficulty"] = "0fff" + strings.Repeat("f", 60)
 	args := []string{"--from-checkpoint", state, "--restart-time", "5s"}
+	if w.restarted > 0 { // the ATXs of the last checkpoint have no proofs
+		args = append(args, "--trust-post-parameters")
+	}
+	w.restarted = w.epoch()
 	if !harder || w.create(changed, args...) != nil {
 		require.NoError(w.t, w.create(old, args...))
 	}
