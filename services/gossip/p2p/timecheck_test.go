@@ -42,6 +42,8 @@ func among(t *testing.T, clocks ...time.Duration) (*Host, lines, <-chan error) {
 	log, ended := make(lines, 64), make(chan error, 1)
 	h, err := Listen(c, Deps{Log: slog.New(slog.NewTextHandler(log, nil)), Now: ahead(clocks[0])})
 	require.NoError(t, err)
+	h.dial(t.Context(), 1, h.bootnodes...) // otherwise the first peer may be the only one of the first round
+	require.Len(t, h.libp2p.Network().Peers(), len(peers))
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		defer close(ended)
