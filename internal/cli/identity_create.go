@@ -66,7 +66,7 @@ written to the data directory for the next start.`)
 			if lost, err := f.lostKey(ctx, *database, int(r.Count)); err != nil {
 				return exitError, err
 			} else if lost != "" {
-				fmt.Fprintf(e.stdout, "created nothing: %s must come back from a replica or a backup first\n", lost)
+				fmt.Fprintf(e.stdout, "created nothing: %s must be restored from a replica or a backup first\n", lost)
 				return exitOK, nil
 			}
 		}

@@ -37,6 +37,7 @@
 //
 // A lease means that its holder can work. A process that is not Config.Able lets its leases expire, and retains their
 // terms if no other process is able either. A leader that fails repeatedly releases its lease for a moment.
+// A holder that is Config.Impaired has no trust window, because any process that is not may take its leases at once.
 //
 // Failure: without Postgres the trust window ends. When Postgres is available again, the
 // lease is renewed under the same term, or, if another process acquired it, reported as lost

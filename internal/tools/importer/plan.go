@@ -96,7 +96,7 @@ const maxUnrecorded = 36
 
 // ErrFuture is returned for a directory whose layers are far ahead of the clock.
 var ErrFuture = errors.New("its identities could not vote until then; correct this machine's clock, or, if that of " +
-	"the old node was ahead, delete the future rows of the table layers in its state.sql")
+	"the old node was ahead, back up its state.sql, and delete the future rows of the table layers there")
 
 // lastVote returns the last layer in which the old node may have voted. Nothing opens a closed layer again, and no
 // peer has confirmed either clock, so neither of them closes the distant future alone.
