@@ -115,17 +115,20 @@ func TestHalted_RegistersOnItsUnsignedATX(t *testing.T) {
 
 func TestClock_AheadDropsNoRegistration(t *testing.T) {
 	t.Parallel()
-	p := newSite(t, testNetwork(), 1, 300)
-	db, right := p.startUntil(t, "after registration", 1), p.clock.Now()
-	p.behind.Store(true) // the peers contradict the clock
-	p.clock.Set(right.Add(time.Hour))
-	w := p.start(t, db, nil, nil)
-	await(t, "a second attempt", func() bool {
-		p.clock.Set(p.clock.Now().Add(time.Second))
-		return testutil.ToFloat64(w.metrics.failures.WithLabelValues(reasonOf(atx.ErrChallengeExpired))) >= 2
-	})
-	w.stop()
-	require.Equal(t, 1, w.count(t, "registrations"))
+	for _, contradicted := range []bool{true, false} {
+		p := newSite(t, testNetwork(), 1, 300)
+		db, right := p.startUntil(t, "after registration", 1), p.clock.Now()
+		p.behind.Store(contradicted)
+		p.doubted.Store(!contradicted) // a node without peers takes itself for synced
+		p.clock.Set(right.Add(time.Hour))
+		w := p.start(t, db, nil, nil)
+		await(t, "a second attempt", func() bool {
+			p.clock.Set(p.clock.Now().Add(time.Second))
+			return testutil.ToFloat64(w.metrics.failures.WithLabelValues(reasonOf(atx.ErrChallengeExpired))) >= 2
+		})
+		w.stop()
+		require.Equal(t, 1, w.count(t, "registrations"))
+	}
 }
 
 // No peer has contradicted the clock, which is corrected while the node runs.

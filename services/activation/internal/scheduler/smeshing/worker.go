@@ -113,7 +113,7 @@ func (w *worker) handleFailure(
 		if w.resetDone(ctx, w.resetAll(ctx)) {
 			return w.prepare
 		}
-	case isFinal(err) && w.deps.Synced(): // with a clock that is ahead, a valid registration looks expired
+	case isFinal(err) && w.clockConfirmed(): // with a clock that is ahead, a valid registration looks expired
 		w.resetDone(ctx, w.reset(ctx))
 		_ = w.deps.Clock.Sleep(ctx, w.nextLayer())
 	default:
