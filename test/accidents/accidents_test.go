@@ -73,7 +73,7 @@ func (f *farm) beforeRestart() {
 
 func TestSequences(t *testing.T) {
 	t.Parallel()
-	w, random := newWorld(t, 6), rand.New(rand.NewPCG(*seed, 0))
+	w, random := newWorld(t, 4), rand.New(rand.NewPCG(*seed, 0))
 	var all []*farm
 	for i := range *farms {
 		all = append(all, w.newFarm(*seed, i+1))
@@ -109,7 +109,7 @@ func TestSequences(t *testing.T) {
 func TestKnownFaults(t *testing.T) {
 	t.Parallel()
 	t.Run("a backup from before the ATX is restored in its epoch", func(t *testing.T) {
-		w := newWorld(t, 30) // long enough for a restore and a start
+		w := newWorld(t, 16) // long enough for a restore and a start
 		f := w.newFarm(1, 1)
 		f.await("register", func(_ wire.NodeID, i *pb.Identity) bool { return i.State == "waiting_for_poet" })
 		f.backUp()
@@ -135,7 +135,7 @@ func TestKnownFaults(t *testing.T) {
 
 // withHistory returns a network that has paid rewards, and its state.
 func withHistory(t *testing.T) (*world, *farm, string) {
-	w := newWorld(t, 12)
+	w := newWorld(t, 8)
 	f := w.newFarm(1, 1)
 	f.await("earn", func(_ wire.NodeID, i *pb.Identity) bool { return i.LastReward != nil })
 	w.pass(w.period - 4*time.Second)

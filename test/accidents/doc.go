@@ -11,8 +11,7 @@
 //
 //	go test ./test/accidents -timeout 0 -rounds 100 -farms 4 -seed 1
 //
-// With -program and the program of release 0.1.0, TestKnownFaults finds the two faults of a restart. It found that of
-// the restore with the settings of commit e5f0fd16, but misses it with the present ones.
+// With -program and the program of release 0.1.0, TestKnownFaults finds its three faults.
 //
 // It has no files besides tests.
 package accidents

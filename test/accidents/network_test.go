@@ -20,7 +20,7 @@ import (
 	"github.com/smeshery/smeshery/test/harness"
 )
 
-const layer = 2 * time.Second
+const layer = 3 * time.Second
 
 type settings = map[string]any
 
@@ -64,14 +64,14 @@ func newWorld(t *testing.T, layers int) *world {
 	return w
 }
 
-// create writes the files of the network. PoET rounds take the last second of an epoch.
+// create writes the files of the network. Identities prove and register in the first half of an epoch.
 func (w *world) create(base settings, args ...string) error {
 	w.files = filepath.Join(w.t.TempDir(), "network")
-	gap := (w.period - time.Second).String()
+	gap := (w.period / 2).String()
 	out, err := harness.Command(w.t, append([]string{
 		"network", "create", "--yes", "--name", "accidents", "--out", w.files,
 		"--config", harness.ConfigFile(w.t, base),
-		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "8s", "--bootnode", w.bootnode,
+		"--phase-shift", gap, "--cycle-gap", gap, "--grace-period", "5s", "--bootnode", w.bootnode,
 		"--bootstrap-url", "http://" + w.bootstrap, "--poet", "name=main,url=http://" + w.poet,
 	}, args...)...).CombinedOutput()
 	if err != nil {
@@ -99,9 +99,9 @@ func (w *world) start(args ...string) {
 	s := w.settings()
 	p2p := s["p2p"].(settings)
 	p2p["direct"], p2p["flood"], p2p["disable-dht"] = []string{w.observer.Listen(w.t, w.params)}, true, true
-	// As on mainnet, the regular sync lists an epoch only near its end.
+	// The regular sync lists an epoch only near its end, as on mainnet. With four layers, it does so after the end.
 	s["syncer"] = settings{
-		"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1s", "disable-mesh-agreement": true,
+		"epochendfraction": 0.8, "gossipduration": "1s", "interval": "1400ms", "disable-mesh-agreement": true,
 		"atx-sync": settings{"epoch-info-request-interval": "4h"},
 	}
 	w.config = harness.ConfigFile(w.t, s)
@@ -110,6 +110,8 @@ func (w *world) start(args ...string) {
 		"--p2p-key-file", filepath.Join(keys, "bootnode-0.key"), "--bootstrap-listener", w.bootstrap,
 		"--poet-key-file", filepath.Join(keys, "poet-main.key"), "--poet-listener", w.poet,
 		"--smeshing-opts-numunits", fmt.Sprint(founderUnits()),
+		// The PoET computes for half a second. With that gap, a restored member would drop its registration as expired.
+		"--cycle-gap", (w.period - time.Second/2).String(),
 	})
 	w.founder.Start()
 }

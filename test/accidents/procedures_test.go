@@ -19,6 +19,7 @@ var accidents = []struct {
 	{"crash", (*farm).crash},
 	{"back up", (*farm).backUp},
 	{"restore all", (*farm).restore},
+	{"restore a recent backup", func(f *farm) { f.backUp(); f.start(); f.w.pass(f.anyMoment()); f.restore() }},
 	{"restore all without a confirmation", func(f *farm) { f.restorePart("postgres", keyfile.Dir) }},
 	{"restore the database", func(f *farm) { f.restorePart("postgres") }},
 	{"restore the keys", func(f *farm) { f.restorePart(keyfile.Dir) }},
