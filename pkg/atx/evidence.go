@@ -41,7 +41,7 @@ func (r *Rules) doublePublish(m *Message, s State) (*wire.MalfeasanceProof, erro
 		return nil, fmt.Errorf("%w: %v and %v", ErrLocalDoublePublish, other, m.ID)
 	}
 	old, err := r.evidence(other, s)
-	if err != nil {
+	if old == nil {
 		return nil, err
 	}
 	return r.proofFor(m, wire.MultipleATXs, &wire.AtxProof{Messages: [2]wire.AtxProofMsg{
@@ -77,20 +77,28 @@ func (r *Rules) wrongPrevious(m *Message, s State) (*wire.MalfeasanceProof, erro
 		return nil, fmt.Errorf("%w: %v and %v", ErrLocalWrongPrevious, other, m.ID)
 	}
 	old, err := r.evidence(other, s)
-	if err != nil {
+	if old == nil {
 		return nil, err
 	}
 	return r.proofFor(m, wire.InvalidPrevATX, &wire.InvalidPrevAtxProof{Atx1: *m.V1, Atx2: *old}), nil
 }
 
-// evidence returns a stored ATX of version 1 with its signature.
+// evidence returns a stored ATX of version 1 with its signature. It is nil without an error if the node has pruned it:
+// then peers accept the new ATX, and make the proof.
 func (r *Rules) evidence(id wire.ATXID, s State) (*wire.ActivationTxV1, error) {
 	blob, found, err := s.Blob(id)
 	if err != nil {
 		return nil, failed("read atx blob", err)
 	}
 	if !found || len(blob) == 0 {
-		return nil, fmt.Errorf("%w: %v is from a checkpoint, or pruned", ErrNoEvidence, id)
+		row, found, err := s.ATX(id)
+		if err != nil {
+			return nil, failed("read atx", err)
+		}
+		if found && row.Received != 0 && r.Params.Versions.At(row.PublishEpoch) == Version1 {
+			return nil, nil
+		}
+		return nil, fmt.Errorf("%w: %v is from a checkpoint, or not of version 1", ErrNoEvidence, id)
 	}
 	publish, err := wire.PublishEpochOf(blob)
 	if err != nil {

@@ -35,8 +35,14 @@ func TestPruneBodies_RetainsRecentAndLocalOnes(t *testing.T) {
 	late := historic(identities, 0)
 	late.Seq = epochs*identities + 1
 	require.NoError(t, CopyATXsTx(t.Context(), h.tx, []ATX{late}))
-	require.Equal(t, 1, bodies(100)[0], "an ATX that arrives later is pruned too")
+	require.Equal(t, 2, bodies(100)[0], "peers may not have an ATX that has just arrived")
+	for i := range uint32(2) {
+		next := historic(identities, epochs+i)
+		next.Seq = late.Seq + 1 + int64(i)
+		require.NoError(t, CopyATXsTx(t.Context(), h.tx, []ATX{next}))
+		require.EqualValues(t, 2-i, bodies(100)[0], "it is pruned after a whole epoch")
+	}
 	all, err := read.CountATXs(t.Context(), h.tx, nil)
 	require.NoError(t, err)
-	require.EqualValues(t, epochs*identities+1, all)
+	require.EqualValues(t, epochs*identities+3, all)
 }

@@ -1,12 +1,23 @@
 -- name: prune_bodies
 -- One batch of the oldest epoch that has ATXs after its pruned_seq.
-WITH due AS (
-	SELECT publish_epoch, pruned_seq
-	FROM atx_epochs
-	WHERE publish_epoch < least($1::bigint, (SELECT max(publish_epoch) FROM atx_epochs)) - $2::bigint AND pruned_seq < last_seq
+-- An old ATX that arrived after the first one of the previous epoch is retained like a new one. No other node may
+-- have it yet, and a local ATX may come to depend on it.
+WITH newest AS (
+	SELECT least($1::bigint, max(publish_epoch)) AS epoch FROM atx_epochs
+), due AS (
+	SELECT publish_epoch, pruned_seq, late.seq AS late_seq
+	FROM atx_epochs AS e, newest, LATERAL (
+		SELECT seq FROM atxs WHERE publish_epoch >= newest.epoch - 1 ORDER BY publish_epoch, seq LIMIT 1
+	) AS late
+	WHERE publish_epoch < newest.epoch - $2::bigint AND pruned_seq < last_seq AND late.seq > (
+		SELECT seq FROM atxs AS a
+		WHERE (a.publish_epoch, a.seq) > (e.publish_epoch, e.pruned_seq)
+		ORDER BY a.publish_epoch, a.seq
+		LIMIT 1
+	)
 	ORDER BY publish_epoch
 	LIMIT 1
-	FOR UPDATE SKIP LOCKED
+	FOR UPDATE OF e SKIP LOCKED
 ), batch AS (
 	SELECT a.seq, a.node_id
 	FROM due, LATERAL (
@@ -16,6 +27,7 @@ WITH due AS (
 		ORDER BY publish_epoch, seq
 		LIMIT $3
 	) AS a
+	WHERE a.seq < due.late_seq
 ), deleted AS (
 	DELETE FROM atx_blobs
 	WHERE seq = ANY (ARRAY(SELECT seq FROM batch WHERE node_id NOT IN (SELECT node_id FROM signing_records)))

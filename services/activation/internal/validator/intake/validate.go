@@ -114,7 +114,7 @@ func (in *Intake) validate(
 	view *View, pending []*entry, current wire.EpochID, resolve func(*deferredProofs) (bool, error),
 ) (int, error) {
 	deferred := &deferredProofs{memo: in.memo, results: make(map[key]checkResult)}
-	for range maxPasses {
+	for pass := range 2 * maxPasses {
 		view.added.reset()
 		deferred.reset()
 		n := in.pass(view, deferred, pending, current)
@@ -130,6 +130,9 @@ func (in *Intake) validate(
 		}
 		if settled {
 			return n, nil
+		}
+		if pass >= maxPasses { // invalid copies of one ATX take a pass each, and must not fail the others
+			pending = pending[:(len(pending)+1)/2]
 		}
 	}
 	return 0, errNoConvergence
